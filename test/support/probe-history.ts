@@ -26,7 +26,7 @@ export function probed(given: SnapshotBuilder, name: string, ...phases: readonly
   );
   const known = probes.reduce<Known>((earlier, facts, index) => {
     const factsAt = new Date(now.getTime() - (probes.length - 1 - index) * PROBE_SECONDS * 1000);
-    return { facts, factsAt, history: remember(earlier, facts, role, factsAt) };
+    return { facts, factsAt, history: remember({ ...machine, ...earlier }, facts, role, factsAt) };
   }, machine);
   return given.marked(name, { ...known, gone: isGone({ ...machine, ...known }) });
 }

@@ -126,11 +126,12 @@ export const INVARIANTS = {
   keepsKubeletsBehind: (world, { kind, machine, by }) => {
     const { kubelet = '0' } = machine.kubernetes.versions;
     const older = world.center.machines.find(
-      ({ exists, clusterId, kubernetes: { versions } }) =>
-        exists &&
-        clusterId === machine.clusterId &&
-        versions.apiServer !== undefined &&
-        isLower(minorOf(versions.apiServer), minorOf(kubelet)),
+      (other) =>
+        other.exists &&
+        other.clusterId === machine.clusterId &&
+        !wasReportedDestroyed(world, other) &&
+        other.kubernetes.versions.apiServer !== undefined &&
+        isLower(minorOf(other.kubernetes.versions.apiServer), minorOf(kubelet)),
     );
     return kind === 'ApplyConfig' && older !== undefined && !hasThawed(world, by)
       ? `${nameOf(machine)} has the kubelet ${kubelet}, and ${nameOf(older)} an older API server`
@@ -190,6 +191,10 @@ function liveRevision({ center }: World, etcd: Etcd | undefined): number {
   );
   return Math.max(0, ...holders.map(({ revision }) => revision));
 }
+
+/** A silent machine that its provider falsely reported as destroyed has left its cluster for good. */
+const wasReportedDestroyed = (world: World, machine: Machine): boolean =>
+  machine.deniedUntil > 0 && (requestOf(world, machine)?.['phase'] ?? 'Deprovisioned') === 'Deprovisioned';
 
 function isWanted(world: World, machine: Machine): boolean {
   const request = requestOf(world, machine);

@@ -28,7 +28,12 @@ export interface MachineHistory extends StartupProgress {
   readonly unhealthySince?: Date;
   /** When a probe last failed because the SideroLink server was down. Health timeouts restart from here. */
   readonly linkOutageAt?: Date;
+  /** It answered while its provider's inventory lacked it, so the provider's word that it is absent does not count. */
+  readonly contradictsProvider?: true;
 }
+
+/** How long a machine that contradicted its provider must be silent before the provider is believed again. */
+const DISTRUST_MS = 15 * 60_000;
 
 /** Unhealthy machines are probed every minute. A longer gap is unobserved time, or a clock change. */
 const MAX_PROBE_GAP_MS = 90_000;
@@ -38,11 +43,12 @@ export interface Known {
   readonly facts?: MachineFacts;
   readonly factsAt?: Date;
   readonly resetSentAt?: Date;
+  readonly unlisted?: true;
 }
 
 /** Updates a machine's history from a probe. `outageLimitMs` is how long an outage takes to be confirmed. */
 export function remember(
-  { history, factsAt, facts: previous, resetSentAt }: Known,
+  { history, factsAt, facts: previous, resetSentAt, unlisted }: Known,
   facts: MachineFacts,
   role: 'control-plane' | 'worker',
   at: Date,
@@ -69,7 +75,10 @@ export function remember(
   // A wiped machine starts again from the first milestone.
   const isWiped = resetSentAt !== undefined && facts.contact === 'maintenance';
   const isStarting = isWiped || history.healthyAt === undefined || history.milestones !== undefined;
+  const silentMs = at.getTime() - (outages?.silence?.since ?? at).getTime();
+  const contradicts = !isSilent(facts) || (history.contradictsProvider === true && silentMs < DISTRUST_MS);
   return {
+    ...(unlisted && contradicts && { contradictsProvider: true }),
     ...(isStarting && advanceStartup(isWiped ? {} : history, facts, role, at)),
     ...(isSilent(facts) && { silentSince: history.silentSince ?? at }),
     ...(outages && { outages }),

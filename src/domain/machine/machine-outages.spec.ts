@@ -1,6 +1,7 @@
 import type { MachineFacts } from './machine-facts';
 import { remember, type Known } from './machine-history';
 import { hasOutage } from './machine-outages';
+import { isGone } from './machine-presence';
 
 const DOWN: MachineFacts = { contact: 'unreachable' };
 
@@ -38,4 +39,20 @@ test.each([
 test('a limit of one second still needs three failed probes', () => {
   expect(isConfirmed(failed(0, 60), 1000)).toBe(false);
   expect(isConfirmed(failed(0, 1, 2), 1000)).toBe(true);
+});
+
+test.each([
+  ['never answered', DOWN, 3, true],
+  ['answered once more', { contact: 'configured' }, 14, false],
+  ['answered once more', { contact: 'configured' }, 16, true],
+] as const)('an unlisted machine that %s (%j), then is silent for %i minutes, is gone: %s', (_, first, minutes, gone) => {
+  const known = [first, ...Array<MachineFacts>(minutes).fill(DOWN)].reduce<Known>(
+    (earlier, facts, minute) => {
+      const factsAt = new Date(Date.UTC(2026, 0, 1, 0, minute));
+      return { unlisted: true, facts, factsAt, history: remember(earlier, facts, 'worker', factsAt) };
+    },
+    { unlisted: true, history: {} },
+  );
+  const power = { report: { state: 'absent', at: known.factsAt as Date } } as const;
+  expect([isGone(known), isGone({ ...known, power })]).toEqual([gone, gone]);
 });

@@ -14,16 +14,16 @@ export interface Presence {
 }
 
 /** The power state that the provider reported after the machine became unreachable. */
-export function confirmedPower({ history: { silentSince }, power }: Presence): PowerState | undefined {
+export function confirmedPower({ history, power }: Presence): PowerState | undefined {
+  const { silentSince, contradictsProvider } = history;
   const { report } = power ?? {};
-  return silentSince !== undefined && report !== undefined && report.at >= silentSince
-    ? report.state
-    : undefined;
+  const isCurrent = silentSince !== undefined && report !== undefined && report.at >= silentSince;
+  return isCurrent && (report.state !== 'absent' || contradictsProvider !== true) ? report.state : undefined;
 }
 
 /** A provider can be wrong, so its word counts only once the machine's silence is confirmed. */
 export function isGone(machine: Presence): boolean {
-  const { destroyed, unlisted, power } = machine;
-  const isMissing = power === undefined ? unlisted === true : confirmedPower(machine) === 'absent';
+  const { destroyed, unlisted, power, history } = machine;
+  const isMissing = power === undefined ? unlisted === true && history.contradictsProvider !== true : confirmedPower(machine) === 'absent';
   return destroyed ?? (isMissing && hasOutage(machine, 'silence'));
 }

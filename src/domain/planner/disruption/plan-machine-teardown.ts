@@ -30,7 +30,7 @@ function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
   if (!hasConfig(machine)) {
     return 'NeverConfigured';
   }
-  if (contact === 'maintenance' && !mayStillInstall(now, machine)) {
+  if (contact === 'maintenance' && !mayStillInstall(now, machine, requestedAt)) {
     return 'ResetConfirmed';
   }
   const triedMs = resetTriedMs(machine, requestedAt);
@@ -69,13 +69,13 @@ export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boo
   return end !== 'reset' && end !== WAITING;
 }
 
-/** A machine that just accepted a config can still look like maintenance mode before it installs. */
-function mayStillInstall(now: Date, { configAppliedAt, resetSentAt }: MachineView): boolean {
-  return (
-    resetSentAt === undefined &&
-    configAppliedAt !== undefined &&
-    now.getTime() - configAppliedAt.getTime() < CONFIG_SETTLE_MS
-  );
+/**
+ * A machine that just accepted a config can still look like maintenance mode before it installs. If its answer was lost,
+ * the config was sent at some time before the teardown began.
+ */
+function mayStillInstall(now: Date, machine: MachineView, requestedAt: Date): boolean {
+  const { configSent, configAppliedAt: sentAt = configSent && requestedAt, resetSentAt } = machine;
+  return resetSentAt === undefined && sentAt !== undefined && now.getTime() - sentAt.getTime() < CONFIG_SETTLE_MS;
 }
 
 /** Plans a machine's next teardown step. `requestedAt` is when its removal or the cluster's teardown began. */

@@ -68,7 +68,8 @@ function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribut
   return unnamedWorkers(snapshot, set).map((m) => {
     // A listed worker's removal time is not recorded, so its reset deadline counts from when it became unreachable.
     const downSince = m.facts?.contact === 'unreachable' ? m.history.outages?.talos?.since : undefined;
-    const end = planMachineTeardown(snapshot, m, undefined, downSince ?? snapshot.now);
+    const since = downSince ?? (m.facts?.contact === 'maintenance' ? m.firstSeenAt : snapshot.now);
+    const end = planMachineTeardown(snapshot, m, undefined, since);
     // A listed worker's removal time is not recorded, so its drain does not wait for an unavailable API server.
     return withNodeCleanup(snapshot, m, withDrain(snapshot, m, new Date(0), end));
   });
