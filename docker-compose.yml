@@ -97,6 +97,8 @@ services:
     image: postgres:18
     restart: unless-stopped
     networks: [quorate]
+    # The servers can open 144 connections: docs/how-to/sizing.md.
+    command: [postgres, -c, max_connections=200]
     environment:
       POSTGRES_DB: quorate
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?}

@@ -28,6 +28,9 @@ import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { Metrics } from '../platform/metrics/metrics';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
+import { SharedRates } from '../modules/access/shared-rates';
+import { connectSharedRates } from './connect-shared-rates';
+import { budgetName } from './connection-budget';
 import { secretKeys } from './secret-keys';
 import { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/prisma-installation.repository';
 import { checkExampleCredentials } from './example-credentials';
@@ -57,11 +60,12 @@ const providers: Provider[] = [
   {
     provide: SystemPrisma,
     inject: [Config],
-    useFactory: ({ values }: Config) =>
+    useFactory: (config: Config) =>
       new SystemPrisma({
-        url: values.DATABASE_SYSTEM_URL,
-        poolSize: values.DATABASE_POOL,
-        prepares: !hasPooler(values),
+        url: config.values.DATABASE_SYSTEM_URL,
+        applicationName: budgetName(config),
+        poolSize: config.values.DATABASE_POOL,
+        prepares: !hasPooler(config.values),
       }),
   },
   {
@@ -70,6 +74,7 @@ const providers: Provider[] = [
     useFactory: (prisma: AppPrisma) => new PrismaTenantUnitOfWork(prisma),
   },
   { provide: ClientIdentities, useFactory: () => new ClientIdentities(now) },
+  { provide: SharedRates, inject: [Config, Lifecycle], useFactory: connectSharedRates },
   { provide: Outbox, useClass: PrismaOutbox },
   { provide: AuditLog, useClass: PrismaAuditLog },
   {

@@ -3,9 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { awaitDatabase } from '../../src/app/await-database';
+import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { loadConfig } from '../../src/platform/config/config';
+import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
-import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+import { createTestApi, managedTemplate, startApi, type TestApi } from '../support/api';
 import { until } from '../support/simulated-cloud';
 import { doctor } from '../support/doctor';
 import { freePort } from '../support/free-port';
@@ -49,6 +51,19 @@ it.each([
   expect(report).toMatch(expected);
   expect(report).toContain('did not pass');
   expect(report).not.toContain('hunter2');
+});
+
+it('with a server whose pools exceed max_connections it warns with both numbers', async () => {
+  const large = await startApi(api.database, { SECRETS_KEY, DATABASE_POOL: '100' });
+  await Promise.all([api.app, large, large].map((app) => app.get(SystemPrisma).tenant.count()));
+  const report = await doctor(env);
+  await large.get(Lifecycle).stop();
+  await large.close();
+  // Both have every role and the PostgreSQL queue: 4 × 8 + 19, and 4 × 100 + 19.
+  expect(report).toMatch(
+    /^warn {2}connections: .*servers \(2\) can open 470 .* allows 297\. Raise max_connections.*$/,
+  );
+  await until('its connections have ended', async () => (await doctor(env)) === '');
 });
 
 it('without a backup store it warns that clusters could be lost, and fails no check', async () => {

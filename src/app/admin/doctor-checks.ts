@@ -11,6 +11,7 @@ import { ConfigError, type ConfigValues } from '../../platform/config/config';
 import { newId } from '../../platform/ids';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { storeOf } from '../backup-parts';
+import { checkConnectionBudget } from '../connection-budget';
 import { activeExampleTokens, exampleSettings } from '../example-credentials';
 import { secretKeys } from '../secret-keys';
 import { findRegisteredNodes } from './check-registered-nodes';
@@ -42,6 +43,13 @@ export const doctorChecks = (
     needs: 'DATABASE_URL',
     fix: 'Check all database URLs, including the direct ones.',
     run: () => checkPooling(values),
+  },
+  {
+    name: 'connections',
+    needs: 'DATABASE_SYSTEM_URL',
+    fix: CONNECTION_FIX,
+    warns: true,
+    run: () => checkConnectionBudget(values),
   },
   { name: 'schema', needs: 'DATABASE_SYSTEM_URL', fix: CONNECTION_FIX, run: () => checkSchema(values) },
   { name: 'secrets', needs: 'schema', fix: CONNECTION_FIX, run: () => checkSecrets(values) },

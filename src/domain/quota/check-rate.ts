@@ -23,13 +23,29 @@ export interface RateVerdict {
   readonly waitMs: number;
 }
 
-/** `perSecond` is the read rate. An undefined `before` is a full bucket. */
+export interface Rate {
+  readonly perSecond: number;
+  /** The size of the bucket. */
+  readonly limit: number;
+}
+
+interface RateTerms {
+  /** The rate of reads. */
+  readonly perSecond: number;
+  readonly routeClass: RouteClass;
+}
+
+export function rateOf(terms: RateTerms): Rate {
+  const perSecond = terms.perSecond * SHARE[terms.routeClass];
+  return { perSecond, limit: Math.max(1, Math.floor(perSecond * BURST_SECONDS)) };
+}
+
+/** An undefined `before` is a full bucket. */
 export function checkRate(
   before: Bucket | undefined,
-  { perSecond, routeClass, now }: { perSecond: number; routeClass: RouteClass; now: number },
+  { now, ...terms }: RateTerms & { readonly now: number },
 ): RateVerdict {
-  const rate = perSecond * SHARE[routeClass];
-  const limit = Math.max(1, Math.floor(rate * BURST_SECONDS));
+  const { perSecond: rate, limit } = rateOf(terms);
   const filled = before === undefined ? limit : before.left + ((now - before.at) / 1000) * rate;
   const held = Math.min(limit, filled);
   const allowed = held >= 1;

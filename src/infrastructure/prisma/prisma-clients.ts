@@ -7,6 +7,7 @@ import { statementNames } from './statement-names';
 interface Options {
   readonly url: string;
   readonly poolSize: number;
+  readonly applicationName?: string;
   readonly silenceMs?: number;
   /** Whether the client keeps prepared statements, which a transaction pooler may not support. */
   readonly prepares?: boolean;
@@ -16,13 +17,13 @@ interface Options {
 const IN_UTC = '-c TimeZone=UTC';
 /** A timeout for idle transactions, so that a hung process cannot hold row locks forever. */
 const IDLE_TX_TIMEOUT = '-c idle_in_transaction_session_timeout=30s';
-const adapter = ({ url, poolSize, silenceMs, prepares }: Options) =>
+const adapter = ({ url, poolSize, silenceMs, prepares, applicationName = 'quorate' }: Options) =>
   new PrismaPg(
     {
       connectionString: url,
       max: poolSize,
       idleTimeoutMillis: POOL_IDLE_MS,
-      application_name: 'quorate',
+      application_name: applicationName,
       options: `${IN_UTC} ${IDLE_TX_TIMEOUT}`,
       onConnect: endSilentConnections(silenceMs),
     },

@@ -36,7 +36,7 @@ export class AccessGuard implements CanActivate {
     if (route.access === 'public') {
       // A sign-in request may carry an expired session cookie, so ignore it.
       const credential = route.method === 'POST' ? undefined : this.credentials.read(request);
-      this.anonymousRates.countVisit(request.ip, credential);
+      await this.anonymousRates.countVisit(request.ip, credential);
       return true;
     }
     const credential = this.credentials.read(request);
@@ -44,7 +44,7 @@ export class AccessGuard implements CanActivate {
       this.authenticator.authenticate(credential),
     );
     const reply = context.switchToHttp().getResponse<FastifyReply>();
-    this.rates.count(
+    await this.rates.count(
       caller.tenantId,
       route.method === 'GET' ? 'read' : 'write',
       (headers) => void reply.headers(headers),

@@ -1,19 +1,17 @@
-import { Injectable } from '@nestjs/common';
-import { checkRate, type RateVerdict } from '../../domain/quota/check-rate';
+import { Inject, Injectable } from '@nestjs/common';
+import type { RateVerdict } from '../../domain/quota/check-rate';
 import { sourceOf } from '../../domain/quota/source-of';
 import { DomainError } from '../../domain/shared/errors';
 import { BoundedCache } from '../../platform/bounded-cache';
 import { Config } from '../../platform/config/config';
 import { hashToken } from './api-token';
 import type { Credential } from './credential';
+import { RateBuckets } from './rate-buckets';
+import { SharedRates } from './shared-rates';
 
 const now = (): number => performance.now();
 const ENTRIES = 20_000;
-/** How long a rate limit bucket is cached: much longer than it takes to refill. */
-const REMEMBERED_MS = 60_000;
 const TRUSTED_MS = 10 * 60_000;
-
-const HELD = { maxEntries: ENTRIES, maxAgeMs: REMEMBERED_MS, now };
 
 /**
  * Limits requests without valid credentials per address, because each costs a database or identity provider lookup. Recently
@@ -21,20 +19,23 @@ const HELD = { maxEntries: ENTRIES, maxAgeMs: REMEMBERED_MS, now };
  */
 @Injectable()
 export class AnonymousRates {
-  private readonly failures = new BoundedCache<RateVerdict['bucket']>(HELD);
-  private readonly visits = new BoundedCache<RateVerdict['bucket']>(HELD);
+  private readonly failures: RateBuckets;
+  private readonly visits: RateBuckets;
   private readonly trusted = new BoundedCache<true>({ maxEntries: ENTRIES, maxAgeMs: TRUSTED_MS, now });
 
-  constructor(private readonly config: Config) {}
+  constructor(
+    private readonly config: Config,
+    @Inject(SharedRates) shared: SharedRates | undefined,
+  ) {
+    this.failures = new RateBuckets('failure', config.values.REQUESTS_PER_SECOND, shared);
+    this.visits = new RateBuckets('visit', config.values.REQUESTS_PER_SECOND, shared);
+  }
 
   /** Counts a request to a public route. Throws RATE_LIMITED. */
-  countVisit(address: string, credential: Credential | undefined): void {
+  async countVisit(address: string, credential: Credential | undefined): Promise<void> {
     const isTrusted = this.trusted.get(keyOf(credential)) !== undefined;
     if (this.config.values.REQUESTS_PER_SECOND > 0 && !isTrusted) {
-      const source = sourceOf(address);
-      const verdict = this.evaluate(this.visits.get(source));
-      refuseFlood(verdict);
-      this.visits.set(source, verdict.bucket);
+      refuseFlood(await this.visits.take(sourceOf(address), 'write'));
     }
   }
 
@@ -48,41 +49,29 @@ export class AnonymousRates {
     const isTrusted = this.trusted.get(key) !== undefined;
     if (!isTrusted) {
       // Count the request before the lookup, or a whole burst would reach the database.
-      refuseFlood(this.countFailure(source));
+      refuseFlood(await this.failures.take(source, 'write'));
     }
     try {
       const caller = await enter();
       this.trusted.set(key, true);
-      this.takeBack(source, isTrusted);
+      await this.takeBack(source, isTrusted);
       return caller;
     } catch (error) {
       if (!(error instanceof DomainError && error.kind === 'unauthenticated')) {
-        this.takeBack(source, isTrusted);
+        await this.takeBack(source, isTrusted);
       } else if (isTrusted) {
         this.trusted.delete(key);
-        this.countFailure(source);
+        await this.failures.take(source, 'write');
       }
       throw error;
     }
   }
 
-  private countFailure(source: string): RateVerdict {
-    const verdict = this.evaluate(this.failures.get(source));
-    this.failures.set(source, verdict.bucket);
-    return verdict;
-  }
-
   /** Refunds a request that was counted as a failure. */
-  private takeBack(source: string, isTrusted: boolean): void {
-    const bucket = this.failures.get(source);
-    if (bucket !== undefined && !isTrusted) {
-      this.failures.set(source, { ...bucket, left: bucket.left + 1 });
+  private async takeBack(source: string, isTrusted: boolean): Promise<void> {
+    if (!isTrusted) {
+      await this.failures.refund(source, 'write');
     }
-  }
-
-  private evaluate(before: RateVerdict['bucket'] | undefined): RateVerdict {
-    const perSecond = this.config.values.REQUESTS_PER_SECOND;
-    return checkRate(before, { perSecond, routeClass: 'write', now: now() });
   }
 }
 

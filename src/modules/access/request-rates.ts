@@ -1,41 +1,35 @@
-import { Injectable } from '@nestjs/common';
-import { checkRate, type Bucket, type RouteClass } from '../../domain/quota/check-rate';
+import { Inject, Injectable } from '@nestjs/common';
+import type { RouteClass } from '../../domain/quota/check-rate';
 import { DomainError } from '../../domain/shared/errors';
-import { BoundedCache } from '../../platform/bounded-cache';
 import { Config } from '../../platform/config/config';
-
-/** How long a rate limit bucket is cached: much longer than it takes to refill. */
-const REMEMBERED_MS = 60_000;
-const BUCKETS = 20_000;
+import { RateBuckets } from './rate-buckets';
+import { SharedRates } from './shared-rates';
 
 /** The `RateLimit-*` headers: the requests left in the burst, and the seconds until one more is allowed. */
 export type RateHeaders = Readonly<Record<string, string>>;
 
-/** Per-tenant rate limits. Each replica counts separately. */
+/** Per-tenant rate limits. */
 @Injectable()
 export class RequestRates {
-  private readonly buckets = new BoundedCache<Bucket>({
-    maxEntries: BUCKETS,
-    maxAgeMs: REMEMBERED_MS,
-    now: () => performance.now(),
-  });
+  private readonly buckets: RateBuckets;
 
-  constructor(private readonly config: Config) {}
+  constructor(
+    private readonly config: Config,
+    @Inject(SharedRates) shared: SharedRates | undefined,
+  ) {
+    this.buckets = new RateBuckets('tenant', config.values.REQUESTS_PER_SECOND, shared);
+  }
 
   /** Counts a request and passes the rate limit headers to `setHeaders`, even when it throws RATE_LIMITED. */
-  count(tenantId: string, routeClass: RouteClass, setHeaders: (headers: RateHeaders) => void): void {
-    const perSecond = this.config.values.REQUESTS_PER_SECOND;
-    if (perSecond === 0) {
+  async count(
+    tenantId: string,
+    routeClass: RouteClass,
+    setHeaders: (headers: RateHeaders) => void,
+  ): Promise<void> {
+    if (this.config.values.REQUESTS_PER_SECOND === 0) {
       return;
     }
-    const key = `${tenantId} ${routeClass}`;
-    const now = performance.now();
-    const { allowed, bucket, limit, waitMs } = checkRate(this.buckets.get(key), {
-      perSecond,
-      routeClass,
-      now,
-    });
-    this.buckets.set(key, bucket);
+    const { allowed, bucket, limit, waitMs } = await this.buckets.take(tenantId, routeClass);
     setHeaders({
       'ratelimit-limit': String(limit),
       'ratelimit-remaining': String(Math.floor(bucket.left)),

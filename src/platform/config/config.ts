@@ -250,7 +250,7 @@ export const ConfigSchema = z.object({
     .max(1_000_000)
     .default(100)
     .describe(
-      'Read limit per tenant and API process, with a 10-second burst. Writes get a fifth of it. 0 disables the limit.',
+      'Read limit per tenant, with a 10-second burst. Writes get a fifth of it. Without Redis, each API process counts alone. 0 disables the limit.',
     ),
   TRUSTED_PROXIES: networks.describe('Comma-separated CIDRs whose `X-Forwarded-For` is trusted.'),
   ALLOW_PRERELEASES: flag
