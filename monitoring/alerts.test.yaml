@@ -107,6 +107,30 @@ tests:
           - { labels: '{alertname="QuorateProcessBusy", severity="ticket"}', value: 1 }
           - { labels: '{alertname="QuorateApiSlow", severity="ticket", method="GET"}', value: 1 }
 
+  - name: few gateway ports, a link role without replicas, lost peers and an old certificate each raise an alert
+    interval: 1m
+    input_series:
+      - { series: 'quorate_signal_clusters{signal="stuck"}', values: '0x60' }
+      - { series: 'quorate_gateway_ports{state="assigned"}', values: '32x20 33x40' }
+      - { series: 'quorate_gateway_ports{state="free"}', values: '8x20 7x40' }
+      - { series: 'quorate_link_replicas{state="active"}', values: '1x40 0x20' }
+      - { series: 'quorate_link_replicas{state="standby"}', values: '1x20 0x40' }
+      - { series: 'quorate_link_peers{state="Connected",instance="a"}', values: '10x10 0x50' }
+      - { series: 'quorate_link_peers{state="Connected",instance="b"}', values: '0x10 10x29 4x20' }
+      - { series: 'quorate_link_certificate_expiry_timestamp_seconds', values: '1210800x60' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 19m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - { labels: '{alertname="QuorateGatewayPortsLow", severity="ticket"}', value: 1 }
+          - { labels: '{alertname="QuorateLinkDown", severity="page"}', value: 1 }
+          - { labels: '{alertname="QuorateLinkStandbyMissing", severity="ticket"}', value: 1 }
+          - { labels: '{alertname="QuorateLinkPeersDown", severity="page"}', value: 1 }
+          - { labels: '{alertname="QuorateLinkCertificateExpires", severity="ticket"}', value: 1 }
+
   - name: errors page while they use up the budget fast, and no longer
     interval: 1m
     input_series:

@@ -32,6 +32,40 @@ groups:
         labels: { severity: ticket }
         annotations: { summary: '{{ $value }} operations failed in the last 24 hours (over 5%)' }
 
+  - name: quorate-network
+    rules:
+      - alert: QuorateGatewayPortsLow
+        # An installation without gateway ports has none to run out of.
+        expr: max(quorate_gateway_ports{state="free"}) < 0.25 * max(quorate_gateway_ports{state="assigned"})
+        for: 5m
+        labels: { severity: ticket }
+        annotations: { summary: 'Only {{ $value }} gateway ports are free' }
+      - alert: QuorateLinkDown
+        expr: max(quorate_link_replicas{state="active"}) == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          { summary: 'No link replica is active; pods on linked workers are evicted after about 6 minutes' }
+      - alert: QuorateLinkStandbyMissing
+        expr: max(quorate_link_replicas{state="standby"}) == 0 and max(max_over_time(quorate_link_replicas{state="standby"}[1d])) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations: { summary: 'The link role has lost its last standby' }
+      - alert: QuorateLinkPeersDown
+        # Compared with 15 minutes ago, because tenants leave machines switched off.
+        expr: |
+          max(quorate_link_peers{state="Connected"}) < 0.5 * max(quorate_link_peers{state="Connected"} offset 15m)
+          and on () max(quorate_link_peers{state="Connected"} offset 15m) >= 4
+        for: 2m
+        labels: { severity: page }
+        annotations: { summary: 'Over half of the linked machines have disconnected; {{ $value }} are left' }
+      - alert: QuorateLinkCertificateExpires
+        expr: min(quorate_link_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          { summary: 'The certificate of the link role expires in {{ $value | humanizeDuration }}' }
+
   - name: quorate-workers
     rules:
       - alert: QuorateFleetUnseen

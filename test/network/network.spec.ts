@@ -2,6 +2,7 @@
 import { DEFAULT_CHECK_IMAGE } from '../../src/domain/checks/check-job';
 import { KONNECTIVITY_IMAGES as IMAGES } from '../../src/domain/konnectivity/konnectivity';
 import { LINK_NETWORK, LINK_PORTS, LINK_SERVER } from '../../src/domain/link/link-addresses';
+import { describeLinkFailover } from './link-failover';
 import { startCloud } from './support/cloud';
 import { Cluster } from './support/cluster';
 import { eventually, hasTimedOut } from './support/eventually';
@@ -239,6 +240,8 @@ describe.each(checked)('a workload with $name control-plane nodes', (cluster) =>
 );
 
 if (IS_LONG) {
+  describe('link failover', () => describeLinkFailover(clusters, () => platform));
+
   describe('a workload with registered control-plane nodes', () =>
     describeBrokenPaths(registered, () => platform));
 

@@ -7,10 +7,18 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
+# Derives every name, and turns on linking. It needs three DNS records: DOMAIN, machines.DOMAIN and *.DOMAIN.
+domain: ''
+
+# With an issuer, such as { name: letsencrypt, kind: ClusterIssuer }, cert-manager provides each certificate
+# that no tlsSecret names.
+certManager:
+  issuerRef: {}
+
 # Every key becomes a setting of every role. It needs DATABASE_URL, DATABASE_SYSTEM_URL and SECRETS_KEY.
 existingSecret: quorate
 
-# Settings that are not secret: docs/reference/settings.md.
+# Settings that are not secret: docs/reference/settings.md. They override those that `domain` derives.
 # LINK_URL adds the link role, and EMBEDDED_DISCOVERY_URL adds the discovery role.
 settings: {}
 
@@ -20,8 +28,9 @@ extraEnvFrom: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# Each cluster needs one gateway port. The gateway's Service lists them all.
-clusterPorts: { first: 20000, count: 100 }
+# A cluster needs one gateway port if its tenant has machines that are not linked. The gateway's Service lists them all.
+# Without `count`, a new release gets none with `domain` and 40 without, and an upgrade keeps what the release has.
+clusterPorts: { first: 20000 }
 
 migration:
   # Holds the database owner's URL and the first tokens. No role can read it.
@@ -66,7 +75,13 @@ roles:
   talos-proxy: {}
   # tlsSecret names a kubernetes.io/tls Secret. Without it, terminate TLS in a proxy.
   discovery: { tlsSecret: '' }
-  link: { tlsSecret: '', replicas: 1 }
+  # One link replica is active, and the others stand by.
+  link: { tlsSecret: '', replicas: 2 }
+
+# With `domain`: the load balancer at machines.DOMAIN, for the link, providers and talos-proxy roles.
+machinesService:
+  annotations: {}
+  spec: {}
 
 # Moves WireGuard's UDP port from the link role's Service to its own. Set settings.LINK_WIREGUARD_ADDRESS to its address.
 wireguardService:

@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { DiffTarget } from '@prisma/schema-engine-wasm';
 import { errorMessage } from '../messages';
 import { PACKAGE_ROOT } from '../paths';
+import { checkGatewayPorts } from './check-gateway-ports';
 import { migrate, setLogins } from './migrate';
 import { startPostgres } from './postgres';
 import { filters, readMigrations, readSchema, withEngine } from './schema-engine';
@@ -75,7 +76,7 @@ async function withAnyDatabase(work: (url: string) => Promise<void>): Promise<vo
   }
 }
 
-const COMMANDS: Record<string, (argument?: string) => Promise<void>> = {
+const COMMANDS: Record<string, (...args: readonly string[]) => Promise<void>> = {
   new: (name) => createMigration(ownerUrl(), name),
   deploy: async () => console.log('applied', await migrate(ownerUrl())),
   logins: () =>
@@ -83,6 +84,7 @@ const COMMANDS: Record<string, (argument?: string) => Promise<void>> = {
       quorate_app: password('quorate_app', 'QUORATE_APP_PASSWORD'),
       quorate_system: password('quorate_system', 'QUORATE_SYSTEM_PASSWORD'),
     }),
+  ports: (first, count) => checkGatewayPorts(ownerUrl(), Number(first), Number(count)),
   status: async () => {
     const input = { migrationsList: readMigrations(), optInToShadowDatabase: true, filters };
     console.log(
@@ -97,10 +99,10 @@ const COMMANDS: Record<string, (argument?: string) => Promise<void>> = {
     diff(process.env.DATABASE_URL ?? 'postgresql://offline@127.0.0.1:1/none', { tag: 'empty' }, 'sql'),
 };
 
-export async function runDbCommand([name = '', argument]: readonly string[]): Promise<never> {
+export async function runDbCommand([name = '', ...args]: readonly string[]): Promise<never> {
   const command = COMMANDS[name] ?? usageError(`expected one of ${Object.keys(COMMANDS).join(', ')}`);
   try {
-    await command(argument);
+    await command(...args);
   } catch (error) {
     console.error(`db: ${name} failed: ${errorMessage(error)}`);
     process.exitCode = 1;

@@ -1,12 +1,15 @@
 import { randomBytes } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
 import type { Server } from 'node:net';
 import path from 'node:path';
 import { Client } from 'pg';
 import { parseAllDocuments } from 'yaml';
+import { checkGatewayPorts } from '../../../src/embedded/database/check-gateway-ports';
 import { createTestDatabase, type TestDatabase } from '../../support/database';
+import { exposePostgres } from '../../support/expose-postgres';
 import { until } from '../../support/simulated-cloud';
 import { CHART, ROOT, run, type HostCluster } from './host-cluster';
-import { exposePostgres, PodProcess, type Container, type Secrets } from './pod-process';
+import { PodProcess, type Container, type Secrets } from './pod-process';
 
 interface Workload {
   metadata: { name: string };
@@ -15,7 +18,12 @@ interface Workload {
 }
 
 interface Service {
-  spec: { selector: Record<string, string>; ports: { targetPort: number; protocol: string }[] };
+  kind: string;
+  spec: {
+    type?: string;
+    selector: Record<string, string>;
+    ports: { targetPort: number; protocol: string }[];
+  };
 }
 
 const ROLES = ['api', 'discovery', 'kube-gateway', 'link', 'providers', 'talos-proxy', 'worker'];
@@ -27,7 +35,7 @@ const OPERATOR_TOKEN = token('qt');
 const SECRETS_KEY = randomBytes(32).toString('base64');
 const METRICS_TOKEN = token('metrics');
 
-function secretsFor({ files, server }: HostCluster, database: TestDatabase): Secrets {
+function secretsFor({ files }: HostCluster, database: TestDatabase): Secrets {
   const socket = `?host=${files.dir}`;
   return {
     quorate: {
@@ -46,7 +54,6 @@ function secretsFor({ files, server }: HostCluster, database: TestDatabase): Sec
       DEMO_PROVIDER_JOIN_TOKEN: token('qj'),
     },
     extra: { METRICS_TOKEN },
-    tls: { 'tls.crt': server.secrets.certs.k8s.crt, 'tls.key': server.secrets.certs.k8s.key },
   };
 }
 
@@ -78,7 +85,9 @@ export function describeValues(cluster: HostCluster): void {
   });
 
   it.each([
-    ['roles.link.replicas=2', /link.replicas/],
+    ['domain=https://example.com', /domain/],
+    ['domain=example.com,settings.LINK_URL=null', /set certManager.issuerRef or roles.link.tlsSecret/],
+    ['domain=example.com,machinesService.spec.externalTrafficPolicy=Local', /cannot be Local/],
     ['roles.api.replica=2', /replica.* not allowed/],
     ['settings.HTTP_PORT=80', /HTTP_PORT is set by the chart/],
     ['settings.SECRETS_KEY=a', /move it to existingSecret/],
@@ -87,6 +96,31 @@ export function describeValues(cluster: HostCluster): void {
     ['kubevirt.namespace=quorate', /must differ/],
   ])('reject %s', async (value, message) => {
     await expect(cluster.helm('template', CHART, ...VALUES, '--set', value)).rejects.toThrow(message);
+  });
+
+  const render = async (...flags: string[]): Promise<Service[]> =>
+    parseAllDocuments((await cluster.helm('template', 'quorate', CHART, ...flags)).stdout).flatMap(
+      (document) => (document.toJS() as Service | null) ?? [],
+    );
+  const portCounts = (objects: Service[]): number[] =>
+    objects.filter(({ kind }) => kind === 'Service').map(({ spec }) => spec.ports.length);
+
+  it('by default give no Service more than 41 ports, and keep 101 in an upgrade that cannot read the release', async () => {
+    expect(Math.max(...portCounts(await render()))).toBe(41);
+    expect(Math.max(...portCounts(await render('--is-upgrade')))).toBe(101);
+  });
+
+  it("in the guide's example expose five ports and an Ingress, with two certificates", async () => {
+    const guide = readFileSync(path.join(ROOT, 'docs/how-to/kubernetes.md'), 'utf8');
+    const file = path.join(cluster.files.dir, 'production.yaml');
+    writeFileSync(file, /# production.yaml[^`]+/.exec(guide)?.[0] ?? '');
+    const objects = await render('--values', file);
+    expect(portCounts(objects.filter(({ spec }) => spec?.type === 'LoadBalancer'))).toEqual([1, 4]);
+    expect(objects.filter(({ kind }) => kind === 'Certificate' || kind === 'Ingress')).toMatchObject([
+      { spec: { tls: [{ hosts: ['quorate.example.com'], secretName: 'quorate-api-tls' }] } },
+      { spec: { dnsNames: ['quorate.example.com'], secretName: 'quorate-api-tls' } },
+      { spec: { dnsNames: ['machines.quorate.example.com'], secretName: 'quorate-link-tls' } },
+    ]);
   });
 
   it('with LISTEN_HOST=:: make every role listen on IPv6', async () => {
@@ -133,19 +167,21 @@ export function describeRelease(cluster: HostCluster): void {
     return stderr.split('\n').filter((line) => line.includes('PodSecurity'));
   };
 
-  const tenants = async (): Promise<object[]> => {
+  const query = async (text: string): Promise<object[]> => {
     const sql = new Client(database.adminUrl);
     await sql.connect();
-    return (
-      await sql.query<object>('SELECT name, profile FROM tenants ORDER BY name').finally(() => sql.end())
-    ).rows;
+    return (await sql.query<object>(text).finally(() => sql.end())).rows;
   };
+  const tenants = (): Promise<object[]> => query('SELECT name, profile FROM tenants ORDER BY name');
 
   beforeAll(async () => {
     database = await createTestDatabase('template0');
     postgres = await exposePostgres(database.adminUrl, cluster.files.dir);
     secrets = secretsFor(cluster, database);
     await cluster.namespace('quorate', { 'pod-security.kubernetes.io/warn': 'restricted' });
+    const { crt, key } = cluster.server.secrets.certs.k8s;
+    writeFileSync(path.join(cluster.files.dir, 'tls.crt'), crt);
+    writeFileSync(path.join(cluster.files.dir, 'tls.key'), key);
     await cluster.namespace('quorate-machines');
     await cluster.define('monitoring.coreos.com/v1', 'ServiceMonitor');
   });
@@ -155,26 +191,56 @@ export function describeRelease(cluster: HostCluster): void {
   });
 
   it('installs on an empty database within Pod Security restricted', async () => {
-    expect(await release('install', '--set=settings.LINK_URL=')).toEqual([]);
+    expect(await release('install', '--set=settings.LINK_URL=,clusterPorts.count=2')).toEqual([]);
     expect(await cluster.get(`${DEPLOYMENTS}/quorate-link`)).toBeUndefined();
     expect(await tenants()).toEqual([{ name: 'platform', profile: 'production' }]);
   }, 300_000);
 
-  it('upgrades, and only the link role needs privileges', async () => {
+  it('upgrades with its two gateway ports, and only the link role needs privileges', async () => {
     expect(
       await release('upgrade', '--set=image.tag=next,roles.worker.replicas=0,migration.demoTenant=true'),
     ).toEqual([expect.stringMatching(/link.*NET_ADMIN/)]);
     const replicas = ROLES.map((role) => cluster.get(`${DEPLOYMENTS}/quorate-${role}`, 'spec.replicas'));
-    expect(await Promise.all(replicas)).toEqual([2, 2, 2, 1, 2, 2, 0]);
-    expect(await cluster.items('/apis/policy/v1/namespaces/quorate/poddisruptionbudgets')).toHaveLength(5);
+    expect(await Promise.all(replicas)).toEqual([2, 2, 2, 2, 2, 2, 0]);
+    expect(
+      await cluster.get('/api/v1/namespaces/quorate/services/quorate-kube-gateway', 'spec.ports'),
+    ).toHaveLength(3);
+    expect(await cluster.items('/apis/policy/v1/namespaces/quorate/poddisruptionbudgets')).toHaveLength(6);
   }, 300_000);
+
+  it("with the link role's permissions, a replica moves the serving label to its own pod", async () => {
+    const pods = '/api/v1/namespaces/quorate/pods';
+    const { admin } = cluster.server;
+    for (const [name, serving] of Object.entries({ 1: 'true', 2: 'false' })) {
+      const labels = { 'app.kubernetes.io/component': 'link', 'quorate.dev/serving': serving };
+      const spec = { serviceAccountName: 'quorate-server', containers: [{ name: 'link', image: 'link' }] };
+      await admin.call('POST', pods, { metadata: { name, labels }, spec });
+      await admin.call('PATCH', `${pods}/${name}/status`, { status: { podIP: `192.0.2.${name}` } });
+    }
+    const account = 'system:serviceaccount:quorate:quorate-server';
+    const env = { KUBECONFIG: await cluster.kubeconfig(account, 'system:serviceaccounts', 'quorate') };
+    const claim = `new (require('./dist/infrastructure/kubernetes/serving-label').ServingLabel)('app.kubernetes.io/component=link', '192.0.2.2').claim()`;
+    await run(process.execPath, ['--eval', claim], { cwd: ROOT, env });
+    const items = await cluster.items<{ metadata: { labels: Record<string, string> } }>(pods);
+    expect(items.map(({ metadata }) => metadata.labels['quorate.dev/serving'])).toEqual(['false', 'true']);
+  });
+
+  it('refuses a default range that lacks the port of a stored cluster, and names the count to set', async () => {
+    await query(`INSERT INTO clusters (id, tenant_id, name, spec, template_text, created_with_talos, endpoint_host, gateway_port)
+      SELECT gen_random_uuid(), id, 'old', '{}', '', '1.13.9', 'old.test', 20040 FROM tenants LIMIT 1`);
+    await expect(checkGatewayPorts(database.adminUrl, 20_000, 40)).rejects.toThrow(
+      'clusterPorts.count to at least 41',
+    );
+    await expect(checkGatewayPorts(database.adminUrl, 20_000, 41)).resolves.toBeUndefined();
+    await query('DELETE FROM clusters');
+  });
 
   it.each(ROLES)('starts %s, which passes its probes and listens behind its Services', async (role) => {
     const [container] = (await cluster.get(
       `${DEPLOYMENTS}/quorate-${role}`,
       'spec.template.spec.containers',
     )) as [Container];
-    const pod = new PodProcess(container, secrets);
+    const pod = new PodProcess(container, secrets, cluster.files.dir);
     const get = (url: string, bearer: string): Promise<string> =>
       pod.get({ path: url, port: 'http' }, '--oauth2-bearer', bearer);
     try {

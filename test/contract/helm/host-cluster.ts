@@ -15,7 +15,7 @@ export class HostCluster extends TestCluster {
   readonly files = temporaryDirectory();
 
   /** Returns the file's path. */
-  async kubeconfig(name: string, group: string): Promise<string> {
+  async kubeconfig(name: string, group: string, namespace?: string): Promise<string> {
     const { crt, key } = this.server.secrets.certs.k8s;
     const { certPem, keyPem } = await issueClientCertificate({ certPem: crt, keyPem: key }, name, group);
     const cluster = { server: `https://${this.server.endpoint}`, 'certificate-authority-data': btoa(crt) };
@@ -24,7 +24,7 @@ export class HostCluster extends TestCluster {
     const config = {
       clusters: [{ name, cluster }],
       users: [{ name, user }],
-      contexts: [{ name, context: { cluster: name, user: name } }],
+      contexts: [{ name, context: { cluster: name, user: name, namespace } }],
       'current-context': name,
     };
     writeFileSync(file, JSON.stringify(config), { mode: 0o600 });

@@ -1,7 +1,4 @@
 /** Runs a container's command and environment as a process in its own network namespace, which has only loopback. */
-import { once } from 'node:events';
-import { connect, createServer, type Server } from 'node:net';
-import { pipeline } from 'node:stream';
 import { SupervisedProcess } from '../../../src/platform/supervised-process';
 import { ROOT, run } from './host-cluster';
 
@@ -34,16 +31,6 @@ export function environmentOf(container: Container, secrets: Secrets): Record<st
   return env;
 }
 
-/** A Unix socket crosses network namespaces. */
-export async function exposePostgres(url: string, directory: string): Promise<Server> {
-  const { hostname, port } = new URL(url);
-  const server = createServer((socket) =>
-    pipeline(socket, connect(Number(port), hostname), socket, () => undefined),
-  );
-  await once(server.listen(`${directory}/.s.PGSQL.${port}`), 'listening');
-  return server;
-}
-
 export class PodProcess {
   /** The first line is the process ID. */
   readonly output: string[] = [];
@@ -52,12 +39,17 @@ export class PodProcess {
   constructor(
     private readonly container: Container,
     secrets: Secrets,
+    /** Stands in for the mounted certificate. */
+    tlsDirectory: string = '',
   ) {
+    const env = Object.entries(environmentOf(container, secrets)).map(
+      ([name, value]) => [name, value?.replace('/etc/quorate-tls', tlsDirectory)] as const,
+    );
     const command = ['unshare', '--net', '--mount', 'sh', '-ec', ENTER, 'sh', ...container.command];
     this.process = new SupervisedProcess(
       command,
       (line) => this.output.push(line),
-      environmentOf(container, secrets),
+      Object.fromEntries(env),
       ROOT,
     );
   }

@@ -5,7 +5,6 @@ settings:
   EMBEDDED_DISCOVERY_URL: https://localhost/
   KEY_POOL_SIZE: 1
   BACKUP_DRILLS: false
-clusterPorts: { count: 2 }
 extraEnv: [{ name: LOG_LEVEL, value: warn }]
 extraEnvFrom: [{ secretRef: { name: extra } }]
 extraVolumes: [{ name: ca, secret: { secretName: tls } }]

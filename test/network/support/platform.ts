@@ -33,14 +33,19 @@ export class Platform {
     return new Platform(installation);
   }
 
-  /** With the settings of the main server. */
-  async startLink(): Promise<void> {
-    const { installation } = this;
-    const entries = readFileSync(`/proc/${String(installation.pidOf('server'))}/environ`, 'utf8').split('\0');
+  serverSettings(): NodeJS.ProcessEnv {
+    const entries = readFileSync(`/proc/${String(this.installation.pidOf('server'))}/environ`, 'utf8').split(
+      '\0',
+    );
     const settings = Object.fromEntries(
       entries.map((entry) => entry.split(/=(.*)/s, 2)),
     ) as NodeJS.ProcessEnv;
-    const env = { ...settings, NODE_CHANNEL_FD: undefined, ROLES: 'link', HTTP_PORT: String(LINK_HTTP_PORT) };
+    return { ...settings, NODE_CHANNEL_FD: undefined };
+  }
+
+  async startLink(): Promise<void> {
+    const { installation } = this;
+    const env = { ...this.serverSettings(), ROLES: 'link', HTTP_PORT: String(LINK_HTTP_PORT) };
     const log = `${installation.dir}/logs/link.log`;
     this.link = daemon([process.execPath, 'dist/main.js'], log, env);
     await until(

@@ -20,20 +20,61 @@ labels:
   app.kubernetes.io/managed-by: {{ (first .).Release.Service }}
 {{- end }}
 
-{{/* The enabled roles with their values and public port, as JSON. */}}
+{{/* The settings, with those that `domain` derives, as JSON. */}}
+{{- define "quorate.settings" -}}
+{{- $settings := dict }}
+{{- with .Values.domain }}
+{{- $settings = dict "PUBLIC_URL" (print "https://" .) "KUBE_GATEWAY_ADDRESS" (print "kube." . ":8443") "CLUSTER_DOMAIN" .
+  "LINK_URL" (print "https://machines." .) "TALOS_PROXY_ADDRESS" (print "machines." . ":50000") "PROVIDER_NAMES" (print "machines." .) }}
+{{- end }}
+{{- range $name, $value := .Values.settings }}{{ $_ := set $settings $name $value }}{{ end }}
+{{- toJson $settings }}
+{{- end }}
+
+{{- define "quorate.issuer" -}}
+{{ dig "issuerRef" "name" "" (.Values.certManager | default dict) }}
+{{- end }}
+
+{{/* The enabled roles with their values, ports and certificates, as JSON. */}}
 {{- define "quorate.roles" -}}
+{{- $settings := include "quorate.settings" . | fromJson }}
+{{- $urls := dict "link" $settings.LINK_URL "discovery" $settings.EMBEDDED_DISCOVERY_URL }}
 {{- $ports := dict "api" 8080 "providers" 8081 "worker" 0 "kube-gateway" 8443 "talos-proxy" 50000 }}
-{{- if .Values.settings.LINK_URL }}{{ $_ := set $ports "link" 8090 }}{{ end }}
-{{- if .Values.settings.EMBEDDED_DISCOVERY_URL }}{{ $_ := set $ports "discovery" 8093 }}{{ end }}
+{{- if $urls.link }}{{ $_ := set $ports "link" 8090 }}{{ end }}
+{{- if $urls.discovery }}{{ $_ := set $ports "discovery" 8093 }}{{ end }}
 {{- $roles := dict }}
 {{- range $name, $port := $ports }}
-{{- $_ := set $roles $name (mergeOverwrite (deepCopy $.Values.defaults) (get $.Values.roles $name | default dict) (dict "port" $port)) }}
+{{- $url := get $urls $name }}
+{{- $role := mergeOverwrite (deepCopy $.Values.defaults) (get $.Values.roles $name | default dict) (dict "port" $port "servicePort" $port "url" $url) }}
+{{- if and (hasPrefix "https:" $url) (not $role.tlsSecret) (include "quorate.issuer" $) }}
+{{- $role = merge (dict "tlsSecret" (printf "%s-%s-tls" (include "quorate.name" $) $name) "requestsCertificate" true) $role }}
+{{- end }}
+{{- if and $url $role.tlsSecret }}
+{{- /* Machines dial the port of the role's URL, unless a proxy terminates TLS. */}}
+{{- $_ := set $role "servicePort" (regexFind ":[0-9]+$" (urlParse $url).host | trimPrefix ":" | default "443" | int) }}
+{{- else if and $url (eq $name "link") (not $.Values.settings.LINK_URL) }}
+{{- fail "domain turns on linking, which needs a certificate: set certManager.issuerRef or roles.link.tlsSecret" }}
+{{- end }}
+{{- $_ := set $role "hasStandby" (and (eq $name "link") (gt (int $role.replicas) 1)) }}
+{{- $_ := set $roles $name $role }}
 {{- end }}
 {{- toJson $roles }}
 {{- end }}
 
+{{/* An upgrade keeps the number of ports that the release has. A dry run cannot read it, and assumes that of chart 0.2.0. */}}
+{{- define "quorate.clusterPortCount" -}}
+{{- $count := .Values.clusterPorts.count }}
+{{- if not (kindIs "invalid" $count) }}{{ int $count }}
+{{- else if not .Release.IsUpgrade }}{{ if .Values.domain }}0{{ else }}40{{ end }}
+{{- else }}
+{{- with lookup "v1" "Service" .Release.Namespace (printf "%s-kube-gateway" (include "quorate.name" .)) }}
+{{- regexFindAll "\"name\":\"cluster-" (toJson .spec.ports) -1 | len }}
+{{- else }}100{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "quorate.lastClusterPort" -}}
-{{ add .Values.clusterPorts.first .Values.clusterPorts.count -1 }}
+{{ add .Values.clusterPorts.first (include "quorate.clusterPortCount" .) -1 }}
 {{- end }}
 
 {{/* Takes (list settings fixed). Services and policies depend on the fixed ones. */}}

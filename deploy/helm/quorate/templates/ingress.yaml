@@ -1,5 +1,5 @@
 {{- if .Values.ingress.enabled }}
-{{- $host := (required "ingress.enabled needs settings.PUBLIC_URL" .Values.settings.PUBLIC_URL | urlParse).hostname }}
+{{- $host := (required "ingress.enabled needs domain or settings.PUBLIC_URL" (include "quorate.settings" . | fromJson).PUBLIC_URL | urlParse).hostname }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
@@ -9,7 +9,7 @@ spec:
   {{- with .Values.ingress.className }}
   ingressClassName: {{ quote . }}
   {{- end }}
-  {{- with .Values.ingress.tlsSecret }}
+  {{- with .Values.ingress.tlsSecret | default (and (include "quorate.issuer" .) (printf "%s-api-tls" (include "quorate.name" .))) }}
   tls:
     - { hosts: [{{ quote $host }}], secretName: {{ quote . }} }
   {{- end }}

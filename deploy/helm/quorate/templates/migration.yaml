@@ -27,6 +27,10 @@ spec:
             - sh
             - -ec
             - |
+              {{- if and (kindIs "invalid" .Values.clusterPorts.count) (not $restore.enabled) }}
+              {{- /* A tool that only renders the chart cannot know how many ports the release has. */}}
+              DATABASE_URL="$DATABASE_OWNER_URL" node tools/db.mjs ports {{ int .Values.clusterPorts.first }} {{ include "quorate.clusterPortCount" . }}
+              {{- end }}
               DATABASE_URL="$DATABASE_OWNER_URL" node tools/db.mjs deploy
               {{- if .Values.migration.setPasswords }}
               DATABASE_URL="$DATABASE_OWNER_URL" node tools/db.mjs logins
@@ -57,7 +61,7 @@ spec:
                 "demoToken":"$(DEMO_TOKEN)","demoProviderJoinToken":"$(DEMO_PROVIDER_JOIN_TOKEN)",
                 {{- end }}
                 "hiddenProviderJoinToken":"$(HIDDEN_PROVIDER_JOIN_TOKEN)"}
-            {{- include "quorate.env" (list .Values.settings dict) | indent 12 }}
+            {{- include "quorate.env" (list (include "quorate.settings" . | fromJson) dict) | indent 12 }}
             {{- include "quorate.items" .Values.extraEnv | nindent 12 }}
           volumeMounts:
             - { name: tmp, mountPath: /tmp }

@@ -19,7 +19,9 @@ spec:
     matchLabels: {{- include "quorate.selector" (list $ $name) | nindent 6 }}
   policyTypes: [Ingress{{ if $.Values.networkPolicy.egress }}, Egress{{ end }}]
   {{- with $.Values.networkPolicy.egress }}
-  egress: {{ append . (dict "to" (list $release)) | toJson }}
+  {{- /* The active link replica labels its pod through the API server, which no selector can name. */}}
+  {{- $apiServer := ternary (list (dict "ports" (list (dict "port" 443) (dict "port" 6443)))) list $role.hasStandby }}
+  egress: {{ concat . (list (dict "to" (list $release))) $apiServer | toJson }}
   {{- end }}
   ingress:
     - from: [{{ toJson $release }}]
@@ -32,7 +34,7 @@ spec:
         - port: {{ $role.port }}
         {{- if eq $name "link" }}
         - { port: 50180, protocol: UDP }
-        {{- else if eq $name "kube-gateway" }}
+        {{- else if and (eq $name "kube-gateway") (include "quorate.clusterPortCount" $ | int) }}
         - { port: {{ $.Values.clusterPorts.first }}, endPort: {{ include "quorate.lastClusterPort" $ }} }
         {{- end }}
       {{- with $role.allowFrom }}

@@ -1,4 +1,6 @@
 {{- $prefix := include "quorate.name" . }}
+{{- $settings := include "quorate.settings" . | fromJson }}
+{{- $hasPorts := include "quorate.clusterPortCount" . | int | lt 0 }}
 {{- $host := .Values.settings.LISTEN_HOST | default "0.0.0.0" }}
 {{- if not (has $host (list "0.0.0.0" "::")) }}{{ fail "settings.LISTEN_HOST must be 0.0.0.0, or :: for IPv6" }}{{ end }}
 apiVersion: v1
@@ -13,10 +15,18 @@ automountServiceAccountToken: false
   "TALOS_PROXY_PORT" 50000 "DISCOVERY_PORT" 8093 "LINK_PORT" 8090 "LINK_DIALER_PORT" 8091 "LINK_WIREGUARD_PORT" 50180
   "WORKER_NAME" "$(POD_UID)"
   "LINK_DIALER_ADDRESS" (printf "%s-link-dialer.%s.svc:8091" $prefix $.Release.Namespace)
-  "KUBE_GATEWAY_CLUSTER_PORTS" (printf "%d-%s" (int $.Values.clusterPorts.first) (include "quorate.lastClusterPort" $))
-  "PROVIDER_NAMES" (list $.Values.settings.PROVIDER_NAMES (printf "%s-providers.%s.svc" $prefix $.Release.Namespace) | compact | join ",") }}
+  "KUBE_GATEWAY_CLUSTER_PORTS" (ternary (printf "%d-%s" (int $.Values.clusterPorts.first) (include "quorate.lastClusterPort" $)) "none" $hasPorts)
+  "PROVIDER_NAMES" (list $settings.PROVIDER_NAMES (printf "%s-providers.%s.svc" $prefix $.Release.Namespace) | compact | join ",") }}
 {{- if and $role.tlsSecret (not (has $name (list "link" "discovery"))) }}
 {{- fail (printf "roles.%s.tlsSecret: only link and discovery take a certificate; for the API, use ingress.tlsSecret" $name) }}
+{{- end }}
+{{- $rolls := ne $name "link" }}
+{{- if $role.hasStandby }}
+{{- $_ := set $env "LINK_REPLICA_HOST" "$(POD_IP)" }}
+{{- $_ := set $env "LINK_POD_SELECTOR" (printf "app.kubernetes.io/instance=%s,app.kubernetes.io/component=link" $.Release.Name) }}
+{{- /* A pod of chart 0.2.0 takes no lease, so it must stop before another starts. */}}
+{{- $running := lookup "apps/v1" "Deployment" $.Release.Namespace (printf "%s-link" $prefix) }}
+{{- $rolls = or (not $running) (contains "LINK_POD_SELECTOR" (toJson $running.spec)) }}
 {{- end }}
 ---
 apiVersion: apps/v1
@@ -26,10 +36,11 @@ metadata:
 spec:
   replicas: {{ $role.replicas }}
   strategy:
-    {{- if eq $name "link" }}
-    type: Recreate
-    {{- else }}
+    {{- if $rolls }}
+    type: RollingUpdate
     rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
+    {{- else }}
+    type: Recreate
     {{- end }}
   selector:
     matchLabels: {{- include "quorate.selector" $id | nindent 6 }}
@@ -38,10 +49,14 @@ spec:
       labels:
         {{- include "quorate.selector" $id | nindent 8 }}
         quorate.dev/server: "true"
+        {{- if has $name (list "link" "providers" "talos-proxy") }}
+        quorate.dev/serving: {{ not $role.hasStandby | quote }}
+        {{- end }}
       annotations: {{ toJson $role.podAnnotations }}
     spec:
       {{- include "quorate.pod" (list $ $role) | nindent 6 }}
       serviceAccountName: {{ $prefix }}-server
+      automountServiceAccountToken: {{ $role.hasStandby }}
       terminationGracePeriodSeconds: 60
       topologySpreadConstraints:
         {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
@@ -71,16 +86,22 @@ spec:
           env:
             - name: POD_UID
               valueFrom: { fieldRef: { fieldPath: metadata.uid } }
-            {{- include "quorate.env" (list (omit $.Values.settings "PROVIDER_NAMES" "LISTEN_HOST") $env) | indent 12 }}
-            {{- with $role.tlsSecret }}
-            - name: {{ upper $name }}_TLS_CERT
-              valueFrom: { secretKeyRef: { name: {{ quote . }}, key: tls.crt } }
-            - name: {{ upper $name }}_TLS_KEY
-              valueFrom: { secretKeyRef: { name: {{ quote . }}, key: tls.key } }
+            - name: POD_IP
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+            {{- include "quorate.env" (list (omit $settings "PROVIDER_NAMES" "LISTEN_HOST") $env) | indent 12 }}
+            {{- if $role.tlsSecret }}
+            - { name: {{ upper $name }}_TLS_CERT_FILE, value: /etc/quorate-tls/tls.crt }
+            - { name: {{ upper $name }}_TLS_KEY_FILE, value: /etc/quorate-tls/tls.key }
             {{- end }}
             {{- include "quorate.items" $.Values.extraEnv | nindent 12 }}
           ports:
             - { name: http, containerPort: 8080 }
+            {{- if has $name (list "link" "providers" "talos-proxy") }}
+            - { name: {{ $name }}, containerPort: {{ $role.port }} }
+            {{- end }}
+            {{- if eq $name "link" }}
+            - { name: wireguard, containerPort: 50180, protocol: UDP }
+            {{- end }}
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 2
@@ -91,7 +112,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            # Tunnels outlast a database outage, so the only link replica must stay in its Services.
+            # Tunnels outlast a database outage, so the active link replica must stay in its Services.
             httpGet: { path: {{ ternary "/healthz" "/readyz" (eq $name "link") }}, port: http }
             periodSeconds: 5
             timeoutSeconds: 5
@@ -102,9 +123,15 @@ spec:
           {{- end }}
           volumeMounts:
             - { name: tmp, mountPath: /tmp }
+            {{- if $role.tlsSecret }}
+            - { name: quorate-tls, mountPath: /etc/quorate-tls, readOnly: true }
+            {{- end }}
             {{- include "quorate.items" $.Values.extraVolumeMounts | nindent 12 }}
       volumes:
         - { name: tmp, emptyDir: {} }
+        {{- with $role.tlsSecret }}
+        - { name: quorate-tls, secret: { secretName: {{ quote . }} } }
+        {{- end }}
         {{- include "quorate.items" $.Values.extraVolumes | nindent 8 }}
 {{- if gt (int $role.replicas) 1 }}
 ---
