@@ -41,6 +41,7 @@ beforeAll(async () => {
   }).compile();
   await gateway.init();
   await gateway.get(Lifecycle).start();
+  world.gatewayPortOnDemand = false;
   await succeeds((first = await world.create('first', 's', 1)), 'create');
   await succeeds((second = await world.create('second', 's', 1)), 'create');
 }, 2 * LIMIT_MS);
@@ -132,6 +133,42 @@ test(
     await world.operate(second, 'update');
     await succeeds(second, 'update');
     expect(await running(second)).toEqual({ ...before, endpointPort: 6443 });
+  },
+  3 * LIMIT_MS,
+);
+
+test(
+  'a new cluster has no port, its first direct worker waits for one, and its control plane keeps its config',
+  async () => {
+    world.gatewayPortOnDemand = true;
+    const third = await world.create('third', 's', 1);
+    await succeeds(third, 'create');
+    const [controlPlane = ''] = await world.machines(third);
+    const before = await world.stepsOn(controlPlane);
+    expect(await running(third)).toMatchObject({
+      endpointPort: 6443,
+      tokens: ['https://third.clusters.test:6443', 'https://third.clusters.test:6443'],
+    });
+    expect(await world.events(third, 'NoGatewayPort')).toEqual([]);
+
+    await world.addWorker(third, 'workers');
+    await world.operate(third, 'update');
+    await eventually(
+      'the worker waits',
+      async () => (await world.explain(third)).includes('needs a gateway port'),
+      LIMIT_MS,
+    );
+    await world.sql.query(
+      'UPDATE clusters SET gateway_port = NULL, gateway_port_tried_at = CASE WHEN id <> $1 THEN now() END',
+      [third],
+    );
+    await world.hint(third);
+    await succeeds(third, 'update');
+    const { rows } = await world.sql.query(
+      'SELECT FROM clusters WHERE id = $1 AND gateway_port IS NOT NULL AND issuer IS NOT NULL',
+      [third],
+    );
+    expect([rows.length, await world.stepsOn(controlPlane)]).toEqual([1, before]);
   },
   3 * LIMIT_MS,
 );

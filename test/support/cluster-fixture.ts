@@ -85,6 +85,9 @@ export class ClusterFixture {
     return this.connection;
   }
 
+  /** False creates clusters as release 0.2.0 did. */
+  gatewayPortOnDemand = true;
+
   static async start(
     settings: Readonly<Record<string, string>> = {},
     etcd: 'modelled' | 'real' = 'modelled',
@@ -179,8 +182,9 @@ export class ClusterFixture {
     const features = { ...A_SPEC.features, backupIntervalSeconds };
     const spec = { ...A_SPEC, ...versions, name, features };
     await this.sql.query(
-      `INSERT INTO clusters (id, tenant_id, name, spec, template_text, managed, created_with_talos, endpoint_host) VALUES ($1, $2, $3, $4, '', true, $5, $6)`,
-      [id, TENANT, name, spec, spec.talosVersion, `${name}.clusters.test`],
+      `INSERT INTO clusters (id, tenant_id, name, spec, template_text, managed, created_with_talos, endpoint_host, gateway_port_on_demand)
+       VALUES ($1, $2, $3, $4, '', true, $5, $6, $7)`,
+      [id, TENANT, name, spec, spec.talosVersion, `${name}.clusters.test`, this.gatewayPortOnDemand],
     );
     await this.sql.query(
       `INSERT INTO machine_sets (id, tenant_id, cluster_id, name, role, source_kind, source, replicas)
