@@ -1,5 +1,5 @@
 # Dual-stack IPv4 and IPv6. Order matters: Services use the first address family by default.
-# First: a machine class (quorate machine-class create small --provider <one of quorate provider list>)
+# First: a machine class (quorate machine-class list shows them; npm start offers small)
 kind: Cluster
 name: demo-dual-stack
 kubernetes:

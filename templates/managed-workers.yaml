@@ -1,5 +1,5 @@
-# A managed control plane with workers of your own: the workers are provisioned from a machine class.
-# First: a machine class (quorate machine-class create small --provider <one of quorate provider list>)
+# A managed control plane with workers: the workers are provisioned from a machine class.
+# First: a machine class (quorate machine-class list shows them; npm start offers small)
 kind: Cluster
 name: demo-workers
 kubernetes:

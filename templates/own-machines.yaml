@@ -1,5 +1,5 @@
 # Control plane and workers on machines of your own: three of each, from a machine class. Nothing is managed.
-# First: a machine class (quorate machine-class create small --provider <one of quorate provider list>)
+# First: a machine class (quorate machine-class create own --provider <one of quorate provider list>)
 # To use existing machines, list their UUIDs instead: machines: [..., ..., ...]
 kind: Cluster
 name: demo-own
@@ -10,10 +10,10 @@ talos:
 ---
 kind: ControlPlane
 machineClass:
-  name: small
+  name: own
   size: 3 # 1, 3 or 5: an even number adds no fault tolerance
 ---
 kind: Workers
 machineClass:
-  name: small
+  name: own
   size: 3

@@ -101,6 +101,10 @@ import { HttpBootImages } from '../infrastructure/image-factory/http-boot-images
 import { PrismaJoinTokenRepository } from '../infrastructure/prisma/link/prisma-join-token.repository';
 import { BootImages } from '../modules/join-tokens/boot-images';
 import { JoinTokenRepository } from '../modules/join-tokens/join-token.repository';
+import { PrismaOfferedClassRepository } from '../infrastructure/prisma/machines/prisma-offered-class.repository';
+import { OfferedClassRepository } from '../modules/offered-classes/offered-class.repository';
+import { PrismaInvitationRepository } from '../infrastructure/prisma/access/prisma-invitation.repository';
+import { InvitationRepository } from '../modules/invitations/invitation.repository';
 
 /** Adapters that run in the caller's tenant transaction. */
 const inTenant: Provider[] = [
@@ -141,9 +145,11 @@ const acrossTenants: Provider[] = [
   system(FleetRepository, (prisma) => new PrismaFleetRepository(prisma)),
   system(FleetUpgradeRunRepository, (prisma) => new PrismaFleetUpgradeRunRepository(prisma)),
   system(StuckRepository, (prisma) => new PrismaStuckRepository(prisma)),
+  system(InvitationRepository, (prisma) => new PrismaInvitationRepository(prisma)),
   system(SignInRepository, (prisma) => new PrismaSignInRepository(prisma)),
   system(TokenLookupRepository, (prisma) => new PrismaTokenLookupRepository(prisma)),
   system(GatewayPortRepository, (prisma) => new PrismaGatewayPortRepository(prisma)),
+  system(OfferedClassRepository, (prisma) => new PrismaOfferedClassRepository(prisma)),
   system(ManagedCatalogue, (prisma) => new PrismaManagedCatalogue(prisma)),
   system(ReleaseCatalogRepository, (prisma) => new PrismaReleaseCatalogRepository(prisma)),
   system(InstallationRepository, (prisma) => new PrismaInstallationRepository(prisma)),

@@ -37,6 +37,8 @@ import { LogsModule } from '../modules/logs/logs.module';
 import { MonitoringModule } from '../modules/monitoring/monitoring.module';
 import { UsageModule } from '../modules/usage/usage.module';
 import { MonitoringPortsModule } from './monitoring-ports.module';
+import { OfferedClassesModule } from '../modules/offered-classes/offered-classes.module';
+import { InvitationsModule } from '../modules/invitations/invitations.module';
 
 @Module({
   imports: [
@@ -46,6 +48,7 @@ import { MonitoringPortsModule } from './monitoring-ports.module';
     TenancyModule,
     IdentityModule,
     BrowserSessionsModule,
+    InvitationsModule,
     SupportModule,
     AuditModule,
     QuotaModule,
@@ -68,6 +71,7 @@ import { MonitoringPortsModule } from './monitoring-ports.module';
     RemediationModule,
     InstallationModule,
     MachinesModule,
+    OfferedClassesModule,
     JoinTokensModule,
     ProvidersModule,
     OptionsModule,

@@ -107,11 +107,15 @@ export function simulatorEnv({ ports, secrets, dir }: Omit<Installation, 'databa
 
 export function seedEnv(installation: Installation): Env {
   const { operatorToken, demoToken, joinTokens } = installation.secrets;
+  const { externalAgents, machineNetwork } = installation.network;
   const seed = {
     operatorToken,
     demoToken,
     hiddenProviderJoinToken: joinTokens['platform'],
     demoProviderJoinToken: joinTokens['demo-lab'],
+    ...(!externalAgents && {
+      workerProvider: { joinToken: joinTokens['workers'], isSimulated: machineNetwork === undefined },
+    }),
   };
   return { ...serverEnv(installation), SEED_JSON: JSON.stringify(seed) };
 }

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { readJson, writePrivateJson } from './data-directory';
 import type { RolePasswords } from './database/migrate';
 import { StartError } from './messages';
+import { isDeepStrictEqual } from 'node:util';
 
 export interface Secrets {
   readonly installation: string;
@@ -12,7 +13,7 @@ export interface Secrets {
   readonly operatorToken: string;
   readonly demoToken: string;
   readonly simulatorToken: string;
-  /** Join tokens by provider: `platform` hosts managed control planes, and `demo-lab` is the demo tenant's. */
+  /** Join tokens by provider: `platform` hosts managed control planes, `workers` the offered classes, and `demo-lab` is the demo tenant's. */
   readonly joinTokens: Readonly<Record<string, string>>;
 }
 
@@ -25,14 +26,19 @@ const generate = (): Secrets => ({
   operatorToken: random('qt_'),
   demoToken: random('qt_'),
   simulatorToken: random(),
-  joinTokens: { platform: random('qj_'), 'demo-lab': random('qj_') },
+  joinTokens: { platform: random('qj_'), 'demo-lab': random('qj_'), workers: random('qj_') },
 });
 
 export function loadSecrets(dir: string): Secrets {
   const file = path.join(dir, 'secrets.json');
   const found = readJson(file) as Secrets | undefined;
   if (found?.secretsKey !== undefined) {
-    return found;
+    // A data directory of an earlier release has fewer providers.
+    const secrets = { ...found, joinTokens: { ...generate().joinTokens, ...found.joinTokens } };
+    if (!isDeepStrictEqual(secrets, found)) {
+      writePrivateJson(file, secrets);
+    }
+    return secrets;
   }
   // A new key could not decrypt the existing database.
   if (fs.existsSync(path.join(dir, 'pg', 'initdb.complete'))) {

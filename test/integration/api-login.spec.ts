@@ -27,6 +27,8 @@ describe('login by OpenID Connect', () => {
       dave: ['shop'],
       erin: ['shop', 'web'],
       frank: EVERYWHERE,
+      ivy: [],
+      mallory: ['user:ivy@example.com'],
     });
     staffOnly = await startIssuer(CALLBACK, { alice: ['devs'], olga: ['oncall'] }, 'no-devices');
     const client = { clientId: 'quorate', clientSecret: 'of-the-test' };
@@ -111,6 +113,39 @@ describe('login by OpenID Connect', () => {
     });
     expect([signedOut.status, (await tokens()).length]).toEqual([204, before - 1]);
     expect((await api.send('POST', 'session', { body: { code, verifier } })).body.code).toBe('LOGIN_FAILED');
+  });
+
+  test('an invitation gives its role to the user who signs in, and to no group of that name', async () => {
+    const token = await api.token('globex', 'admin');
+    const invited = await api.send('POST', 'tenants/globex/invitations', {
+      token,
+      body: { name: 'ivy', role: 'operator' },
+    });
+    const code = new URL(invited.body.url as string).hash.replace('#invitation=', '');
+    const accept = (login?: object): Promise<Answered> =>
+      api.send('POST', 'invitations:accept', { body: { code, login } });
+    const identify = async (
+      user: string,
+      issuer = 'corp',
+    ): Promise<{ code: string | null; verifier: string }> => {
+      const { code, verifier } = await logIn(user, { purpose: 'invitation', issuer });
+      return { code, verifier };
+    };
+    expect((await accept()).body.code).toBe('INVITATION_NEEDS_LOGIN');
+    expect((await accept(await identify('olga', 'staff'))).body.code).toBe('INVITATION_NEEDS_LOGIN');
+    const ivy = await identify('ivy');
+    expect((await redeem(ivy.code, ivy.verifier)).body.code).toBe('LOGIN_FAILED');
+    const accepted = await accept(ivy);
+    const me = await api.send('GET', 'whoami', { token: accepted.body.token });
+    expect(me.body).toMatchObject({ name: 'corp:ivy@example.com', role: 'operator', tenant: 'globex' });
+    expect((await logIn('mallory')).error).toBe('LOGIN_NOT_ALLOWED');
+
+    const again = await logIn('ivy');
+    const operator = await api.token('platform', 'platform-admin');
+    await api.send('POST', 'tenants/globex:suspend', { token: operator, body: { reason: 'unpaid' } });
+    expect((await redeem(again.code, again.verifier)).body.code).toBe('TENANT_SUSPENDED');
+    await api.send('POST', 'tenants/globex:resume', { token: operator });
+    expect((await redeem(again.code, again.verifier)).body.role).toBe('operator');
   });
 
   test('a code works once, and only for the client that began the login', async () => {

@@ -38,7 +38,9 @@ describe('tenancy', () => {
       body: { name: 'first', role: 'admin' },
     });
     expect(token.status).toBe(201);
-    expect((await api.send('GET', 'tenants', { token: token.body.token })).body.items).toEqual([made.body]);
+    expect((await api.send('GET', 'tenants', { token: token.body.token })).body.items).toEqual([
+      { ...made.body, invitation: undefined },
+    ]);
     for (const body of [
       { name: 'second', role: 'admin' },
       { name: 'reader', role: 'viewer' },
@@ -271,6 +273,7 @@ describe('tenancy', () => {
     );
     expect(actions.rows.map((row: { action: string }) => row.action)).toEqual([
       'agent.revoke',
+      'invitation.create',
       'join-token.create',
       'machine-class.create',
       'machine-class.delete',

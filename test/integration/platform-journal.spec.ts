@@ -135,6 +135,30 @@ test('every table is journaled by its primary key; a new one needs journal_table
   );
 });
 
+test('suspensions, deleted tenants and used invitations since the backup are restored, and open invitations end', async () => {
+  const { api, writer, call, create } = await install();
+  const used = await call('POST', 'invitations', { name: 'used', role: 'viewer' });
+  await call('POST', 'invitations', { name: 'open', role: 'viewer' });
+  await create('before');
+  const token = await api.token('platform', 'platform-admin');
+  await api.send('POST', 'invitations:accept', { body: { code: (used.url as string).split('=')[1] } });
+  await api.send('POST', 'tenants/acme:suspend', { token, body: { reason: 'unpaid' } });
+  await api.send('DELETE', 'tenants/globex', { token });
+  await writer.flush();
+
+  const { sql } = await restore();
+  const tenants = `SELECT suspension ->> 'reason' AS reason, deleted_at IS NOT NULL AS deleted FROM tenants WHERE kind = 'tenant' ORDER BY name`;
+  expect((await sql.query(tenants)).rows).toEqual([
+    { reason: 'unpaid', deleted: false },
+    { reason: null, deleted: true },
+  ]);
+  const invitations = `SELECT name, accepted_at IS NOT NULL AS accepted, revoked_at IS NOT NULL AS revoked FROM invitations ORDER BY name`;
+  expect((await sql.query(invitations)).rows).toEqual([
+    { name: 'open', accepted: false, revoked: true },
+    { name: 'used', accepted: true, revoked: false },
+  ]);
+});
+
 test('tenants, clusters, pauses, deletions, rotations and revocations since the backup are restored', async () => {
   const { api, writer, call, create } = await install();
   await call('POST', 'tokens', { name: 'revoked', role: 'viewer' });
@@ -167,7 +191,8 @@ test('tenants, clusters, pauses, deletions, rotations and revocations since the 
   const { output, sql } = await restore();
   expect(output).toContain('Replayed 3 journal records.');
   const restored = await contents(sql);
-  expect(restored).toEqual(await contents(api.sql));
+  // A restore revokes the new tenant's open invitation.
+  expect(restored).toEqual({ ...(await contents(api.sql)), invitations: [expect.anything()] });
   expect([restored['tenants']?.length, restored['role_bindings']?.length]).toEqual([4, 0]);
   expect((await restore('--skip-journal')).clusters).toEqual(['paused', 'reused']);
 });

@@ -12,6 +12,7 @@ const FOREIGN = {
   machineClass: 'globex-class',
   token: 'globex-robot',
   event: 'globex-event-text',
+  invitation: 'globex-invited',
   machine: 'globex-cp-1',
 } as const;
 
@@ -84,6 +85,14 @@ const BODIES: Readonly<Record<string, object>> = {
   '{version}:restore': {},
   'support-sessions': { reason: 'made-by-the-walk', clusters: [FOREIGN.cluster] },
   '{name}:rotate': {},
+  '{tenant}:suspend': { reason: 'made-by-the-walk' },
+  '{tenant}:resume': {},
+  invitations: { name: 'made-by-the-walk', role: 'viewer', method: 'token' },
+  'invitations:inspect': { code: 'made-by-the-walk' },
+  'invitations:accept': { code: 'made-by-the-walk' },
+  clusters: { name: 'made-by-the-walk' },
+  '{cluster}:add-pool': { name: 'made-by-the-walk', machineClass: 'made-by-the-walk', size: 0 },
+  '{cluster}:remove-pool': { name: 'made-by-the-walk' },
   '{session}:elevate': { reason: 'made-by-the-walk', clusters: [FOREIGN.cluster] },
 };
 const bodyOf = ({ method, path }: Operation): object =>
@@ -115,6 +124,7 @@ describe('isolation over REST', () => {
       .replace('{backup}', foreignIds.at(-1) ?? '')
       .replace('{binding}', foreignIds[1] ?? '')
       .replace('{joinToken}', foreignIds.at(-2) ?? '')
+      .replace('{invitation}', foreignIds.at(-3) ?? '')
       .replace('{agent}', 'globex-agent')
       .replace('{tier}', 'xs')
       .replace(
@@ -170,6 +180,7 @@ describe('isolation over REST', () => {
         'providers',
         'machine-classes',
         'tokens',
+        'invitations',
         'events',
         `clusters/${FOREIGN.cluster}/machines`,
       ].map((path) => api.send('GET', `tenants/globex/${path}`, { token: admin })),
@@ -470,6 +481,10 @@ async function fillGlobex(api: TestApi): Promise<string[]> {
     token: admin,
     body: {},
   });
+  const invitation = await api.send('POST', 'tenants/globex/invitations', {
+    token: admin,
+    body: { name: FOREIGN.invitation, role: 'viewer' },
+  });
   const backup = newId();
   await api.sql.query(
     `INSERT INTO etcd_backups (id, tenant_id, cluster_id, cluster_name, managed, taken_at, reason, snapshot_bytes, stored_bytes, sha256, talos_version, kubernetes_version, verified_at)
@@ -484,6 +499,7 @@ async function fillGlobex(api: TestApi): Promise<string[]> {
     machine,
     event,
     String(rows[0]?.id),
+    invitation.body.id,
     joinToken.body.id,
     backup,
   ] as string[];

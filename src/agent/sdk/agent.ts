@@ -210,6 +210,7 @@ export class Agent {
       softwareVersion: this.options.softwareVersion,
       inFlight: this.inFlight.size,
       supportsPower: this.supportsPower,
+      isolatesClusters: this.options.provider.isolatesClusters,
     };
     const answer = await this.session.call(ProviderServiceService.heartbeat, request, this.limits());
     const seconds = answer.nextHeartbeatSeconds > 0 ? answer.nextHeartbeatSeconds : HEARTBEAT_SECONDS;

@@ -103,6 +103,8 @@ export interface InfraProvider {
   list(signal: AbortSignal): Promise<readonly InventoryMachine[]>;
   /** Lets Quorate power-cycle a hung machine, and confirm that a machine is down before replacing it. */
   readonly powerControl?: PowerControl;
+  /** Machines of different clusters cannot reach each other, so the platform may offer them to tenants as workers. */
+  readonly isolatesClusters?: boolean;
   /** Deletes disks whose `keepDiskSeconds` have passed. Called at start and every ten minutes. */
   removeExpiredDisks?(signal: AbortSignal): Promise<void>;
 }

@@ -116,7 +116,7 @@ describe('cluster', () => {
   test('an empty list prints nothing on stdout and a suggestion on stderr', async () => {
     server.on('GET tenants/acme/clusters', { body: { items: [], nextPageToken: '' } });
     expect(await terminal.run('cluster', 'list')).toBe(0);
-    expect([terminal.stdout, terminal.stderr]).toEqual(['', expect.stringContaining('template sync')]);
+    expect([terminal.stdout, terminal.stderr]).toEqual(['', expect.stringContaining('cluster create')]);
   });
 
   test('status and a waiting backup create show the backup age and why an attempt failed', async () => {

@@ -30,6 +30,13 @@ export function durationFlag(flag: string, text: string): number {
   return ms;
 }
 
+export function countFlag(flag: string, text: string): number {
+  if (!/^\d+$/.test(text)) {
+    throw usageError(`${flag} ${text} is not a whole number`);
+  }
+  return Number(text);
+}
+
 export const namesFlag = (text: string): string[] =>
   text
     .split(',')

@@ -12,7 +12,7 @@ const holdOf = ({ pause, conditions }: api.Cluster): string =>
 export const clusterShape = (now: number): ListShape<api.Cluster> => ({
   noun: 'cluster',
   name: (c) => c.name,
-  none: 'No clusters. Create one: quorate template sync -f FILE --wait',
+  none: 'No clusters. Create one: quorate cluster create NAME --wait',
   columns: [
     { title: 'NAME', cell: (c) => c.name },
     { title: 'STATE', cell: (c) => `${c.state}${holdOf(c)}` },
@@ -132,10 +132,10 @@ export const stuckShape = (now: number): ListShape<api.StuckObject> => ({
   ],
 });
 
-export const machineShape = (now: number): ListShape<api.Machine> => ({
+export const machineShape = (now: number): Shape<api.Machine> => ({
   noun: 'machine',
   name: (m) => m.id,
-  none: 'No machines registered. Add one: quorate machine join\nFor managed control planes, run: quorate cluster machines NAME',
+
   columns: [
     { title: 'ID', cell: (m) => m.id },
     { title: 'HOSTNAME', cell: (m) => m.hostname },
@@ -160,25 +160,26 @@ export const machineShape = (now: number): ListShape<api.Machine> => ({
   ],
 });
 
-export const machineClassShape = (now: number): ListShape<api.MachineClass> => ({
+export const machineClassShape = (now: number): Shape<api.MachineClass> => ({
   noun: 'machine-class',
   name: (c) => c.name,
-  none: 'No machine classes. Create one: quorate machine-class create NAME --provider NAME',
+
   columns: [
     { title: 'NAME', cell: (c) => c.name },
-    { title: 'PROVIDER', cell: (c) => c.provider },
+    { title: 'PROVIDER', cell: (c) => (c.quota ? '(platform)' : c.provider) },
     { title: 'CPUS', cell: (c) => (c.selector ? null : c.cpus) },
     { title: 'MEMORY', cell: (c) => (c.selector ? null : bytes(c.memoryBytes)) },
     { title: 'DISK', cell: (c) => (c.selector ? null : bytes(c.diskBytes)) },
     { title: 'AGE', cell: (c) => relativeAge(c.createdAt, now) },
     { title: 'SELECTOR', cell: (c) => labelsText(c.selector) },
+    { title: 'QUOTA', cell: (c) => c.quota && `${c.quota.used} of ${c.quota.limit} used` },
   ],
 });
 
-export const providerShape = (now: number): ListShape<api.Provider> => ({
+export const providerShape = (now: number): Shape<api.Provider> => ({
   noun: 'provider',
   name: (p) => p.name,
-  none: 'No providers. Create one: quorate provider create NAME',
+
   columns: [
     { title: 'NAME', cell: (p) => p.name },
     { title: 'HEALTH', cell: (p) => p.health },
@@ -195,6 +196,8 @@ export const tenantShape = (now: number): ListShape<api.Tenant> => ({
     { title: 'NAME', cell: (t) => t.name },
     { title: 'DISPLAY NAME', cell: (t) => t.displayName },
     { title: 'AGE', cell: (t) => relativeAge(t.createdAt, now) },
+    { title: 'STATE', cell: (t) => t.state },
+    { title: 'REASON', cell: (t) => t.suspension?.reason, wide: true },
   ],
 });
 
@@ -216,7 +219,7 @@ export const tokenShape = (now: number): ListShape<api.Token> => ({
 export const roleBindingShape = (now: number): ListShape<api.RoleBinding> => ({
   noun: 'member',
   name: (b) => `${b.issuer}:${b.group}`,
-  none: 'No members. Add a group: quorate member add ISSUER:GROUP --role ROLE',
+  none: 'No members. Invite a colleague: quorate invitation create NAME --role ROLE',
   columns: [
     { title: 'GROUP', cell: (b) => `${b.issuer}:${b.group}` },
     { title: 'ROLE', cell: (b) => b.role },

@@ -16,8 +16,11 @@ import { declareSupportCommands } from './support-commands';
 import { declareTemplateCommands } from './template-commands';
 import { declareTenantCommands, declareTokenCommands } from './tenant-commands';
 import { declareUsageCommand } from './monitoring-commands';
+import { declareInvitationCommands } from './invitation-commands';
+import { declareOfferedClassCommands } from './offered-class-commands';
 
 const EXAMPLES = [
+  'quorate cluster create demo-xs --workers 2 --wait',
   'quorate template init > cluster.yaml',
   'quorate template sync -f cluster.yaml --wait',
   'quorate cluster list --watch',
@@ -92,12 +95,14 @@ export function buildProgram(context: ProgramContext): Command {
   program.commandsGroup('Authentication:');
   declareContextCommands(program, context);
   program.commandsGroup('Access control and audit:');
+  declareInvitationCommands(program, context);
   declareMemberCommands(program, context);
   declareTokenCommands(program, context);
   declareSupportCommands(program, context);
   declareAuditCommands(program, context);
   program.commandsGroup('Platform administration:');
   declareTenantCommands(program, context);
+  declareOfferedClassCommands(program, context);
   declareReleaseCommands(program, context);
   declareFleetCommands(program, context);
   declarePlatformCommands(program, context);

@@ -17,7 +17,11 @@ type FlagsOf<K extends 'remove' | 'retryUpgrade'> = Parameters<(typeof actions)[
 export function declareClusterCommands(program: Command, context: ProgramContext): void {
   const { terminal } = context;
   const load = (): typeof actions => require('../commands/clusters/cluster-actions') as typeof actions;
-  const cluster = group(program, 'cluster', 'List, explain, scale, upgrade, delete; get a kubeconfig');
+  const cluster = group(
+    program,
+    'cluster',
+    'Create, list, explain, scale, upgrade, delete; get a kubeconfig',
+  );
   cluster.commandsGroup('Inspect:');
   leaf(cluster, {
     usage: 'list',
@@ -58,7 +62,7 @@ export function declareClusterCommands(program: Command, context: ProgramContext
   declareMonitoringCommands(cluster, context);
   cluster.commandsGroup('Access:');
   declareCredentialCommands(cluster, context);
-  cluster.commandsGroup('Modify:');
+  cluster.commandsGroup('Create and modify:');
   declareScaleCommands(cluster, context);
   declareClusterControlCommands(cluster, context);
   leaf(cluster, {

@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import type * as actions from '../commands/machines/machine-actions';
 import type { SessionFlags } from '../commands/session';
 import type { WatchFlags } from '../watch/show';
@@ -8,6 +8,12 @@ import { declareJoinCommands } from './join-commands';
 type FlagsOf<K extends 'createProvider' | 'createJoinToken'> = Parameters<(typeof actions)[K]>[2];
 
 const load = (): typeof actions => require('../commands/machines/machine-actions') as typeof actions;
+
+export const SHAPE = (): Option[] => [
+  option('--cpus <count>', 'processors', '2'),
+  option('--memory-gib <count>', 'memory in GiB', '4'),
+  option('--disk-gib <count>', 'disk in GiB', '20'),
+];
 
 function declareMachines(program: Command, context: ProgramContext): void {
   const { terminal } = context;
@@ -29,7 +35,7 @@ function declareMachines(program: Command, context: ProgramContext): void {
   const machineClass = group(program, 'machine-class', 'Manage the machine classes that templates refer to');
   leaf(machineClass, {
     usage: 'list',
-    about: 'List the machine classes',
+    about: 'List your machine classes and those that the platform offers',
     examples: ['quorate machine-class list'],
     run: (_, flags: SessionFlags) => load().listClasses(terminal, flags),
   }).alias('ls');
@@ -47,9 +53,7 @@ function declareMachines(program: Command, context: ProgramContext): void {
         'diskGib',
       ]),
       option('--provider <name>', 'provider that creates the machines'),
-      option('--cpus <count>', 'processors', '2'),
-      option('--memory-gib <count>', 'memory in GiB', '4'),
-      option('--disk-gib <count>', 'disk in GiB', '20'),
+      ...SHAPE(),
     ],
     run: ([name = ''], flags: actions.ClassFlags) => load().createClass(terminal, name, flags),
   });

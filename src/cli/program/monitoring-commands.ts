@@ -71,6 +71,7 @@ export function declareUsageCommand(
     options: [
       option('--from <date>', 'start of the period, in UTC (default: start of the month)'),
       option('--to <date>', 'end of the period, exclusive (default: now)'),
+      option('--workers', 'machine hours of offered classes instead of control-plane hours'),
       option('--csv', 'print CSV').conflicts('output'),
     ],
     run: (_, flags: usageActions.UsageFlags) => usage().report(terminal, scope, flags),

@@ -3,24 +3,55 @@ import type * as actions from '../commands/access/tenant-actions';
 import type { QuotaFlags } from '../commands/access/tenant-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
+import { METHOD } from './invitation-commands';
 
-type FlagsOf<K extends 'create' | 'createToken' | 'rotateToken'> = Parameters<(typeof actions)[K]>[2];
+type FlagsOf<K extends 'create' | 'suspend' | 'remove' | 'createToken' | 'rotateToken'> = Parameters<
+  (typeof actions)[K]
+>[2];
 
 export function declareTenantCommands(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/access/tenant-actions') as typeof actions;
-  const tenant = group(program, 'tenant', 'Tenants: list, create, set quotas');
+  const tenant = group(program, 'tenant', 'Tenants: list, create, suspend, delete, set quotas');
   leaf(tenant, {
     usage: 'list',
     about: 'List the tenants that the token may see',
     examples: ['quorate tenant list'],
-    run: (_, flags: SessionFlags) => load().list(terminal, flags),
+    options: [option('--deleted', 'operators only: list the deleted tenants')],
+    run: (_, flags: Parameters<typeof actions.list>[1]) => load().list(terminal, flags),
   }).alias('ls');
   leaf(tenant, {
     usage: 'create <name>',
-    about: 'Create a tenant',
+    about: 'Create a tenant, and print the invitation link for its first admin',
     examples: ['quorate tenant create acme --display-name "Acme Inc." --tenant platform'],
-    options: [option('--display-name <text>', 'display name')],
+    options: [
+      option('--display-name <text>', 'display name'),
+      option('--admin <name>', 'name of the first admin (default: admin)'),
+      METHOD(),
+    ],
     run: ([name = ''], flags: FlagsOf<'create'>) => load().create(terminal, name, flags),
+  });
+  leaf(tenant, {
+    usage: 'suspend <name>',
+    about: 'Block all changes and new credentials; clusters keep running and are repaired',
+    examples: ['quorate tenant suspend acme --reason "invoice 1042 is overdue"'],
+    options: [required('--reason <text>', 'reason, visible to the tenant')],
+    run: ([name = ''], flags: FlagsOf<'suspend'>) => load().suspend(terminal, name, flags),
+  });
+  leaf(tenant, {
+    usage: 'resume <name>',
+    about: 'End the suspension of a tenant',
+    examples: ['quorate tenant resume acme'],
+    run: ([name = ''], flags: SessionFlags) => load().resume(terminal, name, flags),
+  });
+  leaf(tenant, {
+    usage: 'delete <name>',
+    about: 'Delete a tenant that has no clusters; its audit log and usage records stay',
+    examples: ['quorate tenant delete acme --confirm acme'],
+    options: [
+      option('--confirm <name>', 'confirm with the tenant name instead of a prompt'),
+      option('--yes', 'skip the confirmation prompt'),
+    ],
+    run: ([name = ''], flags: FlagsOf<'remove'>) => load().remove(terminal, name, flags),
   });
   leaf(tenant, {
     usage: 'quota',
@@ -33,6 +64,7 @@ export function declareTenantCommands(program: Command, { terminal }: ProgramCon
         'maximum number of machines in templates, excluding managed control planes',
       ),
       option('--tokens <number>', 'maximum number of valid tokens'),
+      option('--class <limits>', 'maximum machines of offered classes, such as small=5,large=default'),
     ],
     run: async (_, flags: QuotaFlags) => load().quota(terminal, flags),
   });

@@ -10,6 +10,7 @@ export interface Confirmation {
 interface Words {
   readonly doing: string;
   readonly danger: string;
+  readonly noun?: string;
 }
 
 const deletion = (name: string): Words => ({
@@ -21,12 +22,12 @@ export async function confirmName(
   terminal: Terminal,
   name: string,
   given: Confirmation,
-  { doing, danger }: Words = deletion(name),
+  { doing, danger, noun = 'cluster' }: Words = deletion(name),
 ): Promise<void> {
   if (given.confirm !== undefined) {
     if (given.confirm !== name) {
       throw usageError(
-        `--confirm ${given.confirm} does not match the cluster name ${name}`,
+        `--confirm ${given.confirm} does not match the ${noun} name ${name}`,
         `--confirm ${name}`,
       );
     }
@@ -39,7 +40,7 @@ export async function confirmName(
     throw usageError(`${doing} ${name} requires confirmation`, `rerun the command with --confirm ${name}`);
   }
   terminal.err(`${danger}\n`);
-  const typed = await terminal.ask('Type the cluster name to continue: ');
+  const typed = await terminal.ask(`Type the ${noun} name to continue: `);
   if (typed !== name) {
     throw new CliError('nothing was changed: the name does not match', { exitCode: EXIT.failed });
   }

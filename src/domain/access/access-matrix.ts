@@ -37,6 +37,14 @@ export const ACCESS_MATRIX = [
   { resource: 'tenant', verb: 'list', reach: { ...readers, ...platformRoles, ...auditors } },
   { resource: 'tenant', verb: 'get', reach: { ...readers, ...platformRoles, ...auditors } },
   { resource: 'tenant', verb: 'create', reach: { 'platform-admin': 'any' } },
+  { resource: 'tenant', verb: 'suspend', reach: { 'platform-admin': 'any' } },
+  { resource: 'tenant', verb: 'resume', reach: { 'platform-admin': 'any' } },
+  { resource: 'tenant', verb: 'delete', reach: { 'platform-admin': 'any' } },
+
+  // In another tenant, platform admins invite only the first admin, and see only those invitations.
+  { resource: 'invitation', verb: 'list', reach: { ...admins, 'platform-admin': 'any' } },
+  { resource: 'invitation', verb: 'create', reach: { ...admins, 'platform-admin': 'any' } },
+  { resource: 'invitation', verb: 'revoke', reach: { ...admins, 'platform-admin': 'any' } },
 
   { resource: 'quota', verb: 'get', reach: { ...everyone, ...platformRoles } },
   { resource: 'quota', verb: 'write', reach: { 'platform-admin': 'any' } },
@@ -147,6 +155,8 @@ export const ACCESS_MATRIX = [
   { resource: 'machine-class', verb: 'list', reach: everyone },
   { resource: 'machine-class', verb: 'create', reach: operators },
   { resource: 'machine-class', verb: 'delete', reach: operators },
+  { resource: 'offered-class', verb: 'list', reach: operatorsOwn },
+  { resource: 'offered-class', verb: 'write', reach: { 'platform-admin': 'own' } },
 
   { resource: 'provider', verb: 'list', reach: { ...everyone, ...operatorsOwn } },
   { resource: 'provider', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },

@@ -1,9 +1,13 @@
 /** Who may create which tokens. Tenant admins create their own; the platform can recover a tenant that lost its admins. */
 import { DomainError } from '../shared/errors';
 import { isPlatformRole, type TokenRole } from './roles';
+import type { Principal, TenantRef } from './principal';
 
 /** `visitor`: a platform operator acting in another tenant, who may create only an admin token. */
 export type TokenMaker = 'tenant' | 'platform' | 'visitor';
+
+export const makerOf = ({ isPlatform, tenantId }: Principal, tenant: TenantRef): TokenMaker =>
+  isPlatform ? (tenant.id === tenantId ? 'platform' : 'visitor') : 'tenant';
 
 export interface TokenRequest {
   readonly maker: TokenMaker;

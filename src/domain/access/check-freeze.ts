@@ -21,6 +21,7 @@ const GOES_ON: ReadonlySet<string> = new Set([
   'backup.download',
   'token.delete',
   'token.rotate',
+  'invitation.revoke',
   'role-binding.delete',
   'provider-agent.revoke',
   'join-token.revoke',

@@ -6,11 +6,14 @@ export interface Identity {
   /** The configured issuer name. Groups of different issuers are distinct. */
   readonly issuer: string;
   readonly groups: readonly string[];
+  readonly subject?: string;
 }
 
 export interface Binding {
   readonly issuer: string;
   readonly group: string;
+  /** The binding is for one user, whom `group` names. No group of the issuer matches it. */
+  readonly personal?: boolean;
   readonly role: TokenRole;
   /** The clusters in scope; null means the whole tenant. */
   readonly clusters: readonly NamedCluster[] | null;
@@ -31,11 +34,17 @@ const RANK: Readonly<Record<TokenRole, number>> = {
   'platform-admin': 3,
 };
 
+/** The group name of a binding for one user. */
+export const personalGroup = (subject: string): string => `user:${subject}`;
+
 export function bindingsOf<B extends Binding>(
   bindings: readonly B[],
-  { issuer, groups }: Identity,
+  { issuer, groups, subject }: Identity,
 ): readonly B[] {
-  return bindings.filter((one) => one.issuer === issuer && groups.includes(one.group));
+  const own = subject === undefined ? [] : [personalGroup(subject)];
+  return bindings.filter(
+    (one) => one.issuer === issuer && (one.personal === true ? own : groups).includes(one.group),
+  );
 }
 
 /**

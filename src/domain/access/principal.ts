@@ -11,6 +11,8 @@ export interface Principal {
   readonly tenantName: string;
   readonly role: AccessRole;
   readonly isPlatform: boolean;
+  /** Set while the token's tenant is suspended. */
+  readonly suspension?: Suspension;
   /** When the token expires; absent if it never does. */
   readonly expiresAt?: Date;
   /** The support session, if the caller is an operator using one. */
@@ -51,7 +53,16 @@ export function scopeOf(
   return clusters && { of: 'token', clusterIds: clusters.map(({ id }) => id), readOnly: false };
 }
 
+export interface Suspension {
+  readonly by: string;
+  /** The time, in ISO 8601. */
+  readonly at: string;
+  readonly reason: string;
+}
+
 export interface TenantRef {
   readonly id: string;
   readonly name: string;
+  readonly suspension?: Suspension | null | undefined;
+  readonly deletedAt?: Date | null;
 }

@@ -10,6 +10,7 @@ import { answersInStream, isForAdminsOnly, isForSeveral, onlyReads } from './tal
 
 export interface TalosCall<N extends TalosNode> {
   readonly role: AccessRole;
+  readonly isSuspended?: boolean;
   readonly cluster: NamedCluster<N>;
   /** The gRPC method path, such as `/machine.MachineService/Version`. */
   readonly method: string;
@@ -35,7 +36,8 @@ export type TalosRoute<N extends TalosNode> =
 const MOST_NODES = 100;
 
 export function checkTalosCall<N extends TalosNode>(call: TalosCall<N>): TalosRoute<N> {
-  const role = roleFor(call.role);
+  // Members of a suspended tenant may only read, like viewers.
+  const role = roleFor(call.isSuspended === true ? 'viewer' : call.role);
   const names = [...new Set(call.nodes.flatMap((value) => value.split(',')))].filter((name) => name !== '');
   // Resolve targets first, so that a managed machine is refused with the same error for every method.
   const route: TalosRoute<N> =

@@ -37,8 +37,8 @@ const EXPECTED: Readonly<Record<string, unknown>> = {
   'managed-ha.yaml': { kind: 'managed', provider: 'default', size: 'm' },
   'managed-workers.yaml': ['managed', { kind: 'class', className: 'small', size: 2 }],
   'own-machines.yaml': [
-    { kind: 'class', className: 'small', size: 3 },
-    { kind: 'class', className: 'small', size: 3 },
+    { kind: 'class', className: 'own', size: 3 },
+    { kind: 'class', className: 'own', size: 3 },
   ],
   'gpu-workers.yaml': [
     'siderolabs/nvidia-open-gpu-kernel-modules-lts',

@@ -143,6 +143,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       await registration.heartbeat(
         { ...agent, supportsPower: q.supportsPower },
         readText('software_version', q.softwareVersion, 100),
+        q.isolatesClusters === true,
       );
       return { serverTime: new Date(), nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS };
     }),

@@ -12,6 +12,7 @@ import { ClusterReachInterceptor } from './cluster-reach.interceptor';
 import { AnonymousRates } from './anonymous-rates';
 import { SupportTrail } from './support-trail';
 import { LargeUploads } from './large-uploads';
+import { TenantStateGuard } from './tenant-state.guard';
 
 @Module({
   providers: [
@@ -23,6 +24,7 @@ import { LargeUploads } from './large-uploads';
     AnonymousRates,
     LargeUploads,
     { provide: APP_GUARD, useClass: AccessGuard },
+    { provide: APP_GUARD, useClass: TenantStateGuard },
     { provide: APP_GUARD, useClass: FreezeGuard },
     { provide: APP_INTERCEPTOR, useClass: DenialInterceptor },
     { provide: APP_INTERCEPTOR, useClass: ClusterReachInterceptor },

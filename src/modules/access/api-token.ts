@@ -1,6 +1,13 @@
 import { createHash, randomBytes } from 'node:crypto';
 
-const PREFIXES = { token: 'qt_', support: 'qs_', browser: 'qb_', link: 'ql_', download: 'qd_' } as const;
+const PREFIXES = {
+  token: 'qt_',
+  support: 'qs_',
+  browser: 'qb_',
+  link: 'ql_',
+  download: 'qd_',
+  invitation: 'qv_',
+} as const;
 
 /** Generates a token of 256 random bits. It cannot be guessed, so storing a plain SHA-256 hash is safe. */
 export function newApiToken(kind: keyof typeof PREFIXES = 'token'): string {

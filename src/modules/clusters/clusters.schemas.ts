@@ -20,6 +20,7 @@ import {
   evaluateMachineActions,
   type Viewer,
 } from './evaluate-cluster-actions';
+import type { ClusterSpec, MachineSetSpec } from '../../domain/cluster/cluster-spec';
 
 export const ConditionView = z
   .strictObject({
@@ -82,6 +83,15 @@ export const ClusterView = z
     id: z.string(),
     name: z.string(),
     managed: z.boolean(),
+    pools: z
+      .array(
+        z.strictObject({
+          name: z.string(),
+          machineClass: z.string().nullable().describe('Null if the pool lists its machines.'),
+          size: z.int().nullable().describe('Null if it is unlimited.'),
+        }),
+      )
+      .describe("The worker pools in the cluster's template."),
     size: z.string().nullable().describe('Size tier of a managed control plane.'),
     provider: z.string().nullable().describe('Provider alias of a managed control plane.'),
     hiddenNodes: z
@@ -111,6 +121,16 @@ export type ClusterView = z.output<typeof ClusterView>;
 export const stateOf = ({ state, deleteRequestedAt }: ClusterOverview): string =>
   deleteRequestedAt === null ? state : 'Deleting';
 
+function presentPool({
+  name,
+  source,
+}: Pick<MachineSetSpec, 'name' | 'source'>): z.output<typeof ClusterView>['pools'][number] {
+  if (source.kind === 'class') {
+    return { name, machineClass: source.className, size: source.size === 'unlimited' ? null : source.size };
+  }
+  return { name, machineClass: null, size: source.kind === 'machines' ? source.machineIds.length : null };
+}
+
 export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterView {
   const { spec, conditions } = row;
   const source = spec.controlPlane.source.kind === 'managed' ? spec.controlPlane.source : undefined;
@@ -118,6 +138,7 @@ export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterVie
     id: row.id,
     name: row.name,
     managed: row.managed,
+    pools: (spec as typeof spec & Pick<ClusterSpec, 'workers'>).workers.map(presentPool),
     size: source?.size ?? null,
     provider: source?.provider ?? null,
     hiddenNodes: row.hiddenNodes,

@@ -6,6 +6,7 @@ import { roleOn, type Principal, type TenantRef } from '../../domain/access/prin
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterMachineRow, ClusterOverview } from './cluster.repository';
 import { isHalted, isUpgradeOpen, upgradeHoldOf } from './upgrade-run';
+import { refuseInTenantState } from '../../domain/access/check-tenant-state';
 
 export interface Refusal {
   readonly code: string;
@@ -178,7 +179,8 @@ function refuseRole(
   if (
     decideAccess({ role, ownTenant, access, ...(managed === undefined ? {} : { managed }) }) === 'allowed'
   ) {
-    return undefined;
+    const refusal = refuseInTenantState({ principal, tenant }, role, access);
+    return refusal && { code: refusal.code, reason: refusal.message };
   }
   return managed === true
     ? { code: 'MANAGED_RESOURCE', reason: `machine ${machine.name} belongs to the platform` }

@@ -43,3 +43,6 @@ export abstract class IdentityProviders {
   /** Polls a device login. Throws LOGIN_FAILED or ISSUER_UNAVAILABLE. */
   abstract finishDevice(issuer: Issuer, deviceCode: string): Promise<Person | Unconfirmed>;
 }
+
+export const hasIssuer = ({ issuers }: IdentityProviders, realm: Realm): boolean =>
+  issuers.some((issuer) => issuer.realm === realm);

@@ -61,6 +61,12 @@ export const beginLogin = declareRoute({
     redirect: z.string().max(500).describe('http://127.0.0.1:PORT/..., or a page under the public URL.'),
     state: z.string().max(200).describe('Returned unchanged.'),
     challenge: Challenge.describe('SHA-256 of a verifier (PKCE, S256).'),
+    purpose: z
+      .enum(['login', 'invitation'])
+      .optional()
+      .describe(
+        'With invitation, the user needs no role yet, and the code serves only to accept an invitation.',
+      ),
   }),
   status: 302,
 });

@@ -28,6 +28,7 @@ export interface LoginRequest extends LoginScope {
   readonly state: string;
   /** SHA-256 of the client's secret, which is needed to redeem the code. */
   readonly challenge: string;
+  readonly purpose?: 'login' | 'invitation' | undefined;
 }
 
 interface Expiring {
@@ -59,6 +60,12 @@ export interface Granted extends Expiring {
   readonly tenantId: string;
   readonly bindingIds: readonly string[];
   readonly cluster?: string | undefined;
+  readonly subject: string;
+}
+
+/** A user whom an identity provider has vouched for, and who may have no role yet. */
+export interface Identified extends Expiring {
+  readonly issuer: Issuer;
   readonly subject: string;
 }
 
@@ -108,6 +115,16 @@ export class SignIn {
       const { nonce, verifier } = pending;
       const issuer = this.find(pending.issuer);
       const person = await this.providers.finish(issuer, query, { state, nonce, verifier });
+      if (pending.purpose === 'invitation') {
+        const identified = {
+          issuer,
+          subject: person.subject,
+          challenge: pending.challenge,
+          expiresAt: Date.now() + CODE_MS,
+        };
+        to.searchParams.set('code', this.keys.seal('identity-code', JSON.stringify(identified)));
+        return to;
+      }
       const granted = await this.grant(issuer, person, { ...pending, id: newId() });
       const redeemable: Redeemable = { ...granted, challenge: pending.challenge };
       to.searchParams.set('code', this.keys.seal('login-code', JSON.stringify(redeemable)));
@@ -123,11 +140,20 @@ export class SignIn {
 
   /** Verifies a login code with its PKCE verifier. Throws LOGIN_FAILED. */
   redeem(code: string, verifier: string): Granted {
-    const granted = this.open('login-code', code) as Redeemable;
-    if (createHash('sha256').update(verifier).digest('base64url') !== granted.challenge) {
+    return this.verify('login-code', code, verifier) as Redeemable;
+  }
+
+  /** Like `redeem`, for a login that was begun to accept an invitation. */
+  identify(code: string, verifier: string): Identified {
+    return this.verify('identity-code', code, verifier) as Identified;
+  }
+
+  private verify(purpose: string, code: string, verifier: string): Expiring {
+    const opened = this.open(purpose, code) as Expiring & { readonly challenge: string };
+    if (createHash('sha256').update(verifier).digest('base64url') !== opened.challenge) {
       throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');
     }
-    return granted;
+    return opened;
   }
 
   async beginDevice(input: LoginScope): Promise<StartedDeviceLogin> {

@@ -40,6 +40,8 @@ export interface MachineClassRow {
   readonly providerName: string;
   readonly shape: MachineShape;
   readonly selector: Labels | null;
+  /** Set for a class that the platform offers. */
+  readonly quota?: { readonly limit: number; readonly used: number };
   readonly createdAt: Date;
 }
 

@@ -58,7 +58,7 @@ export function presentMachine(row: MachineRow): z.output<typeof MachineView> {
 }
 
 const GIB = 1024 ** 3;
-const shape = {
+export const ShapeFields = {
   cpus: z.int().min(1).max(1024),
   memoryBytes: z
     .int()
@@ -78,6 +78,10 @@ export const MachineClassView = z
     memoryBytes: z.int(),
     diskBytes: z.int(),
     selector: LabelsView.nullable().describe('If set, the provider is empty and the sizes are 0.'),
+    quota: z
+      .strictObject({ limit: z.int(), used: z.int() })
+      .nullable()
+      .describe('Set for a class that the platform offers for workers. Its provider is empty.'),
     createdAt: Time,
   })
   .meta({ id: 'MachineClass' });
@@ -91,6 +95,7 @@ export function presentMachineClass(row: MachineClassRow): z.output<typeof Machi
     memoryBytes,
     diskBytes,
     selector: row.selector,
+    quota: row.quota ?? null,
     createdAt: timeOf(row.createdAt),
   };
 }
@@ -122,7 +127,8 @@ export const listMachineClasses = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/machine-classes',
   tag: 'Machines',
-  summary: 'Lists the machine classes by name',
+  summary: "Lists the tenant's machine classes by name",
+  description: 'The first page starts with the classes that the platform offers, in addition to pageSize.',
   access: { resource: 'machine-class', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
@@ -141,7 +147,7 @@ export const createMachineClass = declareRoute({
   body: z
     .strictObject({
       provider: Name.describe("One of the tenant's providers."),
-      ...shape,
+      ...ShapeFields,
       selector: labelsOf(LabelValue).describe(
         'Labels that a machine must have. Excludes the provider and sizes.',
       ),

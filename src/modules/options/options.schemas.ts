@@ -25,6 +25,8 @@ export const getOptions = declareRoute({
   response: z
     .strictObject({
       managedControlPlanes: z.boolean(),
+      machineJoining: z.boolean().describe('Tenants can join their own machines with a token.'),
+      tenantProviders: z.boolean().describe('Tenants can create providers.'),
       providers: z.array(z.string()).describe('Aliases for ControlPlane.managed.provider.'),
       sizes: z.array(Size),
       talosVersions: z

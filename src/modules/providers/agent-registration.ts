@@ -84,15 +84,16 @@ export class AgentRegistration {
   }
 
   /** Records a heartbeat, and notifies watches only if the provider was offline. */
-  heartbeat({ agent, supportsPower = false }: AgentCall, softwareVersion: string): Promise<void> {
+  heartbeat(
+    { agent, supportsPower = false }: AgentCall,
+    softwareVersion: string,
+    isolatesClusters: boolean,
+  ): Promise<void> {
     return this.work.run(agent.tenantId, async (tx) => {
-      const before = await this.agents.recordHeartbeat(
-        tx,
-        agent.providerId,
-        agent.agentId,
-        softwareVersion,
+      const before = await this.agents.recordHeartbeat(tx, agent.providerId, agent.agentId, softwareVersion, {
         supportsPower,
-      );
+        isolatesClusters,
+      });
       if (evaluateHeartbeat(before, new Date()) !== 'Healthy') {
         await this.outbox.append(tx, { kind: 'Provider', objectId: agent.providerId, change: 'updated' });
       }

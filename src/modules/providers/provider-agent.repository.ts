@@ -6,6 +6,11 @@ export interface NewAgent {
   readonly softwareVersion: string;
 }
 
+export interface AgentAbilities {
+  readonly supportsPower: boolean;
+  readonly isolatesClusters: boolean;
+}
+
 export abstract class ProviderAgentRepository {
   /** Returns the new agent's ID. It replaces any agent of the same name, whose certificate stops working. */
   abstract register(tx: TenantTx, agent: NewAgent): Promise<string>;
@@ -15,6 +20,6 @@ export abstract class ProviderAgentRepository {
     providerId: string,
     agentId: string,
     softwareVersion: string,
-    supportsPower: boolean,
+    abilities: AgentAbilities,
   ): Promise<Date | null>;
 }

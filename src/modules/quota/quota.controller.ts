@@ -25,11 +25,12 @@ export class QuotaController {
   }
 
   private async read(tenantId: string): Promise<ResponseOf<typeof getQuota>> {
-    const { limits, used } = await this.queries.execute(new ReadQuota(tenantId));
+    const { limits, used, classes } = await this.queries.execute(new ReadQuota(tenantId));
     return {
       clusters: { limit: limits.clusters, used: used.clusters },
       machines: { limit: limits.machines, used: used.machines },
       tokens: { limit: limits.tokens, used: used.tokens },
+      classes: [...classes],
     };
   }
 }

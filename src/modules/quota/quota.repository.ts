@@ -1,7 +1,10 @@
 import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
-export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>>>;
+export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>>> & {
+  /** Replaces the limits for offered classes; absent keeps them. */
+  readonly classes?: Readonly<Record<string, number>> | undefined;
+};
 
 export abstract class QuotaRepository {
   abstract limits(tx: TenantTx): Promise<Amounts>;

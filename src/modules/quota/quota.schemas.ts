@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { Count, TenantParams } from '../../platform/http/names';
+import { Count, Name, TenantParams } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 
 const Use = z.strictObject({ limit: Count, used: Count });
@@ -8,6 +8,14 @@ export const QuotaView = z
     clusters: Use,
     machines: Use.describe('Machines requested by templates, excluding managed control planes.'),
     tokens: Use.describe('Tokens that are neither revoked nor expired.'),
+    classes: z
+      .array(
+        Use.extend({
+          name: z.string(),
+          isDefault: z.boolean().describe("The limit is the class's default quota."),
+        }),
+      )
+      .describe('Machines of each class that the platform offers to the tenant.'),
   })
   .meta({ id: 'Quota' });
 
@@ -35,6 +43,12 @@ export const putQuota = declareRoute({
     clusters: Count.optional(),
     machines: Count.optional(),
     tokens: Count.optional(),
+    classes: z
+      .record(Name, Count)
+      .optional()
+      .describe(
+        'Limits for offered classes; a class that it does not name gets its default. If omitted, they all stay.',
+      ),
   }),
   status: 200,
   response: QuotaView,

@@ -85,7 +85,12 @@ export class TalosAdmission extends CountedAudit {
     entry: Omit<CountedEntry, 'outcome' | 'detail'>,
   ): TalosRoute<TalosMachine> {
     try {
-      return checkTalosCall({ ...call, role: roleOn(principal, cluster), cluster });
+      return checkTalosCall({
+        ...call,
+        role: roleOn(principal, cluster),
+        isSuspended: principal.suspension !== undefined,
+        cluster,
+      });
     } catch (error) {
       if (error instanceof DomainError) {
         this.countFor(principal, { ...entry, outcome: 'denied', detail: { code: error.code } });

@@ -24,8 +24,8 @@ export abstract class TalosClusterRepository {
 }
 
 /**
- * Looks up the names of a cluster's platform machines, to explain why they are refused. Cross-tenant: check cluster
- * ownership first.
+ * Looks up a cluster's platform machines: workers of offered classes, which the tenant may reach, and the names of managed
+ * machines, to explain why they are refused. Cross-tenant: check cluster ownership first.
  */
 export abstract class ManagedMachineNames {
   abstract of(clusterId: string, tenantId: string): Promise<readonly TalosMachine[]>;

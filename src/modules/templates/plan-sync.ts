@@ -3,14 +3,10 @@ import { isManaged, type ClusterSpec } from '../../domain/cluster/cluster-spec';
 import { withActualProtection } from '../../domain/cluster/deletion-protection';
 import { diffClusterSpec } from '../../domain/cluster/diff-cluster-spec';
 import { listMachineSets } from '../../domain/cluster/list-machine-sets';
-import {
-  checkUnavailableFields,
-  refuseUnlimited,
-  type FieldVerdict,
-} from '../../domain/cluster/check-unavailable-fields';
+import { checkUnavailableFields, type FieldVerdict } from '../../domain/cluster/check-unavailable-fields';
 import { refuseImmutableChange } from '../../domain/cluster/refuse-immutable-change';
 import { refuseUnavailableChange } from '../../domain/cluster/refuse-unavailable-change';
-import { setPath } from '../../domain/cluster/set-path';
+
 import { checkImageFields, listImageFields } from '../../domain/schematic/check-image-fields';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
@@ -36,6 +32,7 @@ import {
 import type { SyncPlan } from './sync-plan';
 import { chooseDiscovery } from '../../domain/discovery/choose-discovery';
 import { PUBLIC_DISCOVERY_HOST } from '../../platform/config/discovery-settings';
+import { ClassAdmission } from './class-admission';
 
 export interface SyncOptions extends ChangeTerms {
   readonly lock: boolean;
@@ -61,6 +58,7 @@ export class SyncPlanner {
     private readonly clusters: ClusterRepository,
     private readonly backups: BackupRepository,
     private readonly quotas: QuotaRepository,
+    private readonly classes: ClassAdmission,
     private readonly ports: GatewayPortCheck,
   ) {}
 
@@ -117,9 +115,14 @@ export class SyncPlanner {
 
   /** Plans a sync. With `lock`, other writers of this cluster name are blocked until the transaction ends. */
   async plan(tx: TenantTx, reviewed: ReviewedTemplate, options: SyncOptions): Promise<SyncPlan> {
-    await this.refuseUnknownClasses(tx, reviewed);
     const compiled = options.lock ? await this.locked(tx, reviewed) : reviewed;
     const { spec, existing, review } = compiled;
+    const classes = await this.classes.check(tx, spec);
+    // Templates from another installation usually name a missing machine class, which must not hide their other errors.
+    const others = classes.some(({ missing }) => missing !== undefined)
+      ? [...review.images, ...review.configs]
+      : [];
+    refuse([...classes.map((v) => ({ ...compiled.locate(v.path), ...v })), ...others], templateInvalid);
     const { embeddedDiscovery, ...discovery } = this.planDiscovery(compiled, existing);
     const warnings = [
       ...discovery.warnings,
@@ -249,36 +252,6 @@ export class SyncPlanner {
     if (more > 0) {
       await this.quotas.admit(tx, 'machines', more);
     }
-  }
-
-  private async refuseUnknownClasses(
-    tx: TenantTx,
-    { spec, locate, review }: ReviewedTemplate,
-  ): Promise<void> {
-    const named = [spec.controlPlane, ...spec.workers].flatMap((set) =>
-      set.source.kind === 'class' ? [{ set, className: set.source.className }] : [],
-    );
-    const known = await this.clusters.knownClasses(
-      tx,
-      named.map(({ className }) => className),
-    );
-    const unknown = named.filter(({ className }) => !known.has(className));
-    const violations = unknown.map(({ set, className }) => {
-      const path = `${setPath(set)}.machineClass.name`;
-      const reason = `Machine class ${JSON.stringify(className)} not found.`;
-      const remedy =
-        'Create it with quorate machine-class create NAME --selector LABELS, or use an existing one.';
-      return { ...locate(path), path, code: 'MACHINE_CLASS_UNKNOWN', reason, remedy, missing: className };
-    });
-    const unlimited = named
-      .filter(({ className }) => known.get(className) === 'provider')
-      .flatMap(({ set }) => refuseUnlimited(set));
-    // Templates from another installation usually name a missing machine class, which must not hide their other errors.
-    const others = violations.length > 0 ? [...review.images, ...review.configs] : [];
-    refuse(
-      [...violations, ...unlimited.map((v) => ({ ...locate(v.path), ...v })), ...others],
-      templateInvalid,
-    );
   }
 
   private async findAwaited(

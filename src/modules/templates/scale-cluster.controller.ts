@@ -7,8 +7,13 @@ import { invocationOf } from '../tenancy/invocation-of';
 import { ScaleCluster } from './commands/scale-cluster.command';
 import { PreviewScale } from './queries/preview-scale.query';
 import { unlessRefused } from './preview-sync';
-import { scaleCluster } from './scale-cluster.schemas';
+import { addWorkerPool, removeWorkerPool, scaleCluster } from './scale-cluster.schemas';
 import { presentPreview, presentSynced, type previewTemplate } from './templates.schemas';
+import { addPool, removePool } from '../../domain/cluster/worker-pools';
+import { withSizes } from './scale-request';
+import type { Revision } from './stored-template';
+
+type Scaled = HttpResponse<ResponseOf<typeof scaleCluster> | ResponseOf<typeof previewTemplate>>;
 
 @Controller()
 export class ScaleClusterController {
@@ -18,15 +23,27 @@ export class ScaleClusterController {
   ) {}
 
   @Route(scaleCluster)
-  async scale(
-    @Checked() call: Call<typeof scaleCluster>,
-  ): Promise<HttpResponse<ResponseOf<typeof scaleCluster> | ResponseOf<typeof previewTemplate>>> {
-    const { params, body, query } = call;
+  scale(@Checked() call: Call<typeof scaleCluster>): Promise<Scaled> {
+    return this.change(call, withSizes(call.body));
+  }
+
+  @Route(addWorkerPool)
+  addPool(@Checked() call: Call<typeof addWorkerPool>): Promise<Scaled> {
+    return this.change(call, (spec) => addPool(spec, call.body));
+  }
+
+  @Route(removeWorkerPool)
+  removePool(@Checked() call: Call<typeof removeWorkerPool>): Promise<Scaled> {
+    return this.change(call, (spec) => removePool(spec, call.body.name));
+  }
+
+  private async change(call: Omit<Call<typeof scaleCluster>, 'body'>, revise: Revision): Promise<Scaled> {
+    const { params, query } = call;
     if (query.dryRun === 'true') {
-      const preview = await this.queries.execute(new PreviewScale(call.tenant.id, params.cluster, body));
+      const preview = await this.queries.execute(new PreviewScale(call.tenant.id, params.cluster, revise));
       return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
-    const command = new ScaleCluster(invocationOf(call), params.cluster, body, query.previewToken);
+    const command = new ScaleCluster(invocationOf(call), params.cluster, revise, query.previewToken);
     const synced = await this.commands.execute(command);
     return new HttpResponse(presentSynced(synced), {
       headers: operationHeaders(call.tenant, synced.operation),

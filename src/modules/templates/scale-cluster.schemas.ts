@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterParams } from '../clusters/clusters.schemas';
 import { PreviewToken, PreviewView, SyncedView } from './templates.schemas';
+import { Name } from '../../platform/http/names';
 
 const SizeBody = z
   .strictObject({
@@ -15,22 +16,50 @@ const SizeBody = z
     error: 'must specify a size or a machine set',
   });
 
-export const scaleCluster = declareRoute({
-  id: 'scaleCluster',
+const change = {
   method: 'POST',
-  path: 'tenants/{tenant}/clusters/{cluster}:scale',
   tag: 'Clusters',
-  summary: "Changes a cluster's size tier or machine counts",
-  description:
-    "Equivalent to syncing the cluster's template with these sizes; update your copy too. Unchanged sizes start no operation. Use dryRun to preview.",
   access: { resource: 'cluster', verb: 'scale' },
   params: ClusterParams,
   query: z.strictObject({
     dryRun: z.enum(['true', 'false']).default('false'),
     previewToken: PreviewToken,
   }),
-  body: SizeBody,
   status: 202,
   response: SyncedView,
   alternatives: { 200: PreviewView },
+} as const;
+
+export const scaleCluster = declareRoute({
+  ...change,
+  id: 'scaleCluster',
+  path: 'tenants/{tenant}/clusters/{cluster}:scale',
+  summary: "Changes a cluster's size tier or machine counts",
+  description:
+    "Equivalent to syncing the cluster's template with these sizes; update your copy too. Unchanged sizes start no operation. Use dryRun to preview.",
+  body: SizeBody,
+});
+
+export const addWorkerPool = declareRoute({
+  ...change,
+  id: 'addWorkerPool',
+  path: 'tenants/{tenant}/clusters/{cluster}:add-pool',
+  summary: 'Adds a pool of workers from a machine class',
+  description:
+    "Equivalent to syncing the cluster's template with another Workers document; update your copy too.",
+  body: z.strictObject({
+    name: Name,
+    machineClass: z.string().min(1).max(63),
+    size: z.int().min(0).max(1000),
+  }),
+});
+
+export const removeWorkerPool = declareRoute({
+  ...change,
+  id: 'removeWorkerPool',
+  path: 'tenants/{tenant}/clusters/{cluster}:remove-pool',
+  summary: 'Removes a worker pool; its machines are drained and wiped',
+  description:
+    "Equivalent to syncing the cluster's template without that Workers document; update your copy too.",
+  body: z.strictObject({ name: z.string().min(1).max(63) }),
 });

@@ -16,12 +16,17 @@ import {
 import { TemplatesController } from './templates.controller';
 import { ClustersModule } from '../clusters/clusters.module';
 import { ScaleClusterController } from './scale-cluster.controller';
+import { ClassAdmission } from './class-admission';
+import { CreateClusterController } from './create-cluster.controller';
+import { DraftTemplateHandler } from './queries/draft-template.handler';
 
 @Module({
   imports: [ClustersModule],
-  controllers: [TemplatesController, ScaleClusterController],
+  controllers: [TemplatesController, ScaleClusterController, CreateClusterController],
   providers: [
     SyncPlanner,
+    ClassAdmission,
+    DraftTemplateHandler,
     GatewayPortCheck,
     StoredTemplate,
     SyncTemplateHandler,

@@ -5,6 +5,7 @@ import { explainRefusal } from '../../domain/access/explain-refusal';
 import type { Principal, TenantRef } from '../../domain/access/principal';
 import { TenantParams } from '../../platform/http/names';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
+import { refuseInTenantState } from '../../domain/access/check-tenant-state';
 
 export const listPermissions = declareRoute({
   id: 'listPermissions',
@@ -12,7 +13,8 @@ export const listPermissions = declareRoute({
   path: 'tenants/{tenant}/permissions',
   tag: 'Tenancy',
   summary: "Lists the caller's permissions in a tenant, with reasons for denials",
-  description: "Based only on the role. See an object's allowedActions for what its state allows.",
+  description:
+    "Based only on the role and the tenant's state. See an object's allowedActions for what its state allows.",
   access: { resource: 'tenant', verb: 'get' },
   params: TenantParams,
   status: 200,
@@ -33,16 +35,22 @@ export const listPermissions = declareRoute({
 });
 
 export function presentPermissions(
-  { role, tenantId }: Principal,
-  { id, name }: TenantRef,
+  principal: Principal,
+  tenant: TenantRef,
 ): ResponseOf<typeof listPermissions> {
-  const ownTenant = tenantId === id;
+  const { role, tenantId } = principal;
+  const ownTenant = tenantId === tenant.id;
   const items = ACCESS_MATRIX.map(({ resource, verb }) => {
     const access = { resource, verb } as AccessKey;
     if (decideAccess({ role, ownTenant, access }) === 'allowed') {
-      return { resource, verb, refused: null };
+      const refusal = refuseInTenantState({ principal, tenant }, role, access);
+      return {
+        resource,
+        verb,
+        refused: refusal === undefined ? null : { reason: refusal.message, help: '' },
+      };
     }
-    const { message: reason, help } = explainRefusal({ role, access, ownTenant, tenantName: name });
+    const { message: reason, help } = explainRefusal({ role, access, ownTenant, tenantName: tenant.name });
     return { resource, verb, refused: { reason, help } };
   });
   return { items };

@@ -8,10 +8,12 @@ import { ListTokensHandler } from './queries/list-tokens.handler';
 import { GetTenantHandler, ListTenantsHandler } from './queries/tenants.handler';
 import { TenantsController } from './tenants.controller';
 import { TokensController } from './tokens.controller';
+import { ChangeTenantHandler } from './commands/tenant-lifecycle.handler';
 
 @Module({
   controllers: [TenantsController, TokensController],
   providers: [
+    ChangeTenantHandler,
     CreateTenantHandler,
     CreateTokenHandler,
     RevokeTokenHandler,

@@ -6,7 +6,20 @@ import { CreateTenant } from './commands/create-tenant.command';
 import { invocationOf } from './invocation-of';
 import { GetTenant, ListTenants } from './queries/tenants.query';
 import { listPermissions, presentPermissions } from './permissions.schemas';
-import { createTenant, getTenant, listTenants, presentTenant } from './tenants.schemas';
+import {
+  createTenant,
+  deleteTenant,
+  resumeTenant,
+  suspendTenant,
+  getTenant,
+  listTenants,
+  presentTenant,
+} from './tenants.schemas';
+import { chooseMethod } from '../../domain/access/invitation';
+import { hasIssuer, IdentityProviders } from '../identity/identity-providers';
+import { CreateInvitation } from '../invitations/commands/invitations.command';
+import { presentCreatedInvitation } from '../invitations/invitations.schemas';
+import { ChangeTenant, type TenantChange } from './commands/tenant-lifecycle.command';
 
 @Controller()
 export class TenantsController {
@@ -14,22 +27,60 @@ export class TenantsController {
     private readonly commands: CommandBus,
     private readonly queries: QueryBus,
     private readonly pages: PageTokens,
+    private readonly identity: IdentityProviders,
   ) {}
 
   @Route(listTenants)
   async list(@Checked() call: Call<typeof listTenants>): Promise<ResponseOf<typeof listTenants>> {
-    const scope = [call.principal.tenantId, 'tenants'];
+    const deleted = call.query.deleted === 'true';
+    const scope = [call.principal.tenantId, deleted ? 'deleted-tenants' : 'tenants'];
     const page = await this.queries.execute(
-      new ListTenants(call.principal, this.pages.read(scope, call.query)),
+      new ListTenants(call.principal, this.pages.read(scope, call.query), deleted),
     );
     return this.pages.write(scope, { ...page, items: page.items.map(presentTenant) });
   }
 
   @Route(createTenant)
   async create(@Checked() call: Call<typeof createTenant>): Promise<ResponseOf<typeof createTenant>> {
-    const { name, displayName } = call.body;
-    await this.commands.execute(new CreateTenant(invocationOf(call), name, displayName ?? name));
-    return presentTenant(await this.queries.execute(new GetTenant(name)));
+    const { name, displayName, firstAdmin } = call.body;
+    // Refuse a method that cannot work before the tenant exists.
+    const method = chooseMethod(firstAdmin.method, hasIssuer(this.identity, 'tenants'));
+    const invocation = invocationOf(call);
+    const { id } = await this.commands.execute(new CreateTenant(invocation, name, displayName ?? name));
+    const invited = await this.commands.execute(
+      new CreateInvitation({ ...invocation, tenantId: id }, 'visitor', invocation.tenantId, {
+        ...firstAdmin,
+        method,
+        role: 'admin',
+      }),
+    );
+    return {
+      ...presentTenant(await this.queries.execute(new GetTenant(name))),
+      invitation: presentCreatedInvitation(invited),
+    };
+  }
+
+  @Route(suspendTenant)
+  suspend(@Checked() call: Call<typeof suspendTenant>): Promise<ResponseOf<typeof getTenant>> {
+    return this.change(call, { verb: 'suspend', reason: call.body.reason });
+  }
+
+  @Route(resumeTenant)
+  resume(@Checked() call: Call<typeof resumeTenant>): Promise<ResponseOf<typeof getTenant>> {
+    return this.change(call, { verb: 'resume' });
+  }
+
+  @Route(deleteTenant)
+  async delete(@Checked() call: Call<typeof deleteTenant>): Promise<void> {
+    await this.change(call, { verb: 'delete' });
+  }
+
+  private async change(
+    call: Pick<Call<typeof getTenant>, 'principal' | 'tenant' | 'requestId'>,
+    change: TenantChange,
+  ): Promise<ResponseOf<typeof getTenant>> {
+    await this.commands.execute(new ChangeTenant(invocationOf(call), call.principal.tenantId, change));
+    return presentTenant(await this.queries.execute(new GetTenant(call.tenant.name)));
   }
 
   @Route(getTenant)

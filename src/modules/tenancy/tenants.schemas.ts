@@ -1,21 +1,38 @@
 import { z } from 'zod';
-import { Name, TenantParams, Time, timeOf } from '../../platform/http/names';
+import { Name, TenantParams, Time, timeOf, optionalTimeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import type { TenantRow } from './tenant.repository';
+import { CreatedInvitationView, InvitationTerms } from '../invitations/invitations.schemas';
 
-const DisplayName = z
+const Line = z
   .string()
   .min(1)
-  .max(200)
   .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters');
+const DisplayName = Line.max(200);
+const Reason = Line.max(300);
 
 export const TenantView = z
-  .strictObject({ name: z.string(), displayName: z.string(), createdAt: Time })
+  .strictObject({
+    name: z.string(),
+    displayName: z.string(),
+    createdAt: Time,
+    state: z.enum(['Active', 'Suspended', 'Deleted']),
+    suspension: z.strictObject({ at: Time, reason: z.string() }).nullable(),
+    deletedAt: Time.nullable(),
+  })
   .meta({ id: 'Tenant' });
 
 export function presentTenant(tenant: TenantRow): z.output<typeof TenantView> {
-  return { name: tenant.name, displayName: tenant.displayName, createdAt: timeOf(tenant.createdAt) };
+  const { name, displayName, suspension, deletedAt } = tenant;
+  return {
+    name,
+    displayName,
+    createdAt: timeOf(tenant.createdAt),
+    state: deletedAt !== null ? 'Deleted' : suspension !== null ? 'Suspended' : 'Active',
+    suspension: suspension && { at: suspension.at, reason: suspension.reason },
+    deletedAt: optionalTimeOf(deletedAt),
+  };
 }
 
 export const listTenants = declareRoute({
@@ -26,7 +43,10 @@ export const listTenants = declareRoute({
   summary: 'Lists the tenants that the caller may see',
   description: 'A tenant token sees only its own tenant.',
   access: { resource: 'tenant', verb: 'list' },
-  query: z.strictObject(PageQuery),
+  query: z.strictObject({
+    ...PageQuery,
+    deleted: z.enum(['true', 'false']).default('false').describe('Lists the deleted tenants instead.'),
+  }),
   status: 200,
   response: pageOf(TenantView),
 });
@@ -36,11 +56,18 @@ export const createTenant = declareRoute({
   method: 'POST',
   path: 'tenants',
   tag: 'Tenancy',
-  summary: 'Creates a tenant',
+  summary: 'Creates a tenant, and an invitation for its first admin',
   access: { resource: 'tenant', verb: 'create' },
-  body: z.strictObject({ name: Name, displayName: DisplayName.optional() }),
+  body: z.strictObject({
+    name: Name,
+    displayName: DisplayName.optional(),
+    firstAdmin: z.strictObject({ ...InvitationTerms, name: Name.default('admin') }).prefault({}),
+  }),
   status: 201,
-  response: TenantView,
+  secret: true,
+  response: z
+    .strictObject({ ...TenantView.shape, invitation: CreatedInvitationView })
+    .meta({ id: 'CreatedTenant' }),
 });
 
 export const getTenant = declareRoute({
@@ -53,4 +80,44 @@ export const getTenant = declareRoute({
   params: TenantParams,
   status: 200,
   response: TenantView,
+});
+
+export const suspendTenant = declareRoute({
+  id: 'suspendTenant',
+  method: 'POST',
+  path: 'tenants/{tenant}:suspend',
+  tag: 'Tenancy',
+  summary: 'Operators only: suspends a tenant',
+  description:
+    'Its members can read and revoke, but change nothing and get no new credentials. Its clusters keep running, and are repaired and backed up.',
+  access: { resource: 'tenant', verb: 'suspend' },
+  params: TenantParams,
+  body: z.strictObject({ reason: Reason.describe('Visible to the tenant.') }),
+  status: 200,
+  response: TenantView,
+});
+
+export const resumeTenant = declareRoute({
+  id: 'resumeTenant',
+  method: 'POST',
+  path: 'tenants/{tenant}:resume',
+  tag: 'Tenancy',
+  summary: 'Operators only: ends the suspension of a tenant',
+  access: { resource: 'tenant', verb: 'resume' },
+  params: TenantParams,
+  status: 200,
+  response: TenantView,
+});
+
+export const deleteTenant = declareRoute({
+  id: 'deleteTenant',
+  method: 'DELETE',
+  path: 'tenants/{tenant}',
+  tag: 'Tenancy',
+  summary: 'Operators only: deletes a tenant that has no clusters',
+  description:
+    'Revokes all its credentials. Its audit log and usage records stay, so its name cannot be used again.',
+  access: { resource: 'tenant', verb: 'delete' },
+  params: TenantParams,
+  status: 204,
 });

@@ -16,6 +16,7 @@ import {
   rotateToken,
   whoAmI,
 } from './tokens.schemas';
+import { makerOf } from '../../domain/access/admit-token';
 
 @Controller()
 export class TokensController {
@@ -41,10 +42,13 @@ export class TokensController {
 
   @Route(createToken)
   async create(@Checked() call: Call<typeof createToken>): Promise<ResponseOf<typeof createToken>> {
-    const { isPlatform, tenantId } = call.principal;
-    const maker = isPlatform ? (call.tenant.id === tenantId ? 'platform' : 'visitor') : 'tenant';
     const created = await this.commands.execute(
-      new CreateToken(invocationOf(call), maker, tenantId, call.body),
+      new CreateToken(
+        invocationOf(call),
+        makerOf(call.principal, call.tenant),
+        call.principal.tenantId,
+        call.body,
+      ),
     );
     return { ...presentToken(created.row), token: created.token };
   }

@@ -10,14 +10,15 @@ import {
   getUsage,
   periodOf,
   usageCsv,
+  workerUsageCsv,
   type UsageReport,
 } from './usage.schemas';
 
-const asCsv = (report: UsageReport): HttpResponse<string> =>
-  new HttpResponse(usageCsv(report), {
+const asCsv = (report: UsageReport, of: 'control-planes' | 'workers'): HttpResponse<string> =>
+  new HttpResponse(of === 'workers' ? workerUsageCsv(report) : usageCsv(report), {
     headers: {
       'content-type': 'text/csv',
-      'content-disposition': `attachment; filename="usage-${report.from.slice(0, 10)}.csv"`,
+      'content-disposition': `attachment; filename="${of === 'workers' ? 'worker-' : ''}usage-${report.from.slice(0, 10)}.csv"`,
     },
   });
 
@@ -32,7 +33,7 @@ export class UsageController {
 
   @Route(exportUsage)
   async export(@Checked() call: Call<typeof exportUsage>): Promise<HttpResponse<string>> {
-    return asCsv(await this.queries.execute(new GetUsage(call.tenant, periodOf(call.query))));
+    return asCsv(await this.queries.execute(new GetUsage(call.tenant, periodOf(call.query))), call.query.of);
   }
 
   @Route(getFleetUsage)
@@ -42,6 +43,6 @@ export class UsageController {
 
   @Route(exportFleetUsage)
   async exportFleet(@Checked() call: Call<typeof exportFleetUsage>): Promise<HttpResponse<string>> {
-    return asCsv(await this.queries.execute(new GetUsage('fleet', periodOf(call.query))));
+    return asCsv(await this.queries.execute(new GetUsage('fleet', periodOf(call.query))), call.query.of);
   }
 }

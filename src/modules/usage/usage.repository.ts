@@ -16,8 +16,18 @@ export interface UsageRow {
   readonly deleted: boolean;
 }
 
+/** The time that one cluster's workers of one offered class existed within a period, added up. */
+export interface WorkerUsageRow extends Omit<UsageRow, 'tier'> {
+  readonly machineClass: string;
+}
+
+export interface UsageRows {
+  readonly items: UsageRow[];
+  readonly workers: WorkerUsageRow[];
+}
+
 export abstract class UsageRepository {
-  abstract ofTenant(tx: TenantTx, period: ReportPeriod): Promise<UsageRow[]>;
+  abstract ofTenant(tx: TenantTx, period: ReportPeriod): Promise<UsageRows>;
   /** Returns the usage of all tenants, for platform operators. */
-  abstract ofFleet(period: ReportPeriod): Promise<UsageRow[]>;
+  abstract ofFleet(period: ReportPeriod): Promise<UsageRows>;
 }

@@ -41,6 +41,18 @@ const UsageView = z
       }),
     ),
     totals: z.array(z.strictObject({ tenant: z.string(), tier: z.string(), hours: z.number() })),
+    workers: z
+      .array(
+        z.strictObject({
+          tenant: z.string(),
+          cluster: z.string(),
+          clusterId: z.string(),
+          machineClass: z.string(),
+          hours: z.number(),
+          deleted: z.boolean(),
+        }),
+      )
+      .describe('Machine hours of the classes that the platform offers.'),
   })
   .meta({ id: 'Usage' });
 export type UsageReport = z.output<typeof UsageView>;
@@ -62,16 +74,31 @@ export const usageCsv = ({ from, to, items }: UsageReport): string =>
     '',
   ].join('\n');
 
+export const workerUsageCsv = ({ from, to, workers }: UsageReport): string =>
+  [
+    'tenant,cluster,cluster_id,machine_class,hours,deleted,from,to',
+    ...workers.map((row) =>
+      [row.tenant, row.cluster, row.clusterId, row.machineClass, row.hours, row.deleted, from, to]
+        .map(cellOf)
+        .join(','),
+    ),
+    '',
+  ].join('\n');
+
 const common = { method: 'GET', tag: 'Usage', query: PeriodQuery, status: 200 } as const;
 const ofTenant = { ...common, access: { resource: 'usage', verb: 'get' }, params: TenantParams } as const;
 const ofFleet = { ...common, access: { resource: 'fleet', verb: 'get' } } as const;
-const csv = { contentType: 'text/csv', response: z.string() } as const;
+const csv = {
+  contentType: 'text/csv',
+  response: z.string(),
+  query: PeriodQuery.safeExtend({ of: z.enum(['control-planes', 'workers']).default('control-planes') }),
+} as const;
 
 export const getUsage = declareRoute({
   ...ofTenant,
   id: 'getUsage',
   path: 'tenants/{tenant}/usage',
-  summary: 'Reports control-plane hours by cluster and tier, including deleted clusters',
+  summary: 'Reports control-plane and worker hours by cluster, including deleted clusters',
   response: UsageView,
 });
 
@@ -80,14 +107,14 @@ export const exportUsage = declareRoute({
   ...csv,
   id: 'exportUsage',
   path: 'tenants/{tenant}/usage:export',
-  summary: 'Exports control-plane hours as CSV',
+  summary: 'Exports control-plane or worker hours as CSV',
 });
 
 export const getFleetUsage = declareRoute({
   ...ofFleet,
   id: 'getFleetUsage',
   path: 'fleet/usage',
-  summary: 'Operators only: reports the control-plane hours of all tenants',
+  summary: 'Operators only: reports the control-plane and worker hours of all tenants',
   response: UsageView,
 });
 
@@ -96,5 +123,5 @@ export const exportFleetUsage = declareRoute({
   ...csv,
   id: 'exportFleetUsage',
   path: 'fleet/usage:export',
-  summary: 'Operators only: exports the control-plane hours of all tenants as CSV',
+  summary: 'Operators only: exports the control-plane or worker hours of all tenants as CSV',
 });

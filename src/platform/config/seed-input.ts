@@ -25,6 +25,7 @@ const Environment = z.object({
           demoToken: secret.optional(),
           hiddenProviderJoinToken: secret,
           demoProviderJoinToken: secret.optional(),
+          workerProvider: z.strictObject({ joinToken: secret, isSimulated: z.boolean() }).optional(),
         })
         .refine(
           (seed) => (seed.demoToken === undefined) === (seed.demoProviderJoinToken === undefined),

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { UNSTORABLE } from '../../domain/shared/unstorable';
+import { plainReason } from './plain-reason';
 
 type PartName = 'params' | 'query' | 'body';
 type Issue = z.core.$ZodIssue;
@@ -26,7 +27,7 @@ function violations(issue: Issue, part: PartName): Violation[] {
       path: prefix + pointer(issue.path),
       code: 'FIELD_INVALID',
       reason: issue.message,
-      remedy: 'See the schema in /api/v1/openapi.json.',
+      remedy: '',
     },
   ];
 }
@@ -48,7 +49,7 @@ function unstorable(value: unknown, prefix: string, path: readonly string[] = []
 }
 
 export function parsePart(part: PartName, schema: z.ZodType, value: unknown): unknown {
-  const parsed = schema.safeParse(value);
+  const parsed = schema.safeParse(value, { error: plainReason });
   const found = parsed.success
     ? unstorable(value, prefixOf(part))
     : parsed.error.issues.flatMap((issue) => violations(issue, part));

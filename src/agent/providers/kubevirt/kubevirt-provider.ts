@@ -31,6 +31,8 @@ export interface KubeVirtProviderOptions extends MachineOptions {
 
 export class KubeVirtProvider implements InfraProvider {
   readonly powerControl: VirtualMachines;
+  /** Each machine has a NetworkPolicy. */
+  readonly isolatesClusters = true;
   private readonly client: NamespaceClient;
   private readonly selector: string;
   private creating: Promise<unknown> = Promise.resolve();

@@ -55,12 +55,20 @@ export async function login(terminal: Terminal, url: string, flags: LoginFlags):
   const endpoint = endpointOf(url);
   const token = await tokenFor(terminal, endpoint, flags);
   const tenant = await checkedTenant(endpoint, token, flags.tenant);
+  await saveContext(terminal, { endpoint, tenant, token }, flags.context);
+}
+
+export async function saveContext(
+  terminal: Terminal,
+  { endpoint, tenant, token }: Omit<Context, 'name'>,
+  named: string | undefined,
+): Promise<void> {
   const { contexts } = await readConfigFile(terminal);
   const { hostname } = new URL(endpoint);
   // Two installations may share a tenant name. Overwriting a context would lose a token that is shown only once.
   const isTaken = contexts.some((other) => other.name === tenant && other.endpoint !== endpoint);
   const usual = tenant === '' ? hostname : isTaken ? `${tenant}@${hostname}` : tenant;
-  const name = flags.context ?? usual;
+  const name = named ?? usual;
   const context: Context = { name, endpoint, tenant, token };
   const others = contexts.filter((other) => other.name !== name);
   const file = await writeConfigFile(terminal, { currentContext: name, contexts: [...others, context] });

@@ -1,69 +1,139 @@
-import type { Tenant, Token } from '../../api/api-types';
+import type { CreatedTenant, Quota, Tenant, Token } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { printList, printOne } from '../../output/print-result';
 import { renderTable } from '../../output/render-table';
 import { tenantShape, tokenShape } from '../../output/shapes';
 import type { Terminal } from '../../terminal/terminal';
-import { namesFlag, openSession, secondsFlag, type SessionFlags } from '../session';
+import { countFlag, namesFlag, openSession, secondsFlag, type SessionFlags } from '../session';
+import { confirmName, type Confirmation } from '../../terminal/confirm-name';
 
-export async function list(terminal: Terminal, flags: SessionFlags): Promise<void> {
+export async function list(
+  terminal: Terminal,
+  flags: SessionFlags & { readonly deleted?: boolean },
+): Promise<void> {
   const { api, format, now } = await openSession(terminal, flags);
-  await printList(terminal, format, await api.list<Tenant>('tenants'), tenantShape(now));
+  const query = flags.deleted === true ? { deleted: 'true' } : {};
+  await printList(terminal, format, await api.list<Tenant>('tenants', query), tenantShape(now));
 }
 
 export async function create(
   terminal: Terminal,
   name: string,
-  flags: SessionFlags & { readonly displayName?: string },
+  flags: SessionFlags & { readonly displayName?: string; readonly admin?: string; readonly method?: string },
 ): Promise<void> {
-  const { api, format, now } = await openSession(terminal, flags);
-  const { displayName } = flags;
-  const created = await api.post<Tenant>('tenants', {
+  const { api, format, now } = await openSession(terminal, { ...flags, asOperator: true });
+  const { displayName, admin, method } = flags;
+  const firstAdmin = (admin ?? method) === undefined ? undefined : { name: admin, method };
+  const created = await api.post<Tenant & Partial<CreatedTenant>>('tenants', {
     name,
-    ...(displayName === undefined ? {} : { displayName }),
+    displayName,
+    firstAdmin,
   });
   await printOne(terminal, format, created, tenantShape(now));
-  terminal.err(`Next: quorate token create NAME --role admin --tenant ${name}\n`);
+  const { invitation } = created;
+  terminal.err(
+    invitation === undefined
+      ? `Next: quorate token create NAME --role admin --tenant ${name}\n`
+      : `Send this link to its first admin. It works once, until ${invitation.expiresAt}:\n${invitation.url}\n`,
+  );
+}
+
+const pathOf = (tenant: string): string => `tenants/${encodeURIComponent(tenant)}`;
+
+export async function suspend(
+  terminal: Terminal,
+  name: string,
+  flags: SessionFlags & { readonly reason: string },
+): Promise<void> {
+  const { api, format, now } = await openSession(terminal, { ...flags, asOperator: true });
+  const tenant = await api.post<Tenant>(`${pathOf(name)}:suspend`, { reason: flags.reason });
+  await printOne(terminal, format, tenant, tenantShape(now));
+  terminal.err(`Its clusters keep running. To undo this: quorate tenant resume ${name}\n`);
+}
+
+export async function resume(terminal: Terminal, name: string, flags: SessionFlags): Promise<void> {
+  const { api, format, now } = await openSession(terminal, { ...flags, asOperator: true });
+  await printOne(terminal, format, await api.post<Tenant>(`${pathOf(name)}:resume`, {}), tenantShape(now));
+}
+
+export async function remove(
+  terminal: Terminal,
+  name: string,
+  flags: SessionFlags & Confirmation,
+): Promise<void> {
+  const { api } = await openSession(terminal, { ...flags, asOperator: true });
+  const danger = `This revokes all credentials of tenant ${name}. It cannot be undone, and the name cannot be used again.`;
+  await confirmName(terminal, name, flags, { doing: 'deleting', danger, noun: 'tenant' });
+  await api.delete(pathOf(name));
+  terminal.err(`Deleted the tenant ${name}. Its audit log and usage records stay.\n`);
 }
 
 export interface QuotaFlags extends SessionFlags {
   readonly clusters?: string;
   readonly machines?: string;
   readonly tokens?: string;
+  readonly class?: string;
 }
 const COUNTED = ['clusters', 'machines', 'tokens'] as const;
-type Quota = Readonly<Record<(typeof COUNTED)[number], { readonly limit: number; readonly used: number }>>;
 
 /** The API replaces all of a tenant's quota limits at once, so limits without a flag are sent unchanged. */
 export async function quota(terminal: Terminal, flags: QuotaFlags): Promise<void> {
   const wanted = COUNTED.flatMap((what) => {
     const text = flags[what];
-    if (text === undefined) {
-      return [];
-    }
-    if (!/^\d+$/.test(text)) {
-      throw usageError(`--${what} ${text} is not a whole number`);
-    }
-    return [[what, Number(text)] as const];
+    return text === undefined ? [] : [[what, countFlag(`--${what}`, text)] as const];
   });
-  const asOperator = wanted.length > 0 ? true : undefined;
+  const classes = namesFlag(flags.class ?? '').map(readClassLimit);
+  const asOperator = wanted.length + classes.length > 0 ? true : undefined;
   const { api, format } = await openSession(terminal, { ...flags, asOperator });
   const path = api.inTenant('quota');
   let found = await api.get<Quota>(path);
-  if (wanted.length > 0) {
+  if (asOperator) {
     const kept = COUNTED.map((what) => [what, found[what].limit] as const);
-    found = await api.put<Quota>(path, Object.fromEntries([...kept, ...wanted]));
+    found = await api.put<Quota>(path, {
+      ...Object.fromEntries([...kept, ...wanted]),
+      ...(classes.length > 0 && { classes: withClassLimits(found, classes) }),
+    });
   }
   const shape = { noun: 'quota', name: () => api.target.tenant, columns: [] };
   await printOne(terminal, format, found, shape, quotaText);
 }
 
-const quotaText = (found: Quota): string =>
-  renderTable(COUNTED, [
-    { title: 'RESOURCE', cell: (what) => what },
-    { title: 'USED', cell: (what) => String(found[what].used) },
-    { title: 'LIMIT', cell: (what) => String(found[what].limit) },
+/** An undefined limit stands for the class's default. */
+type ClassLimit = readonly [name: string, limit: number | undefined];
+
+function readClassLimit(text: string): ClassLimit {
+  const [, name, limit] = /^([^=]+)=(\d+|default)$/.exec(text) ?? [];
+  if (name === undefined) {
+    throw usageError(
+      `--class ${text} is not in CLASS=COUNT format`,
+      'use a value such as small=5 or small=default',
+    );
+  }
+  return [name, limit === 'default' ? undefined : Number(limit)];
+}
+
+const withClassLimits = (
+  { classes }: Quota,
+  wanted: readonly ClassLimit[],
+): Record<string, number | undefined> =>
+  Object.fromEntries([
+    ...classes.filter(({ isDefault }) => !isDefault).map(({ name, limit }): ClassLimit => [name, limit]),
+    ...wanted,
   ]);
+
+/** A server of an older release reports no classes. */
+const quotaText = ({ classes = [], ...found }: Omit<Quota, 'classes'> & Partial<Quota>): string =>
+  renderTable(
+    [
+      ...COUNTED.map((name) => ({ name, ...found[name] })),
+      ...classes.map((one) => ({ ...one, name: `class ${one.name}` })),
+    ],
+    [
+      { title: 'RESOURCE', cell: ({ name }) => name },
+      { title: 'USED', cell: ({ used }) => String(used) },
+      { title: 'LIMIT', cell: ({ limit }) => String(limit) },
+    ],
+  );
 
 export async function listTokens(terminal: Terminal, flags: SessionFlags): Promise<void> {
   const { api, format, now } = await openSession(terminal, flags);

@@ -7,6 +7,7 @@ import type { Terminal } from '../../terminal/terminal';
 import { showList, type WatchFlags } from '../../watch/show';
 import { openSession, secondsFlag, type SessionFlags } from '../session';
 import { parseLabels } from '../../output/labels';
+import { featuresOf, noClasses, noMachines, noProviders } from './machine-hints';
 
 const GIB = 1024 ** 3;
 
@@ -26,17 +27,17 @@ export async function listMachines(
   const input = { search, provider, contact, free: free === true ? 'true' : undefined };
   const read = () => api.list<Machine>(api.inTenant('machines'), input);
   const isFiltered = Object.values(input).some((value) => value !== undefined);
-  const shape = (now: number) => ({
-    ...machineShape(now),
-    ...(isFiltered && { none: 'No matching machines.' }),
-  });
+  const none = isFiltered ? 'No matching machines.' : noMachines(await featuresOf(session));
+  const shape = (now: number) => ({ ...machineShape(now), none });
   await showList(session, { kinds: ['Machine'], read, shape }, flags);
 }
 
 export async function listClasses(terminal: Terminal, flags: SessionFlags): Promise<void> {
-  const { api, format, now } = await openSession(terminal, flags);
+  const session = await openSession(terminal, flags);
+  const { api, format, now } = session;
   const found = await api.list<MachineClass>(api.inTenant('machine-classes'));
-  await printList(terminal, format, found, machineClassShape(now));
+  const none = found.length === 0 ? noClasses(await featuresOf(session)) : '';
+  await printList(terminal, format, found, { ...machineClassShape(now), none });
 }
 
 function numberFlag(flag: string, text: string): number {
@@ -47,12 +48,21 @@ function numberFlag(flag: string, text: string): number {
   return value;
 }
 
-export interface ClassFlags extends SessionFlags {
-  readonly provider?: string;
-  readonly selector?: string;
+export interface ShapeFlags {
   readonly cpus: string;
   readonly memoryGib: string;
   readonly diskGib: string;
+}
+
+export const shapeOf = (flags: ShapeFlags): Pick<MachineClass, 'cpus' | 'memoryBytes' | 'diskBytes'> => ({
+  cpus: numberFlag('--cpus', flags.cpus),
+  memoryBytes: numberFlag('--memory-gib', flags.memoryGib) * GIB,
+  diskBytes: numberFlag('--disk-gib', flags.diskGib) * GIB,
+});
+
+export interface ClassFlags extends SessionFlags, ShapeFlags {
+  readonly provider?: string;
+  readonly selector?: string;
 }
 
 export async function createClass(terminal: Terminal, name: string, flags: ClassFlags): Promise<void> {
@@ -65,9 +75,7 @@ export async function createClass(terminal: Terminal, name: string, flags: Class
       : {
           name,
           provider: flags.provider,
-          cpus: numberFlag('--cpus', flags.cpus),
-          memoryBytes: numberFlag('--memory-gib', flags.memoryGib) * GIB,
-          diskBytes: numberFlag('--disk-gib', flags.diskGib) * GIB,
+          ...shapeOf(flags),
         };
   const { api, format, now } = await openSession(terminal, flags);
   const created = await api.post<MachineClass>(api.inTenant('machine-classes'), body);
@@ -84,7 +92,12 @@ export async function listProviders(terminal: Terminal, flags: WatchFlags): Prom
   const session = await openSession(terminal, flags);
   const { api } = session;
   const read = () => api.list<Provider>(api.inTenant('providers'));
-  await showList(session, { kinds: ['Provider'], read, shape: providerShape }, flags);
+  const none = noProviders(await featuresOf(session));
+  await showList(
+    session,
+    { kinds: ['Provider'], read, shape: (now) => ({ ...providerShape(now), none }) },
+    flags,
+  );
 }
 
 export async function createProvider(

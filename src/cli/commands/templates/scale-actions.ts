@@ -3,7 +3,7 @@ import { usageError } from '../../cli-error';
 import type { Terminal } from '../../terminal/terminal';
 import { runAction, type ChangeFlags } from '../run-action';
 import { clusterPath } from '../clusters/cluster-path';
-import { openSession, type SessionFlags } from '../session';
+import { countFlag, openSession, type Session, type SessionFlags } from '../session';
 
 type Flags = SessionFlags & ChangeFlags;
 
@@ -12,11 +12,49 @@ export async function scale(
   [name = '', ...counts]: readonly string[],
   flags: Flags,
 ): Promise<void> {
-  return change(terminal, name, { machines: Object.fromEntries(counts.map(readCount)) }, flags);
+  return change(terminal, [name, ':scale'], { machines: Object.fromEntries(counts.map(readCount)) }, flags);
 }
 
 export async function resize(terminal: Terminal, name: string, size: string, flags: Flags): Promise<void> {
-  return change(terminal, name, { size }, flags);
+  return change(terminal, [name, ':scale'], { size }, flags);
+}
+
+export async function addPool(
+  terminal: Terminal,
+  [name = '', pool]: readonly string[],
+  flags: Flags & { readonly class: string; readonly size: string },
+): Promise<void> {
+  const body = { name: pool, machineClass: flags.class, size: countFlag('--size', flags.size) };
+  return change(terminal, [name, ':add-pool'], body, flags);
+}
+
+export async function removePool(
+  terminal: Terminal,
+  [name = '', pool]: readonly string[],
+  flags: Flags,
+): Promise<void> {
+  return change(terminal, [name, ':remove-pool'], { name: pool }, flags);
+}
+
+export interface CreateFlags extends Flags {
+  readonly size: string;
+  readonly workers: string;
+  readonly class?: string;
+  readonly talos?: string;
+  readonly kubernetes?: string;
+}
+
+export async function create(terminal: Terminal, name: string, flags: CreateFlags): Promise<void> {
+  const workers = countFlag('--workers', flags.workers);
+  const versions = { talosVersion: flags.talos, kubernetesVersion: flags.kubernetes };
+  const session = await openSession(terminal, flags);
+  const body = { name, size: flags.size, workers, machineClass: flags.class, ...versions };
+  await send(session, session.api.inTenant('clusters'), body, flags);
+  if (workers === 0 && flags.dryRun !== true) {
+    terminal.err(
+      `${name} has no workers, so pods stay Pending. Add some: quorate cluster add-pool ${name} POOL --class CLASS\n`,
+    );
+  }
 }
 
 function readCount(text: string): [string, number] {
@@ -28,9 +66,17 @@ function readCount(text: string): [string, number] {
   return [set, Number(count)];
 }
 
-async function change(terminal: Terminal, name: string, body: object, flags: Flags): Promise<void> {
+async function change(
+  terminal: Terminal,
+  [name, verb]: readonly [string, string],
+  body: object,
+  flags: Flags,
+): Promise<void> {
   const session = await openSession(terminal, flags);
-  const path = clusterPath(session, name, ':scale');
+  return send(session, clusterPath(session, name, verb), body, flags);
+}
+
+function send(session: Session, path: string, body: object, flags: Flags): Promise<void> {
   const fetchPreview = (): Promise<SyncPreview> =>
     session.api.post(path, body, { query: { dryRun: 'true' } });
   return runAction(session, { path, body, query: {}, fetchPreview }, flags);

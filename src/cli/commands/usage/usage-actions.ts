@@ -7,6 +7,7 @@ export interface UsageFlags extends SessionFlags {
   readonly from?: string;
   readonly to?: string;
   readonly csv?: boolean;
+  readonly workers?: boolean;
 }
 
 const ROW: ListShape<Usage['items'][number]> = {
@@ -22,6 +23,19 @@ const ROW: ListShape<Usage['items'][number]> = {
   ],
 };
 
+const WORKER_ROW: ListShape<Usage['workers'][number]> = {
+  noun: 'cluster',
+  name: (row) => row.cluster,
+  none: 'No worker of an offered class ran in this period.',
+  columns: [
+    { title: 'TENANT', cell: (row) => row.tenant },
+    { title: 'CLUSTER', cell: (row) => `${row.cluster}${row.deleted ? ' (deleted)' : ''}` },
+    { title: 'CLASS', cell: (row) => row.machineClass },
+    { title: 'HOURS', cell: (row) => row.hours.toFixed(2) },
+    { title: 'ID', wide: true, cell: (row) => row.clusterId },
+  ],
+};
+
 export async function report(
   terminal: Terminal,
   scope: 'tenant' | 'fleet',
@@ -32,7 +46,9 @@ export async function report(
   const { from, to } = flags;
   const query = { ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
   if (flags.csv === true) {
-    for await (const text of api.stream(`${path}:export?${new URLSearchParams(query).toString()}`)) {
+    for await (const text of api.stream(
+      `${path}:export?${new URLSearchParams({ ...query, ...(flags.workers === true && { of: 'workers' }) }).toString()}`,
+    )) {
       terminal.out(text);
     }
     return;
@@ -41,7 +57,12 @@ export async function report(
   if (format === 'json' || format === 'yaml') {
     return printForPrograms(terminal, format, usage);
   }
-  await printList(terminal, format, usage.items, ROW);
-  const hours = usage.totals.reduce((sum, total) => sum + total.hours, 0);
+  await (flags.workers === true
+    ? printList(terminal, format, usage.workers, WORKER_ROW)
+    : printList(terminal, format, usage.items, ROW));
+  const hours = (flags.workers === true ? usage.workers : usage.totals).reduce(
+    (sum, total) => sum + total.hours,
+    0,
+  );
   terminal.err(`${hours.toFixed(2)} hours from ${usage.from} to ${usage.to}\n`);
 }

@@ -138,6 +138,8 @@ export interface StrayMember {
 /** The provider that creates a machine set's machines, and the size and settings that it is asked for. */
 export interface SetSupply {
   readonly providerId: string;
+  /** Set if the machines come from a class that the platform offers. */
+  readonly offeredClass?: string;
   readonly shape: MachineShape;
 }
 

@@ -14,7 +14,7 @@ import { translateUnique } from '../translate-unique';
  * Selects what a row of `role_bindings b` currently grants. A binding to a deleted cluster grants nothing: neither a
  * later cluster of the same name, nor the whole tenant.
  */
-export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.role, CASE WHEN b.clusters IS NOT NULL THEN (
+export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.personal, b.role, CASE WHEN b.clusters IS NOT NULL THEN (
   SELECT coalesce(jsonb_agg(named), '[]') FROM jsonb_array_elements(b.clusters) named
   JOIN clusters c ON c.id = (named->>'id')::uuid AND c.tenant_id = b.tenant_id) END AS clusters`;
 

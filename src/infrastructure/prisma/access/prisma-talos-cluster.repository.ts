@@ -9,6 +9,7 @@ import { CONFIG_MARKS, mayExist, rowHasConfig } from '../machines/has-config';
 import type { SystemPrisma } from '../prisma-clients';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 import { historyFrom } from '../clusters/json-columns';
+import type { Prisma } from '../../../generated/prisma/client';
 
 interface Named {
   readonly id: string;
@@ -27,6 +28,30 @@ function namesOf({ id, requestId, hostname, addresses, history }: Named): readon
   return names.flatMap((name) => name?.toLowerCase() ?? []);
 }
 
+const REACHABLE = {
+  ...NAMES,
+  ...CONFIG_MARKS,
+  machineSetId: true,
+  talosEndpoint: true,
+  linkAddress: true,
+  goneAt: true,
+} as const;
+
+const nodeOf = (
+  clusterId: string,
+  machine: Prisma.MachineGetPayload<{ select: typeof REACHABLE }>,
+  role: TalosMachine['role'],
+): TalosMachine => ({
+  clusterId,
+  names: namesOf(machine),
+  hostname: machine.hostname ?? machine.id,
+  role,
+  managed: false,
+  configured: rowHasConfig(machine),
+  endpoint: machine.talosEndpoint,
+  mayBeLinked: machine.linkAddress !== null,
+});
+
 export class PrismaTalosClusterRepository extends TalosClusterRepository {
   async find(
     tx: TenantTx,
@@ -41,27 +66,19 @@ export class PrismaTalosClusterRepository extends TalosClusterRepository {
     const sets = await client.machineSet.findMany({ where, select: { id: true, role: true } });
     const machines = await client.machine.findMany({
       where,
-      select: {
-        ...NAMES,
-        ...CONFIG_MARKS,
-        machineSetId: true,
-        talosEndpoint: true,
-        linkAddress: true,
-        goneAt: true,
-      },
+      select: REACHABLE,
       orderBy: { hostname: 'asc' },
     });
     const controlPlanes = new Set(sets.filter((set) => set.role === 'control-plane').map((set) => set.id));
-    const nodes = machines.filter(mayExist).map((machine) => ({
-      clusterId: cluster.id,
-      names: namesOf(machine),
-      hostname: machine.hostname ?? machine.id,
-      role: controlPlanes.has(machine.machineSetId ?? '') ? ('control-plane' as const) : ('worker' as const),
-      managed: false,
-      configured: rowHasConfig(machine),
-      endpoint: machine.talosEndpoint,
-      mayBeLinked: machine.linkAddress !== null,
-    }));
+    const nodes = machines
+      .filter(mayExist)
+      .map((machine) =>
+        nodeOf(
+          cluster.id,
+          machine,
+          controlPlanes.has(machine.machineSetId ?? '') ? 'control-plane' : 'worker',
+        ),
+      );
     return { ...cluster, nodes };
   }
 }
@@ -74,17 +91,20 @@ export class PrismaManagedMachineNames extends ManagedMachineNames {
   async of(clusterId: string, tenantId: string): Promise<readonly TalosMachine[]> {
     const machines = await this.prisma.machine.findMany({
       where: { clusterId, tenantId: { not: tenantId } },
-      select: NAMES,
+      select: REACHABLE,
+      orderBy: { hostname: 'asc' },
     });
-    return machines.map((machine) => ({
-      clusterId,
-      names: namesOf(machine),
-      hostname: machine.hostname ?? machine.id,
-      role: 'control-plane',
-      managed: true,
-      configured: true,
-      endpoint: undefined,
-      mayBeLinked: true,
-    }));
+    const offered = await this.prisma.machineRequest.findMany({
+      where: { clusterId, offeredClass: { not: null } },
+      select: { id: true },
+    });
+    const workers = new Set<string | null>(offered.map(({ id }) => id));
+    return machines.flatMap((machine): TalosMachine[] => {
+      if (workers.has(machine.requestId)) {
+        return mayExist(machine) ? [nodeOf(clusterId, machine, 'worker')] : [];
+      }
+      const node = nodeOf(clusterId, machine, 'control-plane');
+      return [{ ...node, managed: true, configured: true, endpoint: undefined, mayBeLinked: true }];
+    });
   }
 }

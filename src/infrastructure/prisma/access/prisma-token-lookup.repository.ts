@@ -1,4 +1,4 @@
-import type { NamedCluster } from '../../../domain/access/principal';
+import type { NamedCluster, Suspension } from '../../../domain/access/principal';
 import type { AccessRole, TokenRole } from '../../../domain/access/roles';
 import { Prisma } from '../../../generated/prisma/client';
 import {
@@ -37,6 +37,7 @@ interface Row {
   readonly tenant_id: string;
   readonly tenant_name: string;
   readonly tenant_kind: string;
+  readonly suspension: Suspension | null;
   readonly subject: string | null;
 }
 
@@ -46,8 +47,9 @@ interface BrowserRow extends Row {
   readonly session_expires_at: Date;
 }
 
-const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.hash, k.valid_from, k.expires_at, k.revoked_at,
-  k.last_used_at, k.subject, t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind`;
+const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.hash, k.valid_from, k.expires_at,
+  coalesce(k.revoked_at, t.deleted_at) AS revoked_at, k.last_used_at, k.subject, t.suspension,
+  t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind`;
 
 export class PrismaTokenLookupRepository extends TokenLookupRepository {
   private readonly tokenByHash = batched((hashes) =>
@@ -172,6 +174,7 @@ const storedToken = (row: Row): StoredToken => ({
     tenantId: row.tenant_id,
     tenantName: row.tenant_name,
     isPlatform: row.tenant_kind === 'platform',
+    ...(row.suspension && { suspension: row.suspension }),
   },
   hash: row.hash,
   validFrom: row.valid_from,

@@ -27,6 +27,10 @@ export class PrismaTokenRepository extends TokenRepository {
     );
   }
 
+  async exists(tx: TenantTx, name: string): Promise<boolean> {
+    return (await clientOf(tx).apiToken.count({ where: { name } })) > 0;
+  }
+
   async hasAdmin(tx: TenantTx): Promise<boolean> {
     const inForce = { revokedAt: null, OR: [{ expiresAt: null }, { expiresAt: { gt: new Date() } }] };
     const { apiToken, roleBinding } = clientOf(tx);

@@ -18,9 +18,11 @@ const OVERVIEW = sql`
            (SELECT json_build_object('talosVersion', "talosVersion", 'kubernetesVersion', "kubernetesVersion",
                      'labels', labels, 'controlPlane', json_build_object('source', "controlPlane" -> 'source'),
                      'features', json_build_object('backupIntervalSeconds', features -> 'backupIntervalSeconds'),
-                     'explicitBackupInterval', "explicitBackupInterval")
+                     'explicitBackupInterval', "explicitBackupInterval",
+                     'workers', ARRAY(SELECT json_build_object('name', w -> 'name', 'source', w -> 'source')
+                                      FROM jsonb_array_elements(workers) w))
             FROM jsonb_to_record(spec) AS s("talosVersion" text, "kubernetesVersion" text, labels jsonb, "controlPlane" jsonb,
-                                            features jsonb, "explicitBackupInterval" boolean)
+                                            features jsonb, workers jsonb, "explicitBackupInterval" boolean)
            ) AS spec`;
 
 /** Fetches each row as one JSON text, because Prisma would walk and copy every value of a JSON column. */

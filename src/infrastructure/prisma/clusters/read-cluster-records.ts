@@ -24,6 +24,7 @@ export interface ClusterRecords {
     Prisma.ProviderGetPayload<object>,
     'id' | 'alias' | 'lastHeartbeatAt' | 'supportsPower'
   >[];
+  /** The classes that its sets name. The tenant's own class hides an offered one of the same name. */
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
   readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
   readonly breakers: readonly { readonly id: string }[];
@@ -53,6 +54,7 @@ export async function readClusterRecords(
     sets AS MATERIALIZED (
       SELECT s.* FROM machine_sets s JOIN cluster c ON s.tenant_id = c.tenant_id AND s.cluster_id = c.id
     ),
+    requests AS MATERIALIZED (SELECT * FROM machine_requests WHERE cluster_id = ${clusterId}::uuid),
     request_sets AS MATERIALIZED (
       SELECT * FROM machine_request_sets WHERE machine_set_id IN (SELECT id FROM sets)
     )
@@ -60,7 +62,7 @@ export async function readClusterRecords(
       'cluster', to_jsonb(c) - 'template_text',
       'sets', (SELECT json_agg(s ORDER BY role, name) FROM sets s),
       'requestSets', (SELECT json_agg(r) FROM request_sets r),
-      'requests', (SELECT json_agg(r ORDER BY id) FROM machine_requests r WHERE cluster_id = c.id),
+      'requests', (SELECT json_agg(r ORDER BY id) FROM requests r),
       'machines', (SELECT json_agg(m ORDER BY id) FROM machines m WHERE cluster_id = c.id),
       'named', (
         SELECT json_agg(json_build_object('id', m.id, 'cluster_id', m.cluster_id, 'request_id', m.request_id))
@@ -89,7 +91,7 @@ export async function readClusterRecords(
       ),
       'patches', (
         SELECT json_agg(p ORDER BY weight, id) FROM config_patches p
-        WHERE cluster_id = c.id AND tenant_id IN (SELECT c.tenant_id UNION SELECT tenant_id FROM request_sets)
+        WHERE cluster_id = c.id AND tenant_id IN (SELECT c.tenant_id UNION SELECT tenant_id FROM request_sets UNION SELECT tenant_id FROM requests)
       ),
       'marks', (SELECT json_agg(m) FROM machine_marks m WHERE cluster_id = c.id),
       'remediations', (
@@ -100,11 +102,14 @@ export async function readClusterRecords(
       'providers', (
         SELECT json_agg(json_build_object('id', id, 'alias', alias, 'last_heartbeat_at', last_heartbeat_at, 'supports_power', supports_power))
         FROM providers
-        WHERE id IN (SELECT provider_id FROM request_sets) OR alias IN (SELECT source ->> 'provider' FROM sets)
+        WHERE id IN (SELECT provider_id FROM request_sets UNION SELECT provider_id FROM requests) OR alias IN (SELECT source ->> 'provider' FROM sets)
       ),
       'classes', (
-        SELECT json_agg(k) FROM machine_classes k
-        WHERE k.tenant_id = c.tenant_id AND k.name IN (SELECT source ->> 'className' FROM sets)
+        SELECT json_agg(k) FROM (
+          SELECT DISTINCT ON (name) * FROM machine_classes
+          WHERE (tenant_id = c.tenant_id OR default_quota IS NOT NULL) AND name IN (SELECT source ->> 'className' FROM sets)
+          ORDER BY name, default_quota NULLS FIRST
+        ) k
       ),
       'freezes', (SELECT json_agg(f) FROM platform_freezes f),
       'breakers', (SELECT json_agg(json_build_object('id', id)) FROM remediation_breakers WHERE released_at IS NULL),

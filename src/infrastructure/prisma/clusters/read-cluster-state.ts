@@ -224,7 +224,11 @@ function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, S
     if (set.sourceKind === 'class' && source.className !== undefined) {
       const found = classes.find((one) => one.name === source.className);
       if (found !== undefined && found.providerId !== null) {
-        supplies.set(set.id, { providerId: found.providerId, shape: found.shape as unknown as MachineShape });
+        supplies.set(set.id, {
+          providerId: found.providerId,
+          shape: found.shape as unknown as MachineShape,
+          ...(typeof found.defaultQuota === 'number' && { offeredClass: found.name }),
+        });
       }
     }
   }

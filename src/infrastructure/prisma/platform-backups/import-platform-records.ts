@@ -31,8 +31,9 @@ const NEW_EPOCH: readonly string[] = [
   `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,
   // Machine configs may have changed since the last record. The reconciler reads them to find out.
   `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
-  // Revoke all logins and sessions, or those that ended after the backup would be valid again.
+  // Revoke all logins, open invitations and sessions, or those that ended after the backup would be valid again.
   `UPDATE api_tokens SET revoked_at = now() WHERE subject IS NOT NULL AND revoked_at IS NULL`,
+  `UPDATE invitations SET revoked_at = now() WHERE accepted_at IS NULL AND revoked_at IS NULL`,
   `DELETE FROM browser_sessions`,
   `DELETE FROM backup_downloads`,
   `UPDATE support_sessions SET ended_at = now(), ended_by = 'restore' WHERE ended_at IS NULL`,

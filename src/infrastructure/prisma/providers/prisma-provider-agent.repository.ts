@@ -1,5 +1,9 @@
 import { POWER_SUPPORT_TTL_MS } from '../../../domain/provider/power';
-import { ProviderAgentRepository, type NewAgent } from '../../../modules/providers/provider-agent.repository';
+import {
+  ProviderAgentRepository,
+  type AgentAbilities,
+  type NewAgent,
+} from '../../../modules/providers/provider-agent.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { newId } from '../../../platform/ids';
 import { clientOf } from '../prisma-tenant-unit-of-work';
@@ -22,7 +26,7 @@ export class PrismaProviderAgentRepository extends ProviderAgentRepository {
     providerId: string,
     agentId: string,
     softwareVersion: string,
-    supportsPower: boolean,
+    { supportsPower, isolatesClusters }: AgentAbilities,
   ): Promise<Date | null> {
     const now = new Date();
     const recently = new Date(now.getTime() - POWER_SUPPORT_TTL_MS);
@@ -30,7 +34,7 @@ export class PrismaProviderAgentRepository extends ProviderAgentRepository {
     const [row] = await clientOf(tx).$queryRaw<{ previous: Date | null }[]>`
       WITH agent AS (
         UPDATE provider_agents SET last_heartbeat_at = ${now}, software_version = ${softwareVersion},
-          supports_power = ${supportsPower}
+          supports_power = ${supportsPower}, isolates_clusters = ${isolatesClusters}
         WHERE id = ${agentId}::uuid RETURNING id, supports_power)
       UPDATE providers p SET last_heartbeat_at = ${now}, supports_power = agent.supports_power OR EXISTS (
         SELECT FROM provider_agents other

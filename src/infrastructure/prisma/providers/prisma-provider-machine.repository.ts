@@ -171,13 +171,16 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
 
   /**
    * Finds whether a machine is a control plane or a worker, for provider patches. A hidden provider cannot see other
-   * tenants' machine sets, so a set that this transaction cannot see is a managed control plane.
+   * tenants' machine sets, so such a set is a managed control plane, unless the request is for an offered class.
    */
-  async patchTarget(tx: TenantTx, { machineSetId }: MachineOwner): Promise<PatchTarget> {
+  async patchTarget(tx: TenantTx, { machineSetId, requestId }: MachineOwner): Promise<PatchTarget> {
     const client = clientOf(tx);
     const set = await client.machineSet.findUnique({ where: { id: machineSetId } });
     if (set === null) {
-      return { role: 'control-plane', managed: true };
+      const offered = await client.machineRequest.count({
+        where: { id: requestId, offeredClass: { not: null } },
+      });
+      return { role: offered > 0 ? 'worker' : 'control-plane', managed: true };
     }
     const cluster = await client.cluster.findUnique({
       where: { id: set.clusterId },

@@ -1,9 +1,10 @@
-import type { Prisma } from '../../../generated/prisma/client';
+import type { MachineRequestSet, Prisma } from '../../../generated/prisma/client';
 import { machineHostname } from '../../../domain/cluster/machine-hostname';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import { newId } from '../../../platform/ids';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
 import { json } from '../clusters/json-columns';
+import { isDeepStrictEqual } from 'node:util';
 
 type Tx = Prisma.TransactionClient;
 
@@ -18,17 +19,43 @@ export async function addRequests(
   if (requestSet === null) {
     return [];
   }
-  const { id: requestSetId, tenantId, providerId, shape } = requestSet;
+  const { id: requestSetId, tenantId, providerId, shape } = await followClass(tx, requestSet, set);
   const alive = await tx.machineRequest.count({ where: { requestSetId, deprovisionRequestedAt: null } });
   const made = Array.from({ length: Math.max(0, wanted - alive) }, () => newId());
   const { schematicId } = set;
   const spec = json({ shape, talosVersion: cluster.spec.talosVersion, schematicId });
   const orderedBy = cluster.tenantId;
-  const common = { tenantId, orderedBy, clusterId: cluster.id, requestSetId, providerId, spec };
+  const common = {
+    tenantId,
+    orderedBy,
+    clusterId: cluster.id,
+    requestSetId,
+    providerId,
+    spec,
+    offeredClass: set.supply?.offeredClass ?? null,
+  };
   await tx.machineRequest.createMany({
     data: made.map((id) => ({ id, name: requestName(cluster, set, id), ...common })),
   });
   return made;
+}
+
+/** A set without machines may change its class, so its request set moves to the class's provider and shape. */
+async function followClass(
+  tx: Tx,
+  requestSet: MachineRequestSet,
+  { sourceKind, supply }: MachineSetView,
+): Promise<MachineRequestSet> {
+  if (sourceKind !== 'class' || supply === undefined) {
+    return requestSet;
+  }
+  const { providerId, shape } = supply;
+  if (providerId === requestSet.providerId && isDeepStrictEqual(shape, requestSet.shape)) {
+    return requestSet;
+  }
+  const { tenantId } = await tx.provider.findUniqueOrThrow({ where: { id: providerId } });
+  const data = { tenantId, providerId, shape: json(shape) };
+  return tx.machineRequestSet.update({ where: { id: requestSet.id }, data });
 }
 
 /** Names a machine request. The name becomes the machine's hostname and its tag at the provider. */
@@ -36,7 +63,7 @@ function requestName(cluster: ClusterRow, set: MachineSetView, id: string): stri
   return machineHostname([cluster.name, set.role === 'control-plane' ? 'cp' : set.name], id);
 }
 
-/** Creates a set of machine requests. Its owner is the provider's: the platform for managed sets, else the tenant. */
+/** Creates a set of machine requests. Its owner is the provider's: the platform for managed sets and offered classes, else the tenant. */
 export async function addRequestSet(
   tx: Prisma.TransactionClient,
   cluster: ClusterRow,

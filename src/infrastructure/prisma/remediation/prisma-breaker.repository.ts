@@ -58,7 +58,10 @@ async function lockBreakers(tx: Tx): Promise<void> {
   await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('remediation breakers', 0))`;
 }
 
-/** Counts machines for the circuit breaker, except those being wiped or removed. Tenant-controlled checks are ignored. */
+/**
+ * Counts machines for the circuit breaker, except those being wiped or removed. Tenant-controlled checks are ignored.
+ * Tenants can shut down workers of an offered class, so those do not count toward the installation's breaker.
+ */
 async function countMachines(tx: Tx): Promise<readonly MachineGroup[]> {
   const groups = await tx.$queryRaw<StoredGroup[]>`
     WITH running AS (
@@ -73,7 +76,8 @@ async function countMachines(tx: Tx): Promise<readonly MachineGroup[]> {
       WHERE m.history ->> 'healthyAt' IS NOT NULL AND m.reset_sent_at IS NULL AND r.deprovision_requested_at IS NULL
     )
     SELECT p.id::text AS "providerId", failure_domain AS "failureDomain", t.name || '/' || p.name AS "providerName",
-           t.kind = 'platform' AS "ofPlatform", count(*)::int AS machines,
+           t.kind = 'platform' AND p.id NOT IN (SELECT provider_id FROM machine_classes WHERE default_quota IS NOT NULL) AS "ofPlatform",
+           count(*)::int AS machines,
            jsonb_agg(jsonb_build_object(
              'clusterId', cluster_id, 'since', since, 'isReachable', listed AND facts ->> 'contact' = 'configured',
              'isPlanned', planned, 'disturbedAt', jsonb_build_array(config_applied_at, repaired_at)

@@ -1,5 +1,6 @@
 import {
   InstallationRepository,
+  type ClassSeed,
   type ProviderSeed,
   type TenantSeed,
   type TokenSeed,
@@ -42,6 +43,13 @@ export class PrismaInstallationRepository extends InstallationRepository {
       select: { id: true },
     });
     return row.id;
+  }
+
+  async ensureOfferedClass(tenantId: string, providerId: string, offered: ClassSeed): Promise<void> {
+    if ((await this.prisma.providerJoinToken.count({ where: { providerId } })) === 0) {
+      const data = { ...offered, id: newId(), tenantId, providerId, shape: { ...offered.shape } };
+      await this.prisma.machineClass.createMany({ data, skipDuplicates: true });
+    }
   }
 
   ensureJoinToken(tenantId: string, providerId: string, hash: Uint8Array<ArrayBuffer>): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { Prisma } from '../../../generated/prisma/client';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
-import { type ReportPeriod, UsageRepository, type UsageRow } from '../../../modules/usage/usage.repository';
+import { type ReportPeriod, UsageRepository, type UsageRows } from '../../../modules/usage/usage.repository';
 import type { SystemPrisma } from '../prisma-clients';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 
@@ -14,16 +14,30 @@ const usageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   WHERE overlap > interval '0'
   GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.started_at)`;
 
+const workerUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
+  SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.class_name AS "machineClass",
+         round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
+         bool_or(c.id IS NULL OR c.delete_requested_at IS NOT NULL) AS deleted
+  FROM worker_usage_periods u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
+       LATERAL (SELECT least(u.ended_at, now(), ${to}) - greatest(u.started_at, ${from}) AS overlap) o
+  WHERE overlap > interval '0'
+  GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.started_at)`;
+
+const read = async (client: Pick<SystemPrisma, '$queryRaw'>, period: ReportPeriod): Promise<UsageRows> => ({
+  items: await client.$queryRaw(usageIn(period)),
+  workers: await client.$queryRaw(workerUsageIn(period)),
+});
+
 export class PrismaUsageRepository extends UsageRepository {
   constructor(private readonly prisma: SystemPrisma) {
     super();
   }
 
-  ofTenant(tx: TenantTx, period: ReportPeriod): Promise<UsageRow[]> {
-    return clientOf(tx).$queryRaw(usageIn(period));
+  ofTenant(tx: TenantTx, period: ReportPeriod): Promise<UsageRows> {
+    return read(clientOf(tx), period);
   }
 
-  ofFleet(period: ReportPeriod): Promise<UsageRow[]> {
-    return this.prisma.$queryRaw(usageIn(period));
+  ofFleet(period: ReportPeriod): Promise<UsageRows> {
+    return read(this.prisma, period);
   }
 }

@@ -8,6 +8,8 @@ import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { TokenRepository, type TokenRow } from '../../tenancy/token.repository';
 import { CreateLogin } from './create-login.command';
 import { RoleBindingRepository } from '../role-binding.repository';
+import { suspensionOf } from '../../../domain/access/check-tenant-state';
+import { TenantRepository } from '../../tenancy/tenant.repository';
 
 /** The login lifetime. Logging in again refreshes the user's group memberships. */
 const LOGIN_MS = 12 * 3_600_000;
@@ -18,6 +20,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
     private readonly work: TenantUnitOfWork,
     private readonly tokens: TokenRepository,
     private readonly bindings: RoleBindingRepository,
+    private readonly tenants: TenantRepository,
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
   ) {}
@@ -28,6 +31,10 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
     const token = newApiToken();
     const expiresAt = new Date(Date.now() + LOGIN_MS);
     const row = await this.work.run(granted.tenantId, async (tx) => {
+      const suspended = suspensionOf(await this.tenants.own(tx));
+      if (suspended !== undefined) {
+        throw suspended;
+      }
       const bindings = await this.bindings.inForce(tx, bindingIds);
       const grant = chooseGrant(bindings, granted.cluster);
       if (grant === undefined || bindings.length < bindingIds.length) {

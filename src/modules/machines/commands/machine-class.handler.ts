@@ -4,18 +4,29 @@ import { Outbox } from '../../tenancy/outbox';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { MachineClassRepository, type MachineClassRow } from '../machine.repository';
 import { CreateMachineClass, DeleteMachineClass } from './machine-class.command';
+import { DomainError } from '../../../domain/shared/errors';
+import { OfferedClassRepository } from '../../offered-classes/offered-class.repository';
 
 @CommandHandler(CreateMachineClass)
 export class CreateMachineClassHandler implements ICommandHandler<CreateMachineClass> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly classes: MachineClassRepository,
+    private readonly offered: OfferedClassRepository,
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
   ) {}
 
   execute({ invocation, name, source }: CreateMachineClass): Promise<MachineClassRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
+      await this.offered.hold(tx);
+      // The tenant's class would hide an offered one of that name, and take over the sets that use it.
+      const { holdings } = await this.offered.offeredTo(tx.tenantId);
+      const user = holdings.find(({ className }) => className === name);
+      if (user !== undefined) {
+        const message = `cluster ${user.cluster} uses the platform's machine class ${name}`;
+        throw new DomainError('already-exists', 'MACHINE_CLASS_NAME_TAKEN', message);
+      }
       const created = await this.classes.create(tx, name, source);
       await this.outbox.append(tx, { kind: 'MachineClass', objectId: created.id, change: 'created' });
       const detail = 'selector' in source ? source : { provider: source.provider, ...source.shape };

@@ -8,6 +8,8 @@ import {
   type MachineRow,
 } from '../machine.repository';
 import { ListMachineClasses, ListMachines, ReadKernelLog } from './machines.query';
+import { OfferedClassRepository } from '../../offered-classes/offered-class.repository';
+import { visibleOffers } from '../../offered-classes/visible-offers';
 
 @QueryHandler(ListMachines)
 export class ListMachinesHandler implements IQueryHandler<ListMachines> {
@@ -26,10 +28,24 @@ export class ListMachineClassesHandler implements IQueryHandler<ListMachineClass
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly classes: MachineClassRepository,
+    private readonly offered: OfferedClassRepository,
   ) {}
 
-  execute({ tenantId, page }: ListMachineClasses): Promise<Page<MachineClassRow>> {
-    return this.work.run(tenantId, (tx) => this.classes.list(tx, page));
+  async execute({ tenantId, page }: ListMachineClasses): Promise<Page<MachineClassRow>> {
+    const own = await this.work.run(tenantId, (tx) => this.classes.list(tx, page));
+    const offered = visibleOffers(await this.offered.offeredTo(tenantId)).map(
+      ({ id, name, shape, createdAt, limit, used }) => ({
+        id,
+        name,
+        shape,
+        createdAt,
+        providerName: '',
+        selector: null,
+        quota: { limit, used },
+      }),
+    );
+    // The few offered classes come first, on the first page.
+    return page.after === undefined ? { ...own, items: [...offered, ...own.items] } : own;
   }
 }
 

@@ -26,6 +26,8 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
     const managed = isOffered ? listOffers(undefined, { ...own, managed: true }) : [];
     return {
       managedControlPlanes: isOffered,
+      machineJoining: this.config.values.LINK_URL !== undefined,
+      tenantProviders: this.config.values.TENANT_PROVIDERS,
       providers: isOffered ? [...(await this.catalogue.aliases())] : [],
       sizes: await Promise.all(SIZE_TIERS.map((tier) => this.sizeOf(tenantId, tier))),
       talosVersions: versionsOf(listOffers(undefined, own), managed),

@@ -3,6 +3,8 @@ import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { QuotaRepository } from '../quota.repository';
 import { WriteQuota } from './write-quota.command';
+import { DomainError } from '../../../domain/shared/errors';
+import { OfferedClassRepository } from '../../offered-classes/offered-class.repository';
 
 @CommandHandler(WriteQuota)
 export class WriteQuotaHandler implements ICommandHandler<WriteQuota> {
@@ -10,9 +12,17 @@ export class WriteQuotaHandler implements ICommandHandler<WriteQuota> {
     private readonly work: TenantUnitOfWork,
     private readonly quotas: QuotaRepository,
     private readonly audit: AuditLog,
+    private readonly offered: OfferedClassRepository,
   ) {}
 
-  execute({ invocation, limits }: WriteQuota): Promise<void> {
+  async execute({ invocation, limits }: WriteQuota): Promise<void> {
+    const offered = new Set((await this.offered.list()).map(({ name }) => name));
+    const unknown = Object.keys(limits.classes ?? {}).find((name) => !offered.has(name));
+    if (unknown !== undefined) {
+      throw new DomainError('not-found', 'MACHINE_CLASS_NOT_FOUND', `there is no offered class ${unknown}`, {
+        help: 'quorate offered-class list shows them.',
+      });
+    }
     return this.work.run(invocation.tenantId, async (tx) => {
       await this.quotas.write(tx, limits);
       const entry = { action: 'quota.write', object: 'quota', outcome: 'allowed' } as const;

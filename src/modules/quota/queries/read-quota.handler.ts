@@ -2,18 +2,34 @@ import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { QuotaRepository } from '../quota.repository';
 import { ReadQuota, type QuotaUse } from './read-quota.query';
+import { countMachines } from '../../../domain/quota/offered-machines';
+import { OfferedClassRepository } from '../../offered-classes/offered-class.repository';
+import { visibleOffers } from '../../offered-classes/visible-offers';
 
 @QueryHandler(ReadQuota)
 export class ReadQuotaHandler implements IQueryHandler<ReadQuota> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly quotas: QuotaRepository,
+    private readonly offered: OfferedClassRepository,
   ) {}
 
-  execute({ tenantId }: ReadQuota): Promise<QuotaUse> {
+  async execute({ tenantId }: ReadQuota): Promise<QuotaUse> {
+    const offers = await this.offered.offeredTo(tenantId);
+    const visible = visibleOffers(offers).map(({ name }) => name);
+    // A limit of 0 that was set for this tenant is listed too, so that writing the quota back keeps it.
+    const classes = offers.classes
+      .filter(({ name, isDefault }) => !isDefault || visible.includes(name))
+      .map(({ name, limit, isDefault }) => ({
+        name,
+        limit,
+        isDefault,
+        used: countMachines(offers.holdings, name),
+      }));
     return this.work.run(tenantId, async (tx) => ({
       limits: await this.quotas.limits(tx),
       used: await this.quotas.used(tx),
+      classes,
     }));
   }
 }

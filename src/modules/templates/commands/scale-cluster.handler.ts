@@ -1,6 +1,5 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { StoredTemplate } from '../stored-template';
-import { withSizes } from '../scale-request';
 import { ScaleCluster } from './scale-cluster.command';
 import type { SyncedTemplate } from './sync-template.command';
 
@@ -8,8 +7,8 @@ import type { SyncedTemplate } from './sync-template.command';
 export class ScaleClusterHandler implements ICommandHandler<ScaleCluster> {
   constructor(private readonly own: StoredTemplate) {}
 
-  execute({ invocation, cluster, input, previewToken }: ScaleCluster): Promise<SyncedTemplate> {
+  execute({ invocation, cluster, revise, previewToken }: ScaleCluster): Promise<SyncedTemplate> {
     const terms = { allowDowngrade: false, allowUnprotected: false, previewToken };
-    return this.own.sync(invocation, cluster, withSizes(input), terms);
+    return this.own.sync(invocation, cluster, revise, terms);
   }
 }

@@ -1,12 +1,12 @@
 import { Query } from '@nestjs/cqrs';
-import type { ScaleRequest } from '../../../domain/cluster/resize-spec';
+import type { Revision } from '../stored-template';
 import type { SyncPreview } from '../preview-sync';
 
 export class PreviewScale extends Query<SyncPreview> {
   constructor(
     readonly tenantId: string,
     readonly cluster: string,
-    readonly input: ScaleRequest,
+    readonly revise: Revision,
   ) {
     super();
   }

@@ -10,6 +10,8 @@ export interface InstallationSeed {
   readonly demoToken?: string | undefined;
   readonly hiddenProviderJoinToken: string;
   readonly demoProviderJoinToken?: string | undefined;
+  /** Creates a hidden provider for tenants' workers. If its machines are simulated, it offers the class `small`. */
+  readonly workerProvider?: { readonly joinToken: string; readonly isSimulated: boolean } | undefined;
 }
 
 /** Seeds a new database; idempotent. Returns the names of settings whose token does not work. */

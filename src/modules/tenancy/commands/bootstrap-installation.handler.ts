@@ -6,6 +6,14 @@ import { InstallationRepository } from '../installation.repository';
 export const PLATFORM_TENANT = 'platform';
 export const DEMO_TENANT = 'demo';
 
+const GIB = 1024 ** 3;
+const SMALL = {
+  name: 'small',
+  shape: { cpus: 2, memoryBytes: 4 * GIB, diskBytes: 20 * GIB },
+  defaultQuota: 20,
+  sharedNetwork: true,
+};
+
 @CommandHandler(BootstrapInstallation)
 export class BootstrapInstallationHandler implements ICommandHandler<BootstrapInstallation> {
   constructor(private readonly store: InstallationRepository) {}
@@ -35,7 +43,24 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
       ),
       ...(await this.seedDemo(seed)),
     };
+    await this.seedWorkers(platform, seed);
     return Object.entries(active).flatMap(([setting, isActive]) => (isActive ? [] : [setting]));
+  }
+
+  /** Real machines of a local installation share a network, and only the operator may accept that risk. */
+  private async seedWorkers(platform: string, { workerProvider }: InstallationSeed): Promise<void> {
+    if (workerProvider === undefined) {
+      return;
+    }
+    const provider = await this.store.ensureProvider(platform, {
+      name: 'workers',
+      alias: null,
+      hidden: true,
+    });
+    if (workerProvider.isSimulated) {
+      await this.store.ensureOfferedClass(platform, provider, SMALL);
+    }
+    await this.store.ensureJoinToken(platform, provider, hashToken(workerProvider.joinToken));
   }
 
   private async seedDemo({

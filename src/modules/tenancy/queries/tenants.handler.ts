@@ -8,12 +8,12 @@ import { GetTenant, ListTenants } from './tenants.query';
 export class ListTenantsHandler implements IQueryHandler<ListTenants> {
   constructor(private readonly tenants: TenantRepository) {}
 
-  async execute({ principal, page }: ListTenants): Promise<Page<TenantRow>> {
+  async execute({ principal, page, deleted }: ListTenants): Promise<Page<TenantRow>> {
     if (principal.isPlatform) {
-      return this.tenants.list(page);
+      return this.tenants.list(page, deleted);
     }
     const own = await this.tenants.find(principal.tenantName);
-    return { items: own === undefined ? [] : [own] };
+    return { items: own === undefined || deleted ? [] : [own] };
   }
 }
 

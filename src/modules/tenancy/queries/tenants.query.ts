@@ -7,6 +7,7 @@ export class ListTenants extends Query<Page<TenantRow>> {
   constructor(
     readonly principal: Principal,
     readonly page: PageRequest,
+    readonly deleted: boolean,
   ) {
     super();
   }

@@ -13,7 +13,7 @@ export class GetUsageHandler implements IQueryHandler<GetUsage> {
   ) {}
 
   async execute({ scope, period }: GetUsage): Promise<UsageReport> {
-    const items = await (scope === 'fleet'
+    const { items, workers } = await (scope === 'fleet'
       ? this.usage.ofFleet(period)
       : this.work.run(scope.id, (tx) => this.usage.ofTenant(tx, period)));
     const totals = new Map<string, UsageReport['totals'][number]>();
@@ -21,6 +21,6 @@ export class GetUsageHandler implements IQueryHandler<GetUsage> {
       const key = `${tenant} ${tier}`;
       totals.set(key, { tenant, tier, hours: Number((hours + (totals.get(key)?.hours ?? 0)).toFixed(4)) });
     }
-    return { from: timeOf(period.from), to: timeOf(period.to), items, totals: [...totals.values()] };
+    return { from: timeOf(period.from), to: timeOf(period.to), items, totals: [...totals.values()], workers };
   }
 }

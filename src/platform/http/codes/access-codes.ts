@@ -51,6 +51,46 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The tenant name is already in use',
     help: 'Choose another name.',
   },
+  TENANT_SUSPENDED: {
+    status: 409,
+    title: 'The tenant is suspended',
+    help: 'Its clusters keep running. Ask the platform operator to resume it.',
+  },
+  TENANT_DELETED: {
+    status: 404,
+    title: 'The tenant is deleted',
+    help: 'Operators can still read its audit log and usage.',
+  },
+  TENANT_HAS_CLUSTERS: {
+    status: 409,
+    title: 'The tenant still has clusters',
+    help: 'Its members must delete them first. If the tenant is suspended, resume it for that.',
+  },
+  TENANT_IS_PLATFORM: {
+    status: 409,
+    title: 'This is the platform tenant',
+    help: 'To stop all changes, use quorate platform freeze.',
+  },
+  INVITATION_INVALID: {
+    status: 404,
+    title: 'The invitation is not valid',
+    help: 'It was used, revoked or has expired, or the link is incomplete. Ask for a new one.',
+  },
+  INVITATION_NOT_FOUND: {
+    status: 404,
+    title: 'Invitation not found',
+    help: 'quorate invitation list shows the IDs.',
+  },
+  INVITATION_ACCEPTED: {
+    status: 409,
+    title: 'The invitation was already accepted',
+    help: 'Remove the access that it gave: quorate token revoke NAME, or quorate member remove.',
+  },
+  INVITATION_NEEDS_LOGIN: {
+    status: 409,
+    title: 'The invitation needs a sign-in',
+    help: 'Open the link in a browser. Afterwards, use quorate login URL --browser.',
+  },
   TOKEN_NOT_FOUND: { status: 404, title: 'Token not found', help: gone },
   TOKEN_NAME_TAKEN: {
     status: 409,

@@ -67,6 +67,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Wait for the current replacement to finish (quorate operation list --cluster NAME).',
   },
+  CLUSTER_NAME_TAKEN: {
+    status: 409,
+    title: 'The cluster name is taken',
+    help: 'Choose another name, or change the cluster with quorate cluster add-pool, scale or resize.',
+  },
   CLUSTER_NOT_FOUND: { status: 404, title: 'Cluster not found', help: gone },
   REVISION_NOT_FOUND: {
     status: 404,

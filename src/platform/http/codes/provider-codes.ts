@@ -18,6 +18,21 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The machine class name is already in use',
     help: 'Choose another name.',
   },
+  MACHINE_CLASS_UNAVAILABLE: {
+    status: 409,
+    title: 'The machine class is unavailable',
+    help: 'Use another class, or contact the platform operator.',
+  },
+  PROVIDER_HOSTS_CONTROL_PLANES: {
+    status: 409,
+    title: 'The provider hosts managed control planes',
+    help: 'Create a separate provider without an alias: quorate provider create NAME --tenant platform.',
+  },
+  PROVIDER_NOT_ISOLATED: {
+    status: 409,
+    title: 'The provider does not isolate clusters',
+    help: "Connect an agent that isolates clusters, such as KubeVirt's. If all tenants trust each other, accept the risk with --accept-shared-network.",
+  },
   MACHINE_CLASS_IN_USE: {
     status: 409,
     title: 'The machine class is in use',

@@ -1,0 +1,48 @@
+import type { Command, Option } from 'commander';
+import type * as actions from '../commands/access/invitation-actions';
+import type { SessionFlags } from '../commands/session';
+import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
+
+export const METHOD = (): Option =>
+  option(
+    '--method <method>',
+    'oidc signs in at the identity provider, and token creates an API token (default: oidc if configured)',
+  );
+
+export function declareInvitationCommands(program: Command, { terminal }: ProgramContext): void {
+  const load = (): typeof actions => require('../commands/access/invitation-actions') as typeof actions;
+  const invitation = group(program, 'invitation', 'Invite colleagues with single-use links');
+  leaf(invitation, {
+    usage: 'list',
+    about: 'List the invitations, without their links',
+    examples: ['quorate invitation list'],
+    run: (_, flags: SessionFlags) => load().list(terminal, flags),
+  }).alias('ls');
+  leaf(invitation, {
+    usage: 'create <name>',
+    about: 'Create an invitation; its link is shown once',
+    examples: [
+      'quorate invitation create alice --role operator',
+      'quorate invitation create bob --role platform-support --tenant platform',
+    ],
+    options: [
+      required('--role <role>', 'viewer, operator or admin; in the tenant platform, a platform role'),
+      METHOD(),
+      option('--ttl <duration>', 'how long the link is valid; 30d at most', '7d'),
+    ],
+    run: ([name = ''], flags: actions.CreateFlags) => load().create(terminal, name, flags),
+  });
+  leaf(invitation, {
+    usage: 'revoke <id>',
+    about: 'Revoke an open invitation',
+    examples: ['quorate invitation revoke 01930b6e-7c00-7000-8000-000000000000'],
+    run: ([id = ''], flags: SessionFlags) => load().revoke(terminal, id, flags),
+  });
+  leaf(invitation, {
+    usage: 'accept',
+    about: 'Accept an invitation and log in; asks for its link, or reads it from standard input',
+    examples: ['quorate invitation accept', 'quorate invitation accept < link.txt'],
+    local: 'no-output',
+    run: () => load().accept(terminal),
+  });
+}

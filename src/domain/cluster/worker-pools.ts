@@ -1,0 +1,63 @@
+/** Adds and removes worker pools: the Workers documents of a template. */
+import { DomainError, type Violation } from '../shared/errors';
+import { CONTROL_PLANE_SET, type ClusterSpec, type MachineSetSpec } from './cluster-spec';
+
+export interface Pool {
+  readonly name: string;
+  readonly machineClass: string;
+  readonly size: number;
+}
+
+/** Adding the same pool again changes nothing. Throws CHANGE_REFUSED if another set has its name. */
+export function addPool(spec: ClusterSpec, { name, machineClass, size }: Pool): ClusterSpec {
+  const taken = [spec.controlPlane, ...spec.workers].find((set) => set.name === name);
+  if (taken === undefined) {
+    const source = { kind: 'class', className: machineClass, size } as const;
+    const pool: MachineSetSpec = { name, role: 'worker', source, patches: [], labels: {}, annotations: {} };
+    return { ...spec, workers: [...spec.workers, pool] };
+  }
+  const { role, source } = taken;
+  if (
+    role === 'worker' &&
+    source.kind === 'class' &&
+    source.className === machineClass &&
+    source.size === size
+  ) {
+    return spec;
+  }
+  const scale = `, or resize it: quorate cluster scale ${spec.name} ${name}=${size}`;
+  throw refused({
+    path: `Workers[${name}]`,
+    code: 'SET_EXISTS',
+    reason: `The cluster already has a machine set named ${name}.`,
+    remedy: `Choose another name${role === 'worker' && source.kind === 'class' ? scale : ''}.`,
+  });
+}
+
+/** Also removes the Machine documents of the pool's machines. Throws CHANGE_REFUSED if there is no such pool. */
+export function removePool(spec: ClusterSpec, name: string): ClusterSpec {
+  const pool = spec.workers.find((set) => set.name === name);
+  if (pool === undefined) {
+    const names = spec.workers.map((set) => set.name).join(', ');
+    throw refused({
+      path: `Workers[${name}]`,
+      code: 'SET_UNKNOWN',
+      reason:
+        name === CONTROL_PLANE_SET
+          ? 'The control plane is not a worker pool.'
+          : `The cluster has no worker pool ${JSON.stringify(name)}.`,
+      remedy: names === '' ? 'The cluster has no worker pools to remove.' : `Use one of ${names}.`,
+    });
+  }
+  const leaving = new Set(pool.source.kind === 'machines' ? pool.source.machineIds : []);
+  return {
+    ...spec,
+    workers: spec.workers.filter((set) => set !== pool),
+    machines: spec.machines.filter(({ machineId }) => !leaving.has(machineId)),
+  };
+}
+
+const refused = (violation: Violation): DomainError =>
+  new DomainError('refused', 'CHANGE_REFUSED', 'the change was refused; nothing was changed', {
+    violations: [violation],
+  });

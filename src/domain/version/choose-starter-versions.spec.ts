@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { SHIPPED_RELEASES } from '../releases/shipped-releases';
+import { chooseStarterVersions } from './choose-starter-versions';
+import { DEFAULT_VERSION_POLICY } from './version-policy';
+
+const context = {
+  catalogue: SHIPPED_RELEASES,
+  policy: DEFAULT_VERSION_POLICY,
+  managed: true,
+  now: new Date('2026-12-01'),
+};
+
+test('without versions, a cluster gets those of the starter template', () => {
+  const { talosVersion, kubernetesVersion } = chooseStarterVersions({}, context);
+  expect(readFileSync(join(__dirname, '../../../templates/managed-xs.yaml'), 'utf8')).toContain(
+    `kubernetes:\n  version: v${kubernetesVersion}\ntalos:\n  version: v${talosVersion}\n`,
+  );
+});
+
+test("a policy that excludes the starter's Talos gives the newest one", () => {
+  const policy = { ...DEFAULT_VERSION_POLICY, managedMinimum: '1.14.0' };
+  expect(chooseStarterVersions({}, { ...context, policy }).talosVersion).toBe('1.14.0');
+});
+
+test("a Talos that cannot run the starter's Kubernetes gets its own default", () => {
+  expect(chooseStarterVersions({ talosVersion: 'v1.8.1' }, context)).toEqual({
+    talosVersion: '1.8.1',
+    kubernetesVersion: '1.31.1',
+  });
+});

@@ -1,0 +1,66 @@
+import {
+  InvitationRepository,
+  type InvitationRow,
+  type NewInvitation,
+} from '../../../modules/invitations/invitation.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { isUuid } from '../../../platform/http/names';
+import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import { newId } from '../../../platform/ids';
+import type { SystemPrisma } from '../prisma-clients';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+
+const omit = { hash: true } as const;
+const UNUSED = { acceptedAt: null, revokedAt: null };
+
+export class PrismaInvitationRepository extends InvitationRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async locate(hash: Uint8Array<ArrayBuffer>): Promise<Pick<InvitationRow, 'id' | 'tenantId'> | undefined> {
+    return (
+      (await this.prisma.invitation.findUnique({ where: { hash }, select: { id: true, tenantId: true } })) ??
+      undefined
+    );
+  }
+
+  async list(
+    tx: TenantTx,
+    { size, after }: PageRequest,
+    onlyFirstAdmin: boolean,
+  ): Promise<Page<InvitationRow>> {
+    const rows = await clientOf(tx).invitation.findMany({
+      where: {
+        ...(onlyFirstAdmin && { firstAdmin: true }),
+        ...(after?.[0] !== undefined && { id: { lt: after[0] } }),
+      },
+      orderBy: { id: 'desc' },
+      take: size + 1,
+      omit,
+    });
+    return cutPage(rows as InvitationRow[], size, (row) => [row.id]);
+  }
+
+  async find(tx: TenantTx, id: string): Promise<InvitationRow | undefined> {
+    const row = isUuid(id) ? await clientOf(tx).invitation.findUnique({ where: { id }, omit }) : null;
+    return (row as InvitationRow | null) ?? undefined;
+  }
+
+  countOpen(tx: TenantTx, now: Date): Promise<number> {
+    return clientOf(tx).invitation.count({ where: { ...UNUSED, expiresAt: { gt: now } } });
+  }
+
+  async create(tx: TenantTx, invitation: NewInvitation): Promise<InvitationRow> {
+    const data = { ...invitation, id: newId(), tenantId: tx.tenantId };
+    return (await clientOf(tx).invitation.create({ data, omit })) as InvitationRow;
+  }
+
+  async close(
+    tx: TenantTx,
+    id: string,
+    data: { readonly acceptedAt: Date } | { readonly revokedAt: Date },
+  ): Promise<boolean> {
+    return (await clientOf(tx).invitation.updateMany({ where: { id, ...UNUSED }, data })).count > 0;
+  }
+}

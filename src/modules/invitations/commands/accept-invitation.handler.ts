@@ -1,0 +1,100 @@
+import { CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { personalGroup } from '../../../domain/access/choose-binding';
+import { DomainError } from '../../../domain/shared/errors';
+import { newId } from '../../../platform/ids';
+import { hashToken, newApiToken } from '../../access/api-token';
+import { CreateLogin } from '../../identity/commands/create-login.command';
+import { RoleBindingRepository } from '../../identity/role-binding.repository';
+import type { Granted, Identified } from '../../identity/sign-in';
+import { QuotaRepository } from '../../quota/quota.repository';
+import { AuditLog } from '../../tenancy/audit-log';
+import { Outbox } from '../../tenancy/outbox';
+import type { TenantTx } from '../../tenancy/tenant-unit-of-work';
+import { TokenRepository } from '../../tenancy/token.repository';
+import { InvitationRepository } from '../invitation.repository';
+import { invitationInvalid, OpenInvitations, type OpenInvitation } from '../open-invitations';
+import { AcceptInvitation, type AcceptedInvitation } from './invitations.command';
+
+@CommandHandler(AcceptInvitation)
+export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation> {
+  constructor(
+    private readonly open: OpenInvitations,
+    private readonly invitations: InvitationRepository,
+    private readonly tokens: TokenRepository,
+    private readonly bindings: RoleBindingRepository,
+    private readonly quotas: QuotaRepository,
+    private readonly outbox: Outbox,
+    private readonly audit: AuditLog,
+    private readonly commands: CommandBus,
+  ) {}
+
+  async execute({ code, user, requestId }: AcceptInvitation): Promise<AcceptedInvitation> {
+    const { access, ...accepted } = await this.open.with(code, async (tx, open) => {
+      const { id, name, role, method, createdBy } = open.invitation;
+      if (!(await this.invitations.close(tx, id, { acceptedAt: new Date() }))) {
+        throw invitationInvalid();
+      }
+      const given =
+        method === 'token' ? await this.createToken(tx, open) : await this.bindUser(tx, open, user);
+      await this.audit.append(tx, {
+        actor: typeof given === 'string' ? `token:${name}` : `user:${given.subject}`,
+        action: 'invitation.accept',
+        object: `invitation/${id}`,
+        outcome: 'allowed',
+        requestId,
+        detail: { name, role, method, invitedBy: createdBy },
+      });
+      return { access: given, tenant: open.tenant.name, role };
+    });
+    const token =
+      typeof access === 'string'
+        ? access
+        : (await this.commands.execute(new CreateLogin(access, requestId))).token;
+    return { ...accepted, token };
+  }
+
+  private async createToken(tx: TenantTx, { invitation: { name, role } }: OpenInvitation): Promise<string> {
+    const token = newApiToken();
+    const { id } = await this.tokens.create(tx, { name, role, hash: hashToken(token), expiresAt: null });
+    await this.quotas.admit(tx, 'tokens');
+    await this.outbox.append(tx, { kind: 'Token', objectId: id, change: 'created' });
+    return token;
+  }
+
+  private async bindUser(
+    tx: TenantTx,
+    { invitation, tenant }: OpenInvitation,
+    user: Identified | undefined,
+  ): Promise<Granted> {
+    if (user?.issuer.realm !== (tenant.kind === 'platform' ? 'platform' : 'tenants')) {
+      const whose = tenant.kind === 'platform' ? 'platform operators' : 'tenants';
+      throw new DomainError(
+        'refused',
+        'INVITATION_NEEDS_LOGIN',
+        `this invitation needs a sign-in at an identity provider for ${whose}`,
+      );
+    }
+    const {
+      issuer: { name: issuer },
+      subject,
+      expiresAt,
+    } = user;
+    const { role, createdBy } = invitation;
+    const binding = await this.bindings.create(tx, {
+      issuer,
+      group: personalGroup(subject),
+      personal: true,
+      role,
+      clusters: null,
+      createdBy,
+      createdAt: new Date(),
+    });
+    return {
+      id: newId(),
+      tenantId: tenant.id,
+      bindingIds: [binding.id],
+      subject: `${issuer}:${subject}`,
+      expiresAt,
+    };
+  }
+}

@@ -1,0 +1,113 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { admitTokenRole } from '../../../domain/access/admit-token';
+import { admitInviter, chooseMethod } from '../../../domain/access/invitation';
+import { DomainError } from '../../../domain/shared/errors';
+import { hashToken, newApiToken } from '../../access/api-token';
+import { PublicUrl } from '../../identity/admit-redirect';
+import { hasIssuer, IdentityProviders } from '../../identity/identity-providers';
+import { AuditLog, type AuditEntry } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TokenRepository } from '../../tenancy/token.repository';
+import { InvitationRepository } from '../invitation.repository';
+import { CreateInvitation, RevokeInvitation, type CreatedInvitation } from './invitations.command';
+
+const MOST_OPEN = 200;
+
+@CommandHandler(CreateInvitation)
+export class CreateInvitationHandler implements ICommandHandler<CreateInvitation> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly invitations: InvitationRepository,
+    private readonly tokens: TokenRepository,
+    private readonly identity: IdentityProviders,
+    private readonly publicUrl: PublicUrl,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, maker, home, request }: CreateInvitation): Promise<CreatedInvitation> {
+    const { name, role } = request;
+    admitTokenRole({ maker, role, forClusters: false });
+    const method = chooseMethod(
+      request.method,
+      hasIssuer(this.identity, maker === 'platform' ? 'platform' : 'tenants'),
+    );
+    const code = newApiToken('invitation');
+    const now = new Date();
+    const expiresAt = new Date(now.getTime() + request.ttlSeconds * 1000);
+    const firstAdmin = maker === 'visitor';
+    const detail = { name, role, method, expiresAt: expiresAt.toISOString() };
+    const entryOf = (id: string): AuditEntry => ({
+      ...invocation,
+      action: 'invitation.create',
+      object: `invitation/${id}`,
+      outcome: 'allowed',
+      detail,
+    });
+    const row = await this.work.run(invocation.tenantId, async (tx) => {
+      admitInviter(maker, role, firstAdmin && (await this.tokens.hasAdmin(tx)));
+      if (method === 'token' && (await this.tokens.exists(tx, name))) {
+        throw new DomainError('already-exists', 'TOKEN_NAME_TAKEN', `a token named ${name} already exists`);
+      }
+      if ((await this.invitations.countOpen(tx, now)) >= MOST_OPEN) {
+        throw new DomainError(
+          'limited',
+          'QUOTA_EXCEEDED',
+          `a tenant can have ${MOST_OPEN} open invitations`,
+          {
+            help: 'Revoke some: quorate invitation list shows them.',
+          },
+        );
+      }
+      const created = await this.invitations.create(tx, {
+        name,
+        role,
+        method,
+        firstAdmin,
+        expiresAt,
+        hash: hashToken(code),
+        createdBy: invocation.actor,
+      });
+      await this.audit.append(tx, entryOf(created.id));
+      return created;
+    });
+    if (firstAdmin) {
+      await this.work.run(home, (tx) =>
+        this.audit.append(tx, { ...entryOf(row.id), detail: { ...detail, tenant: invocation.tenantId } }),
+      );
+    }
+    // A URL fragment stays out of server logs and Referer headers.
+    return { row, url: new URL(`/#invitation=${code}`, this.publicUrl.href).href };
+  }
+}
+
+@CommandHandler(RevokeInvitation)
+export class RevokeInvitationHandler implements ICommandHandler<RevokeInvitation> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly invitations: InvitationRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, maker, id }: RevokeInvitation): Promise<void> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const found = await this.invitations.find(tx, id);
+      if (found === undefined || (maker === 'visitor' && !found.firstAdmin)) {
+        throw new DomainError('not-found', 'INVITATION_NOT_FOUND', `there is no invitation ${id}`);
+      }
+      if (await this.invitations.close(tx, id, { revokedAt: new Date() })) {
+        await this.audit.append(tx, {
+          ...invocation,
+          action: 'invitation.revoke',
+          object: `invitation/${id}`,
+          outcome: 'allowed',
+        });
+      } else if ((await this.invitations.find(tx, id))?.revokedAt === null) {
+        throw new DomainError(
+          'refused',
+          'INVITATION_ACCEPTED',
+          `the invitation of ${found.name} was already accepted`,
+        );
+      }
+    });
+  }
+}

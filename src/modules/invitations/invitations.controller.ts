@@ -1,0 +1,88 @@
+import { Controller, Req } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import type { FastifyRequest } from 'fastify';
+import type { z } from 'zod';
+import { makerOf } from '../../domain/access/admit-token';
+import { timeOf } from '../../platform/http/names';
+import { PageTokens } from '../../platform/http/paging';
+import { parsePart } from '../../platform/http/parse-part';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { SignIn } from '../identity/sign-in';
+import { invocationOf } from '../tenancy/invocation-of';
+import { AcceptInvitation, CreateInvitation, RevokeInvitation } from './commands/invitations.command';
+import {
+  acceptInvitation,
+  createInvitation,
+  inspectInvitation,
+  listInvitations,
+  presentCreatedInvitation,
+  presentInvitation,
+  revokeInvitation,
+} from './invitations.schemas';
+import { InspectInvitation, ListInvitations } from './queries/invitations.query';
+
+@Controller()
+export class InvitationsController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+    private readonly pages: PageTokens,
+    private readonly signIn: SignIn,
+  ) {}
+
+  @Route(listInvitations)
+  async list(@Checked() call: Call<typeof listInvitations>): Promise<ResponseOf<typeof listInvitations>> {
+    const { principal, tenant, query } = call;
+    const scope = [tenant.id, 'invitations'];
+    const page = await this.queries.execute(
+      new ListInvitations(tenant.id, makerOf(principal, tenant), this.pages.read(scope, query)),
+    );
+    return this.pages.write(scope, { ...page, items: page.items.map(presentInvitation) });
+  }
+
+  @Route(createInvitation)
+  async create(@Checked() call: Call<typeof createInvitation>): Promise<ResponseOf<typeof createInvitation>> {
+    const { principal, tenant, body } = call;
+    const command = new CreateInvitation(
+      invocationOf(call),
+      makerOf(principal, tenant),
+      principal.tenantId,
+      body,
+    );
+    return presentCreatedInvitation(await this.commands.execute(command));
+  }
+
+  @Route(revokeInvitation)
+  async revoke(@Checked() call: Call<typeof revokeInvitation>): Promise<void> {
+    const { principal, tenant, params } = call;
+    await this.commands.execute(
+      new RevokeInvitation(invocationOf(call), makerOf(principal, tenant), params.invitation),
+    );
+  }
+
+  @Route(inspectInvitation)
+  async inspect(@Req() request: FastifyRequest): Promise<ResponseOf<typeof inspectInvitation>> {
+    const { code } = parsePart('body', inspectInvitation.body, request.body ?? {}) as z.output<
+      typeof inspectInvitation.body
+    >;
+    const { tenant, invitation } = await this.queries.execute(new InspectInvitation(code));
+    const { name, role, method, expiresAt } = invitation;
+    return {
+      tenant: tenant.name,
+      displayName: tenant.displayName,
+      name,
+      role,
+      method,
+      expiresAt: timeOf(expiresAt),
+    };
+  }
+
+  @Route(acceptInvitation)
+  accept(@Req() request: FastifyRequest): Promise<ResponseOf<typeof acceptInvitation>> {
+    const { code, login } = parsePart('body', acceptInvitation.body, request.body ?? {}) as z.output<
+      typeof acceptInvitation.body
+    >;
+    const user = login && this.signIn.identify(login.code, login.verifier);
+    return this.commands.execute(new AcceptInvitation(code, user, request.id));
+  }
+}

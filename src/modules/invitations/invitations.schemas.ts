@@ -1,0 +1,150 @@
+import { z } from 'zod';
+import { INVITATION_METHODS, INVITATION_STATES, stateOfInvitation } from '../../domain/access/invitation';
+import { TOKEN_ROLES } from '../../domain/access/roles';
+import { Name, PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
+import { pageOf, PageQuery } from '../../platform/http/paging';
+import { declareRoute } from '../../platform/http/route';
+import { LoginCode } from '../identity/identity.schemas';
+import type { CreatedInvitation } from './commands/invitations.command';
+import type { InvitationRow } from './invitation.repository';
+
+const Method = z.enum(INVITATION_METHODS);
+const Role = z.enum(TOKEN_ROLES);
+const DAY = 86_400;
+
+export const InvitationTerms = {
+  name: Name.describe('Who it is for. It becomes the name of their token.'),
+  method: Method.optional().describe(
+    'token: accepting it creates an API token. oidc: it gives the role to the user who signs in. Defaults to oidc if an identity provider is configured.',
+  ),
+  ttlSeconds: z
+    .int()
+    .min(60)
+    .max(30 * DAY)
+    .default(7 * DAY),
+};
+
+const fields = {
+  id: z.string(),
+  name: z.string(),
+  role: Role,
+  method: Method,
+  state: z.enum(INVITATION_STATES),
+  createdBy: z.string(),
+  createdAt: Time,
+  expiresAt: Time,
+};
+const InvitationView = z.strictObject(fields).meta({ id: 'Invitation' });
+export const CreatedInvitationView = z
+  .strictObject({
+    ...fields,
+    url: z.string().describe('The secret is in the fragment, which browsers do not send.'),
+  })
+  .meta({ id: 'CreatedInvitation' });
+
+export function presentInvitation(row: InvitationRow): z.output<typeof InvitationView> {
+  const { id, name, role, method, createdBy } = row;
+  return {
+    id,
+    name,
+    role,
+    method,
+    state: stateOfInvitation(row, new Date()),
+    createdBy,
+    createdAt: timeOf(row.createdAt),
+    expiresAt: timeOf(row.expiresAt),
+  };
+}
+
+export const presentCreatedInvitation = ({
+  row,
+  url,
+}: CreatedInvitation): z.output<typeof CreatedInvitationView> => ({ ...presentInvitation(row), url });
+
+export const listInvitations = declareRoute({
+  id: 'listInvitations',
+  method: 'GET',
+  path: 'tenants/{tenant}/invitations',
+  tag: 'Tenancy',
+  summary: 'Lists invitations, newest first, without their links',
+  description: "In another tenant, operators see only those for the tenant's first admin.",
+  access: { resource: 'invitation', verb: 'list' },
+  params: TenantParams,
+  query: z.strictObject(PageQuery),
+  status: 200,
+  response: pageOf(InvitationView),
+});
+
+export const createInvitation = declareRoute({
+  id: 'createInvitation',
+  method: 'POST',
+  path: 'tenants/{tenant}/invitations',
+  tag: 'Tenancy',
+  summary: 'Creates a single-use invitation; its link is shown once',
+  description: 'In another tenant, operators can invite only the first admin.',
+  access: { resource: 'invitation', verb: 'create' },
+  params: TenantParams,
+  body: z.strictObject({ ...InvitationTerms, role: Role }),
+  status: 201,
+  secret: true,
+  response: CreatedInvitationView,
+});
+
+export const revokeInvitation = declareRoute({
+  id: 'revokeInvitation',
+  method: 'DELETE',
+  path: 'tenants/{tenant}/invitations/{invitation}',
+  tag: 'Tenancy',
+  summary: 'Revokes an open invitation',
+  access: { resource: 'invitation', verb: 'revoke' },
+  params: z.strictObject({ tenant: PathName, invitation: PathName }),
+  status: 204,
+});
+
+const Code = z.string().min(1).max(200).describe('The part of the link after #invitation=.');
+
+export const inspectInvitation = declareRoute({
+  id: 'inspectInvitation',
+  method: 'POST',
+  path: 'invitations:inspect',
+  tag: 'Identity',
+  summary: 'Describes an open invitation without using it',
+  access: 'public',
+  body: z.strictObject({ code: Code }),
+  status: 200,
+  response: z
+    .strictObject({
+      tenant: z.string(),
+      displayName: z.string(),
+      name: z.string(),
+      role: Role,
+      method: Method,
+      expiresAt: Time,
+    })
+    .meta({ id: 'OpenInvitation' }),
+});
+
+export const acceptInvitation = declareRoute({
+  id: 'acceptInvitation',
+  method: 'POST',
+  path: 'invitations:accept',
+  tag: 'Identity',
+  summary: 'Accepts an invitation, once',
+  access: 'public',
+  body: z.strictObject({
+    code: Code,
+    login: z
+      .strictObject({ code: LoginCode, verifier: z.string().min(43).max(128) })
+      .optional()
+      .describe('For the method oidc: the result of /auth/login with purpose=invitation.'),
+  }),
+  status: 201,
+  secret: true,
+  response: z
+    .strictObject({
+      tenant: z.string(),
+      role: Role,
+      token: z.string().describe('A new API token, or for the method oidc a login token.'),
+    })
+    .meta({ id: 'AcceptedInvitation' }),
+});

@@ -1,0 +1,64 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { admitOffer } from '../../../domain/provider/check-offer';
+import { AuditLog, type AuditEntry } from '../../tenancy/audit-log';
+import type { Invocation } from '../../tenancy/invocation';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { OfferedClassRepository } from '../offered-class.repository';
+import { CreateOfferedClass, DeleteOfferedClass, SetOfferedClassQuota } from './offered-classes.command';
+
+const entryOf = (invocation: Invocation, verb: string, name: string): AuditEntry => ({
+  ...invocation,
+  action: `offered-class.${verb}`,
+  object: `offered-class/${name}`,
+  outcome: 'allowed',
+});
+
+@CommandHandler(CreateOfferedClass)
+export class CreateOfferedClassHandler implements ICommandHandler<CreateOfferedClass> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly classes: OfferedClassRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, offered }: CreateOfferedClass): Promise<void> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const { name, shape, ...terms } = offered;
+      admitOffer(await this.classes.provider(tx, offered.provider), offered.sharedNetwork);
+      await this.classes.create(tx, offered);
+      await this.audit.append(tx, { ...entryOf(invocation, 'create', name), detail: { ...terms, ...shape } });
+    });
+  }
+}
+
+@CommandHandler(SetOfferedClassQuota)
+export class SetOfferedClassQuotaHandler implements ICommandHandler<SetOfferedClassQuota> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly classes: OfferedClassRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, name, defaultQuota }: SetOfferedClassQuota): Promise<void> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      await this.classes.setDefaultQuota(tx, name, defaultQuota);
+      await this.audit.append(tx, { ...entryOf(invocation, 'set-quota', name), detail: { defaultQuota } });
+    });
+  }
+}
+
+@CommandHandler(DeleteOfferedClass)
+export class DeleteOfferedClassHandler implements ICommandHandler<DeleteOfferedClass> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly classes: OfferedClassRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, name }: DeleteOfferedClass): Promise<void> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      await this.classes.remove(tx, name);
+      await this.audit.append(tx, entryOf(invocation, 'delete', name));
+    });
+  }
+}

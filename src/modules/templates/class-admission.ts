@@ -1,0 +1,120 @@
+import { Injectable } from '@nestjs/common';
+import { refuseUnlimited } from '../../domain/cluster/check-unavailable-fields';
+import type { ClusterSpec, MachineSetSpec } from '../../domain/cluster/cluster-spec';
+import { setPath } from '../../domain/cluster/set-path';
+import { isOfferSafe } from '../../domain/provider/check-offer';
+import { countMachines, withWanted, type ClassHolding } from '../../domain/quota/offered-machines';
+import { DomainError, type Violation } from '../../domain/shared/errors';
+import { Config } from '../../platform/config/config';
+import { ClusterRepository } from '../clusters/cluster.repository';
+import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
+import { visibleOffers, type VisibleOffer } from '../offered-classes/visible-offers';
+import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+
+interface ClassUse {
+  readonly set: MachineSetSpec;
+  readonly className: string;
+  readonly wanted: number;
+}
+
+/** Checks the machine classes that a template names: the tenant's own, and those that the platform offers. */
+@Injectable()
+export class ClassAdmission {
+  constructor(
+    private readonly config: Config,
+    private readonly clusters: ClusterRepository,
+    private readonly offered: OfferedClassRepository,
+  ) {}
+
+  /** Returns the errors in the template. If there are none, it may throw QUOTA_EXCEEDED or MACHINE_CLASS_UNAVAILABLE. */
+  async check(tx: TenantTx, spec: ClusterSpec): Promise<Violation[]> {
+    const uses = [spec.controlPlane, ...spec.workers].flatMap((set): ClassUse[] => {
+      const { source } = set;
+      return source.kind === 'class'
+        ? [{ set, className: source.className, wanted: source.size === 'unlimited' ? 0 : source.size }]
+        : [];
+    });
+    if (uses.length === 0) {
+      return [];
+    }
+    await this.offered.hold(tx);
+    const own = await this.clusters.knownClasses(
+      tx,
+      uses.map(({ className }) => className),
+    );
+    const others = uses.filter(({ className }) => !own.has(className));
+    const found =
+      others.length === 0 ? { classes: [], holdings: [] } : await this.offered.offeredTo(tx.tenantId);
+    const offers = visibleOffers(found);
+    const violations = uses.flatMap((use) => {
+      const kind = own.get(use.className);
+      if (kind !== undefined) {
+        return kind === 'provider' ? refuseUnlimited(use.set) : [];
+      }
+      if (!offers.some(({ name }) => name === use.className)) {
+        return [this.unknown(use, offers)];
+      }
+      return use.set.role === 'worker' ? refuseUnlimited(use.set) : [forWorkersOnly(use)];
+    });
+    if (violations.length === 0) {
+      const sets = others.map((use) => ({ ...use, set: use.set.name }));
+      const after = withWanted(found.holdings, spec.name, sets);
+      offers.forEach((offer) => admitGrowth(offer, after));
+    }
+    return violations;
+  }
+
+  private unknown({ set, className }: ClassUse, offers: readonly VisibleOffer[]): Violation {
+    return {
+      path: `${setPath(set)}.machineClass.name`,
+      code: 'MACHINE_CLASS_UNKNOWN',
+      reason: `Machine class ${JSON.stringify(className)} not found.`,
+      remedy:
+        offers.length > 0 && set.role === 'worker'
+          ? `Use a class that the platform offers: ${offers.map(({ name }) => name).join(', ')}.`
+          : `Use a class from quorate machine-class list, or ${this.howToGetClass()}.`,
+      missing: className,
+    };
+  }
+
+  /** Suggests only what works on this installation. */
+  howToGetClass(): string {
+    const { LINK_URL, TENANT_PROVIDERS } = this.config.values;
+    if (LINK_URL !== undefined) {
+      return 'create one for machines that you have joined: quorate machine-class create NAME --selector LABELS';
+    }
+    return TENANT_PROVIDERS
+      ? 'create one on a provider of your own: quorate machine-class create NAME --provider PROVIDER'
+      : 'ask the platform operator to offer one';
+  }
+}
+
+const forWorkersOnly = ({ set, className }: ClassUse): Violation => ({
+  path: `${setPath(set)}.machineClass.name`,
+  code: 'MACHINE_CLASS_FOR_WORKERS',
+  reason: `The platform offers machine class ${className} only for workers.`,
+  remedy: 'Use a managed control plane, or a machine class of your own.',
+});
+
+/** A tenant that is over its quota may still keep or reduce its machines. */
+function admitGrowth(offer: VisibleOffer, after: readonly ClassHolding[]): void {
+  const { name, limit, used } = offer;
+  const wanted = countMachines(after, name);
+  if (wanted <= used) {
+    return;
+  }
+  if (wanted > limit) {
+    throw new DomainError(
+      'limited',
+      'QUOTA_EXCEEDED',
+      `the quota is ${limit} machines of class ${name}; ${wanted} requested`,
+    );
+  }
+  if (!isOfferSafe(offer)) {
+    throw new DomainError(
+      'refused',
+      'MACHINE_CLASS_UNAVAILABLE',
+      `machine class ${name} cannot supply new machines now`,
+    );
+  }
+}

@@ -1,0 +1,40 @@
+import { Controller } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { HttpResponse } from '../../platform/http/http-response';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { operationHeaders } from '../operations/operation-headers';
+import { invocationOf } from '../tenancy/invocation-of';
+import { SyncTemplate } from './commands/sync-template.command';
+import { createCluster } from './create-cluster.schemas';
+import { previewToken, unlessRefused } from './preview-sync';
+import { DraftTemplate } from './queries/draft-template.query';
+import { CompileTemplate, PreviewTemplate } from './queries/template.query';
+import { presentPreview, presentSynced, type previewTemplate } from './templates.schemas';
+
+const TERMS = { allowDowngrade: false, allowUnprotected: false };
+
+@Controller()
+export class CreateClusterController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+  ) {}
+
+  @Route(createCluster)
+  async create(
+    @Checked() call: Call<typeof createCluster>,
+  ): Promise<HttpResponse<ResponseOf<typeof createCluster> | ResponseOf<typeof previewTemplate>>> {
+    const { tenant, body, query } = call;
+    const source = await this.queries.execute(new DraftTemplate(tenant.id, body));
+    if (query.dryRun === 'true') {
+      const preview = await this.queries.execute(new PreviewTemplate(tenant.id, source, TERMS));
+      return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
+    }
+    // This preview token fails the sync if another request has created the cluster meanwhile.
+    const token =
+      query.previewToken ??
+      previewToken(await this.queries.execute(new CompileTemplate(tenant.id, source)), undefined, TERMS);
+    const synced = await this.commands.execute(new SyncTemplate(invocationOf(call), source, TERMS, token));
+    return new HttpResponse(presentSynced(synced), { headers: operationHeaders(tenant, synced.operation) });
+  }
+}

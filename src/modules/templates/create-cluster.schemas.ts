@@ -1,0 +1,40 @@
+import { z } from 'zod';
+import { Name, TenantParams } from '../../platform/http/names';
+import { declareRoute } from '../../platform/http/route';
+import { PreviewToken, PreviewView, SyncedView } from './templates.schemas';
+
+const Version = z.string().min(1).max(40).optional();
+
+export const createCluster = declareRoute({
+  id: 'createCluster',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters',
+  tag: 'Clusters',
+  summary: 'Creates a cluster with a managed control plane, without a template',
+  description: 'The server writes the template, which you can export. It never changes an existing cluster.',
+  access: { resource: 'cluster', verb: 'create' },
+  params: TenantParams,
+  query: z.strictObject({ dryRun: z.enum(['true', 'false']).default('false'), previewToken: PreviewToken }),
+  body: z.strictObject({
+    name: Name,
+    size: z.string().min(1).max(40).default('xs').describe('Size tier of the control plane.'),
+    workers: z.int().min(0).max(1000).default(0).describe('Machines of the pool named workers.'),
+    machineClass: z
+      .string()
+      .min(1)
+      .max(63)
+      .optional()
+      .describe(
+        "The workers' class. Defaults to the smallest offered class, or else to the tenant's only class.",
+      ),
+    talosVersion: Version.describe(
+      'Defaults to that of the starter templates, or to the newest if the version policy excludes it.',
+    ),
+    kubernetesVersion: Version,
+  }),
+  status: 202,
+  response: SyncedView,
+  alternatives: { 200: PreviewView },
+});
+
+export type ClusterOrder = z.output<typeof createCluster.body>;

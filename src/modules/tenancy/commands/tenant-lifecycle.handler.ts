@@ -1,0 +1,76 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { DomainError } from '../../../domain/shared/errors';
+import { BackupBucketRepository } from '../../backups/backup-bucket.repository';
+import { QuotaRepository } from '../../quota/quota.repository';
+import { AuditLog, type AuditEntry } from '../audit-log';
+import { TenantRepository, type TenantRow } from '../tenant.repository';
+import { TenantUnitOfWork, type TenantTx } from '../tenant-unit-of-work';
+import { ChangeTenant, type TenantChange } from './tenant-lifecycle.command';
+
+@CommandHandler(ChangeTenant)
+export class ChangeTenantHandler implements ICommandHandler<ChangeTenant> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly tenants: TenantRepository,
+    private readonly quotas: QuotaRepository,
+    private readonly buckets: BackupBucketRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, home, change }: ChangeTenant): Promise<void> {
+    if (invocation.tenantId === home) {
+      throw new DomainError(
+        'refused',
+        'TENANT_IS_PLATFORM',
+        `you cannot ${change.verb} the platform's own tenant`,
+      );
+    }
+    const entry = await this.work.run(invocation.tenantId, async (tx) => {
+      const tenant = await this.tenants.lock(tx);
+      if (!(await this.apply(tx, tenant, change, invocation.actor))) {
+        return undefined;
+      }
+      const { verb, ...detail } = change;
+      const done: AuditEntry = {
+        ...invocation,
+        action: `tenant.${verb}`,
+        object: `tenant/${tenant.name}`,
+        outcome: 'allowed',
+        detail,
+      };
+      await this.audit.append(tx, done);
+      return done;
+    });
+    if (entry !== undefined) {
+      await this.work.run(home, (tx) => this.audit.append(tx, entry));
+    }
+  }
+
+  /** Returns false if the tenant is already in that state. */
+  private async apply(tx: TenantTx, tenant: TenantRow, change: TenantChange, by: string): Promise<boolean> {
+    const at = new Date();
+    if (tenant.deletedAt !== null) {
+      return false;
+    }
+    if (change.verb === 'suspend') {
+      await this.tenants.setSuspension(tx, {
+        by,
+        at: tenant.suspension?.at ?? at.toISOString(),
+        reason: change.reason,
+      });
+      return tenant.suspension?.reason !== change.reason;
+    }
+    if (change.verb === 'resume') {
+      await this.tenants.setSuspension(tx, null);
+      return tenant.suspension !== null;
+    }
+    const { clusters } = await this.quotas.used(tx);
+    if (clusters > 0) {
+      const count = clusters === 1 ? 'a cluster' : `${clusters} clusters`;
+      throw new DomainError('refused', 'TENANT_HAS_CLUSTERS', `tenant ${tenant.name} still has ${count}`);
+    }
+    await this.buckets.leave(tx, at);
+    await this.tenants.remove(tx, by, at);
+    return true;
+  }
+}

@@ -1,0 +1,233 @@
+/** Invitations, and the suspension and deletion of tenants. */
+import { ACCESS_MATRIX } from '../../src/domain/access/access-matrix';
+import { FakeTerminal } from '../fakes/terminal';
+import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
+import type { AddressInfo } from 'node:net';
+import { eventually } from '../support/reconcile-fixture';
+
+let api: TestApi;
+let operator: string;
+beforeAll(async () => {
+  api = await createTestApi();
+  operator = await api.token('platform', 'platform-admin');
+});
+afterAll(() => api.close());
+
+type Call = (method: Parameters<TestApi['send']>[0], path: string, body?: object) => Promise<Answered>;
+const as =
+  (token: string): Call =>
+  (method, path, body) =>
+    api.send(method, path, { token, body });
+const staff: Call = (...call) => as(operator)(...call);
+const codeOf = (url: string): string => new URL(url).hash.replace('#invitation=', '');
+const accept = (url: string): Promise<Answered> =>
+  api.send('POST', 'invitations:accept', { body: { code: codeOf(url) } });
+const create = async (name: string): Promise<string> =>
+  (await staff('POST', 'tenants', { name })).body.invitation.url as string;
+const onboard = async (name: string): Promise<Call> =>
+  as((await accept(await create(name))).body.token as string);
+
+describe('invitations', () => {
+  test("a new tenant's link gives one of two racing requests an admin token, and its secret is stored nowhere", async () => {
+    const url = await create('first');
+    expect(url).toMatch(/^http[^?#]+\/#invitation=qv_[\w-]{43}$/);
+    const inspected = await api.send('POST', 'invitations:inspect', { body: { code: codeOf(url) } });
+    expect(inspected.body).toMatchObject({ tenant: 'first', role: 'admin', method: 'token' });
+    const [won, lost] = (await Promise.all([accept(url), accept(url)])).sort((a, b) => a.status - b.status);
+    expect([won.status, lost.body.code]).toEqual([201, 'INVITATION_INVALID']);
+    expect((await as(won.body.token as string)('GET', 'whoami')).body).toMatchObject({
+      name: 'admin',
+      role: 'admin',
+      tenant: 'first',
+    });
+    const { rows } = await api.sql.query(
+      `SELECT i::text FROM invitations i UNION ALL SELECT a::text FROM audit_events a`,
+    );
+    expect(JSON.stringify(rows)).toContain('invitation.accept');
+    expect(JSON.stringify(rows)).not.toContain(codeOf(url));
+    expect(JSON.stringify(rows)).not.toContain(Buffer.from(codeOf(url)).toString('hex'));
+  });
+
+  test('an open invitation is not an admin, and is void once the tenant has one', async () => {
+    const url = await create('second');
+    expect((await staff('POST', 'tenants/second/tokens', { name: 'first', role: 'admin' })).status).toBe(201);
+    expect((await accept(url)).body.code).toBe('INVITATION_INVALID');
+    expect(
+      (await staff('POST', 'tenants/second/invitations', { name: 'again', role: 'admin' })).body.code,
+    ).toBe('TENANT_HAS_ADMIN');
+  });
+
+  test('an admin invites colleagues, whom operators do not see; revoked and expired links are refused', async () => {
+    const admin = await onboard('team');
+    const invite = async (name: string, more = {}) =>
+      (await admin('POST', 'tenants/team/invitations', { name, role: 'viewer', ...more })).body;
+    const [used, revoked, expired] = [await invite('ann'), await invite('bob'), await invite('cat')];
+    expect((await accept(used.url)).body).toMatchObject({ tenant: 'team', role: 'viewer' });
+    expect((await staff('DELETE', `tenants/team/invitations/${revoked.id}`)).body.code).toBe(
+      'INVITATION_NOT_FOUND',
+    );
+    await admin('DELETE', `tenants/team/invitations/${revoked.id}`);
+    await api.sql.query(`UPDATE invitations SET expires_at = now() WHERE id = $1`, [expired.id]);
+    expect([(await accept(revoked.url)).body.code, (await accept(expired.url)).body.code]).toEqual([
+      'INVITATION_INVALID',
+      'INVITATION_INVALID',
+    ]);
+    const states = async (call: Call): Promise<string[]> =>
+      ((await call('GET', 'tenants/team/invitations')).body.items as { state: string }[]).map(
+        ({ state }) => state,
+      );
+    expect(await states(admin)).toEqual(['Expired', 'Revoked', 'Accepted', 'Accepted']);
+    expect(await states(staff)).toEqual(['Accepted']);
+    expect((await admin('DELETE', `tenants/team/invitations/${used.id}`)).body.code).toBe(
+      'INVITATION_ACCEPTED',
+    );
+    expect((await invite('ann')).code).toBe('TOKEN_NAME_TAKEN');
+    expect((await invite('dan', { role: 'platform-admin' })).code).toBe('TOKEN_ROLE_INVALID');
+    expect((await invite('dan', { method: 'oidc' })).code).toBe('ISSUER_NOT_FOUND');
+    expect((await invite('dan', { ttlSeconds: 1 })).errors).toEqual([
+      expect.objectContaining({ reason: 'must be at least 60' }),
+    ]);
+  });
+
+  test('the CLI accepts a staff invitation from standard input, and is then logged in', async () => {
+    await api.app.listen(0, '127.0.0.1');
+    const { port } = api.app.getHttpServer().address() as AddressInfo;
+    const { body } = await staff('POST', 'tenants/platform/invitations', {
+      name: 'olga',
+      role: 'platform-support',
+    });
+    const terminal = new FakeTerminal();
+    try {
+      terminal.stdin = `http://127.0.0.1:${port}/#invitation=${codeOf(body.url as string)}\n`;
+      expect([await terminal.run('invitation', 'accept'), terminal.stdout]).toEqual([0, '']);
+      await terminal.run('whoami');
+      expect(terminal.stdout).toContain('platform-support (token olga of tenant platform)');
+    } finally {
+      terminal.remove();
+    }
+  });
+});
+
+describe('suspension', () => {
+  test('blocks changes and new credentials, allows reads and revocations, and ends with resume', async () => {
+    const admin = await onboard('late');
+    const sync = (name: string) =>
+      admin('POST', 'tenants/late/templates:sync', { template: managedTemplate(name) });
+    await sync('shop');
+    await admin('POST', 'tenants/late/tokens', { name: 'leaked', role: 'viewer' });
+    const invited = (await admin('POST', 'tenants/late/invitations', { name: 'ann', role: 'viewer' })).body
+      .url as string;
+    expect((await staff('POST', 'tenants/late:suspend', { reason: 'unpaid' })).body.state).toBe('Suspended');
+
+    const refused = [
+      await sync('blog'),
+      await admin('DELETE', 'tenants/late/clusters/shop'),
+      await admin('POST', 'tenants/late/clusters/shop/kubeconfig', {}),
+      await admin('POST', 'tenants/late/clusters/shop/talosconfig', {}),
+      await admin('POST', 'tenants/late/tokens', { name: 'new', role: 'viewer' }),
+      await admin('POST', 'tenants/late/tokens/leaked:rotate', {}),
+      await staff('POST', 'tenants/late/tokens', {
+        name: 'new',
+        role: 'admin',
+        recovery: 'they lost their laptop',
+      }),
+      await accept(invited),
+    ];
+    expect(refused.map(({ body }) => body.detail as string)).toEqual(
+      refused.map(() => 'tenant late is suspended: unpaid'),
+    );
+    expect((await admin('GET', 'tenants/late/clusters/shop')).body.allowedActions).toEqual([]);
+    expect((await admin('GET', 'tenants/late/clusters/shop/template')).status).toBe(200);
+    expect((await admin('DELETE', 'tenants/late/tokens/leaked')).status).toBe(204);
+    expect(
+      (
+        await staff('POST', 'tenants/late/support-sessions', {
+          reason: 'etcd answers slowly',
+          clusters: ['shop'],
+        })
+      ).status,
+    ).toBe(201);
+    const { items } = (await admin('GET', 'tenants/late/permissions')).body as {
+      items: { resource: string; verb: string; refused: unknown }[];
+    };
+    expect(items).toHaveLength(ACCESS_MATRIX.length);
+    expect(
+      items
+        .filter(({ resource, refused }) => resource === 'talos-api' && refused === null)
+        .map(({ verb }) => verb),
+    ).toEqual(['read']);
+
+    expect((await staff('POST', 'tenants/late:resume')).body).toMatchObject({
+      state: 'Active',
+      suspension: null,
+    });
+    expect([(await sync('blog')).status, (await accept(invited)).status]).toEqual([202, 201]);
+  });
+
+  test('the platform tenant can be neither suspended nor deleted', async () => {
+    const answers = [
+      await staff('POST', 'tenants/platform:suspend', { reason: 'oops' }),
+      await staff('DELETE', 'tenants/platform'),
+    ];
+    expect(answers.map(({ body }) => body.code as string)).toEqual([
+      'TENANT_IS_PLATFORM',
+      'TENANT_IS_PLATFORM',
+    ]);
+  });
+});
+
+describe('deletion', () => {
+  test('needs a tenant without clusters, ends all access, and keeps the audit log, usage and name', async () => {
+    const admin = await onboard('gone');
+    await admin('POST', 'tenants/gone/templates:sync', { template: managedTemplate('shop') });
+    await admin('POST', 'tenants/gone/providers', { name: 'rack' });
+    await admin('POST', 'tenants/gone/providers/rack/join-tokens', {});
+    const invited = (await admin('POST', 'tenants/gone/invitations', { name: 'ann', role: 'viewer' })).body
+      .url as string;
+    expect((await staff('DELETE', 'tenants/gone')).body.code).toBe('TENANT_HAS_CLUSTERS');
+    const itsRows = `tenant_id = (SELECT id FROM tenants WHERE name = 'gone')`;
+    await api.sql.query(
+      `UPDATE clusters SET bootstrapped_at = now() WHERE ${itsRows}; DELETE FROM clusters WHERE ${itsRows}`,
+    );
+
+    expect((await staff('DELETE', 'tenants/gone')).status).toBe(204);
+    expect([(await admin('GET', 'whoami')).status, (await accept(invited)).body.code]).toEqual([
+      401,
+      'INVITATION_INVALID',
+    ]);
+    expect(
+      (await api.sql.query(`SELECT FROM provider_join_tokens WHERE revoked_at IS NULL AND ${itsRows}`))
+        .rowCount,
+    ).toBe(0);
+    expect((await staff('POST', 'tenants/gone/tokens', { name: 'back', role: 'admin' })).body.code).toBe(
+      'TENANT_DELETED',
+    );
+    expect((await staff('POST', 'tenants', { name: 'gone' })).body.code).toBe('TENANT_NAME_TAKEN');
+    expect((await staff('GET', 'tenants')).text).not.toContain('"gone"');
+    expect((await staff('GET', 'tenants?deleted=true')).body.items).toEqual([
+      expect.objectContaining({ name: 'gone', state: 'Deleted' }),
+    ]);
+    expect((await staff('GET', 'tenants/gone/audit')).body.items[0].action).toBe('tenant.delete');
+    expect((await staff('GET', 'tenants/gone/audit:verify')).body.intact).toBe(true);
+    expect((await staff('GET', 'fleet/usage')).body.items).toEqual([
+      expect.objectContaining({ tenant: 'gone', cluster: 'shop', deleted: true }),
+    ]);
+  });
+
+  test('a deletion that races with the creation of a cluster leaves no cluster in a deleted tenant', async () => {
+    const admin = await onboard('racing');
+    const { rows } = await api.sql.query<{ id: string }>(`SELECT id FROM tenants WHERE name = 'racing'`);
+    const lock = `hashtextextended('quota:${rows[0]?.id}', 0)`;
+    const waiting = async (count: number): Promise<void> => {
+      const text = `SELECT FROM pg_locks l JOIN pg_database d ON d.oid = l.database WHERE NOT granted AND datname = current_database()`;
+      await eventually('the requests wait', async () => (await api.sql.query(text)).rowCount === count);
+    };
+    await api.sql.query(`SELECT pg_advisory_lock(${lock})`);
+    const deleting = staff('DELETE', 'tenants/racing');
+    await waiting(1);
+    const creating = admin('POST', 'tenants/racing/clusters', { name: 'shop' });
+    await waiting(2);
+    await api.sql.query(`SELECT pg_advisory_unlock(${lock})`);
+    expect([(await deleting).status, (await creating).body.code]).toEqual([204, 'TENANT_DELETED']);
+  });
+});

@@ -1,0 +1,207 @@
+/** Machine classes that the platform offers, and the routes that create clusters and pools without a template. */
+import { addRequests, addRequestSet } from '../../src/infrastructure/prisma/provision/add-machine-requests';
+import { readClusterRecords } from '../../src/infrastructure/prisma/clusters/read-cluster-records';
+import { rowsOf } from '../../src/infrastructure/prisma/clusters/read-cluster-state';
+import { PrismaManagedMachineNames } from '../../src/infrastructure/prisma/access/prisma-talos-cluster.repository';
+import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
+
+const PROVIDER = 'secret-worker-fleet';
+const SHAPE = { cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
+
+let api: TestApi;
+let operator: string;
+let admin: string;
+beforeAll(async () => {
+  api = await createTestApi();
+  [operator, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+  await staff('POST', 'tenants/platform/providers', { name: PROVIDER });
+});
+afterAll(() => api.close());
+
+type Method = Parameters<TestApi['send']>[0];
+const staff = (method: Method, path: string, body?: object): Promise<Answered> =>
+  api.send(method, path, { token: operator, body });
+const acme = (method: Method, path: string, body?: object): Promise<Answered> =>
+  api.send(method, `tenants/acme/${path}`, { token: admin, body });
+const offer = (name: string, more: object = {}): Promise<Answered> =>
+  staff('POST', 'offered-classes', { name, provider: PROVIDER, ...SHAPE, defaultQuota: 3, ...more });
+const codesOf = ({ body }: Answered): unknown =>
+  (body.errors as { code: string }[] | undefined)?.map(({ code }) => code) ?? body.code;
+
+const connectAgent = (name: string, isolates: boolean): Promise<unknown> =>
+  api.sql.query(
+    `INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, last_heartbeat_at, isolates_clusters)
+     SELECT gen_random_uuid(), tenant_id, id, $2, '1', now(), $3 FROM providers WHERE name = $1`,
+    [PROVIDER, name, isolates],
+  );
+
+/** Requests the machines of a cluster's sets, as its reconciler does. */
+async function requestMachines(name: string): Promise<string> {
+  const prisma = api.app.get(SystemPrisma);
+  const id = (await acme('GET', `clusters/${name}`)).body.id as string;
+  const { cluster, sets } = rowsOf((await readClusterRecords(prisma, id))!);
+  for (const set of sets) {
+    await addRequestSet(prisma, cluster, set);
+    await addRequests(prisma, cluster, set, set.replicas);
+  }
+  return id;
+}
+
+test('workers without any machine class are refused, with a hint that works on this installation', async () => {
+  const { body } = await acme('POST', 'clusters', { name: 'early', workers: 1 });
+  expect(body).toMatchObject({
+    code: 'MACHINE_CLASS_NOT_FOUND',
+    help: expect.stringContaining('--provider'),
+  });
+});
+
+test('a class needs a provider without control planes that isolates clusters, or an accepted risk', async () => {
+  expect(codesOf(await offer('small', { provider: HIDDEN_PROVIDER, acceptSharedNetwork: true }))).toBe(
+    'PROVIDER_HOSTS_CONTROL_PLANES',
+  );
+  expect(codesOf(await offer('small'))).toBe('PROVIDER_NOT_ISOLATED');
+  expect((await offer('trusting', { acceptSharedNetwork: true, defaultQuota: 0 })).status).toBe(201);
+  await connectAgent('kubevirt', true);
+  expect((await offer('small')).body).toMatchObject({ isolation: 'isolated', acceptSharedNetwork: false });
+});
+
+test('a tenant sees the classes that it has quota for, and never their provider', async () => {
+  const listed = await acme('GET', 'machine-classes');
+  expect(listed.body.items).toEqual([
+    expect.objectContaining({ name: 'small', provider: '', quota: { limit: 3, used: 0 } }),
+  ]);
+  expect(
+    codesOf(await acme('POST', 'clusters', { name: 'no', workers: 1, machineClass: 'trusting' })),
+  ).toEqual(['MACHINE_CLASS_UNKNOWN']);
+  await staff('PUT', 'tenants/acme/quota', { classes: { trusting: 1 } });
+  const quota = await acme('GET', 'quota');
+  expect(quota.body.classes).toEqual([
+    { name: 'small', limit: 3, used: 0, isDefault: true },
+    { name: 'trusting', limit: 1, used: 0, isDefault: false },
+  ]);
+  expect(listed.text + quota.text).not.toContain(PROVIDER);
+  const other = await api.send('GET', 'tenants/globex/machine-classes', {
+    token: await api.token('globex', 'viewer'),
+  });
+  expect(other.text).not.toContain('trusting');
+});
+
+test('creating a cluster writes a template with the default class, and never changes an existing cluster', async () => {
+  expect((await acme('POST', 'clusters', { name: 'shop', workers: 2 })).body).toMatchObject({
+    kind: 'create',
+  });
+  expect((await acme('GET', 'clusters/shop')).body).toMatchObject({
+    size: 'xs',
+    pools: [{ name: 'workers', machineClass: 'small', size: 2 }],
+  });
+  expect(codesOf(await acme('POST', 'clusters', { name: 'shop' }))).toBe('CLUSTER_NAME_TAKEN');
+  expect((await acme('POST', 'clusters', { name: 'injected', size: 'xs\n---\nkind: Workers' })).status).toBe(
+    422,
+  );
+});
+
+test('an offered class is refused for a control plane', async () => {
+  const template = managedTemplate('own').replace(/managed:[^]*/, 'machineClass: { name: small, size: 1 }\n');
+  expect(codesOf(await acme('POST', 'templates:sync', { template }))).toEqual(['MACHINE_CLASS_FOR_WORKERS']);
+});
+
+test('of two pools that race for the last machine of the quota, one is refused', async () => {
+  await acme('POST', 'clusters', { name: 'blog' });
+  const pool = { name: 'extra', machineClass: 'small', size: 1 };
+  const answers = await Promise.all(
+    ['shop', 'blog'].map((name) => acme('POST', `clusters/${name}:add-pool`, pool)),
+  );
+  expect(answers.map(({ status }) => status).sort()).toEqual([202, 429]);
+  const winner = answers[0]?.status === 202 ? 'shop' : 'blog';
+  expect((await acme('POST', `clusters/${winner}:add-pool`, pool)).body.unchanged).toBe(true);
+  expect(codesOf(await acme('POST', `clusters/${winner}:add-pool`, { ...pool, size: 0 }))).toEqual([
+    'SET_EXISTS',
+  ]);
+  expect((await acme('POST', `clusters/${winner}:remove-pool`, { name: 'extra' })).status).toBe(202);
+  expect(codesOf(await acme('POST', `clusters/${winner}:remove-pool`, { name: 'extra' }))).toEqual([
+    'SET_UNKNOWN',
+  ]);
+});
+
+test("the tenant's talosctl reaches workers of an offered class, and not its managed machine", async () => {
+  const id = await requestMachines('shop');
+  await api.sql.query(
+    `INSERT INTO machines (id, tenant_id, provider_id, request_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id, hostname)
+     SELECT id, tenant_id, provider_id, id, name, 'talos', 'kube', cluster_id, name FROM machine_requests WHERE cluster_id = $1`,
+    [id],
+  );
+  const nodes = await new PrismaManagedMachineNames(api.app.get(SystemPrisma)).of(id, api.tenantIds.acme);
+  expect(nodes.map(({ role, managed, endpoint }) => [role, managed, endpoint])).toEqual([
+    ['control-plane', true, undefined],
+    ['worker', false, 'talos'],
+    ['worker', false, 'talos'],
+  ]);
+});
+
+test('workers count as usage from their creation until their removal, for their tenant only', async () => {
+  await api.sql.query(
+    `INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready)
+     SELECT id, ordered_by, cluster_id, 'workers', name, 'worker', false, 'Requested', false FROM machine_requests WHERE offered_class = 'small'`,
+  );
+  const usage = async (): Promise<unknown> => (await acme('GET', 'usage?from=2020-01-01')).body.workers;
+  expect(await usage()).toEqual([]);
+  await api.sql.query(
+    `UPDATE cluster_machines SET state = 'Booting'; UPDATE cluster_machines SET state = 'Running'; DELETE FROM cluster_machines`,
+  );
+  await api.sql.query(`UPDATE worker_usage_periods SET started_at = ended_at - interval '90 minutes'`);
+  expect(await usage()).toEqual([
+    expect.objectContaining({ cluster: 'shop', machineClass: 'small', hours: 3 }),
+  ]);
+  expect((await acme('GET', 'usage:export?from=2020-01-01&of=workers')).text).toMatch(
+    /\nacme,shop,[\w-]+,small,3,false,/,
+  );
+  const other = await api.send('GET', 'tenants/globex/usage?from=2020-01-01', {
+    token: await api.token('globex', 'viewer'),
+  });
+  expect(other.body.workers).toEqual([]);
+});
+
+test('a class in use can be neither deleted nor hidden by a class of the tenant', async () => {
+  expect((await staff('DELETE', 'offered-classes/small')).body).toMatchObject({
+    code: 'MACHINE_CLASS_IN_USE',
+    detail: expect.stringContaining('acme/shop'),
+  });
+  expect(codesOf(await acme('POST', 'machine-classes', { name: 'small', selector: {} }))).toBe(
+    'MACHINE_CLASS_NAME_TAKEN',
+  );
+  expect(codesOf(await acme('DELETE', 'machine-classes/small'))).toBe('MACHINE_CLASS_NOT_FOUND');
+});
+
+test('an agent that does not isolate clusters stops a class from growing, but not from shrinking', async () => {
+  await connectAgent('libvirt', false);
+  expect(codesOf(await acme('POST', 'clusters/shop:scale', { machines: { workers: 3 } }))).toBe(
+    'MACHINE_CLASS_UNAVAILABLE',
+  );
+  expect((await acme('POST', 'clusters/shop:scale', { machines: { workers: 0 } })).status).toBe(202);
+  await staff('DELETE', `tenants/platform/providers/${PROVIDER}/agents/libvirt`);
+});
+
+test('removed machines hold their quota until they are destroyed', async () => {
+  const add = (): Promise<Answered> =>
+    acme('POST', 'clusters/blog:add-pool', { name: 'moved', machineClass: 'small', size: 2 });
+  expect(codesOf(await add())).toBe('QUOTA_EXCEEDED');
+  await api.sql.query(
+    `UPDATE machine_requests SET phase = 'Deprovisioned', deprovision_requested_at = now() WHERE offered_class = 'small'`,
+  );
+  expect((await add()).status).toBe(202);
+});
+
+test("an emptied pool that changes its class gets its next machines from that class's provider", async () => {
+  await acme('POST', 'providers', { name: 'own-rack' });
+  await acme('POST', 'machine-classes', { name: 'own', provider: 'own-rack', ...SHAPE, cpus: 8 });
+  const template = (await acme('GET', 'clusters/shop/template')).body.template as string;
+  const changed = template.replace('name: small', 'name: own').replace('size: 0', 'size: 1');
+  expect((await acme('POST', 'templates:sync', { template: changed })).status).toBe(202);
+  const { rows } = await api.sql.query(
+    `SELECT p.name, r.tenant_id, r.offered_class, r.spec #> '{shape,cpus}' AS cpus FROM machine_requests r JOIN providers p ON p.id = r.provider_id
+     WHERE r.cluster_id = $1 AND r.name LIKE '%workers%' AND r.phase = 'Pending'`,
+    [await requestMachines('shop')],
+  );
+  expect(rows).toEqual([{ name: 'own-rack', tenant_id: api.tenantIds.acme, offered_class: null, cpus: 8 }]);
+});
