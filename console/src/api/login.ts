@@ -8,6 +8,7 @@ interface PendingLogin {
   readonly verifier: string;
   /** The page to return to after sign-in. */
   readonly path: string;
+  readonly invitation?: string | undefined;
 }
 
 const base64url = (bytes: Uint8Array): string =>
@@ -17,11 +18,13 @@ const base64url = (bytes: Uint8Array): string =>
     .replaceAll('=', '');
 const random = (): string => base64url(crypto.getRandomValues(new Uint8Array(32)));
 
-export async function beginLogin(issuer: string): Promise<void> {
+/** The secret of an invitation waits in this tab's storage during the login, so that it is in no URL. */
+export async function beginLogin(issuer: string, invitation?: string): Promise<void> {
   const begun: PendingLogin = {
     state: random(),
     verifier: random(),
     path: location.pathname + location.search,
+    invitation,
   };
   sessionStorage.setItem(KEY, JSON.stringify(begun));
   const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(begun.verifier));
@@ -30,6 +33,7 @@ export async function beginLogin(issuer: string): Promise<void> {
     redirect: `${location.origin}/`,
     state: begun.state,
     challenge: base64url(new Uint8Array(hash)),
+    ...(invitation !== undefined && { purpose: 'invitation' }),
   });
   location.assign(`/api/v1/auth/login?${query}`);
 }
@@ -39,11 +43,26 @@ export interface FinishedLogin {
   readonly verifier: string;
 }
 
+function returningLogin(): PendingLogin | undefined {
+  const begun = JSON.parse(sessionStorage.getItem(KEY) ?? 'null') as PendingLogin | null;
+  return new URLSearchParams(location.search).get('state') === begun?.state ? begun : undefined;
+}
+
+/** Returns the secret of the invitation that this page load is for, and removes it from the URL. */
+export function takeInvitation(): string | undefined {
+  const code = /^#invitation=(.+)$/.exec(location.hash)?.[1];
+  if (code === undefined) {
+    return returningLogin()?.invitation;
+  }
+  history.replaceState(null, '', location.pathname + location.search);
+  return code;
+}
+
 /** Returns the code and verifier if this page load is the OIDC redirect. */
 export function finishLogin(): FinishedLogin | undefined {
   const back = new URLSearchParams(location.search);
-  const begun = JSON.parse(sessionStorage.getItem(KEY) ?? 'null') as PendingLogin | null;
-  if (begun === null || back.get('state') !== begun.state) {
+  const begun = returningLogin();
+  if (begun === undefined) {
     return undefined;
   }
   sessionStorage.removeItem(KEY);

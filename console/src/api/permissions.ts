@@ -16,7 +16,7 @@ const refusalsIn =
   (items: Schemas['Permissions']['items']): Refusals =>
   (resource, verb) => {
     const refused = items.find((item) => item.resource === resource && item.verb === verb)?.refused;
-    return refused ? `${refused.reason}. ${refused.help}` : undefined;
+    return refused ? `${refused.reason}. ${refused.help}`.trimEnd() : undefined;
   };
 
 /** Returns a lookup of denial reasons (undefined if allowed). Suspends until permissions load. */

@@ -21,12 +21,18 @@ export const stuckQuery = infiniteQueryOptions({
   ...pages,
 });
 
-export const tenantsQuery = infiniteQueryOptions({
-  queryKey: [PLATFORM, 'Tenant'],
-  queryFn: ({ pageParam, signal }) =>
-    unwrap(api.GET('/api/v1/tenants', { params: { query: pageOf(pageParam) }, signal })),
-  ...pages,
-});
+export const tenantsQuery = (deleted: boolean) =>
+  infiniteQueryOptions({
+    queryKey: [PLATFORM, 'Tenant', 'list', deleted],
+    queryFn: ({ pageParam, signal }) =>
+      unwrap(
+        api.GET('/api/v1/tenants', {
+          params: { query: { ...pageOf(pageParam), deleted: deleted ? 'true' : 'false' } },
+          signal,
+        }),
+      ),
+    ...pages,
+  });
 
 export const providersQuery = infiniteQueryOptions({
   queryKey: [PLATFORM, 'Provider'],
@@ -76,4 +82,23 @@ export const joinTokensQuery = (name: string) =>
       ),
     refetchInterval: POLL_MS,
     ...pages,
+  });
+
+export const offeredClassesQuery = queryOptions({
+  queryKey: [PLATFORM, 'OfferedClass'],
+  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/offered-classes', { signal })),
+  refetchInterval: POLL_MS,
+});
+
+export const providerAgentsQuery = (name: string) =>
+  queryOptions({
+    queryKey: [PLATFORM, 'ProviderAgent', name],
+    queryFn: ({ signal }) =>
+      unwrap(
+        api.GET('/api/v1/tenants/{tenant}/providers/{name}/agents', {
+          params: { path: { tenant: PLATFORM, name } },
+          signal,
+        }),
+      ),
+    refetchInterval: POLL_MS,
   });

@@ -12,6 +12,12 @@ export const fileOf = ({ file }: Violation): string | undefined => (file === TEM
 export const formatViolation = ({ reason, remedy }: Violation): string =>
   `${reason}${/[.!?]$/.test(reason) ? '' : '.'} ${remedy}`.trim();
 
+/** The request field that a violation is about, such as `name` for `/firstAdmin/name`. Undefined for a template's. */
+export const fieldOf = ({ code, path }: Violation): string | undefined =>
+  code === 'FIELD_INVALID' && path.startsWith('/')
+    ? path.split('/').findLast((part) => !/^\d+$/.test(part))
+    : undefined;
+
 /** Names of the missing resources that violations with this code report. */
 export const missingOf = (violations: readonly Violation[], code: string): readonly string[] => [
   ...new Set(violations.flatMap((one) => (one.code === code ? (one.missing ?? []) : []))),

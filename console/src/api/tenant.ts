@@ -4,6 +4,14 @@ import { unwrap, api } from './client';
 
 const PATH = '/api/v1/tenants/{tenant}';
 
+/** Polled, because the watch omits the tenant itself. */
+export const tenantQuery = (tenant: string) =>
+  queryOptions({
+    queryKey: [tenant, 'Tenant', 'one'],
+    queryFn: ({ signal }) => unwrap(api.GET(PATH, { params: { path: { tenant } }, signal })),
+    refetchInterval: 30_000,
+  });
+
 export const stuckQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'ClusterSummary', 'stuck'],
@@ -14,7 +22,7 @@ export const eventsQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'Event'],
     queryFn: ({ signal }) =>
-      unwrap(api.GET(`${PATH}/events`, { params: { path: { tenant }, query: { pageSize: 8 } }, signal })),
+      unwrap(api.GET(`${PATH}/events`, { params: { path: { tenant }, query: { pageSize: 30 } }, signal })),
   });
 
 export const tokensQuery = (tenant: string) =>

@@ -7,6 +7,18 @@ import { nonce } from '../theme/nonce';
 import { theme } from '../theme/theme';
 import { routes } from './routes';
 import { SessionGate } from './session-gate';
+import { lazy, Suspense } from 'react';
+import { takeInvitation } from '../api/login';
+import { loadChunk } from '../ui/load-chunk';
+import { Loading } from '../ui/page';
+
+const AcceptInvitation = lazy(() =>
+  loadChunk(import('./accept-invitation').then((m) => ({ default: m.AcceptInvitation }))),
+);
+
+const invitation = takeInvitation();
+// Opening a link in a tab that already shows the start page changes only the fragment.
+addEventListener('hashchange', () => location.hash.startsWith('#invitation=') && location.reload());
 
 const router = createBrowserRouter(routes, { basename });
 
@@ -14,9 +26,15 @@ export function App() {
   return (
     <MantineProvider theme={theme} defaultColorScheme="auto" getStyleNonce={() => nonce}>
       <QueryClientProvider client={queries}>
-        <SessionGate>
-          <RouterProvider router={router} />
-        </SessionGate>
+        {invitation === undefined ? (
+          <SessionGate>
+            <RouterProvider router={router} />
+          </SessionGate>
+        ) : (
+          <Suspense fallback={<Loading />}>
+            <AcceptInvitation code={invitation} />
+          </Suspense>
+        )}
       </QueryClientProvider>
     </MantineProvider>
   );

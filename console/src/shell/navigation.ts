@@ -51,7 +51,7 @@ export const tenantDestinations = (tenant: string): Destinations => {
       { label: 'Usage', to: to('/usage'), icon: IconClock, also: 'hours billing csv' },
     ],
     [
-      { label: 'Access', to: to('/access'), icon: IconKey, also: 'members roles tokens' },
+      { label: 'Access', to: to('/access'), icon: IconKey, also: 'members roles tokens invite' },
       { label: 'Audit', to: to('/audit'), icon: IconListDetails, also: 'log trail history' },
       { label: 'Support access', to: to('/support'), icon: IconLifebuoy, also: 'consent staff' },
     ],
@@ -66,7 +66,13 @@ export const platformDestinations: Destinations = [
     { label: 'Stuck', to: '/platform/stuck', icon: IconAlertTriangle, also: 'orphans waiting' },
     { label: 'Tenants', to: '/platform/tenants', icon: IconBuilding, also: 'support sessions quota' },
     { label: 'Usage', to: '/platform/usage', icon: IconClock, also: 'hours billing csv' },
-    { label: 'Providers', to: '/platform/providers', icon: IconServer2, also: 'agents machines' },
+    {
+      label: 'Providers',
+      to: '/platform/providers',
+      icon: IconServer2,
+      also: 'agents machines offered classes',
+    },
+    { label: 'Staff', to: '/platform/staff', icon: IconKey, also: 'operators roles tokens invite' },
     { label: 'Upgrades', to: '/platform/upgrades', icon: IconStairsUp, also: 'stages canary rollout' },
     { label: 'Versions', to: '/platform/versions', icon: IconVersions, also: 'releases policy talos' },
     { label: 'Platform', to: '/platform/installation', icon: IconSettings, also: 'freeze read-only' },

@@ -14,6 +14,7 @@ import { Frame } from './frame';
 import { platformDestinations, tenantDestinations } from './navigation';
 import { usePrincipal } from './session-gate';
 import { SupportBanner } from './support-banner';
+import { SuspensionNotice } from './suspension-notice';
 
 /** `needs` is the permission required to view the page. */
 const page =
@@ -42,6 +43,10 @@ const ofCluster: RouteObject[] = [
   {
     path: 'machines',
     lazy: page(() => import('../pages/cluster/machines-page').then((m) => m.MachinesPage)),
+  },
+  {
+    path: 'machines/:machine',
+    lazy: page(() => import('../pages/cluster/machine-page').then((m) => m.MachinePage)),
   },
   {
     path: 'monitoring',
@@ -88,6 +93,13 @@ const ofTenant: RouteObject[] = [
     lazy: page(
       () => import('../pages/machines/add-machines-page').then((m) => m.AddMachinesPage),
       ['machine-join-token', 'list'],
+    ),
+  },
+  {
+    path: 'machines/:machine',
+    lazy: page(
+      () => import('../pages/machines/own-machine-page').then((m) => m.OwnMachinePage),
+      ['machine', 'list'],
     ),
   },
   {
@@ -169,6 +181,7 @@ const ofPlatform: RouteObject[] = [
     path: 'tenants/:account',
     lazy: page(() => import('../pages/platform/account-page').then((m) => m.AccountPage)),
   },
+  { path: 'staff', lazy: page(() => import('../pages/access/access-page').then((m) => m.AccessPage)) },
   {
     path: 'providers',
     lazy: page(
@@ -234,7 +247,12 @@ function TenantFrame() {
       <Frame
         account={tenant}
         destinations={tenantDestinations(tenant)}
-        banner={<SupportBanner tenant={tenant} />}
+        banner={
+          <>
+            <SupportBanner tenant={tenant} />
+            <SuspensionNotice tenant={tenant} />
+          </>
+        }
       />
     </Live>
   );

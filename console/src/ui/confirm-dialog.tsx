@@ -5,6 +5,7 @@ import { Dialog } from './dialog';
 import { Notice } from './notice';
 import { ProblemNotice } from './problem-notice';
 import classes from './confirm-dialog.module.css';
+import { FormError, isShownInFields } from './fields';
 
 interface ConfirmDialogProps {
   readonly title: string;
@@ -44,20 +45,23 @@ function Question(props: ConfirmDialogProps) {
   const { children, label, isDanger = false, needsReason = false, name, act, close } = props;
   const [reason, setReason] = useState('');
   const [typed, setTyped] = useState('');
-  const [state, setState] = useState<{ isBusy: boolean; error?: unknown }>({ isBusy: false });
-  const submit = async (event: SyntheticEvent): Promise<void> => {
+  const [state, setState] = useState<{ isBusy: boolean; error?: unknown; isInFields?: boolean }>({
+    isBusy: false,
+  });
+  const submit = async (event: SyntheticEvent<HTMLFormElement>): Promise<void> => {
+    const form = event.currentTarget;
     event.preventDefault();
     setState({ isBusy: true });
     try {
       await act(reason.trim());
       close();
     } catch (error) {
-      setState({ isBusy: false, error });
+      setState({ isBusy: false, error, isInFields: isShownInFields(error, form) });
     }
   };
   return (
     <form className={classes.form} onSubmit={(event) => void submit(event)}>
-      {children}
+      <FormError value={state.error}>{children}</FormError>
       {needsReason && (
         <TextInput
           data-autofocus
@@ -79,7 +83,7 @@ function Question(props: ConfirmDialogProps) {
           required
         />
       )}
-      {state.error !== undefined && <ProblemNotice error={state.error} />}
+      {state.error !== undefined && state.isInFields !== true && <ProblemNotice error={state.error} />}
       <div className={classes.buttons}>
         <Button variant="default" onClick={close}>
           Cancel

@@ -24,3 +24,11 @@ export function bytes(count: number): string {
   const step = Math.min(BYTES.length - 1, Math.floor(Math.log2(Math.max(1, count)) / 10));
   return `${(count / 1024 ** step).toLocaleString(undefined, { maximumFractionDigits: 1 })}\u00a0${BYTES[step]}`;
 }
+
+/** Formats a machine's resources, such as `2 CPU, 4 GiB, 20 GiB disk`. */
+export const shapeText = ({
+  cpus,
+  memoryBytes,
+  diskBytes,
+}: Readonly<Record<'cpus' | 'memoryBytes' | 'diskBytes', number>>): string =>
+  `${cpus} CPU, ${bytes(memoryBytes)}, ${bytes(diskBytes)} disk`;

@@ -57,7 +57,7 @@ export function Empty({
 }: {
   title: string;
   children?: ReactNode;
-  command?: string;
+  command?: string | undefined;
   action?: ReactNode;
 }) {
   return (

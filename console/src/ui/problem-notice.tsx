@@ -1,12 +1,34 @@
 /** An inline API error with its cause, fix and request ID. */
 import { Button } from '@mantine/core';
-import { asProblem, fileOf, type Violation } from '../api/problem';
+import { asProblem, fieldOf, fileOf, type Violation } from '../api/problem';
 import { CopyText } from './copy';
 import { Glyph } from './state';
 import classes from './notice.module.css';
 
+/** Turns `displayName` into `Display name`. */
+const labelOf = (field: string): string =>
+  field
+    .replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+    .replace(/^./, (letter) => letter.toUpperCase());
+
+/** The server words a field's error as the rest of a sentence. */
+export const fieldSentence = (label: string, { reason }: Violation): string =>
+  `${label}${/^[a-z]/.test(reason) ? '' : ':'} ${reason}.`;
+
 export function ProblemNotice({ error, retry }: { error: unknown; retry?: (() => unknown) | undefined }) {
   const { problem, violations, status } = asProblem(error);
+  if (problem.code === 'REQUEST_INVALID' && violations.length > 0 && violations.every(fieldOf)) {
+    return (
+      <div className={classes.notice} data-tone="bad" role="alert">
+        <Glyph tone="bad" size={18} />
+        <div className={classes.text}>
+          {violations.map((violation, index) => (
+            <p key={index}>{fieldSentence(labelOf(fieldOf(violation) ?? ''), violation)}</p>
+          ))}
+        </div>
+      </div>
+    );
+  }
   return (
     <div className={classes.notice} data-tone="bad" role="alert">
       <Glyph tone="bad" size={18} />

@@ -1,22 +1,24 @@
-import { useQuery } from '@tanstack/react-query';
+/** Who has access to a tenant. In the platform tenant, these are the operators. */
 import { useParams } from 'react-router';
-import { issuersQuery } from '../../api/tenant';
+import { PLATFORM } from '../../api/platform';
 import { Page } from '../../ui/page';
+import { Invitations } from './invitations';
 import { Members } from './members';
 import { Tokens } from './tokens';
+import { useIssuers } from './use-issuers';
 
 export function AccessPage() {
-  const { tenant = '' } = useParams();
-  const { data: issuers } = useQuery(issuersQuery);
+  const { tenant = PLATFORM } = useParams();
   return (
     <Page
-      title="Access"
+      title={tenant === PLATFORM ? 'Staff' : 'Access'}
       lead={
-        issuers?.items.every(({ realm }) => realm !== 'tenants')
+        useIssuers(tenant)?.length === 0
           ? 'No identity provider is configured. Users and automation sign in with API tokens.'
           : 'Users sign in through your identity provider. Use API tokens for automation.'
       }
     >
+      <Invitations tenant={tenant} />
       <Members tenant={tenant} />
       <Tokens tenant={tenant} />
     </Page>

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { useTenantMutation } from '../../api/mutation';
 import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
-import { bindingsQuery, issuersQuery } from '../../api/tenant';
+import { bindingsQuery } from '../../api/tenant';
 import { ActionButton } from '../../ui/action-button';
 import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Dialog } from '../../ui/dialog';
@@ -12,12 +12,14 @@ import { Listing } from '../../ui/listing';
 import { Empty, Section } from '../../ui/page';
 import { PlainTable } from '../../ui/plain-table';
 import { Age } from '../../ui/time';
-import { GRANT_CELLS, GrantFields, grantOf, LEAST } from './grant';
+import { GRANT_CELLS, GrantFields, grantOf, leastIn } from './grant';
+import { useIssuers } from './use-issuers';
 
 const PATH = '/api/v1/tenants/{tenant}/role-bindings';
 
 export function Members({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant);
+  const [issuer] = useIssuers(tenant) ?? [];
   const mayNotList = refused('role-binding', 'list');
   const list = useQuery({ ...bindingsQuery(tenant), enabled: mayNotList === undefined });
   const [isAdding, setAdding] = useState(false);
@@ -45,9 +47,16 @@ export function Members({ tenant }: { tenant: string }) {
         <Listing
           query={list}
           empty={
-            <Empty title="No groups yet" command="quorate member add corp:developers --role operator">
-              Assign a role to an identity provider group to give its members access.
-            </Empty>
+            issuer === undefined ? (
+              <Empty title="No members">
+                Members sign in through an identity provider, and none is configured. Invited colleagues get a
+                token.
+              </Empty>
+            ) : (
+              <Empty title="No members yet">
+                Invite a colleague, or assign a role to a group of your identity provider.
+              </Empty>
+            )
           }
         >
           {(rows) => (
@@ -55,7 +64,7 @@ export function Members({ tenant }: { tenant: string }) {
               rows={rows}
               idOf={({ id }) => id}
               cells={{
-                Group: ({ group }) => group,
+                'Group or user': ({ group }) => group,
                 'Identity provider': ({ issuer }) => issuer,
                 ...GRANT_CELLS,
                 Added: ({ createdAt, createdBy }) => (
@@ -95,11 +104,10 @@ export function Members({ tenant }: { tenant: string }) {
 }
 
 function AddGroup({ tenant, close }: { tenant: string; close: () => void }) {
-  const { data: issuers } = useQuery(issuersQuery);
   const [group, setGroup] = useState('');
   const [chosen, choose] = useState<string>();
-  const [grant, setGrant] = useState(LEAST);
-  const names = (issuers?.items ?? []).filter(({ realm }) => realm === 'tenants').map(({ name }) => name);
+  const [grant, setGrant] = useState(leastIn(tenant));
+  const names = useIssuers(tenant) ?? [];
   const issuer = chosen ?? names[0];
   const add = useTenantMutation(tenant, (from: string) =>
     unwrap(
@@ -109,7 +117,8 @@ function AddGroup({ tenant, close }: { tenant: string; close: () => void }) {
   return issuer === undefined ? (
     <Dialog onClose={close} title="Add group">
       <Empty title="No identity provider is configured">
-        Ask your platform operator to add one. Until then, use API tokens.
+        A platform operator can add one with the setting OIDC_ISSUERS. Until then, invite colleagues one by
+        one.
       </Empty>
     </Dialog>
   ) : (
@@ -127,7 +136,7 @@ function AddGroup({ tenant, close }: { tenant: string; close: () => void }) {
         onChange={(event) => setGroup(event.currentTarget.value)}
         required
       />
-      <GrantFields grant={grant} change={setGrant} />
+      <GrantFields tenant={tenant} grant={grant} change={setGrant} />
     </ConfirmDialog>
   );
 }

@@ -1,9 +1,10 @@
-import { NativeSelect, TextInput } from '@mantine/core';
+import { NativeSelect } from '@mantine/core';
 import { useState } from 'react';
 import { useTenantMutation } from '../../api/mutation';
 import { unwrap, api, type Schemas } from '../../api/client';
 import { ConfirmDialog } from '../../ui/confirm-dialog';
-import { GrantFields, grantOf, LEAST } from './grant';
+import { GrantFields, grantOf, leastIn } from './grant';
+import { TextField } from '../../ui/fields';
 
 const DAY = 86_400;
 const LIFETIMES = [
@@ -21,7 +22,7 @@ interface NewTokenProps {
 
 export function NewToken({ tenant, show, close }: NewTokenProps) {
   const [name, setName] = useState('');
-  const [grant, setGrant] = useState(LEAST);
+  const [grant, setGrant] = useState(leastIn(tenant));
   const [life, setLife] = useState(String(30 * DAY));
   const create = useTenantMutation(tenant, () =>
     unwrap(
@@ -38,15 +39,15 @@ export function NewToken({ tenant, show, close }: NewTokenProps) {
       act={async () => show(await create.mutateAsync())}
       close={close}
     >
-      <TextInput
-        data-autofocus
+      <TextField
+        isFirst
+        name="name"
         label="Name"
-        description="Identifies the token in the audit log."
+        description="Identifies the token in the audit log. Lowercase letters, digits and hyphens."
         value={name}
-        onChange={(event) => setName(event.currentTarget.value)}
-        required
+        change={setName}
       />
-      <GrantFields grant={grant} change={setGrant} />
+      <GrantFields tenant={tenant} grant={grant} change={setGrant} />
       <NativeSelect
         label="Expires after"
         data={LIFETIMES}

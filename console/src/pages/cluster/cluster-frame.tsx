@@ -69,7 +69,7 @@ export function ClusterFrame() {
         <>
           <nav aria-label={`Cluster ${cluster}`} className={classes.tabs} ref={showCurrent}>
             {Object.entries(TABS).map(([path, label]) => (
-              <NavLink key={path} to={path} end relative="route">
+              <NavLink key={path} to={path} end={path === ''} relative="route">
                 {label}
               </NavLink>
             ))}

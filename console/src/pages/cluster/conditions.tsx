@@ -13,8 +13,14 @@ type Condition = Schemas['Condition'];
 const isEarly = ({ reason }: Condition): boolean => reason === 'NotSeenYet';
 
 /** Shows failing conditions and collapses the rest. */
-export function Conditions({ conditions }: { conditions: readonly Condition[] }) {
-  const [isOpen, setOpen] = useState(false);
+export function Conditions({
+  conditions,
+  isExpanded = false,
+}: {
+  conditions: readonly Condition[];
+  isExpanded?: boolean;
+}) {
+  const [isOpen, setOpen] = useState(isExpanded);
   const held = conditions.filter(({ status }) => status === 'True');
   const early = conditions.filter(isEarly);
   const troubled = conditions.filter((condition) => condition.status !== 'True' && !isEarly(condition));

@@ -17,6 +17,7 @@ import { Age } from '../../ui/time';
 import { displayLabel } from '../../ui/format';
 import { useCluster } from './cluster-context';
 import { toneOfMachine } from './machine-tone';
+import { PoolActions } from './pool-actions';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/machines/{machine}';
 
@@ -41,7 +42,7 @@ const ACTS = {
 } as const;
 type Act = keyof typeof ACTS;
 
-const MARKS: Readonly<Record<string, string>> = {
+export const MARKS: Readonly<Record<string, string>> = {
   lock: 'locked',
   keep: 'protected',
   replace: 'replacement pending',
@@ -66,14 +67,25 @@ export function MachinesPage() {
 function MachineSet({ name, machines }: { name: string; machines: readonly ClusterMachine[] }) {
   const ready = machines.filter((machine) => machine.ready).length;
   const isManaged = machines[0]?.managed === true;
-  const { tenant, cluster } = useCluster();
+  const { tenant, cluster, found } = useCluster();
+  const pool = found.pools.find((one) => one.name === name);
   return (
     <Section
       title={name}
       aside={
         <span className="q-dim">
-          {ready} of {machines.length} ready{isManaged && ' · managed'} ·{' '}
-          <Link to={`/t/${tenant}/clusters/${cluster}/config`}>Scale</Link>
+          {ready} of {machines.length} ready{isManaged && ' · managed'}
+          {pool === undefined ? (
+            <>
+              {' '}
+              · <Link to={`/t/${tenant}/clusters/${cluster}/config`}>Resize</Link>
+            </>
+          ) : (
+            <>
+              {' '}
+              <PoolActions name={name} machines={pool.size ?? machines.length} />
+            </>
+          )}
         </span>
       }
     >
@@ -96,7 +108,7 @@ function MachineSet({ name, machines }: { name: string; machines: readonly Clust
 function Name({ machine: { name, marks, message } }: { machine: ClusterMachine }) {
   return (
     <>
-      {name}
+      <Link to={name}>{name}</Link>
       {marks.map(({ kind, reason, by }) => (
         <span key={kind} title={`${reason} (${by})`}>
           {' '}
@@ -108,7 +120,7 @@ function Name({ machine: { name, marks, message } }: { machine: ClusterMachine }
   );
 }
 
-function MachineMenu({ machine }: { machine: ClusterMachine }) {
+export function MachineMenu({ machine }: { machine: ClusterMachine }) {
   const { tenant, cluster } = useCluster();
   const [asked, setAsked] = useState<Act>();
   const act = useTenantMutation(tenant, ({ action, reason }: { action: Act; reason?: string }) => {

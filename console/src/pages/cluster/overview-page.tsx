@@ -29,11 +29,12 @@ export function OverviewPage() {
       <div className={classes.column}>
         {shown !== undefined && <Running operation={shown} />}
         {explain.data !== undefined && <Explanation explain={explain.data} />}
+        <Workers />
         <Conditions conditions={found.conditions} />
       </div>
       <div className={classes.column}>
         <QuorumRing tenant={tenant} cluster={cluster} conditions={found.conditions} />
-        <Workers tenant={tenant} cluster={cluster} />
+
         <Section title="Details">
           <Facts
             facts={{

@@ -1,50 +1,76 @@
-/** Worker status by machine set, with one icon per machine. */
+/** Worker status by pool, with one icon per machine. */
 import { useQuery } from '@tanstack/react-query';
-import { machinesQuery, type ClusterMachine, type ClusterRef } from '../../api/cluster';
-import { Section } from '../../ui/page';
+import { machinesQuery, type ClusterMachine } from '../../api/cluster';
+import { Empty, Section } from '../../ui/page';
 import { Glyph, State } from '../../ui/state';
 import { displayLabel } from '../../ui/format';
 import { toneOfMachine } from './machine-tone';
-import table from '../../ui/plain-table.module.css';
+import { Note, PlainTable } from '../../ui/plain-table';
+import { useCluster } from './cluster-context';
+import { AddPool, PoolActions } from './pool-actions';
 import classes from './cluster.module.css';
 
 /** Machine sets larger than this show counts by state instead of icons. */
 const MAX_ICONS = 25;
 
-export function Workers(ref: ClusterRef) {
-  const { data } = useQuery(machinesQuery(ref));
-  const workers = data?.items.filter(({ role }) => role === 'worker') ?? [];
-  return workers.length === 0 ? null : (
-    <Section
-      title="Workers"
-      aside={
-        data?.nextPageToken !== '' && (
-          <span className="q-dim">Showing the first {data?.items.length} machines</span>
-        )
-      }
-    >
-      <table className={table.table}>
-        <thead>
-          <tr>
-            <th>Machine set</th>
-            <th>Ready</th>
-            <th>Machines</th>
-          </tr>
-        </thead>
-        <tbody>
-          {[...Map.groupBy(workers, ({ set }) => set)].map(([set, machines]) => (
-            <tr key={set}>
-              <th scope="row">{set.replace(`${ref.cluster}-`, '')}</th>
-              <td className="q-number">
-                {machines.filter(({ ready }) => ready).length}/{machines.length}
-              </td>
-              <td>
-                {machines.length > MAX_ICONS ? <Counts machines={machines} /> : <Marks machines={machines} />}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+export function Workers() {
+  const context = useCluster();
+  const { pools, managed } = context.found;
+  const { data } = useQuery(machinesQuery(context));
+  const bySet = Map.groupBy(data?.items.filter(({ role }) => role === 'worker') ?? [], ({ set }) => set);
+  // A pool that was removed from the template stays until its machines are gone.
+  const names = [...new Set([...pools.map(({ name }) => name), ...bySet.keys()])];
+  const rows = names.map((name) => ({
+    name,
+    pool: pools.find((one) => one.name === name),
+    machines: bySet.get(name) ?? [],
+  }));
+  const hasNone = bySet.size === 0 && pools.every(({ size }) => size === 0);
+  return (
+    <Section title="Workers" aside={<AddPool taken={names} />}>
+      {hasNone && (
+        <Empty title="No workers">
+          {managed
+            ? 'Pods stay Pending until you add workers.'
+            : 'Pods stay Pending until you add workers, or allow scheduling on the control plane.'}
+        </Empty>
+      )}
+      {rows.length > 0 && (
+        <PlainTable
+          rows={rows}
+          idOf={({ name }) => name}
+          cells={{
+            Pool: ({ name, pool }) => (
+              <>
+                {name}
+                <Note>
+                  {pool === undefined
+                    ? 'being removed'
+                    : pool.machineClass === null
+                      ? 'listed machines'
+                      : `class ${pool.machineClass}`}
+                </Note>
+              </>
+            ),
+            Ready: ({ pool, machines }) =>
+              `${machines.filter(({ ready }) => ready).length}/${pool?.size ?? machines.length}`,
+            Machines: ({ machines }) =>
+              machines.length === 0 ? (
+                '–'
+              ) : machines.length > MAX_ICONS ? (
+                <Counts machines={machines} />
+              ) : (
+                <Marks machines={machines} />
+              ),
+          }}
+          actions={({ name, pool, machines }) =>
+            pool && <PoolActions name={name} machines={pool.size ?? machines.length} />
+          }
+        />
+      )}
+      {data !== undefined && data.nextPageToken !== '' && (
+        <p className="q-dim">Showing the first {data.items.length} machines</p>
+      )}
     </Section>
   );
 }

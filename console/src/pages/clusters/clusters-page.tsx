@@ -72,7 +72,7 @@ export function ClustersPage() {
       }
     >
       {summary?.total === 0 ? (
-        <Empty title="No clusters yet" command="quorate template init | quorate template sync -f - --wait">
+        <Empty title="No clusters yet" command="quorate cluster create NAME --wait">
           Create a cluster from a template to get started.
         </Empty>
       ) : (

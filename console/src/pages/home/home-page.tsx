@@ -1,4 +1,4 @@
-/** Tenant overview: health, problems, running operations and recent events. */
+/** Tenant overview: health, clusters with their next steps, problems and running operations. */
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link, useParams } from 'react-router';
 import { operationsQuery, type Operation } from '../../api/cluster';
@@ -12,6 +12,7 @@ import { Glyph } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { nameOfOperation, displayLabel } from '../../ui/format';
 import classes from '../../ui/list.module.css';
+import { YourClusters } from './your-clusters';
 
 export function HomePage() {
   const { tenant = '' } = useParams();
@@ -21,13 +22,14 @@ export function HomePage() {
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {summary === undefined && error === null && <Loading />}
       {summary?.total === 0 && (
-        <Empty title="No clusters yet" command="quorate template init | quorate template sync -f - --wait">
-          Select New cluster, then Create, to start a single-machine managed control plane.
+        <Empty title="No clusters yet" command="quorate cluster create NAME --wait">
+          Select New cluster, then choose a name, a size and the number of workers.
         </Empty>
       )}
       {summary !== undefined && summary.total > 0 && (
         <>
           <HealthBar to={`/t/${tenant}/clusters`} summary={summary} />
+          <YourClusters tenant={tenant} total={summary.total} />
           <Attention tenant={tenant} />
           <Running tenant={tenant} />
           <Recent tenant={tenant} />
@@ -126,12 +128,14 @@ function progressOf({ steps, message }: Operation): string {
 
 function Recent({ tenant }: { tenant: string }) {
   const { data } = useQuery(eventsQuery(tenant));
-  return data === undefined || data.items.length === 0 ? null : (
-    <Section title="Recent events">
+  // Routine events belong to a cluster's timeline.
+  const warnings = (data?.items ?? []).filter(({ type }) => type === 'Warning').slice(0, SHOWN);
+  return warnings.length === 0 ? null : (
+    <Section title="Recent warnings">
       <ul className={classes.list}>
-        {data.items.map(({ id, cluster, type, reason, message, lastAt }) => (
+        {warnings.map(({ id, cluster, reason, message, lastAt }) => (
           <li key={id}>
-            <Glyph tone={type === 'Warning' ? 'warn' : 'idle'} />
+            <Glyph tone="warn" />
             <div className={classes.description}>
               <span>
                 {cluster !== null && <Link to={`/t/${tenant}/clusters/${cluster}/timeline`}>{cluster}</Link>}{' '}

@@ -1,6 +1,6 @@
 /** Creates a join token, shows how to boot Talos with it, and lists the machines as they arrive. */
 import { Button, Checkbox, Group, NativeSelect, Stack, TextInput } from '@mantine/core';
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState, type SyntheticEvent } from 'react';
 import { Link, useParams } from 'react-router';
 import { api, unwrap, type Schemas } from '../../api/client';
@@ -14,6 +14,7 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { parseLabels } from './labels';
 import { MachineJoinTokens } from './machine-join-tokens';
 import { MachineTable } from './machine-table';
+import { optionsQuery } from '../../api/templates';
 
 const LIFETIMES = [
   { label: '1 hour', value: '3600' },
@@ -24,6 +25,20 @@ const LIFETIMES = [
 
 export function AddMachinesPage() {
   const { tenant = '' } = useParams();
+  const { data: options } = useQuery(optionsQuery);
+  const available = useInfiniteQuery(ownMachinesQuery(tenant, { free: 'true' }));
+  if (options?.machineJoining === false) {
+    return (
+      <Page title="Add machines" back={<Link to={`/t/${tenant}/machines`}>Machines</Link>}>
+        <Empty
+          title="Joining machines is turned off"
+          action={<Link to={`/t/${tenant}/clusters`}>Clusters</Link>}
+        >
+          Add workers to a cluster from a machine class, or ask your platform operator to enable SideroLink.
+        </Empty>
+      </Page>
+    );
+  }
   return (
     <Page
       title="Add machines"
@@ -35,7 +50,7 @@ export function AddMachinesPage() {
       </Section>
       <Section title="Available machines">
         <Listing
-          query={useInfiniteQuery(ownMachinesQuery(tenant, { free: 'true' }))}
+          query={available}
           empty={<Empty title="Waiting for machines">They appear here as they join.</Empty>}
         >
           {(rows) => <MachineTable tenant={tenant} rows={rows} />}

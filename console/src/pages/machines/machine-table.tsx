@@ -39,8 +39,8 @@ export function MachineTable({ tenant, rows }: { tenant: string; rows: readonly 
         rows={rows}
         idOf={({ id }) => id}
         cells={{
-          Machine: ({ hostname, id }) => hostname ?? id,
-          Status: (machine) => <State state={statusOf(machine)} tone={TONES[statusOf(machine)] ?? 'idle'} />,
+          Machine: ({ hostname, id }) => <Link to={`/t/${tenant}/machines/${id}`}>{hostname ?? id}</Link>,
+          Status: (machine) => <MachineStatus machine={machine} />,
           Cluster: ({ cluster }) =>
             cluster === null ? (
               <span className="q-dim">available</span>
@@ -63,11 +63,15 @@ export function MachineTable({ tenant, rows }: { tenant: string; rows: readonly 
           Provider: ({ provider }) => provider || '–',
           'Last seen': ({ lastSeenAt }) => <LastTime at={lastSeenAt} />,
         }}
-        actions={(machine) => <Actions tenant={tenant} machine={machine} />}
+        actions={(machine) => <MachineActions tenant={tenant} machine={machine} />}
       />
     </>
   );
 }
+
+export const MachineStatus = ({ machine }: { machine: Machine }) => (
+  <State state={statusOf(machine)} tone={TONES[statusOf(machine)] ?? 'idle'} />
+);
 
 function statusOf({ link, contact }: Machine): string {
   if (link !== null && link.state !== 'Connected') {
@@ -82,7 +86,7 @@ interface MachineProps {
   readonly machine: Machine;
 }
 
-function Actions({ tenant, machine }: MachineProps) {
+export function MachineActions({ tenant, machine }: MachineProps) {
   const refused = useRefusals(tenant);
   const [dialog, setDialog] = useState<'label' | 'remove'>();
   const close = (): void => setDialog(undefined);

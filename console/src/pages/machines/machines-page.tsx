@@ -4,7 +4,7 @@ import { useNavigate, useParams } from 'react-router';
 import { useTenantMutation } from '../../api/mutation';
 import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
-import { classesQuery, providersQuery } from '../../api/templates';
+import { classesQuery, optionsQuery, providersQuery } from '../../api/templates';
 import { ownMachinesQuery, type MachineListParams } from '../../api/tenant';
 import { ActionButton } from '../../ui/action-button';
 import { Listing } from '../../ui/listing';
@@ -14,15 +14,21 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { ProviderHealth } from '../../ui/state';
 import { LastTime } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { bytes } from '../../ui/format';
+import { shapeText } from '../../ui/format';
 import { MACHINE_FILTERS, MachineFilter } from './machine-filter';
 import { labelsText } from './labels';
 import { MachineTable } from './machine-table';
+import { useClassHint } from '../../ui/machine-classes';
 
 export function OwnMachinesPage() {
   const { tenant = '' } = useParams();
   const navigate = useNavigate();
-  const refused = useRefusals(tenant)('machine-join-token', 'create');
+  const { data: options } = useQuery(optionsQuery);
+  const refused =
+    useRefusals(tenant)('machine-join-token', 'create') ??
+    (options?.machineJoining === false
+      ? 'Joining machines is turned off on this installation. Add workers to a cluster from a machine class.'
+      : undefined);
   return (
     <Page
       title="Machines"
@@ -31,7 +37,7 @@ export function OwnMachinesPage() {
           Add machines
         </ActionButton>
       }
-      lead="Your own machines. Managed control plane machines are not listed."
+      lead="Your own machines. Managed control planes and workers from the platform are listed with their clusters."
     >
       <Machines tenant={tenant} />
       <Classes tenant={tenant} />
@@ -69,6 +75,7 @@ function Machines({ tenant }: { tenant: string }) {
 
 function Classes({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant);
+  const hint = useClassHint();
   const remove = useTenantMutation(tenant, (name: string) =>
     unwrap(
       api.DELETE('/api/v1/tenants/{tenant}/machine-classes/{name}', { params: { path: { tenant, name } } }),
@@ -79,12 +86,8 @@ function Classes({ tenant }: { tenant: string }) {
       <Listing
         query={useQuery(classesQuery(tenant))}
         empty={
-          <Empty
-            title="No machine classes yet"
-            command="quorate machine-class create small --provider simulated --cpus 2 --memory-gib 4"
-          >
-            A machine class orders machines from a provider, or selects them by label. Templates request
-            machines by class.
+          <Empty title="No machine classes yet" command={hint.command}>
+            Workers come from a machine class. {hint.text}
           </Empty>
         }
       >
@@ -94,22 +97,25 @@ function Classes({ tenant }: { tenant: string }) {
             idOf={({ name }) => name}
             cells={{
               Class: ({ name }) => name,
-              Resources: ({ cpus, memoryBytes, diskBytes, selector }) =>
+              Resources: ({ selector, ...shape }) =>
                 selector !== null
                   ? `Machines with ${labelsText(selector) || 'any labels'}`
-                  : `${cpus} CPU, ${bytes(memoryBytes)}, ${bytes(diskBytes)} disk`,
-              Provider: ({ provider }) => provider || '–',
+                  : shapeText(shape),
+              Source: ({ provider, quota }) =>
+                quota === null ? provider || '–' : `Platform, ${quota.used} of ${quota.limit} in use`,
             }}
-            actions={({ name }) => (
-              <ActionButton
-                size="xs"
-                variant="subtle"
-                refused={refused('machine-class', 'delete')}
-                onClick={() => remove.mutate(name)}
-              >
-                Delete
-              </ActionButton>
-            )}
+            actions={({ name, quota }) =>
+              quota === null && (
+                <ActionButton
+                  size="xs"
+                  variant="subtle"
+                  refused={refused('machine-class', 'delete')}
+                  onClick={() => remove.mutate(name)}
+                >
+                  Delete
+                </ActionButton>
+              )
+            }
           />
         )}
       </Listing>
@@ -123,7 +129,11 @@ function Providers({ tenant }: { tenant: string }) {
     <Section title="Providers">
       <Listing
         query={useQuery(providersQuery(tenant))}
-        empty={<Empty title="No providers">Managed control planes do not need a provider.</Empty>}
+        empty={
+          <Empty title="No providers">
+            Managed control planes and the classes that the platform offers need no provider.
+          </Empty>
+        }
       >
         {(rows) => (
           <PlainTable

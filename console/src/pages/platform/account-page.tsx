@@ -1,30 +1,35 @@
 /** The operator's view of one tenant. */
-import { Button, NumberInput, TextInput } from '@mantine/core';
+import { Button, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState, type SyntheticEvent } from 'react';
 import { Link, useParams } from 'react-router';
 import { useTenantMutation } from '../../api/mutation';
-import { unwrap, api, type Schemas } from '../../api/client';
+import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
-import { quotaQuery } from '../../api/platform';
+
 import { endSupport, enterSupport, type SupportSession } from '../../api/support';
-import { supportSessionsQuery } from '../../api/tenant';
+import { supportSessionsQuery, tenantQuery } from '../../api/tenant';
 import { ActionButton } from '../../ui/action-button';
 import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Listing } from '../../ui/listing';
-import { Empty, Loading, Page, Section } from '../../ui/page';
+import { Empty, Page, Section } from '../../ui/page';
 import { PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { State, Tag } from '../../ui/state';
 import { Age, useEachMinute } from '../../ui/time';
 import { isOpen } from '../support/is-open';
 import classes from './platform.module.css';
+import { Invitations } from '../access/invitations';
+import { QuotaSection } from './quota-section';
+import { TenantStatus } from './tenant-status';
 
 const SESSIONS = '/api/v1/tenants/{tenant}/support-sessions';
 
 export function AccountPage() {
   const { account = '' } = useParams();
-  const mayReadQuota = useRefusals(account)('quota', 'get') === undefined;
+  const refused = useRefusals(account);
+  const { data: tenant } = useQuery(tenantQuery(account));
+  const isDeleted = tenant?.state === 'Deleted';
   return (
     <Page
       title={account}
@@ -36,9 +41,13 @@ export function AccountPage() {
         </Button>
       }
     >
-      <OpenSession tenant={account} />
+      {tenant !== undefined && <TenantStatus tenant={tenant} />}
+      {!isDeleted && <OpenSession tenant={account} />}
       <Sessions tenant={account} />
-      {mayReadQuota && <QuotaSection tenant={account} />}
+      {!isDeleted && refused('invitation', 'list') === undefined && (
+        <Invitations tenant={account} isFirstAdmin />
+      )}
+      {!isDeleted && refused('quota', 'get') === undefined && <QuotaSection tenant={account} />}
     </Page>
   );
 }
@@ -169,55 +178,5 @@ function Sessions({ tenant }: { tenant: string }) {
         </ConfirmDialog>
       )}
     </Section>
-  );
-}
-
-const LIMITS = ['clusters', 'machines', 'tokens'] as const;
-
-function QuotaSection({ tenant }: { tenant: string }) {
-  const { data, error, refetch } = useQuery(quotaQuery(tenant));
-  return (
-    <Section title="Quota">
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {data === undefined && error === null && <Loading rows={1} />}
-      {/* Keyed by limits only, so a usage change does not reset the form. */}
-      {data !== undefined && (
-        <QuotaForm key={LIMITS.map((name) => data[name].limit).join()} tenant={tenant} quota={data} />
-      )}
-    </Section>
-  );
-}
-
-function QuotaForm({ tenant, quota }: { tenant: string; quota: Schemas['Quota'] }) {
-  const refused = useRefusals(tenant)('quota', 'write');
-  const [limits, setLimits] = useState(() =>
-    Object.fromEntries(LIMITS.map((name) => [name, quota[name].limit])),
-  );
-  const write = useTenantMutation(tenant, () =>
-    unwrap(api.PUT('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, body: limits })),
-  );
-  return (
-    <div className={classes.inline}>
-      {LIMITS.map((name) => (
-        <NumberInput
-          key={name}
-          className={classes.limit}
-          label={`${name[0]?.toUpperCase()}${name.slice(1)}`}
-          description={`${quota[name].used} in use`}
-          min={0}
-          value={limits[name] ?? 0}
-          onChange={(value) => setLimits({ ...limits, [name]: Number(value) })}
-        />
-      ))}
-      <ActionButton
-        variant="default"
-        refused={refused}
-        loading={write.isPending}
-        onClick={() => write.mutate()}
-      >
-        Save
-      </ActionButton>
-      {write.error !== null && <ProblemNotice error={write.error} />}
-    </div>
   );
 }

@@ -12,10 +12,17 @@ import { ShownOnce } from '../../ui/shown-once';
 import { ProviderHealth, Tag } from '../../ui/state';
 import { LastTime, Moment } from '../../ui/time';
 import { JoinTokens } from './join-tokens';
+import { Fragment, useState } from 'react';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
+import { TextField } from '../../ui/fields';
+import { OfferedClasses } from './offered-classes';
+import { ProviderAgents } from './provider-agents';
 
 export function ProvidersPage() {
   const refused = useRefusals(PLATFORM);
   const providers = useInfiniteQuery(providersQuery);
+  const all = providers.data?.pages.flatMap(({ items }) => items) ?? [];
+  const [isCreating, setCreating] = useState(false);
   const join = useTenantMutation(PLATFORM, (name: string) =>
     unwrap(
       api.POST('/api/v1/tenants/{tenant}/providers/{name}/join-tokens', {
@@ -25,12 +32,20 @@ export function ProvidersPage() {
     ),
   );
   return (
-    <Page title="Providers" lead="Infrastructure providers for managed control planes">
+    <Page
+      title="Providers"
+      lead="Infrastructure for managed control planes and for the workers that you offer. Tenants never see it."
+      actions={
+        <ActionButton refused={refused('provider', 'create')} onClick={() => setCreating(true)}>
+          New provider
+        </ActionButton>
+      }
+    >
       {join.error !== null && <ProblemNotice error={join.error} />}
       <Section title="Platform providers">
         <Listing
           query={providers}
-          empty={<Empty title="No providers" command="quorate provider list --tenant platform" />}
+          empty={<Empty title="No providers">Select New provider, then add an agent to it.</Empty>}
         >
           {(rows) => (
             <PlainTable
@@ -40,8 +55,14 @@ export function ProvidersPage() {
                 Name: ({ name }) => name,
                 Health: ({ health }) => <ProviderHealth health={health} />,
                 'Last heartbeat': ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
-                'Name shown to tenants': ({ hidden, alias, name }) =>
-                  hidden ? <Tag>{alias ?? 'hidden'}</Tag> : name,
+                Runs: ({ alias }) =>
+                  alias === null ? (
+                    'Workers'
+                  ) : (
+                    <>
+                      Control planes, as <Tag>{alias}</Tag>
+                    </>
+                  ),
               }}
               actions={({ name }) => (
                 <ActionButton
@@ -58,10 +79,14 @@ export function ProvidersPage() {
           )}
         </Listing>
       </Section>
-      {refused('join-token', 'list') === undefined &&
-        providers.data?.pages
-          .flatMap(({ items }) => items)
-          .map(({ name }) => <JoinTokens key={name} provider={name} />)}
+      <OfferedClasses providers={all.filter(({ alias }) => alias === null).map(({ name }) => name)} />
+      {all.map(({ name }) => (
+        <Fragment key={name}>
+          <ProviderAgents provider={name} />
+          {refused('join-token', 'list') === undefined && <JoinTokens provider={name} />}
+        </Fragment>
+      ))}
+      {isCreating && <NewProvider close={() => setCreating(false)} />}
       {join.data !== undefined && (
         <ShownOnce title="Agent join token" secret={join.data.token} close={join.reset}>
           <p>
@@ -71,5 +96,38 @@ export function ProvidersPage() {
         </ShownOnce>
       )}
     </Page>
+  );
+}
+
+function NewProvider({ close }: { close: () => void }) {
+  const [name, setName] = useState('');
+  const [alias, setAlias] = useState('');
+  const create = useTenantMutation(PLATFORM, () =>
+    unwrap(
+      api.POST('/api/v1/tenants/{tenant}/providers', {
+        params: { path: { tenant: PLATFORM } },
+        body: { name, ...(alias !== '' && { alias }) },
+      }),
+    ),
+  );
+  return (
+    <ConfirmDialog title="New provider" label="Create" act={() => create.mutateAsync()} close={close}>
+      <TextField
+        isFirst
+        name="name"
+        label="Name"
+        description="Lowercase letters, digits and hyphens."
+        value={name}
+        change={setName}
+      />
+      <TextField
+        isOptional
+        name="alias"
+        label="Alias"
+        description="Templates select a provider for managed control planes by its alias. Leave it empty for a provider of workers."
+        value={alias}
+        change={setAlias}
+      />
+    </ConfirmDialog>
   );
 }

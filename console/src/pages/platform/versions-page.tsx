@@ -29,6 +29,11 @@ export function VersionsPage() {
     <Page title="Versions" lead="Versions that tenants can install or upgrade to">
       {restore.error !== null && <ProblemNotice error={restore.error} />}
       <VersionPolicy />
+      <p className="q-dim">
+        Community support for a Talos minor version ends when the next one is released. The starter templates
+        stay on Talos 1.13, the newest minor version that Quorate has run on real machines. The version policy
+        decides whether a version past its support gets a warning or is refused.
+      </p>
       <Section
         title="Talos releases"
         aside={

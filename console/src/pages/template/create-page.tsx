@@ -99,23 +99,6 @@ function CreateCluster({ tenant }: { tenant: string }) {
         </ActionButton>
       }
     >
-      <div className={classes.starters} role="group" aria-label="Starter templates">
-        {STARTERS.map((one) => (
-          <UnstyledButton
-            key={one.name}
-            className={classes.starter}
-            aria-pressed={one.name === starter?.name}
-            onClick={() => {
-              choose({ ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])), template: one.name });
-              begin(one.text);
-            }}
-          >
-            <strong>{one.name}</strong>
-            <span>{one.about}</span>
-            {one.first !== undefined && <span className="q-dim">Requires {one.first}</span>}
-          </UnstyledButton>
-        ))}
-      </div>
       <div className={classes.work}>
         <TemplateForm
           tenant={tenant}
@@ -136,6 +119,29 @@ function CreateCluster({ tenant }: { tenant: string }) {
             </p>
           )}
           <Command>{`quorate template sync -f ${name || 'cluster'}.yaml --wait`}</Command>
+        </div>
+      </Section>
+      <Section title="Or start from an example" framed={false}>
+        <div className={classes.starters} role="group" aria-label="Starter templates">
+          {STARTERS.map((one) => (
+            <UnstyledButton
+              key={one.name}
+              className={classes.starter}
+              aria-pressed={one.name === starter?.name}
+              onClick={() => {
+                choose({
+                  ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])),
+                  template: one.name,
+                });
+                begin(one.text);
+                scrollTo({ top: 0 });
+              }}
+            >
+              <strong>{one.name}</strong>
+              <span>{one.about}</span>
+              {one.first !== undefined && <span className="q-dim">Requires {one.first}</span>}
+            </UnstyledButton>
+          ))}
         </div>
       </Section>
     </Page>

@@ -1,5 +1,5 @@
 /** Creates a missing machine class that the template references. */
-import { Button, NativeSelect, NumberInput } from '@mantine/core';
+import { NativeSelect, NumberInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useTenantMutation } from '../../api/mutation';
@@ -41,36 +41,31 @@ export function MissingClass({ tenant, name }: { tenant: string; name: string })
       onChange={(value) => setShape({ ...shape, [key]: Number(value) })}
     />
   );
-  return (
+  // Without a provider the tenant cannot create the class, and the template's error names the classes that it can use.
+  return providers === undefined || provider === undefined ? null : (
     <Notice tone="warn">
       <strong>Machine class {name} does not exist</strong>
-      <p>A machine class defines a provider, CPUs, memory and disk.</p>
-      {providers?.items.length === 0 ? (
-        <p>Your tenant has no providers. Ask your platform operator to add one.</p>
-      ) : (
-        <div className={classes.shape}>
-          <NativeSelect
-            label="Provider"
-            value={provider}
-            onChange={(event) => choose(event.currentTarget.value)}
-            data={(providers?.items ?? []).map((one) => one.name)}
-          />
-          {number('CPUs', 'cpus')}
-          {number('Memory (GiB)', 'memory')}
-          {number('Disk (GiB)', 'disk')}
-          {provider === undefined ? (
-            <Button loading>Create machine class</Button>
-          ) : (
-            <ActionButton
-              refused={refused('machine-class', 'create')}
-              loading={create.isPending}
-              onClick={() => create.mutate(provider)}
-            >
-              Create machine class
-            </ActionButton>
-          )}
-        </div>
-      )}
+      <p>Choose another class in the form, or create this one on a provider of your own.</p>
+
+      <div className={classes.shape}>
+        <NativeSelect
+          label="Provider"
+          value={provider}
+          onChange={(event) => choose(event.currentTarget.value)}
+          data={providers.items.map((one) => one.name)}
+        />
+        {number('CPUs', 'cpus')}
+        {number('Memory (GiB)', 'memory')}
+        {number('Disk (GiB)', 'disk')}
+
+        <ActionButton
+          refused={refused('machine-class', 'create')}
+          loading={create.isPending}
+          onClick={() => create.mutate(provider)}
+        >
+          Create machine class
+        </ActionButton>
+      </div>
       {create.error !== null && <ProblemNotice error={create.error} />}
     </Notice>
   );

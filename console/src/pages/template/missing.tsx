@@ -1,11 +1,11 @@
 /** Prompts for the missing files, machine classes and machines that a template references. */
 import { Button, FileButton, NativeSelect } from '@mantine/core';
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { missingOf } from '../../api/problem';
-import type { Draft } from '../../api/templates';
+import { optionsQuery, type Draft } from '../../api/templates';
 import { ownMachinesQuery } from '../../api/tenant';
-import { Command } from '../../ui/copy';
+
 import { Notice } from '../../ui/notice';
 import { matchFiles } from './match-files';
 import { MissingClass } from './missing-class';
@@ -80,19 +80,17 @@ function MissingMachines({
   replace: (id: string, by: string) => void;
 }) {
   const { data } = useInfiniteQuery(ownMachinesQuery(tenant, { free: 'true' }));
+  const { data: options } = useQuery(optionsQuery);
   const free = (data?.pages ?? []).flatMap(({ items }) => items).filter(({ id }) => !isNamed(id));
   return (
     <Notice tone="warn">
       <strong>Some machines are not available</strong>
       <p>The cluster will wait for them, or you can select other machines.</p>
       {free.length === 0 ? (
-        <>
-          <p>
-            No machines are available. Machines appear here when your provider discovers them. To start
-            simulated machines, run:
-          </p>
-          <Command>{`npx quorate-simulator machines add --count ${ids.length} --site demo-lab`}</Command>
-        </>
+        <p>
+          No machines are available. They appear here when your provider discovers them
+          {options?.machineJoining === true && ', or when they join with a token'}.
+        </p>
       ) : (
         <div className={classes.pair}>
           {ids.map((id) => (

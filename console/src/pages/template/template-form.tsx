@@ -1,13 +1,14 @@
 /** Form for common template fields. The rest are edited as YAML. */
-import { Button, NativeSelect, NumberInput, Radio, TextInput } from '@mantine/core';
+import { NativeSelect, Radio, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../api/client';
 import { formatViolation, type Violation } from '../../api/problem';
-import { classesQuery, optionsQuery } from '../../api/templates';
+import { optionsQuery } from '../../api/templates';
 import { bytes, counted } from '../../ui/format';
 import { BACKUP, BackupField } from './backup-field';
-import { addWorkers, hasField, readField, workersIn, writeField, type Place } from './template-text';
+import { hasField, readField, writeField, type Place } from './template-text';
 import classes from './template.module.css';
+import { SetFields, WorkerFields } from './worker-fields';
 
 interface TextProps {
   readonly tenant: string;
@@ -16,10 +17,6 @@ interface TextProps {
 }
 interface FormProps extends TextProps {
   readonly violations: readonly Violation[];
-}
-interface FieldsProps extends TextProps {
-  /** Returns the validation error for a field path. */
-  readonly fault: (path: string) => string | undefined;
 }
 
 const NAME: Place = { kind: 'Cluster', path: ['name'] };
@@ -52,6 +49,7 @@ export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
         error={fault('Cluster.name')}
         required
       />
+      <MachineFields tenant={tenant} text={text} setText={setText} violations={violations} />
       <div className={classes.pair}>
         <NativeSelect
           label="Talos"
@@ -77,7 +75,6 @@ export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
           error={fault('ControlPlane.bootstrapSpec')}
         />
       )}
-      <MachineFields tenant={tenant} text={text} setText={setText} violations={violations} />
     </div>
   );
 }
@@ -98,7 +95,7 @@ export function MachineFields({ tenant, text, setText, violations }: FormProps) 
       ) : (
         <fieldset className={classes.sets}>
           <legend>Control plane</legend>
-          <OwnSet
+          <SetFields
             tenant={tenant}
             text={text}
             setText={setText}
@@ -109,10 +106,16 @@ export function MachineFields({ tenant, text, setText, violations }: FormProps) 
           <p className="q-dim">Use 1, 3 or 5 machines. An even number adds no fault tolerance.</p>
         </fieldset>
       )}
-      <Workers tenant={tenant} text={text} setText={setText} fault={fault} />
+      <WorkerFields tenant={tenant} text={text} setText={setText} fault={fault} />
     </>
   );
 }
+
+/** etcd needs a majority of its members. */
+const toleranceOf = (machines: number): string =>
+  machines < 3
+    ? 'The API is down during upgrades and failures'
+    : `Survives the loss of ${counted(Math.floor((machines - 1) / 2), 'machine')}`;
 
 function Sizes({
   sizes,
@@ -133,80 +136,12 @@ function Sizes({
             <strong>{name}</strong>
             <span>{counted(machines, 'machine')}</span>
             <span className="q-dim">
-              {cpus} CPU, {bytes(memoryBytes)}
+              {cpus} CPU, {bytes(memoryBytes)} each
             </span>
+            <span className="q-dim">{toleranceOf(machines)}</span>
           </Radio.Card>
         ))}
       </div>
     </Radio.Group>
-  );
-}
-
-function Workers({ tenant, text, setText, fault }: FieldsProps) {
-  const { data } = useQuery(classesQuery(tenant));
-  const sets = workersIn(text);
-  const add = (): void =>
-    setText(addWorkers(text, `pool-${sets.length + 1}`, data?.items[0]?.name ?? 'small'));
-  return (
-    <fieldset className={classes.sets}>
-      <legend>Workers</legend>
-      {sets.length === 0 && <p className="q-dim">No workers. You can add them later.</p>}
-      {sets.map((index) => {
-        const set = { kind: 'Workers', index } as const;
-        const name = readField(text, { ...set, path: ['name'] }) ?? 'workers';
-        return (
-          <OwnSet
-            key={index}
-            tenant={tenant}
-            text={text}
-            setText={setText}
-            set={set}
-            name={name}
-            fault={fault}
-          />
-        );
-      })}
-      <Button variant="default" size="xs" onClick={add}>
-        Add workers
-      </Button>
-    </fieldset>
-  );
-}
-
-/** A set of tenant machines, selected by class and count or by ID. */
-function OwnSet({
-  tenant,
-  text,
-  setText,
-  set,
-  name,
-  fault,
-}: FieldsProps & { set: Omit<Place, 'path'>; name: string }) {
-  const { data } = useQuery(classesQuery(tenant));
-  const known = (data?.items ?? []).map((one) => one.name);
-  const className: Place = { ...set, path: ['machineClass', 'name'] };
-  const size: Place = { ...set, path: ['machineClass', 'size'] };
-  const chosen = readField(text, className);
-  if (chosen === undefined) {
-    return <p>Machines for {name} are listed by ID. Edit them in the template.</p>;
-  }
-  const document = set.kind === 'Workers' ? `Workers[${name}]` : set.kind;
-  return (
-    <div className={classes.pair}>
-      <NativeSelect
-        label={set.kind === 'Workers' ? `Machine class for ${name}` : 'Machine class'}
-        value={chosen}
-        data={known.includes(chosen) ? known : [chosen, ...known]}
-        onChange={(event) => setText(writeField(text, className, event.currentTarget.value))}
-        error={fault(`${document}.machineClass.name`)}
-      />
-      <NumberInput
-        label="Machines"
-        min={0}
-        value={Number(readField(text, size) ?? 0)}
-        onChange={(value) => setText(writeField(text, size, value))}
-        error={fault(`${document}.machineClass.size`)}
-      />
-    </div>
   );
 }

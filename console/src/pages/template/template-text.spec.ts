@@ -1,4 +1,4 @@
-import { addWorkers, readField, workersIn, writeField, type Place } from './template-text';
+import { addWorkers, readField, removeWorkers, workersIn, writeField, type Place } from './template-text';
 
 const TEXT = `# why
 kind: Cluster
@@ -36,7 +36,14 @@ describe('template text', () => {
 
   test('adds a missing field or Workers document', () => {
     expect(readField(writeField(TEXT, size, 'm'), size)).toBe('m');
-    expect(workersIn(addWorkers(TEXT, 'pool', 'small'))).toEqual([0, 1]);
+    expect(workersIn(addWorkers(TEXT, 'pool', 'small', 2))).toEqual([0, 1]);
+  });
+
+  test('removing a Workers document leaves the other documents as they were', () => {
+    const one = addWorkers(TEXT, 'first', 'small', 1);
+    const two = addWorkers(one, 'second', 'small', 2);
+    expect(removeWorkers(two, 2)).toBe(one);
+    expect(removeWorkers(two, 1)).toBe(addWorkers(TEXT, 'second', 'small', 2));
   });
 
   test('leaves invalid YAML unchanged', () => {

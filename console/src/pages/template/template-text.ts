@@ -52,5 +52,11 @@ export const workersIn = (text: string): readonly number[] =>
     .filter((one) => isCollection(one.contents) && one.get('kind') === 'Workers')
     .map((_, index) => index);
 
-export const addWorkers = (text: string, name: string, machineClass: string): string =>
-  `${text.trimEnd()}\n---\nkind: Workers\nname: ${name}\nmachineClass:\n  name: ${machineClass}\n  size: 2\n`;
+export const addWorkers = (text: string, name: string, machineClass: string, size: number): string =>
+  `${text.trimEnd()}\n---\nkind: Workers\nname: ${name}\nmachineClass:\n  name: ${machineClass}\n  size: ${size}\n`;
+
+/** Removes a Workers document, and leaves the text of the others as it is. */
+export function removeWorkers(text: string, index: number): string {
+  const range = find(text, { kind: 'Workers', index, path: [] })?.range;
+  return range ? text.slice(0, range[0]) + text.slice(range[2]) : text;
+}

@@ -30,11 +30,13 @@ export function UsagePage() {
   const { value: from, to } = months.find(({ value }) => value === state.from) ?? monthsAgo(0);
   const query = useQuery(usageQuery(tenant, { from, to }));
   const totals = query.data?.totals ?? [];
+  const workers = query.data?.workers ?? [];
+  const csv = `/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?from=${from}&to=${to}`;
   const ofTenant = isFleet && { Tenant: (row: { tenant: string }) => row.tenant };
   return (
     <Page
       title="Usage"
-      lead="Control-plane hours per calendar month (UTC), including deleted clusters"
+      lead="Control-plane and worker hours per calendar month (UTC), including deleted clusters"
       actions={
         <>
           <NativeSelect
@@ -43,12 +45,7 @@ export function UsagePage() {
             value={from}
             onChange={({ target }) => setState({ from: target.value })}
           />
-          <Button
-            component="a"
-            variant="default"
-            download
-            href={`/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?from=${from}&to=${to}`}
-          >
+          <Button component="a" variant="default" download href={csv}>
             Download CSV
           </Button>
         </>
@@ -83,6 +80,31 @@ export function UsagePage() {
           )}
         </Listing>
       </Section>
+      {workers.length > 0 && (
+        <Section
+          title="Workers of offered classes"
+          aside={
+            <a download href={`${csv}&of=workers`}>
+              Worker hours as CSV
+            </a>
+          }
+        >
+          <PlainTable
+            rows={workers}
+            idOf={({ clusterId, machineClass }) => clusterId + machineClass}
+            cells={{
+              Cluster: ({ cluster, deleted }) => (
+                <>
+                  {cluster} {deleted && <Tag>Deleted</Tag>}
+                </>
+              ),
+              ...ofTenant,
+              Class: ({ machineClass }) => machineClass,
+              Hours: ({ hours }) => hours.toFixed(2),
+            }}
+          />
+        </Section>
+      )}
     </Page>
   );
 }
