@@ -28,6 +28,22 @@ export function isRunning(pid: number, command: RegExp): boolean {
   }
 }
 
+/** A text that changes when the process has used more CPU time; empty if that cannot be read. */
+export function cpuTimeOf(pid: number | undefined): string {
+  try {
+    // The command name may contain spaces. User and system time are the 12th and 13th fields after it.
+    return fs
+      .readFileSync(`/proc/${pid}/stat`, 'utf8')
+      .replace(/^.*\) /s, '')
+      .split(' ')
+      .slice(11, 13)
+      .join(' ');
+  } catch {
+    const ps = spawnSync('ps', ['-o', 'time=', '-p', String(pid)], { encoding: 'utf8' });
+    return ps.error === undefined ? ps.stdout.trim() : '';
+  }
+}
+
 /** Returns when the condition is false or the timeout has passed. */
 export async function waitWhile(condition: () => boolean, timeoutMs: number): Promise<void> {
   const deadline = Date.now() + timeoutMs;

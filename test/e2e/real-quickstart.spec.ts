@@ -23,19 +23,26 @@ const prints = (script: string, expected: string): Promise<boolean> =>
   });
 const WEB_PHASES = "kubectl get pods -l app=web -o 'jsonpath={.items[*].status.phase}'";
 
-test("the README's commands create a deployment, a service and a Helm release", async () => {
+test("the README's commands end with Running pods and no unexplained warning", async () => {
   const blocks = [...read('README.md').matchAll(/```sh\n(.*?)```/gs)]
     .map((match) => match[1]!)
     .filter((block) => /^kubectl /m.test(block));
-  expect(await sh(blocks.join('').replaceAll('bin/quorate.mjs', 'quorate'))).toContain('STATUS: deployed');
+  const output = await sh(`exec 2>&1\n${blocks.join('').replace(/^alias .*/m, '')}`);
+  expect(output).toContain('STATUS: deployed');
+  expect(output.match(/^web-\S+ +1\/1 +Running/gm)).toHaveLength(2);
+  // The README explains the one warning that a starter's Talos version can cause.
+  expect(
+    output.split('\n').filter((line) => /warning/i.test(line) && !line.includes('Community support')),
+  ).toEqual([]);
   const { gitVersion } = JSON.parse(await sh('kubectl get --raw /version')) as { gitVersion: string };
   expect(read('templates/managed-xs.yaml')).toContain(`version: ${gitVersion}\n`);
   expect(installation.output).toContain(`real etcd and Kubernetes ${gitVersion.slice(1)}`);
   await prints("kubectl get replicasets -l app=web -o 'jsonpath={.items[*].status.replicas}'", '2');
-  await prints(WEB_PHASES, 'Pending Pending');
 });
 
 test('a service-account token has the permissions of its role, and no others', async () => {
+  await sh(`kubectl create serviceaccount reader
+    kubectl create rolebinding reader --clusterrole view --serviceaccount default:reader`);
   await sh('kubectl config set-credentials reader --token "$(kubectl create token reader)"');
   await prints('kubectl --user reader get service web -o name', 'service/web');
   await expect(sh('kubectl --user reader get secrets')).rejects.toThrow(/Forbidden.*default:reader/);
@@ -61,9 +68,10 @@ spec:
   await expect(sh('kubectl apply -f bad')).rejects.toThrow('must be of type integer');
 });
 
-test('with a worker, pods become ready, and helm --wait, a job and a drain finish', async () => {
+test('on a patched worker of an offered class, pods become ready, and helm --wait, a job and a drain finish', async () => {
   const template = `${read('templates/managed-xs.yaml')}---
 kind: Workers
+name: spot-workers
 machineClass: { name: small, size: 1 }
 patches:
   - name: pool
@@ -73,8 +81,7 @@ patches:
         kubelet: { extraConfig: { registerWithTaints: [{ key: spot, effect: PreferNoSchedule }] } }
 `;
   await sh(
-    `quorate machine-class create small --provider simulated --cpus 2 --memory-gib 4
-     quorate template sync -f template --wait
+    `quorate template sync -f template --wait
      helm install awaited ./hello --wait
      kubectl create job once --image busybox
      kubectl wait --for condition=Complete job/once --timeout 4m`,

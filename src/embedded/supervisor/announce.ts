@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Installation } from '../child-env';
 import { writePrivateJson } from '../data-directory';
@@ -8,7 +7,7 @@ import { cliCommand, shellQuote } from './cli-command';
 import type { Binaries } from './find-binaries';
 
 const CLI = path.join(PACKAGE_ROOT, 'bin/quorate.mjs');
-const STARTER = 'templates/managed-xs.yaml';
+
 const SIMULATED = 'Machines are simulated: they serve the Talos API but run no containers.';
 
 async function signInLink(url: string, token: string): Promise<string> {
@@ -29,10 +28,11 @@ function linkHint(quorate: string, { machineNetwork }: Network): string {
   return `Add your own machines: ${quorate} machine join${IMAGE_FACTORY_URL || machineNetwork ? '' : simulated}`;
 }
 
-const syncHint = (quorate: string): string =>
-  existsSync(STARTER)
-    ? `${quorate} template sync -f ${STARTER} --wait`
-    : `${quorate} template init > demo-xs.yaml\n  ${quorate} template sync -f demo-xs.yaml --wait`;
+/** Only the operator may offer VMs that share a network, so real machines need one more step. */
+const createHint = (quorate: string, { machineNetwork }: Network): string =>
+  machineNetwork === undefined
+    ? `${quorate} cluster create demo-xs --workers 2 --wait`
+    : `${quorate} offered-class create small --provider workers --accept-shared-network   # see docs/how-to/libvirt.md\n  ${quorate} cluster create demo-xs --workers 1 --wait`;
 
 /** Writes quickstart.json for the CLI and prints the next steps. Real machines have no `binaries`. */
 export async function announce(
@@ -67,7 +67,7 @@ ${binaries ? `${SIMULATED}\n${binaries.summary}` : 'Machines are VMs on this hos
 
 Create a cluster from another shell:
 
-  ${syncHint(quorate)}
+  ${createHint(quorate, network)}
   ${quorate} cluster kubeconfig demo-xs --file kubeconfig
   kubectl --kubeconfig kubeconfig get nodes -o wide
 

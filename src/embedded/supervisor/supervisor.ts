@@ -16,9 +16,11 @@ import { announce } from './announce';
 import { Child } from './child';
 import { findBinaries } from './find-binaries';
 import { supervisePostgres } from './supervise-postgres';
+import { cpuTimeOf } from '../processes';
+import { StartProgress } from './start-progress';
 
-/** Generous, because a loaded host starts the server slowly. A server that exits is reported at once. */
-const READY_MS = 10 * 60_000;
+/** How long the server may go without progress. A server that exits is reported at once. */
+const STALLED_MS = 10 * 60_000;
 const PROGRESS_MS = 30_000;
 
 export class Supervisor {
@@ -159,9 +161,9 @@ export class Supervisor {
   }
 
   private async waitUntilReady(server: Child, url: string): Promise<void> {
-    const deadline = Date.now() + READY_MS;
+    const progress = new StartProgress(Date.now());
     let reportAt = Date.now() + PROGRESS_MS;
-    while (Date.now() < deadline) {
+    while (progress.stalledMs(Date.now()) < STALLED_MS) {
       this.throwIfStopping();
       if (server.pid === undefined) {
         throw new StartError(`the server failed to start:\n${server.tail()}\nlog: ${server.logFile}`);
@@ -172,11 +174,14 @@ export class Supervisor {
       }
       if (Date.now() >= reportAt) {
         reportAt += PROGRESS_MS;
+        progress.note({ cpuTime: cpuTimeOf(server.pid), answers: response !== undefined }, Date.now());
         log(`still waiting for the server; log: ${server.logFile}`);
       }
       await sleep(100);
     }
-    throw new StartError(`the server is not ready after ${READY_MS / 1000} s; log: ${server.logFile}`);
+    throw new StartError(
+      `the server is not ready, and has made no progress for ${STALLED_MS / 1000} s; log: ${server.logFile}`,
+    );
   }
 
   private async fetchProviderCa(url: string): Promise<string> {
