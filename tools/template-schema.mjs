@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 
 const require = createRequire(import.meta.url);
 const fields = require('../dist/domain/template/template-fields.js');
-const { SIZE_TIERS } = require('../dist/domain/tiers/size-tiers.js');
+const { BUILT_IN_TIERS } = require('../dist/domain/tiers/size-tiers.js');
 const { DOCUMENT_KINDS, shapeAt } = require('../dist/domain/machine-config/schema/document-fields.js');
 
 /** @type {(type: string | string[], description?: string) => object} */
@@ -89,7 +89,10 @@ const described = {
     {
       enabled: typed('boolean', 'The platform runs the control plane.'),
       provider: text,
-      size: { enum: SIZE_TIERS.map(({ name }) => name) },
+      size: {
+        ...typed('string', 'One of the sizes that quorate options lists.'),
+        examples: BUILT_IN_TIERS.map(({ name }) => name),
+      },
     },
     ['enabled'],
   ),

@@ -54,6 +54,11 @@ import { DomainTemplateCompiler } from '../modules/templates/domain-template-com
 import { ExtensionCatalogue } from '../modules/templates/ports/extension-catalogue';
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
 import { GatewayPortRepository } from '../modules/templates/ports/gateway-port.repository';
+import { PrismaClusterInspector } from '../infrastructure/prisma/clusters/prisma-cluster-inspector';
+import { ClusterInspector } from '../modules/clusters/ports/cluster-inspector';
+import { reconcileSettings } from './reconcile-settings';
+import { PrismaSizeRepository } from '../infrastructure/prisma/sizes/prisma-size.repository';
+import { SizeRepository } from '../modules/sizes/size.repository';
 import { ManagedCatalogue } from '../modules/templates/ports/managed-catalogue';
 import { TemplateCompiler } from '../modules/templates/ports/template-compiler';
 import { TemplateRunner } from '../modules/templates/ports/template-runner';
@@ -144,12 +149,19 @@ const acrossTenants: Provider[] = [
   system(FreezeRepository, (prisma) => new PrismaFreezeRepository(prisma)),
   system(FleetRepository, (prisma) => new PrismaFleetRepository(prisma)),
   system(FleetUpgradeRunRepository, (prisma) => new PrismaFleetUpgradeRunRepository(prisma)),
+  {
+    provide: ClusterInspector,
+    inject: [SystemPrisma, Config],
+    useFactory: (prisma: SystemPrisma, { values }: Config) =>
+      new PrismaClusterInspector(prisma, reconcileSettings(values)),
+  },
   system(StuckRepository, (prisma) => new PrismaStuckRepository(prisma)),
   system(InvitationRepository, (prisma) => new PrismaInvitationRepository(prisma)),
   system(SignInRepository, (prisma) => new PrismaSignInRepository(prisma)),
   system(TokenLookupRepository, (prisma) => new PrismaTokenLookupRepository(prisma)),
   system(GatewayPortRepository, (prisma) => new PrismaGatewayPortRepository(prisma)),
   system(OfferedClassRepository, (prisma) => new PrismaOfferedClassRepository(prisma)),
+  system(SizeRepository, (prisma) => new PrismaSizeRepository(prisma)),
   system(ManagedCatalogue, (prisma) => new PrismaManagedCatalogue(prisma)),
   system(ReleaseCatalogRepository, (prisma) => new PrismaReleaseCatalogRepository(prisma)),
   system(InstallationRepository, (prisma) => new PrismaInstallationRepository(prisma)),

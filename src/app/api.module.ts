@@ -21,6 +21,7 @@ import { OperationsModule } from '../modules/operations/operations.module';
 import { OptionsModule } from '../modules/options/options.module';
 import { ProvidersModule } from '../modules/providers/providers.module';
 import { QuotaModule } from '../modules/quota/quota.module';
+import { SizesModule } from '../modules/sizes/sizes.module';
 import { ReleasesModule } from '../modules/releases/releases.module';
 import { StuckModule } from '../modules/stuck/stuck.module';
 import { SupportModule } from '../modules/support/support.module';
@@ -76,6 +77,7 @@ import { InvitationsModule } from '../modules/invitations/invitations.module';
     ProvidersModule,
     OptionsModule,
     ReleasesModule,
+    SizesModule,
     WatchModule,
   ],
   providers: [{ provide: APP_INTERCEPTOR, useClass: IdempotencyInterceptor }],

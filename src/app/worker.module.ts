@@ -1,6 +1,5 @@
 /** The worker role: reconciles clusters, relays the outbox and enqueues due work. */
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
-import { PUBLIC_IMAGE_FACTORY } from '../domain/machine-config/render/installer-image';
 import { BullmqReconcileQueue } from '../infrastructure/bullmq/bullmq-reconcile-queue';
 import { GrpcDiscovery } from '../infrastructure/discovery/grpc-discovery';
 import { StoredDiscovery } from '../infrastructure/discovery/stored-discovery';
@@ -24,11 +23,10 @@ import { RsaKeyPool } from '../infrastructure/pki/rsa-key-pool';
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
 import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches';
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
-import { splitEndpoint } from '../platform/network/machine-dialer';
 import { NetworkGaugesModule } from './network-gauges.module';
 import { exposeFleet } from '../modules/fleet/fleet-gauges';
 import { RefreshReleases } from '../modules/releases/refresh-releases';
-import { Config, type ConfigValues, sessionUrls } from '../platform/config/config';
+import { Config, sessionUrls } from '../platform/config/config';
 import { HealthRegistry } from '../platform/health/health-registry';
 import { newId } from '../platform/ids';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
@@ -43,7 +41,7 @@ import { PrismaBreakerRepository } from '../infrastructure/prisma/remediation/pr
 import { exposeBreakers } from '../modules/remediation/breaker-gauges';
 import { BreakerMonitor } from '../modules/remediation/breaker-monitor';
 import { reasonOf } from '../reconcile/runtime/reason-of';
-import { linkKernelArgs } from '../domain/link/join-configuration';
+import { reconcileSettings } from './reconcile-settings';
 import { TalosEtcdMaintenance } from '../infrastructure/talos/talos-etcd-maintenance';
 import { MonitoringWorkerModule } from './monitoring-worker.module';
 import { BurstLimit, EVENT_LOOP } from '../reconcile/runtime/burst-limit';
@@ -52,7 +50,6 @@ import { pruneOutbox } from '../infrastructure/prisma/events/outbox-relay-statem
 import { HistoryPruner } from '../infrastructure/prisma/events/prune-history';
 import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
 import { dueKeys } from '../infrastructure/prisma/reconcile/reconcile-sweep';
-import type { StepTools } from '../reconcile/cluster/step-tools';
 import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
 import { BACKUP_TOOLS, BackupWorkerModule } from './backup-worker.module';
 import { connectQueue, JobsModule } from './jobs.module';
@@ -248,23 +245,4 @@ export class WorkerModule implements OnModuleInit {
     });
     lifecycle.register({ name: 'reconcile connections', stage: 'database', stop: () => this.pool.end() });
   }
-}
-
-function reconcileSettings(values: ConfigValues): StepTools['settings'] {
-  const { KUBE_GATEWAY_ADDRESS, DISCOVERY_URL, LINK_URL, IMAGE_FACTORY_URL: url } = values;
-  const imageFactory = url === undefined ? PUBLIC_IMAGE_FACTORY : new URL(url).host;
-  return {
-    gatewayAddress: KUBE_GATEWAY_ADDRESS,
-    gatewayPort: splitEndpoint(KUBE_GATEWAY_ADDRESS).port,
-    clusterPorts: values.KUBE_GATEWAY_CLUSTER_PORTS,
-    discoveryUrl: DISCOVERY_URL,
-    embeddedDiscoveryUrl: values.EMBEDDED_DISCOVERY_URL,
-    linkUrl: LINK_URL,
-    platformNetworks: values.PLATFORM_NETWORKS,
-    operatorPatch: values.MANAGED_CONFIG_PATCH,
-    startupLimitMs: values.MACHINE_STARTUP_MINUTES * 60_000,
-    outageLimitMs: values.MACHINE_OUTAGE_SECONDS * 1000,
-    ...(LINK_URL !== undefined && url !== undefined && { linkArgs: linkKernelArgs(LINK_URL) }),
-    ...(imageFactory !== PUBLIC_IMAGE_FACTORY && { imageFactory }),
-  };
 }

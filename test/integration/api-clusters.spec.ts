@@ -283,7 +283,11 @@ describe('templates and clusters', () => {
         { kind: 'keep', by: 'the platform' },
       ]);
       const foreseen = await ask('w', 'remediate?dryRun=true');
-      expect([foreseen.status, foreseen.body.consequences.length]).toEqual([200, 2]);
+      // No worker has probed these machines.
+      expect([foreseen.status, foreseen.body.consequences]).toEqual([
+        200,
+        [{ what: expect.stringContaining('currently blocked (NotMadeYet)'), destructive: false }],
+      ]);
       const asked = await ask('w', 'remediate');
       expect(asked.body).toMatchObject({ kind: 'remediate', state: 'Pending', cluster: 'marked' });
       expect((await ask('w', 'remediate')).body.id).toBe(asked.body.id);
@@ -345,7 +349,7 @@ describe('templates and clusters', () => {
       const everywhere = await api.send('GET', 'stuck', { token: staff });
       expect(everywhere.body.items).toEqual([
         expect.objectContaining({ tenant: null, cluster: null, name: 'vm-left', waitsFor: 'Owner' }),
-        { tenant: 'acme', cluster: 'stuck', ...stuck, forceable: false },
+        { tenant: 'acme', cluster: 'stuck', managed: true, ...stuck, forceable: false },
       ]);
       expect((await api.send('GET', 'stuck', { token: operator })).status).toBe(403);
 

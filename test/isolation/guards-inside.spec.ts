@@ -19,10 +19,11 @@ const VERSION = '/machine.MachineService/Version';
 /** The names of the guard functions that are currently disabled. */
 const mockAway = new Set<string>();
 jest.mock('../../src/modules/clusters/admit-to-machine', () => {
-  const { admitToMachine } = jest.requireActual<{ admitToMachine: (...all: unknown[]) => void }>(
+  const { admitToMachine, ...others } = jest.requireActual<{ admitToMachine: (...all: unknown[]) => void }>(
     '../../src/modules/clusters/admit-to-machine',
   );
   return {
+    ...others,
     admitToMachine: (...all: unknown[]): void =>
       mockAway.has('admitToMachine') ? undefined : admitToMachine(...all),
   };

@@ -2,6 +2,7 @@
  * The incidents of a simulation: tenant actions and faults. Each picks its target by a number, so that a scenario is plain
  * data.
  */
+import { REQUESTED_REPAIRS } from '../../src/domain/machine/repair';
 import type { Machine } from './universe/machine';
 import { patched, sized, withWorkers } from './universe/orders';
 import type { LivingCluster, IncidentTarget } from './incident-target';
@@ -98,6 +99,12 @@ export const INCIDENTS = {
     world.replacedOnRequest.add(name);
     return orders.replace(tenant, name);
   }),
+  repair: toCluster(({ orders }, { tenant, name }, luck) =>
+    orders.repair(tenant, name, of(REQUESTED_REPAIRS, again(luck)) ?? 'reboot', (all) =>
+      of(all, again(again(luck))),
+    ),
+  ),
+  defragment: toCluster(({ orders }, { tenant, name }) => orders.defragment(tenant, name)),
   badConfig: toCluster(({ orders }, { tenant, name }) =>
     orders.change(tenant, name, (spec) => ({
       ...spec,
@@ -218,5 +225,7 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'restoreOldThenLose',
       'rotateCa',
       'badConfig',
+      'repair',
+      'defragment',
     ].includes(kind),
 );

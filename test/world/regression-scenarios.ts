@@ -33,6 +33,23 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
     clusters: [{ size, workers: 0 }],
     incidents: [{ at: 960_000, kind, luck }],
   })),
+  // An operator's repairs and defragmentations end, also when they overlap each other and a hung machine.
+  ...(['xs', 'm'] as const).map((size) => ({
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size, workers: 0 }],
+    incidents: [
+      ...[0.0001, 0.0005, 0.0009].map((luck, index) => ({
+        at: 600_000 + index * 200_000,
+        kind: 'repair' as const,
+        luck,
+      })),
+      { at: 1_005_000, kind: 'defragment' as const, luck: 0 },
+      { at: 1_300_000, kind: 'defragment' as const, luck: 0 },
+      { at: 1_305_000, kind: 'hangMachine' as const, luck: 0 },
+      { at: 1_320_000, kind: 'repair' as const, luck: 0.0005 },
+    ],
+  })),
   // Without power operations, a live machine is still kept and a lost one is still rebuilt.
   ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform', 'loseControlPlane'] as const).map((kind) => ({
     seed: 2,

@@ -1,7 +1,7 @@
 /** `npm run test:world`: runs many simulations, reports their speed, and prints the first failing one step by step. */
 import { parseArgs } from 'node:util';
 import { runFleetOutage } from './fleet-outage';
-import { drawScenario, Simulation, type Scenario } from './scenario';
+import { drawScenario, withOperatorRequests, Simulation, type Scenario } from './scenario';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import type { IncidentKind } from './incidents';
 import { isMutant, MUTANT_NAMES, withMutant, type Mutant } from './mutants';
@@ -69,7 +69,7 @@ export async function main(words: readonly string[]): Promise<number> {
 
 function* draw(seed: number, histories: number): Generator<Scenario> {
   for (let next = seed; next < seed + histories; next++) {
-    yield drawScenario(next);
+    yield withOperatorRequests(drawScenario(next));
   }
 }
 

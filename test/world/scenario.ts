@@ -37,6 +37,17 @@ const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
 const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
 
+/** Adds an operator's requests to some scenarios. It is separate from `drawScenario`, whose seeds regression scenarios name. */
+export function withOperatorRequests(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 1_000_003);
+  const requests = Array.from({ length: random.chance(0.25) ? random.between(1, 6) : 0 }, () => ({
+    at: random.between(2 * MINUTE, 20 * MINUTE),
+    kind: random.chance(0.75) ? ('repair' as const) : ('defragment' as const),
+    luck: random.roll(),
+  }));
+  return { ...scenario, incidents: [...scenario.incidents, ...requests].sort((a, b) => a.at - b.at) };
+}
+
 export function drawScenario(seed: number): Scenario {
   const random = new SeededRandom(seed);
   const clusters = Array.from({ length: random.chance(0.5) ? 2 : 1 }, () => ({

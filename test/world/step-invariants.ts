@@ -32,6 +32,9 @@ const restartedBy = (step: ClusterStep): string | undefined =>
     ? step.machineId
     : undefined;
 
+const isRequested = (step: ClusterStep): boolean =>
+  step.type === 'RepairMachine' && step.request !== undefined;
+
 /** The machine that a step reboots, power-cycles, replaces or gives up for lost, without anyone having asked for it. */
 function victimOf(
   world: Surroundings,
@@ -40,7 +43,7 @@ function victimOf(
 ): Machine | undefined {
   const victim = machines.find(
     ({ id, requestId, replacementAsked }) =>
-      id === restartedBy(step) ||
+      (id === restartedBy(step) && !isRequested(step)) ||
       (step.type === 'Remediate' && id === step.machineId && replacementAsked === undefined) ||
       (step.type === 'OpenGate' && step.reason === 'MachineGone' && requestId === step.requestId),
   );
@@ -71,7 +74,9 @@ const STEP_INVARIANTS = {
   keepsServingMachine: (world, step, snapshot) => {
     const machine = machineOf(world, restartedBy(step));
     const isOnly = controlPlaneOf(world, snapshot).length === 1;
-    return machine !== undefined && isOnly && hasServedFor(world, machine, STALE_PLAN_MS)
+    // An operator may accept the downtime, but only with a backup.
+    const isAccepted = isRequested(step) && snapshot.cluster.backup?.newest !== undefined;
+    return machine !== undefined && isOnly && !isAccepted && hasServedFor(world, machine, STALE_PLAN_MS)
       ? `${step.target}, the only control-plane machine, is restarted while it serves`
       : undefined;
   },

@@ -125,6 +125,18 @@ const ofTenant: RouteObject[] = [
   { path: '*', element: <NotFound /> },
 ];
 
+const ofControlPlane: RouteObject[] = [
+  {
+    index: true,
+    lazy: page(() => import('../pages/control-plane/overview-page').then((m) => m.PlaneOverviewPage)),
+  },
+  ...ofCluster.filter(({ path }) => path === 'monitoring' || path === 'logs'),
+  {
+    path: 'backups',
+    lazy: page(() => import('../pages/control-plane/backups-page').then((m) => m.PlaneBackupsPage)),
+  },
+];
+
 const ofPlatform: RouteObject[] = [
   {
     index: true,
@@ -136,6 +148,14 @@ const ofPlatform: RouteObject[] = [
       () => import('../pages/fleet/fleet-clusters-page').then((m) => m.FleetClustersPage),
       ['fleet', 'get'],
     ),
+  },
+  {
+    path: 'clusters/:account/:cluster',
+    lazy: page(
+      () => import('../pages/control-plane/control-plane-frame').then((m) => m.ControlPlaneFrame),
+      ['control-plane', 'get'],
+    ),
+    children: ofControlPlane,
   },
   {
     path: 'operations',
@@ -188,6 +208,10 @@ const ofPlatform: RouteObject[] = [
       () => import('../pages/platform/providers-page').then((m) => m.ProvidersPage),
       ['provider', 'list'],
     ),
+  },
+  {
+    path: 'sizes',
+    lazy: page(() => import('../pages/platform/sizes-page').then((m) => m.SizesPage), ['size', 'list']),
   },
   {
     path: 'versions',

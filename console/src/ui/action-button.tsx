@@ -1,6 +1,7 @@
 /** Buttons and menu items that explain why they are disabled. */
 import { Button, Menu, Tooltip, type ButtonProps } from '@mantine/core';
 import type { MouseEventHandler, ReactNode } from 'react';
+import { Note } from './plain-table';
 
 /** The action permissions included in API objects. */
 export interface ActionPermissions {
@@ -71,7 +72,7 @@ export function ActionItem({
       opacity={isRefused ? 0.75 : undefined}
     >
       {children}
-      {isRefused && <small className="q-dim">{refused}</small>}
+      {isRefused && <Note>{refused}</Note>}
     </Menu.Item>
   );
 }

@@ -5,6 +5,8 @@ const OPERATIONS: Readonly<Record<string, string>> = {
   'upgrade-kubernetes': 'Kubernetes upgrade',
   'rotate-ca': 'CA rotation',
   remediate: 'Machine replacement',
+  repair: 'Machine repair',
+  defragment: 'etcd defragmentation',
   restore: 'Restore',
   delete: 'Deletion',
 };

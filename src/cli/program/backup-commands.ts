@@ -25,7 +25,10 @@ export function declareBackupCommands(program: Command, { terminal }: ProgramCon
     usage: 'create <cluster>',
     about: 'Take a backup now',
     examples: ['quorate backup create shop --wait'],
-    options: WAIT(),
+    options: [
+      option('--reason <text>', 'reason for the audit log; platform operators must give one'),
+      ...WAIT(),
+    ],
     run: ([cluster = ''], flags: CreateFlags) => load().create(terminal, cluster, flags),
   });
   leaf(backup, {

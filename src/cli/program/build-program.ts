@@ -11,6 +11,7 @@ import { declareMemberCommands } from './member-commands';
 import { declareOperationCommands, declareOptionsCommand } from './operation-commands';
 import { declarePlatformCommands } from './platform-commands';
 import { declareReleaseCommands } from './release-commands';
+import { declareSizeCommands } from './size-commands';
 import { declareStartCommand } from './start-command';
 import { declareSupportCommands } from './support-commands';
 import { declareTemplateCommands } from './template-commands';
@@ -104,6 +105,7 @@ export function buildProgram(context: ProgramContext): Command {
   declareTenantCommands(program, context);
   declareOfferedClassCommands(program, context);
   declareReleaseCommands(program, context);
+  declareSizeCommands(program, context);
   declareFleetCommands(program, context);
   declarePlatformCommands(program, context);
   program.commandsGroup(OWN);

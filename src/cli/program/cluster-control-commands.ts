@@ -28,6 +28,14 @@ export function declareClusterControlCommands(cluster: Command, { terminal }: Pr
     run: ([name = ''], flags: SessionFlags) => load().resume(terminal, name, flags),
   });
   leaf(cluster, {
+    usage: 'defragment <name>',
+    about: 'Defragment a managed etcd, one member at a time (platform operators)',
+    examples: ['quorate cluster defragment shop --tenant acme --reason "many objects were deleted" --wait'],
+    options: [REASON(), DRY_RUN(), ...WAIT()],
+    run: ([name = ''], flags: Parameters<typeof actions.defragment>[2]) =>
+      load().defragment(terminal, name, flags),
+  });
+  leaf(cluster, {
     usage: 'protect <name>',
     about: 'Protect a cluster from deletion',
     examples: ['quorate cluster protect shop'],

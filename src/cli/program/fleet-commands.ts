@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type * as planeActions from '../commands/fleet/control-plane-actions';
 import type * as actions from '../commands/fleet/fleet-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, type ProgramContext } from './declare-leaf';
@@ -27,6 +28,7 @@ export function declareFleetCommands(program: Command, context: ProgramContext):
         '--signal <name>',
         'quorum-lost, not-backed-up, stuck, failing, unpublished, due or reconciling',
       ),
+      option('--needs-attention', 'only clusters that are degraded, stuck, failing or not backed up'),
       option('--state <names>', 'filter by state (comma-separated)'),
       option('--waits-for <reason>', 'wait reason, as shown by fleet status'),
       option('--search <text>', 'substring of TENANT/CLUSTER'),
@@ -37,6 +39,17 @@ export function declareFleetCommands(program: Command, context: ProgramContext):
       ),
     ],
     run: (_, flags: Parameters<typeof actions.clusters>[1]) => load().clusters(terminal, flags),
+  });
+  leaf(fleet, {
+    usage: 'control-plane <cluster>',
+    about: 'Show a managed control plane: machines, etcd members, backups and blocked actions',
+    examples: ['quorate fleet control-plane shop --tenant acme'],
+    run: ([cluster = ''], flags: SessionFlags) =>
+      (require('../commands/fleet/control-plane-actions') as typeof planeActions).show(
+        terminal,
+        cluster,
+        flags,
+      ),
   });
   leaf(fleet, {
     usage: 'operations',

@@ -6,7 +6,13 @@ import { leaf, type ProgramContext } from './declare-leaf';
 import { WAIT } from './template-commands';
 
 const load = (): typeof actions => require('../commands/machines/machine-control-actions') as typeof actions;
-type RemediateFlags = Parameters<(typeof actions)['remediate']>[2];
+type RemediateFlags = Parameters<(typeof actions)['request']>[3];
+
+const REPAIRS = [
+  ['restart-kubelet', 'restart-kubelet', 'Restart the kubelet of a managed machine'],
+  ['reboot-machine', 'reboot', 'Reboot a managed machine'],
+  ['power-cycle-machine', 'power-cycle', 'Power-cycle a managed machine'],
+] as const;
 
 export function declareMachineControlCommands(cluster: Command, { terminal }: ProgramContext): void {
   leaf(cluster, {
@@ -58,6 +64,16 @@ export function declareMachineControlCommands(cluster: Command, { terminal }: Pr
     examples: ['quorate cluster remediate-machine shop shop-pool-4k2 --reason "bad disk" --wait'],
     options: [REASON(), DRY_RUN(), ...WAIT()],
     run: ([name = '', machine = ''], flags: RemediateFlags) =>
-      load().remediate(terminal, [name, machine], flags),
+      load().request(terminal, [name, machine], 'remediate', flags),
   });
+  for (const [command, verb, about] of REPAIRS) {
+    leaf(cluster, {
+      usage: `${command} <name> <machine>`,
+      about: `${about}, if safety checks allow it (platform operators)`,
+      examples: [`quorate cluster ${command} shop shop-cp-4k2 --tenant acme --reason "API is slow" --wait`],
+      options: [REASON(), DRY_RUN(), ...WAIT()],
+      run: ([name = '', machine = ''], flags: RemediateFlags) =>
+        load().request(terminal, [name, machine], verb, { ...flags, asOperator: true }),
+    });
+  }
 }

@@ -97,8 +97,8 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster', verb: 'get', reach: readers },
   { resource: 'cluster', verb: 'explain', reach: readers },
   { resource: 'cluster', verb: 'list-upgrades', reach: readers },
-  { resource: 'cluster', verb: 'pause', reach: handlers },
-  { resource: 'cluster', verb: 'resume', reach: handlers },
+  { resource: 'cluster', verb: 'pause', reach: handlers, managed: { ...handlers, ...managedAdmins } },
+  { resource: 'cluster', verb: 'resume', reach: handlers, managed: { ...handlers, ...managedAdmins } },
   { resource: 'cluster', verb: 'get-upgrade', reach: readers },
   { resource: 'cluster', verb: 'plan-upgrade', reach: clusterReaders },
   { resource: 'cluster', verb: 'start-upgrade', reach: clusterOperators },
@@ -120,6 +120,9 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster-machine', verb: 'unkeep', reach: handlers, managed: managedAdmins },
   { resource: 'cluster-machine', verb: 'force-end', reach: handlers, managed: managedAdmins },
   { resource: 'cluster-machine', verb: 'remediate', reach: handlers, managed: managedAdmins },
+  { resource: 'cluster-machine', verb: 'repair', reach: {}, managed: managedAdmins },
+  { resource: 'control-plane', verb: 'get', reach: {}, managed: platformRoles },
+  { resource: 'control-plane', verb: 'defragment', reach: {}, managed: managedAdmins },
   { resource: 'kubeconfig', verb: 'create', reach: clusterOperators },
   { resource: 'talosconfig', verb: 'create', reach: clusterReaders },
   { resource: 'support-talosconfig', verb: 'create', reach: support },
@@ -131,12 +134,22 @@ export const ACCESS_MATRIX = [
 
   { resource: 'metrics', verb: 'get', reach: readers, managed: { ...readers, ...platformRoles } },
   { resource: 'metrics', verb: 'discover', reach: clusterReaders },
-  // Logs name objects inside the cluster, which viewers cannot otherwise see.
-  { resource: 'logs', verb: 'get', reach: { ...clusterOperators, ...support } },
+  // Logs name objects inside the cluster, which viewers cannot otherwise see. An operator's reads are audited.
+  {
+    resource: 'logs',
+    verb: 'get',
+    reach: { ...clusterOperators, ...support },
+    managed: { ...clusterOperators, ...support, ...platformRoles },
+  },
   { resource: 'usage', verb: 'get', reach: { ...everyone, ...platformRoles } },
 
   { resource: 'backup', verb: 'list', reach: clusterReaders },
-  { resource: 'backup', verb: 'create', reach: clusterOperators },
+  {
+    resource: 'backup',
+    verb: 'create',
+    reach: clusterOperators,
+    managed: { ...clusterOperators, ...managedAdmins },
+  },
   // Viewers cannot restore: a restore causes downtime and data loss.
   { resource: 'backup', verb: 'restore', reach: clusterOperators },
   // A snapshot bypasses Kubernetes RBAC. Snapshots of managed control planes are never downloadable.
@@ -182,7 +195,7 @@ export const ACCESS_MATRIX = [
   { resource: 'freeze', verb: 'set', reach: { 'platform-admin': 'own' } },
   { resource: 'freeze', verb: 'end', reach: { 'platform-admin': 'own' } },
   { resource: 'operation', verb: 'list', reach: readers },
-  // Of a tenant's operations, platform admins may read only machine replacements.
+  // Of a tenant's operations, platform admins may read only replacements, repairs and defragmentations.
   { resource: 'operation', verb: 'get', reach: readers, managed: { ...readers, ...managedAdmins } },
   { resource: 'event', verb: 'list', reach: readers },
   // Only the tenant's admins and the platform can read the audit log.
@@ -191,6 +204,8 @@ export const ACCESS_MATRIX = [
   { resource: 'audit', verb: 'verify', reach: { ...admins, ...auditors } },
   { resource: 'change', verb: 'watch', reach: readers },
   { resource: 'options', verb: 'get', reach: { ...readers, ...operatorsOwn } },
+  { resource: 'size', verb: 'list', reach: operatorsOwn },
+  { resource: 'size', verb: 'write', reach: { 'platform-admin': 'own' } },
   { resource: 'release', verb: 'list', reach: { ...readers, ...operatorsOwn } },
   { resource: 'release', verb: 'withdraw', reach: { 'platform-admin': 'own' } },
   { resource: 'release', verb: 'restore', reach: { 'platform-admin': 'own' } },

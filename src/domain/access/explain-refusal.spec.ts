@@ -23,7 +23,10 @@ describe('explainRefusal', () => {
       const { help } = explainRefusal({ role, access, ownTenant, tenantName: 'acme' });
       const words = / role ([-\w]+(?:(?:, | or )[-\w]+)*)/.exec(help)?.[1];
       const named = (words?.split(/, | or /) ?? []) as AccessRole[];
-      expect([help, named.filter((one) => row.reach[one] === undefined)]).toEqual([help, []]);
+      expect([help, named.filter((one) => (row.reach[one] ?? row.managed?.[one]) === undefined)]).toEqual([
+        help,
+        [],
+      ]);
       expect(help.includes('--tenant')).toBe(
         isPlatformRole(role) && named.length > 0 && !named.some(isPlatformRole),
       );

@@ -1,5 +1,5 @@
 /** Explains which token a denied request needs and how to send it, based on the access matrix. */
-import { findAccessRow, type AccessKey } from './access-matrix';
+import { findAccessRow, type AccessKey, type AccessRow } from './access-matrix';
 import {
   isClusterRole,
   isPlatformRole,
@@ -33,13 +33,19 @@ export function explainRefusal(refusal: AccessRefusal): Explained {
   };
 }
 
+/** The roles that may act. Some actions exist only for objects that the platform owns. */
+function reachOf(access: AccessKey): AccessRow['reach'] {
+  const { reach = {}, managed = {} } = findAccessRow(access) ?? {};
+  return Object.keys(reach).length === 0 ? managed : reach;
+}
+
 function needsPlatformRole({ role, access }: AccessRefusal): boolean {
-  const roles = Object.keys(findAccessRow(access)?.reach ?? {}) as AccessRole[];
+  const roles = Object.keys(reachOf(access)) as AccessRole[];
   return !isPlatformRole(role) && roles.length > 0 && roles.every(isPlatformRole);
 }
 
 function helpFor({ role, access, tenantName, ownTenant }: AccessRefusal): string {
-  const reach = findAccessRow(access)?.reach ?? {};
+  const reach = reachOf(access);
   if (isSupportRole(role)) {
     return reach['support-operator'] === undefined
       ? 'Support sessions cannot do this; ask the tenant.'

@@ -1,13 +1,15 @@
 /** How often a cluster is backed up: what its template asks for, unless its etcd is too large for that. */
 import type { ClusterSpec, MachineSource } from '../cluster/cluster-spec';
-import { SIZE_TIERS } from '../tiers/size-tiers';
+import { BUILT_IN_TIERS, resourcesOf } from '../tiers/size-tiers';
 
 export const SHORTEST_BACKUP_SECONDS = 300;
 /** What a managed cluster's spec holds if its template names no interval. */
 export const MANAGED_BACKUP_SECONDS = 3600;
 
-/** These sizes have no second copy of etcd, so by default they get the shortest interval. */
-export const ONE_MACHINE_SIZES = SIZE_TIERS.filter(({ machines }) => machines === 1).map(({ name }) => name);
+/** These built-in sizes have no second copy of etcd, so by default they get the shortest interval. */
+export const ONE_MACHINE_SIZES = BUILT_IN_TIERS.filter(({ machines }) => machines === 1).map(
+  ({ name }) => name,
+);
 
 export interface BackupSpec extends Pick<ClusterSpec, 'explicitBackupInterval'> {
   readonly features: Pick<ClusterSpec['features'], 'backupIntervalSeconds'>;
@@ -19,7 +21,7 @@ export function wantedBackupSeconds({ features, explicitBackupInterval, controlP
   const { source } = controlPlane;
   const isDefault =
     features.backupIntervalSeconds === MANAGED_BACKUP_SECONDS && explicitBackupInterval !== true;
-  return isDefault && source.kind === 'managed' && ONE_MACHINE_SIZES.includes(source.size)
+  return isDefault && source.kind === 'managed' && resourcesOf(source)?.machines === 1
     ? SHORTEST_BACKUP_SECONDS
     : features.backupIntervalSeconds;
 }

@@ -1,4 +1,5 @@
 /** The desired state of a cluster: its parsed template. Stored as `clusters.spec`. */
+import type { ChosenSize } from '../tiers/size-tiers';
 
 export interface PatchSpec {
   /** The patch's `name`, or else its file name. Unique in its scope. */
@@ -12,7 +13,7 @@ export interface PatchSpec {
 
 /** The three mutually exclusive machine sources of a set. */
 export type MachineSource =
-  | { readonly kind: 'managed'; readonly provider: string; readonly size: string }
+  | ({ readonly kind: 'managed'; readonly provider: string } & ChosenSize)
   | { readonly kind: 'machines'; readonly machineIds: readonly string[] }
   | { readonly kind: 'class'; readonly className: string; readonly size: number | 'unlimited' };
 

@@ -1,6 +1,6 @@
 /** Lists a spec's machine sets with their replica counts and machine sources. */
 import { assertNever } from '../shared/assert-never';
-import { findSizeTier } from '../tiers/size-tiers';
+import { resourcesOf } from '../tiers/size-tiers';
 import type { ClusterSpec, MachineSetSpec, MachineSource } from './cluster-spec';
 
 export interface MachineSetDraft {
@@ -24,7 +24,7 @@ export function listMachineSets(spec: ClusterSpec): MachineSetDraft[] {
 function replicasOf(source: MachineSource): number {
   switch (source.kind) {
     case 'managed':
-      return findSizeTier(source.size)?.machines ?? 0;
+      return resourcesOf(source)?.machines ?? 0;
     case 'machines':
       return source.machineIds.length;
     case 'class':

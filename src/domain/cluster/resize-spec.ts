@@ -1,6 +1,6 @@
 /** Changes only the machine counts or the managed size tier of a spec. */
 import type { Violation } from '../shared/errors';
-import { SIZE_TIERS } from '../tiers/size-tiers';
+import { BUILT_IN_TIERS, listTiers, offeredTiers, type SizeTier } from '../tiers/size-tiers';
 import { CONTROL_PLANE_SET, type ClusterSpec, type MachineSetSpec, type MachineSource } from './cluster-spec';
 import { setPath } from './set-path';
 
@@ -14,7 +14,11 @@ export interface ResizedSpec {
   readonly violations: readonly Violation[];
 }
 
-export function resizeSpec(before: ClusterSpec, { size, machines = {} }: ScaleRequest): ResizedSpec {
+export function resizeSpec(
+  before: ClusterSpec,
+  { size, machines = {} }: ScaleRequest,
+  tiers = BUILT_IN_TIERS,
+): ResizedSpec {
   const violations: Violation[] = [];
   const sets = [before.controlPlane, ...before.workers];
   const unknown = Object.keys(machines).filter((name) => !sets.some((set) => set.name === name));
@@ -25,7 +29,7 @@ export function resizeSpec(before: ClusterSpec, { size, machines = {} }: ScaleRe
       ...(count !== undefined && { count }),
       ...(size !== undefined && set.name === CONTROL_PLANE_SET && { size }),
     };
-    const { source, fault } = resizeSource(set.source, input);
+    const { source, fault } = resizeSource(set.source, input, offeredTiers(tiers));
     if (fault !== undefined) {
       const path = setPath(set);
       violations.push({ path, ...fault });
@@ -48,6 +52,7 @@ interface Resized {
 function resizeSource(
   source: MachineSource,
   { count, size }: { readonly count?: number; readonly size?: string },
+  tiers: readonly SizeTier[],
 ): Resized {
   const refused = (code: string, reason: string, remedy: string): Resized => ({
     source,
@@ -56,7 +61,11 @@ function resizeSource(
   switch (source.kind) {
     case 'managed':
       return count !== undefined
-        ? refused('SIZE_WANTED', 'a managed control plane has a size, not a number of machines', offer(count))
+        ? refused(
+            'SIZE_WANTED',
+            'a managed control plane has a size, not a number of machines',
+            offer(count, tiers),
+          )
         : { source: size === undefined || size === source.size ? source : { ...source, size } };
     case 'class':
       if (size !== undefined) {
@@ -76,10 +85,9 @@ function resizeSource(
 }
 
 /** Suggests the tiers with that many machines, or all tiers. */
-function offer(count: number): string {
-  const fitting = SIZE_TIERS.filter(({ machines }) => machines === count);
-  const named = (fitting.length > 0 ? fitting : SIZE_TIERS).map((tier) => `${tier.name} (${tier.machines})`);
-  return `Choose a size: ${named.join(', ')}.`;
+function offer(count: number, tiers: readonly SizeTier[]): string {
+  const fitting = tiers.filter(({ machines }) => machines === count);
+  return `Choose a size: ${listTiers(fitting.length > 0 ? fitting : tiers)}.`;
 }
 
 const setUnknown = (name: string, sets: readonly MachineSetSpec[]): Violation => ({

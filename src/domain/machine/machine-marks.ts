@@ -1,7 +1,8 @@
-/** User marks on a machine: lock, exclude from replacement, replace once, force removal. */
+/** User marks on a machine: lock, exclude from replacement, replace once, force removal, repair once. */
 import type { Hold } from '../shared/hold';
+import { REQUESTED_REPAIRS } from './repair';
 
-export const MARK_KINDS = ['lock', 'keep', 'replace', 'end'] as const;
+export const MARK_KINDS = ['lock', 'keep', 'replace', 'end', ...REQUESTED_REPAIRS] as const;
 export type MarkKind = (typeof MARK_KINDS)[number];
 
 export interface MachineMark extends Hold {

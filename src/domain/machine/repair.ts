@@ -1,3 +1,5 @@
+import type { Hold } from '../shared/hold';
+
 /** What is tried on an unhealthy machine before it is replaced, least disruptive first. */
 export const REPAIR_ACTIONS = ['RestartKubelet', 'Reboot', 'PowerCycle', 'PowerOn'] as const;
 export type RepairAction = (typeof REPAIR_ACTIONS)[number];
@@ -6,4 +8,22 @@ export type RepairAction = (typeof REPAIR_ACTIONS)[number];
 export interface Repair {
   readonly action: RepairAction;
   readonly at: Date;
+  /** Set if an operator requested the repair. */
+  readonly request?: {
+    /** When the request was made, in ISO 8601. It identifies the request. */
+    readonly at: string;
+    /** Identifies the boot or kubelet process that the repair ends. Absent if the machine did not report it. */
+    readonly replaces?: string;
+  };
+}
+
+/** The repairs that an operator can request, by the name of their route and machine mark. */
+export const REQUESTED_REPAIRS = ['restart-kubelet', 'reboot', 'power-cycle'] as const;
+export type RequestedRepair = (typeof REQUESTED_REPAIRS)[number];
+
+export const isRequestedRepair = (kind: string): kind is RequestedRepair =>
+  (REQUESTED_REPAIRS as readonly string[]).includes(kind);
+
+export interface RepairRequest extends Hold {
+  readonly kind: RequestedRepair;
 }

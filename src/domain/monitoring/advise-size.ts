@@ -1,5 +1,11 @@
 /** Advice for a control plane that is too small for its load. */
-import { findSizeTier, SIZE_TIERS, type SizeTier } from '../tiers/size-tiers';
+import {
+  BUILT_IN_TIERS,
+  type ChosenSize,
+  offeredTiers,
+  resourcesOf,
+  type TierResources,
+} from '../tiers/size-tiers';
 import type { MetricValues, Sample } from './samples';
 
 export interface SizeAdvice {
@@ -13,7 +19,7 @@ interface Resource {
   readonly name: string;
   readonly limit: number;
   readonly use: (values: MetricValues) => number | undefined;
-  readonly capacity: (tier: SizeTier) => number;
+  readonly capacity: (tier: TierResources) => number;
 }
 
 const RESOURCES: readonly Resource[] = [
@@ -32,8 +38,12 @@ const RESOURCES: readonly Resource[] = [
 const SUSTAINED_SECONDS = 30 * 60;
 
 /** Advises on each resource that was over its limit for half of the last hour, and still is. Samples are oldest first. */
-export function adviseSize(lastHour: readonly Sample[], size: string | null): SizeAdvice[] {
-  const tier = findSizeTier(size ?? '');
+export function adviseSize(
+  lastHour: readonly Sample[],
+  size: ChosenSize | null,
+  tiers = BUILT_IN_TIERS,
+): SizeAdvice[] {
+  const tier = size === null ? undefined : resourcesOf(size);
   return RESOURCES.flatMap(({ name, limit, use, capacity }) => {
     const known = lastHour.filter(({ values }) => use(values) !== undefined);
     const over = known.filter(({ values }) => (use(values) ?? 0) > limit);
@@ -41,7 +51,11 @@ export function adviseSize(lastHour: readonly Sample[], size: string | null): Si
     if (seconds < SUSTAINED_SECONDS || over.at(-1) !== known.at(-1)) {
       return [];
     }
-    const larger = tier && SIZE_TIERS.find((other) => capacity(other) > capacity(tier));
+    const larger =
+      tier &&
+      offeredTiers(tiers).find(
+        (other) => other.machines >= tier.machines && capacity(other) > capacity(tier),
+      );
     const otherwise =
       tier === undefined
         ? 'Give the control plane more resources.'

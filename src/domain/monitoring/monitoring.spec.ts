@@ -83,16 +83,13 @@ test('recommends the next tier with more of the scarce resource, for sustained l
   const minutes = (length: number, values: MetricValues): Sample[] =>
     Array.from({ length }, () => sample(values));
   const busy = minutes(40, { memoryRatio: 0.9 });
-  expect(['xs', 's', 'xl', null].map((size) => adviseSize(busy, size)[0]?.size)).toEqual([
-    's',
-    'l',
-    null,
-    null,
-  ]);
-  expect(adviseSize(busy.slice(20), 'xs')).toEqual([]);
-  expect(adviseSize([...busy, sample({ memoryRatio: 0.4 })], 's')).toEqual([]);
+  expect(
+    ['xs', 's', 'xl', null].map((size) => adviseSize(busy, size === null ? null : { size })[0]?.size),
+  ).toEqual(['s', 'l', null, null]);
+  expect(adviseSize(busy.slice(20), { size: 'xs' })).toEqual([]);
+  expect(adviseSize([...busy, sample({ memoryRatio: 0.4 })], { size: 's' })).toEqual([]);
   const etcd = (etcdUsedBytes: number): Sample[] =>
     minutes(40, { etcdQuotaRatio: 0.9, etcdSizeBytes: 90, etcdUsedBytes });
-  expect(adviseSize(etcd(20), 'm')).toEqual([]);
-  expect(adviseSize(etcd(80), 'm')).toMatchObject([{ resource: 'etcd quota', size: 'l' }]);
+  expect(adviseSize(etcd(20), { size: 'm' })).toEqual([]);
+  expect(adviseSize(etcd(80), { size: 'm' })).toMatchObject([{ resource: 'etcd quota', size: 'l' }]);
 });

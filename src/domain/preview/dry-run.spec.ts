@@ -1,5 +1,11 @@
 import type { Consequence } from './list-consequences';
-import { previewForcedEnd, previewReplacement, previewResume } from './dry-run';
+import {
+  previewDefragmentation,
+  previewForcedEnd,
+  previewRepair,
+  previewReplacement,
+  previewResume,
+} from './dry-run';
 
 const textOf = (consequences: readonly Consequence[]): string =>
   consequences.map(({ what, destructive }) => `${destructive ? '! ' : ''}${what}`).join('\n');
@@ -36,15 +42,27 @@ const refused = [
 ];
 
 test.each([
-  { machine: 'cp-1', first: 'no change: replacement is currently blocked (Kept)' },
-  { machine: 'cp-2', first: 'cp-2 is drained for up to 5 minutes' },
-])('the preview of replacing $machine starts with its blocker or its drain', ({ machine, first }) => {
-  expect(previewReplacement(machine, refused, false)[0]?.what).toBe(first);
+  {
+    no: { reason: 'Kept', message: 'kept' },
+    first: 'no change: replacement is currently blocked (Kept): kept',
+  },
+  { no: undefined, first: 'cp-1 is drained for up to 5 minutes' },
+])('the preview of a replacement starts with "$first"', ({ no, first }) => {
+  expect(previewReplacement('cp-1', no, false)[0]?.what).toBe(first);
 });
 
 test('replacing the only control-plane machine warns of data loss', () => {
-  expect(textOf(previewReplacement('cp-1', [], true))).toMatch(/^! .*later changes are lost$/m);
-  expect(textOf(previewReplacement('cp-1', [], false))).not.toContain('backup');
+  expect(textOf(previewReplacement('cp-1', undefined, true))).toMatch(/^! .*later changes are lost$/m);
+  expect(textOf(previewReplacement('cp-1', undefined, false))).not.toContain('backup');
+});
+
+test('rebooting or defragmenting warns of API downtime only for a single member', () => {
+  const downtime = /^! the Kubernetes API/m;
+  expect(textOf(previewRepair('cp-1', 'reboot', undefined, true))).toMatch(downtime);
+  expect(textOf(previewDefragmentation(undefined, 1))).toMatch(downtime);
+  expect(textOf(previewRepair('cp-1', 'restart-kubelet', undefined, true))).not.toMatch(downtime);
+  expect(textOf(previewRepair('cp-1', 'power-cycle', undefined, false))).not.toMatch(downtime);
+  expect(textOf(previewDefragmentation(undefined, 3))).not.toMatch(downtime);
 });
 
 test('the preview of a resume lists the steps that the pause blocked', () => {

@@ -1,4 +1,6 @@
 /** Dry runs of operator actions on stuck machines and clusters. */
+import type { RequestedRepair } from '../machine/repair';
+import type { Objection } from '../planner/disruption/operator-requests';
 import type { Refusal } from '../planner/model/plan';
 import { counted } from '../shared/counted';
 import type { Consequence } from './list-consequences';
@@ -34,23 +36,63 @@ export function previewForcedEnd({
   ];
 }
 
+const blocked = (what: string, { reason, message }: Objection): Consequence[] => [
+  harmless(`no change: ${what} is currently blocked (${reason}): ${message}`),
+];
+
 export function previewReplacement(
   machine: string,
-  refused: readonly Refusal[],
+  no: Objection | undefined,
   isOnlyMember: boolean,
 ): Consequence[] {
   const rebuild = `if ${machine} has been unreachable for 15 minutes, etcd is restored from its newest backup and later changes are lost`;
-  const no = refused.find(({ action, target }) => action === 'Remediate' && target === machine);
   return no === undefined
     ? [
         harmless(`${machine} is drained for up to 5 minutes`),
-        {
-          what: `${machine} is wiped, released and replaced by a new machine`,
-          destructive: true,
-        },
+        { what: `${machine} is wiped, released and replaced by a new machine`, destructive: true },
         ...(isOnlyMember ? [{ what: rebuild, destructive: true }] : []),
       ]
-    : [harmless(`no change: replacement is currently blocked (${no.reason})`)];
+    : blocked('replacement', no);
+}
+
+export function previewRepair(
+  machine: string,
+  kind: RequestedRepair,
+  no: Objection | undefined,
+  isOnlyMember: boolean,
+): Consequence[] {
+  if (no !== undefined) {
+    return blocked('the repair', no);
+  }
+  if (kind === 'restart-kubelet') {
+    return [harmless(`the kubelet of ${machine} restarts, while etcd and the API server keep running`)];
+  }
+  const restart = harmless(
+    kind === 'reboot'
+      ? `${machine} shuts down cleanly and starts again with its data`
+      : `the provider cuts the power of ${machine} and starts it again with its data`,
+  );
+  return isOnlyMember
+    ? [
+        harmless('etcd is backed up first, if it responds'),
+        restart,
+        { what: 'the Kubernetes API is unavailable until the machine is back', destructive: true },
+      ]
+    : [restart, harmless('no other control-plane machine is disrupted until it is back')];
+}
+
+export function previewDefragmentation(no: Objection | undefined, members: number): Consequence[] {
+  return no === undefined
+    ? [
+        harmless('etcd is backed up first, unless backups are off'),
+        members === 1
+          ? {
+              what: 'the Kubernetes API pauses while the only etcd member is defragmented',
+              destructive: true,
+            }
+          : harmless(`${members} etcd members are defragmented one at a time, the leader last`),
+      ]
+    : blocked('defragmentation', no);
 }
 
 /** Previews resuming a paused cluster. */

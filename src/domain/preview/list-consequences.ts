@@ -1,4 +1,5 @@
 /** Describes a change's effects on machines, in order, for user confirmation. */
+import { isSameShape, resourcesOf } from '../tiers/size-tiers';
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { listMachineSets, type MachineSetDraft } from '../cluster/list-machine-sets';
 import { counted } from '../shared/counted';
@@ -118,13 +119,11 @@ function reshapings(before: ClusterSpec, after: ClusterSpec): Consequence[] {
   const [is] = listMachineSets(after);
   const from = before.controlPlane.source;
   const to = after.controlPlane.source;
-  if (
-    was === undefined ||
-    is === undefined ||
-    from.kind !== 'managed' ||
-    to.kind !== 'managed' ||
-    from.size === to.size
-  ) {
+  if (was === undefined || is === undefined || from.kind !== 'managed' || to.kind !== 'managed') {
+    return [];
+  }
+  const [old, next] = [resourcesOf(from), resourcesOf(to)];
+  if (old === undefined || next === undefined || isSameShape(old.shape, next.shape)) {
     return [];
   }
   const kept = machinesOf(Math.min(was.replicas, is.replicas));

@@ -169,14 +169,8 @@ describe('the consequences of a change', () => {
         '3 machines of set control-planes replaced by machines of size xl',
       ],
     ],
-    [
-      'm',
-      's',
-      [
-        '! 2 machines of set control-planes wiped and released',
-        '1 machine of set control-planes replaced by machines of size s',
-      ],
-    ],
+    // The two sizes have the same shape, so the remaining machine stays.
+    ['m', 's', ['! 2 machines of set control-planes wiped and released']],
   ])('resizing a managed control plane from %s to %s lists the machine changes', (from, to, expected) => {
     const sized = (size: string): ClusterSpec =>
       spec(`---\nkind: ControlPlane\nmanaged: {enabled: true, size: ${size}}\n`);

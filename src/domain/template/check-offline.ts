@@ -20,13 +20,13 @@ export interface OfflineVerdict {
 
 const NEEDS_SERVER = [
   'available Talos and Kubernetes versions, and version policies',
-  'providers, machines, machine classes, extensions and backups',
+  'providers, sizes, machines, machine classes, extensions and backups',
   'quotas, and the features of the installation',
   'changes to an existing cluster',
 ];
 
 export async function checkOffline(input: TemplateInput): Promise<OfflineVerdict> {
-  const parsed = parseTemplate({ ...input, mayExist: true });
+  const parsed = parseTemplate({ ...input, mayExist: true, sizes: 'unknown' });
   const { spec } = parsed;
   const locate = (path: string): Place | undefined => parsed.locate(path);
   if (spec === undefined) {

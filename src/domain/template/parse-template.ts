@@ -2,6 +2,7 @@
  * Parses a cluster template strictly and reports all errors at once. Checks only the syntax of versions; `checkCreate`
  * and `checkChange` check them against the release catalog.
  */
+import { BUILT_IN_TIERS } from '../tiers/size-tiers';
 import type { ClusterSpec, MachineSetSpec, MachineSpec } from '../cluster/cluster-spec';
 import type { Violation } from '../shared/errors';
 import { readVersion } from '../version/parse-version';
@@ -28,6 +29,8 @@ export interface TemplateInput {
   readonly depth?: number | undefined;
   /** The cluster may exist with an older config layout, so `checkResults` decides whether JSON6902 is allowed. */
   readonly mayExist?: true;
+  /** Defaults to the built-in sizes. */
+  readonly sizes?: TemplateContext['sizes'] | undefined;
 }
 
 export interface ParsedTemplate {
@@ -49,6 +52,7 @@ export function parseTemplate({
   files = {},
   depth = 0,
   mayExist,
+  sizes = BUILT_IN_TIERS,
 }: TemplateInput): ParsedTemplate {
   const report = new Report();
   const [first, ...others] = admitYaml({ text, file: fileName }, report);
@@ -62,6 +66,7 @@ export function parseTemplate({
           report,
           depth,
           parsedFiles,
+          sizes,
           ...(mayExist && { mayExist }),
         });
   const invisible = [
@@ -81,7 +86,7 @@ export function parseTemplate({
 
 function readSpec(
   documents: TemplateDocuments,
-  shared: Pick<TemplateContext, 'files' | 'report' | 'mayExist' | 'depth' | 'parsedFiles'>,
+  shared: Pick<TemplateContext, 'files' | 'report' | 'mayExist' | 'depth' | 'parsedFiles' | 'sizes'>,
 ): ClusterSpec | undefined {
   const { report } = shared;
   const managed = checkManaged(documents, report);

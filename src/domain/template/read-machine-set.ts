@@ -18,7 +18,7 @@ export function readControlPlane(spot: Spot, context: TemplateContext): MachineS
   if (fields === undefined) {
     return undefined;
   }
-  const source = readManaged(fields) ?? readMachineSource(fields);
+  const source = readManaged(fields, context.sizes) ?? readMachineSource(fields);
   if (source === undefined) {
     const reason = 'The control plane has no machines.';
     const remedy = 'Set managed: {enabled: true, size: xs}, machines or machineClass.';

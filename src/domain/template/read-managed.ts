@@ -1,7 +1,8 @@
 /** Reads `ControlPlane.managed`, which excludes every other machine source. */
 import type { MachineSource } from '../cluster/cluster-spec';
-import { findSizeTier, SIZE_TIERS } from '../tiers/size-tiers';
+import { BUILT_IN_TIERS, listTiers, offeredTiers, type SizeTier } from '../tiers/size-tiers';
 import { openFields, type Fields } from '../yaml/fields';
+import type { TemplateContext } from './template-context';
 import { MANAGED_FIELDS } from './template-fields';
 import { CONVERT_HINT } from '../patch/check-patch';
 
@@ -17,7 +18,10 @@ export const EXCLUDED = [
 ] as const;
 const PROVIDER = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
-export function readManaged(controlPlane: Fields): MachineSource | undefined {
+export function readManaged(
+  controlPlane: Fields,
+  sizes: TemplateContext['sizes'],
+): MachineSource | undefined {
   const spot = controlPlane.get('managed');
   const fields = spot && openFields(spot, MANAGED_FIELDS, controlPlane.report);
   if (spot === undefined) {
@@ -31,7 +35,7 @@ export function readManaged(controlPlane: Fields): MachineSource | undefined {
     return undefined;
   }
   refuseExcluded(controlPlane);
-  return { kind: 'managed', provider: readProvider(fields), size: readSize(fields) };
+  return { kind: 'managed', provider: readProvider(fields), size: readSize(fields, sizes) };
 }
 
 function isEnabled(fields: Fields): boolean {
@@ -77,12 +81,24 @@ function readProvider(fields: Fields): string {
   return provider;
 }
 
-function readSize(fields: Fields): string {
+export const offerSizes = (sizes: readonly SizeTier[]): string =>
+  offeredTiers(sizes).length === 0
+    ? 'No sizes are available: contact the platform operator.'
+    : `Available sizes (machine count): ${listTiers(offeredTiers(sizes))}.`;
+
+function readSize(fields: Fields, sizes: TemplateContext['sizes']): string {
   const size = fields.text('size') ?? DEFAULT_SIZE;
-  if (findSizeTier(size) === undefined) {
-    const tiers = SIZE_TIERS.map(({ name, machines }) => `${name} (${machines})`).join(', ');
-    const reason = `Unknown size "${size.slice(0, 40)}".`;
-    fields.refuse('size', 'TIER_UNKNOWN', reason, `Available sizes (machine count): ${tiers}.`);
+  if ((sizes === 'unknown' ? BUILT_IN_TIERS : sizes).some(({ name }) => name === size)) {
+    return size;
+  }
+  const shown = `"${size.slice(0, 40)}"`;
+  if (sizes === 'unknown') {
+    const path = 'ControlPlane.managed.size';
+    const reason = `${shown} is not a built-in size, so it works only if the platform operator has added it.`;
+    const remedy = 'List the sizes with quorate options.';
+    fields.report.warn(fields.report.locate(path), { path, code: 'TIER_UNKNOWN', reason, remedy });
+  } else {
+    fields.refuse('size', 'TIER_UNKNOWN', `Unknown size ${shown}.`, offerSizes(sizes));
   }
   return size;
 }

@@ -1,4 +1,5 @@
 /** State shared by all template readers: the report and the attached files. */
+import type { SizeTier } from '../tiers/size-tiers';
 import type { Fault, Report } from '../yaml/report';
 import type { YamlNode } from '../yaml/yaml-tree';
 import { inMib, MIB } from '../yaml/yaml-limits';
@@ -9,6 +10,8 @@ export interface TemplateContext {
   readonly files: ReadonlyMap<string, string>;
   readonly depth: number;
   readonly mayExist?: true;
+  /** The installation's sizes, including retired ones; `unknown` without a server. */
+  readonly sizes: readonly SizeTier[] | 'unknown';
   /** Caches parsed files, so that each is parsed and its errors are reported once. */
   readonly parsedFiles: Map<string, readonly YamlNode[]>;
   readonly budget: ContentBudget;

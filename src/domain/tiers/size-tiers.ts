@@ -1,5 +1,4 @@
-/** Size tiers of managed control planes: the number of machines (1, 3 or 5) and their shape. */
-import type { MachineSource } from '../cluster/cluster-spec';
+/** Size tiers of managed control planes. Operators add their own, and may edit or retire the built-in ones. */
 
 export interface MachineShape {
   readonly cpus: number;
@@ -7,11 +6,25 @@ export interface MachineShape {
   readonly diskBytes: number;
 }
 
-export interface SizeTier {
-  readonly name: string;
+/** What a control plane of some size consists of. */
+export interface TierResources {
   readonly machines: 1 | 3 | 5;
   readonly shape: MachineShape;
   readonly etcdQuotaBytes: number;
+}
+
+export interface SizeTier extends TierResources {
+  readonly name: string;
+  readonly description: string;
+  /** Clusters keep a retired size, but none can choose it. */
+  readonly retired?: boolean;
+}
+
+/** A cluster's size. It keeps the resources that the size had when it was chosen. */
+export interface ChosenSize {
+  readonly size: string;
+  /** Absent if they are those of the built-in size with this name. */
+  readonly tier?: TierResources;
 }
 
 const GIB = 1024 ** 3;
@@ -22,18 +35,70 @@ const shape = (cpus: number, memoryGib: number, diskGib: number): MachineShape =
   diskBytes: diskGib * GIB,
 });
 
-export const SIZE_TIERS: readonly SizeTier[] = [
-  { name: 'xs', machines: 1, shape: shape(1, 2, 10), etcdQuotaBytes: 2 * GIB },
-  { name: 's', machines: 1, shape: shape(2, 4, 20), etcdQuotaBytes: 2 * GIB },
-  { name: 'm', machines: 3, shape: shape(2, 4, 20), etcdQuotaBytes: 2 * GIB },
-  { name: 'l', machines: 3, shape: shape(4, 8, 40), etcdQuotaBytes: 4 * GIB },
-  { name: 'xl', machines: 5, shape: shape(8, 16, 80), etcdQuotaBytes: 8 * GIB },
+/** Never change these resources: stored clusters refer to them by name. */
+export const BUILT_IN_TIERS: readonly SizeTier[] = [
+  {
+    name: 'xs',
+    machines: 1,
+    shape: shape(1, 2, 10),
+    etcdQuotaBytes: 2 * GIB,
+    description: 'For trials and tests',
+  },
+  {
+    name: 's',
+    machines: 1,
+    shape: shape(2, 4, 20),
+    etcdQuotaBytes: 2 * GIB,
+    description: 'For development',
+  },
+  {
+    name: 'm',
+    machines: 3,
+    shape: shape(2, 4, 20),
+    etcdQuotaBytes: 2 * GIB,
+    description: 'For production',
+  },
+  {
+    name: 'l',
+    machines: 3,
+    shape: shape(4, 8, 40),
+    etcdQuotaBytes: 4 * GIB,
+    description: 'For busy clusters',
+  },
+  {
+    name: 'xl',
+    machines: 5,
+    shape: shape(8, 16, 80),
+    etcdQuotaBytes: 8 * GIB,
+    description: 'For the largest clusters',
+  },
 ];
 
-export function findSizeTier(name: string): SizeTier | undefined {
-  return SIZE_TIERS.find((tier) => tier.name === name);
+export const resourcesOf = ({ size, tier }: ChosenSize): TierResources | undefined =>
+  tier ?? BUILT_IN_TIERS.find(({ name }) => name === size);
+
+export const isSameShape = (a: MachineShape, b: MachineShape): boolean =>
+  a.cpus === b.cpus && a.memoryBytes === b.memoryBytes && a.diskBytes === b.diskBytes;
+
+/** Whether the cluster has the resources that this definition of a size gives. */
+export function hasResources(
+  chosen: ChosenSize,
+  { machines, shape: wanted, etcdQuotaBytes }: TierResources,
+): boolean {
+  const own = resourcesOf(chosen);
+  return (
+    own?.machines === machines && own.etcdQuotaBytes === etcdQuotaBytes && isSameShape(own.shape, wanted)
+  );
 }
 
-/** The tier's etcd quota; undefined for an unmanaged control plane. */
-export const etcdQuotaOf = (source: MachineSource): number | undefined =>
-  source.kind === 'managed' ? findSizeTier(source.size)?.etcdQuotaBytes : undefined;
+export const offeredTiers = <T extends SizeTier>(tiers: readonly T[]): T[] =>
+  tiers.filter(({ retired }) => retired !== true);
+
+/** Lists sizes with their machine counts, such as `xs (1), m (3)`. */
+export const listTiers = (tiers: readonly SizeTier[]): string =>
+  tiers.map(({ name, machines }) => `${name} (${machines})`).join(', ');
+
+/** The etcd quota of a control plane; undefined if it is not managed. */
+export const etcdQuotaOf = (
+  source: ({ readonly kind: 'managed' } & ChosenSize) | { readonly kind: 'machines' | 'class' },
+): number | undefined => (source.kind === 'managed' ? resourcesOf(source)?.etcdQuotaBytes : undefined);

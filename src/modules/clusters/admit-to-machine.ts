@@ -1,13 +1,33 @@
 /** Checks access by a machine's owner, which the route guard cannot know: only operators may act on platform machines. */
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { decideAccess } from '../../domain/access/decide-access';
-import type { AccessRole } from '../../domain/access/roles';
+import { isPlatformRole, type AccessRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
-import type { ClusterMachineRow } from './cluster.repository';
+import type { RequestContext } from '../../platform/http/request-context';
+import type { ClusterMachineRow, ClusterOverview } from './cluster.repository';
 
 export interface Caller {
   readonly role: AccessRole;
   readonly ownTenant: boolean;
+}
+
+export const callerOf = ({ principal, tenant }: Pick<RequestContext, 'principal' | 'tenant'>): Caller => ({
+  role: principal.role,
+  ownTenant: principal.tenantId === tenant.id,
+});
+
+/** Platform operators act only on clusters with a managed control plane. Throws FORBIDDEN. */
+export function admitToCluster(caller: Caller, access: AccessKey, { managed, name }: ClusterOverview): void {
+  if (isPlatformRole(caller.role) && decideAccess({ ...caller, access, managed }) !== 'allowed') {
+    throw new DomainError(
+      'forbidden',
+      'FORBIDDEN',
+      `the control plane of cluster ${name} belongs to the tenant`,
+      {
+        help: 'Open a support session, with the consent of the tenant: quorate support open.',
+      },
+    );
+  }
 }
 
 /** Checks the caller's access to a machine. Throws MANAGED_RESOURCE or FORBIDDEN. */

@@ -1,7 +1,7 @@
 import { DomainError } from '../../domain/shared/errors';
 import type { OperationRow } from '../operations/operation.repository';
 import type { ClusterMachineRow, ClusterRow } from './cluster.repository';
-import { refuse, refuseReplacement } from './evaluate-cluster-actions';
+import { refuse, refuseReplacement, refuseWhileDeleting, type Refusal } from './evaluate-cluster-actions';
 
 export function refuseUnlessForceable({ stuck }: ClusterRow, { name }: ClusterMachineRow): void {
   if (!stuck.some((one) => one.forceable && one.name === name)) {
@@ -11,16 +11,33 @@ export function refuseUnlessForceable({ stuck }: ClusterRow, { name }: ClusterMa
 }
 
 export function refuseUnlessReplaceable(
-  { name, deleteRequestedAt }: ClusterRow,
+  cluster: ClusterRow,
   machine: ClusterMachineRow,
   running: OperationRow | undefined,
 ): void {
-  if (deleteRequestedAt !== null) {
-    throw new DomainError('refused', 'CLUSTER_DELETING', `cluster ${name} is being deleted`);
-  }
-  refuse(refuseReplacement(machine));
+  refuse(
+    refuseWhileDeleting(cluster) ?? refuseReplacement(machine) ?? refuseSecondReplacement(cluster, running),
+  );
+}
+
+export const refuseSecondReplacement = (
+  { name }: ClusterRow,
+  running: OperationRow | undefined,
+): Refusal | undefined =>
+  running && { code: 'REPLACEMENT_PENDING', reason: `another machine of cluster ${name} is being replaced` };
+
+/** The checks of a requested repair or defragmentation that need no probe. The planner makes the others. */
+export function refuseMaintenance(
+  cluster: ClusterRow,
+  running: OperationRow | undefined,
+): Refusal | undefined {
+  const { name, pause } = cluster;
   if (running !== undefined) {
-    const message = `another machine of cluster ${name} is being replaced`;
-    throw new DomainError('refused', 'REPLACEMENT_PENDING', message);
+    const what = running.kind === 'repair' ? 'repair' : 'defragmentation';
+    return { code: 'ACTION_PENDING', reason: `a ${what} of cluster ${name} has not finished` };
   }
+  return (
+    refuseWhileDeleting(cluster) ??
+    (pause === null ? undefined : { code: 'CLUSTER_PAUSED', reason: `cluster ${name} is paused` })
+  );
 }

@@ -6,6 +6,7 @@ import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
+import { callerOf } from './admit-to-machine';
 import { backUpCluster, restoreCluster } from './cluster-backup.schemas';
 import { BackUpCluster } from './commands/back-up-cluster.command';
 import { RestoreCluster } from './commands/restore-cluster.command';
@@ -16,7 +17,12 @@ export class ClusterBackupController {
 
   @Route(backUpCluster)
   async backUp(@Checked() call: Call<typeof backUpCluster>): Promise<ResponseOf<typeof backUpCluster>> {
-    const command = new BackUpCluster(invocationOf(call), call.params.cluster);
+    const command = new BackUpCluster(
+      invocationOf(call),
+      callerOf(call),
+      call.params.cluster,
+      call.body.reason,
+    );
     return { askedAt: timeOf(await this.commands.execute(command)) };
   }
 

@@ -13,6 +13,7 @@ export const backUpCluster = declareRoute({
   summary: 'Requests an etcd backup; it is listed once complete',
   access: { resource: 'backup', verb: 'create' },
   params: ClusterParams,
+  body: z.strictObject({ reason: Reason.optional().describe('Required of platform operators.') }),
   status: 202,
   response: z
     .strictObject({ askedAt: Time.describe('The resulting backup is newer than this time.') })

@@ -5,6 +5,7 @@ import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
+import { callerOf } from './admit-to-machine';
 import {
   pauseCluster,
   protectCluster,
@@ -28,17 +29,22 @@ export class ClusterControlController {
 
   @Route(pauseCluster)
   async pause(@Checked() call: Call<typeof pauseCluster>): Promise<ResponseOf<typeof pauseCluster>> {
-    const command = new SetClusterPause(invocationOf(call), call.params.cluster, call.body.reason);
+    const command = new SetClusterPause(
+      invocationOf(call),
+      callerOf(call),
+      call.params.cluster,
+      call.body.reason,
+    );
     return presentCluster(await this.commands.execute(command), call);
   }
 
   @Route(resumeCluster)
   async resume(@Checked() call: Call<typeof resumeCluster>): Promise<ResponseOf<typeof resumeCluster>> {
     if (call.query.dryRun === 'true') {
-      const query = new PreviewResume(call.tenant.id, call.params.cluster);
+      const query = new PreviewResume(call.tenant.id, callerOf(call), call.params.cluster);
       return presentDryRun(await this.queries.execute(query));
     }
-    const command = new SetClusterPause(invocationOf(call), call.params.cluster, undefined);
+    const command = new SetClusterPause(invocationOf(call), callerOf(call), call.params.cluster, undefined);
     return presentCluster(await this.commands.execute(command), call);
   }
 

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import {
+  MAINTENANCE_KINDS,
   OPERATION_KINDS,
   OperationRepository,
   type OperationKind,
@@ -9,8 +10,8 @@ import { Outbox } from '../tenancy/outbox';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { ClusterRow } from './cluster.repository';
 
-/** Remediations and CA rotations run alongside other operations. */
-const CONCURRENT_KINDS: readonly OperationKind[] = ['remediate', 'rotate-ca'];
+/** Maintenance and CA rotations run alongside other operations. */
+const CONCURRENT_KINDS: readonly OperationKind[] = [...MAINTENANCE_KINDS, 'rotate-ca'];
 
 /** Lists the operation kinds that a new operation supersedes: all for a deletion, older changes for a template change. */
 const supersededBy = (kind: OperationKind): readonly OperationKind[] =>

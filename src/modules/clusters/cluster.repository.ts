@@ -194,6 +194,7 @@ export abstract class ClusterRepository {
   abstract restore(tx: TenantTx, id: string, restore: StoredRestore): Promise<ClusterRow>;
   abstract rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow>;
   abstract setDeletionProtection(tx: TenantTx, id: string, deletionProtection: boolean): Promise<ClusterRow>;
+  abstract requestDefragmentation(tx: TenantTx, id: string, request: StoredHold): Promise<ClusterRow>;
   abstract setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow>;
   abstract setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow>;
   /** Lets a halted upgrade continue, by clearing its earlier failures and any abort. */

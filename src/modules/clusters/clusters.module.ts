@@ -7,13 +7,16 @@ import { BackUpClusterHandler } from './commands/back-up-cluster.handler';
 import { DeleteClusterHandler } from './commands/delete-cluster.handler';
 import { ForceEndHandler } from './commands/force-end.handler';
 import { IssueKubeconfigHandler } from './commands/issue-kubeconfig.handler';
+import { DefragmentEtcdHandler, RepairMachineHandler } from './commands/maintenance.handler';
 import { MarkMachineHandler } from './commands/mark-machine.handler';
 import { ReplaceMachineHandler } from './commands/replace-machine.handler';
 import { RestoreClusterHandler } from './commands/restore-cluster.handler';
 import { RotateCaHandler } from './commands/rotate-ca.handler';
 import { SetClusterPauseHandler } from './commands/set-cluster-pause.handler';
 import { SetDeletionProtectionHandler } from './commands/set-deletion-protection.handler';
+import { ControlPlaneController } from './control-plane.controller';
 import { MachineControlController } from './machine-control.controller';
+import { OperatorNotices } from './operator-notices';
 import {
   ExplainClusterHandler,
   GetClusterHandler,
@@ -21,13 +24,19 @@ import {
   CountClustersHandler,
   ListClustersHandler,
 } from './queries/clusters.handler';
-import { PreviewMachineEndHandler, PreviewResumeHandler } from './queries/preview-change.handler';
+import { GetControlPlaneHandler } from './queries/control-plane.handler';
+import {
+  PreviewDefragmentationHandler,
+  PreviewMachineActionHandler,
+  PreviewResumeHandler,
+} from './queries/preview-change.handler';
 
 @Module({
   controllers: [
     ClusterBackupController,
     ClustersController,
     ClusterControlController,
+    ControlPlaneController,
     MachineControlController,
   ],
   providers: [
@@ -47,7 +56,12 @@ import { PreviewMachineEndHandler, PreviewResumeHandler } from './queries/previe
     GetClusterHandler,
     ExplainClusterHandler,
     PreviewResumeHandler,
-    PreviewMachineEndHandler,
+    PreviewMachineActionHandler,
+    PreviewDefragmentationHandler,
+    GetControlPlaneHandler,
+    RepairMachineHandler,
+    DefragmentEtcdHandler,
+    OperatorNotices,
     ListClusterMachinesHandler,
   ],
   exports: [ClusterOperations],

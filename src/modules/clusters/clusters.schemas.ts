@@ -45,7 +45,12 @@ export const HoldView = z.strictObject({ by: z.string(), at: Time, reason: z.str
 export const presentHold = (hold: StoredHold | null): z.output<typeof HoldView> | null =>
   hold === null ? null : { by: hold.by, at: hold.at, reason: hold.reason };
 
-const actionsOf = <A extends string>(actions: readonly A[]) => ({
+interface ActionFields<A extends string> {
+  allowedActions: z.ZodType<A[]>;
+  refusedActions: z.ZodType<{ action: A; code: string; reason: string }[]>;
+}
+
+export const actionsOf = <A extends string>(actions: readonly A[]): ActionFields<A> => ({
   allowedActions: z.array(z.enum(actions)).describe('Actions currently available to the caller.'),
   refusedActions: z
     .array(z.strictObject({ action: z.enum(actions), code: z.string(), reason: z.string() }))
@@ -178,7 +183,7 @@ export const ClusterMachineView = z
     marks: z
       .array(z.strictObject({ kind: z.enum(MARK_KINDS), by: z.string(), at: Time, reason: z.string() }))
       .describe(
-        'lock: no changes. keep: no automatic replacement. replace: replacement requested. end: removal forced.',
+        'lock: no changes. keep: no automatic replacement. replace: replacement requested. end: removal forced. restart-kubelet, reboot, power-cycle: repair requested.',
       ),
     createdAt: Time,
     updatedAt: Time,

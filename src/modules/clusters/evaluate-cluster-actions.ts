@@ -67,6 +67,11 @@ export function refuseKubeconfig({
     : undefined;
 }
 
+export const refuseBackup = ({ name, bootstrappedAt }: ClusterOverview): Refusal | undefined =>
+  bootstrappedAt === null
+    ? { code: 'CLUSTER_NOT_READY', reason: `cluster ${name} has no etcd yet` }
+    : undefined;
+
 export function refuseLock({ name, role }: ClusterMachineRow): Refusal | undefined {
   return role === 'control-plane'
     ? {
@@ -80,6 +85,14 @@ export function refuseReplacement({ name, state }: ClusterMachineRow): Refusal |
   return state === 'Deleting'
     ? { code: 'MACHINE_LEAVING', reason: `machine ${name} is already being removed` }
     : undefined;
+}
+
+/** The planner never sees a request on a machine that does not exist. */
+export function refuseRepair(machine: ClusterMachineRow): Refusal | undefined {
+  const isMissing = machine.conditions.some(({ type, status }) => type === 'Exists' && status === 'False');
+  return isMissing
+    ? { code: 'CLUSTER_NOT_READY', reason: `machine ${machine.name} does not exist at its provider` }
+    : refuseReplacement(machine);
 }
 
 export function refuseWhileDeleting({ name, deleteRequestedAt }: ClusterOverview): Refusal | undefined {
@@ -168,7 +181,7 @@ export function evaluateMachineActions(
   });
 }
 
-function refuseRole(
+export function refuseRole(
   { principal, tenant }: Viewer,
   role: Principal['role'],
   access: AccessKey,
@@ -190,7 +203,7 @@ function refuseRole(
       };
 }
 
-function judged<A extends string>(
+export function judged<A extends string>(
   actions: readonly A[],
   refusalOf: (action: A) => Refusal | undefined,
 ): EvaluatedActions<A> {

@@ -20,7 +20,7 @@ const Replacement = z
   })
   .meta({ id: 'Replacement' });
 
-const Explain = z
+export const Explain = z
   .strictObject({
     cluster: z.string(),
     state: z.string(),

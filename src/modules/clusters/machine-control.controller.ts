@@ -1,14 +1,16 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import type { RequestedRepair } from '../../domain/machine/repair';
 import { HttpResponse } from '../../platform/http/http-response';
 import type { RequestContext } from '../../platform/http/request-context';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
-import type { Caller } from './admit-to-machine';
+import { callerOf } from './admit-to-machine';
 import { presentClusterMachine } from './clusters.schemas';
 import { ForceEnd } from './commands/force-end.command';
+import { RepairMachine } from './commands/maintenance.command';
 import { MarkMachine } from './commands/mark-machine.command';
 import { ReplaceMachine } from './commands/replace-machine.command';
 import { presentDryRun } from './dry-run.schemas';
@@ -16,14 +18,18 @@ import {
   forceEnd,
   keepMachine,
   lockMachine,
+  powerCycleMachine,
+  rebootMachine,
   remediateMachine,
+  restartKubelet,
   unkeepMachine,
   unlockMachine,
 } from './machine-control.schemas';
-import { PreviewMachineEnd } from './queries/preview-change.query';
+import { PreviewMachineAction } from './queries/preview-change.query';
 
 type Marked = ResponseOf<typeof lockMachine>;
 type DryRunResult = ReturnType<typeof presentDryRun>;
+type Started = HttpResponse<ResponseOf<typeof remediateMachine> | DryRunResult>;
 
 @Controller()
 export class MachineControlController {
@@ -64,21 +70,37 @@ export class MachineControlController {
   }
 
   @Route(remediateMachine)
-  async remediate(
-    @Checked() call: Call<typeof remediateMachine>,
-  ): Promise<HttpResponse<ResponseOf<typeof remediateMachine> | DryRunResult>> {
-    const { cluster, machine } = call.params;
+  remediate(@Checked() call: Call<typeof remediateMachine>): Promise<Started> {
+    return this.start(call, 'remediate');
+  }
+
+  @Route(restartKubelet)
+  restartKubelet(@Checked() call: Call<typeof restartKubelet>): Promise<Started> {
+    return this.start(call, 'restart-kubelet');
+  }
+
+  @Route(rebootMachine)
+  reboot(@Checked() call: Call<typeof rebootMachine>): Promise<Started> {
+    return this.start(call, 'reboot');
+  }
+
+  @Route(powerCycleMachine)
+  powerCycle(@Checked() call: Call<typeof powerCycleMachine>): Promise<Started> {
+    return this.start(call, 'power-cycle');
+  }
+
+  private async start(
+    call: RequestContext & Pick<Call<typeof remediateMachine>, 'params' | 'query' | 'body'>,
+    verb: 'remediate' | RequestedRepair,
+  ): Promise<Started> {
     if (call.query.dryRun === 'true') {
-      return new HttpResponse(await this.foresee(call, 'remediate'), { status: 200 });
+      return new HttpResponse(await this.foresee(call, verb), { status: 200 });
     }
-    const command = new ReplaceMachine(
-      invocationOf(call),
-      callerOf(call),
-      cluster,
-      machine,
-      call.body.reason,
-    );
-    const operation = await this.commands.execute(command);
+    const target = [invocationOf(call), callerOf(call), call.params.cluster, call.params.machine] as const;
+    const { reason } = call.body;
+    const operation = await (verb === 'remediate'
+      ? this.commands.execute(new ReplaceMachine(...target, reason))
+      : this.commands.execute(new RepairMachine(...target, verb, reason)));
     return new HttpResponse(presentOperation(operation), {
       headers: operationHeaders(call.tenant, operation),
     });
@@ -86,10 +108,10 @@ export class MachineControlController {
 
   private async foresee(
     call: RequestContext & Pick<Call<typeof forceEnd>, 'params'>,
-    verb: PreviewMachineEnd['verb'],
+    verb: PreviewMachineAction['verb'],
   ): Promise<DryRunResult> {
     const { cluster, machine } = call.params;
-    const query = new PreviewMachineEnd(call.tenant.id, callerOf(call), cluster, machine, verb);
+    const query = new PreviewMachineAction(call.tenant.id, callerOf(call), cluster, machine, verb);
     return presentDryRun(await this.queries.execute(query));
   }
 
@@ -103,8 +125,3 @@ export class MachineControlController {
     return presentClusterMachine(await this.commands.execute(command), call);
   }
 }
-
-const callerOf = ({ principal, tenant }: RequestContext): Caller => ({
-  role: principal.role,
-  ownTenant: principal.tenantId === tenant.id,
-});

@@ -93,3 +93,38 @@ export const remediateMachine = declareRoute({
   response: OperationView,
   alternatives: { 200: DryRunView },
 });
+
+const REPAIR = {
+  method: 'POST',
+  tag: 'Clusters',
+  description:
+    'For machines of a managed control plane. The planner checks the request against fresh probes. A failed check fails the operation with ACTION_REFUSED, and a machine that does not recover fails it with ACTION_FAILED. Repeating the request returns the running operation. Use dryRun to preview.',
+  access: { resource: 'cluster-machine', verb: 'repair' },
+  params: Params,
+  query: DryRun,
+  body: WithReason,
+  status: 202,
+  response: OperationView,
+  alternatives: { 200: DryRunView },
+} as const;
+
+export const restartKubelet = declareRoute({
+  ...REPAIR,
+  id: 'restartKubelet',
+  path: `${PATH}:restart-kubelet`,
+  summary: "Operators only: restarts a machine's kubelet",
+});
+
+export const rebootMachine = declareRoute({
+  ...REPAIR,
+  id: 'rebootMachine',
+  path: `${PATH}:reboot`,
+  summary: 'Operators only: reboots a machine through its Talos API',
+});
+
+export const powerCycleMachine = declareRoute({
+  ...REPAIR,
+  id: 'powerCycleMachine',
+  path: `${PATH}:power-cycle`,
+  summary: 'Operators only: power-cycles a machine through its provider, or starts a stopped one',
+});

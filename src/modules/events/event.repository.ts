@@ -18,5 +18,11 @@ export abstract class EventRepository {
     filter: { readonly cluster?: string | undefined },
     page: PageRequest,
   ): Promise<Page<EventRow>>;
+  /** Adds an event to a cluster's timeline. Repeated events share one row with a count. */
+  abstract record(
+    tx: TenantTx,
+    clusterId: string,
+    event: Pick<EventRow, 'reason' | 'message'>,
+  ): Promise<void>;
   abstract findById(tx: TenantTx, id: string): Promise<EventRow | undefined>;
 }

@@ -68,6 +68,7 @@ export interface FleetFilter {
   readonly states?: readonly string[] | undefined;
   readonly waitsFor?: string | undefined;
   readonly signal?: FleetSignal | undefined;
+  readonly needsAttention?: 'true' | undefined;
   readonly talosVersion?: string | undefined;
   readonly kubernetesVersion?: string | undefined;
 }

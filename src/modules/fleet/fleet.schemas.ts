@@ -168,6 +168,12 @@ export const listFleetClusters = declareRoute({
       .describe('Comma-separated: clusters in any of these states.'),
     waitsFor: z.string().max(100).optional(),
     signal: Signal.optional(),
+    needsAttention: z
+      .literal('true')
+      .optional()
+      .describe(
+        'Only clusters that are Degraded, or have the signal inquorate, not-backed-up, stuck or failing.',
+      ),
     talosVersion: z.string().max(128).optional(),
     kubernetesVersion: z.string().max(128).optional(),
   }),

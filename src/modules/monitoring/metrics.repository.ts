@@ -1,4 +1,5 @@
 /** Ports for reading collected metrics. Times are milliseconds since the epoch. */
+import type { TierResources } from '../../domain/tiers/size-tiers';
 import { isFresh } from '../../domain/monitoring/derive-sample';
 import type { Sample, Uptime } from '../../domain/monitoring/samples';
 import type { Grid } from '../../domain/monitoring/time-series';
@@ -9,6 +10,8 @@ export interface MonitoredCluster {
   readonly name: string;
   readonly managed: boolean;
   readonly size: string | null;
+  /** See `ChosenSize`. */
+  readonly tier: TierResources | null;
   /** `since`, `scrapedAt` and `latest` are null until collection begins. */
   readonly since: number | null;
   readonly scrapedAt: number | null;

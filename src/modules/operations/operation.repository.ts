@@ -10,11 +10,16 @@ export const OPERATION_KINDS = [
   'upgrade',
   'upgrade-kubernetes',
   'remediate',
+  'repair',
+  'defragment',
   'restore',
   'rotate-ca',
   'delete',
 ] as const;
 export type OperationKind = (typeof OPERATION_KINDS)[number];
+
+/** The kinds that platform operators start on a managed control plane, and may read. */
+export const MAINTENANCE_KINDS: readonly OperationKind[] = ['remediate', 'repair', 'defragment'];
 
 export interface OperationStep {
   readonly name: string;
@@ -50,6 +55,8 @@ export interface NewOperation {
 export interface OperationFilter {
   readonly cluster?: string | undefined;
   readonly state?: OperationState | undefined;
+  readonly clusterId?: string;
+  readonly kinds?: readonly OperationKind[];
 }
 
 export abstract class OperationRepository {

@@ -7,6 +7,8 @@ const Size = z.strictObject({
   cpus: z.int().min(1).max(1024),
   memoryBytes: z.int().min(0),
   diskBytes: z.int().min(0),
+  etcdQuotaBytes: z.int().min(0),
+  description: z.string(),
   talosVersions: z
     .array(z.string())
     .describe('Versions available for a new managed control plane of this size.'),

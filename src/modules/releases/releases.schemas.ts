@@ -1,15 +1,21 @@
 import { z } from 'zod';
 import {
   findMinor,
+  findRelease,
   supportEndedOn,
   type ReleaseCatalogue,
   type TalosRelease,
 } from '../../domain/releases/release';
+import { SHIPPED_RELEASES } from '../../domain/releases/shipped-releases';
 import { PathName, Time } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { VersionText } from './version-text';
 
-const Withdrawn = z.strictObject({ reason: z.string(), use: z.string() });
+const Withdrawn = z.strictObject({
+  reason: z.string(),
+  use: z.string(),
+  upstream: z.boolean().describe('It cannot be restored, because no operator withdrew it.'),
+});
 
 export const ReleaseView = z
   .strictObject({
@@ -33,6 +39,9 @@ export const ReleaseView = z
   .meta({ id: 'TalosRelease' });
 export type ReleaseView = z.output<typeof ReleaseView>;
 
+export const isWithdrawnUpstream = (version: string): boolean =>
+  findRelease(SHIPPED_RELEASES, version)?.withdrawn !== undefined;
+
 export function presentRelease(catalogue: ReleaseCatalogue, release: TalosRelease): ReleaseView {
   const { version, releasedOn = null, withdrawn, caution = null, discovered = false } = release;
   const range = findMinor(catalogue, version)?.kubernetes;
@@ -44,7 +53,10 @@ export function presentRelease(catalogue: ReleaseCatalogue, release: TalosReleas
         ? null
         : { min: range.min, max: range.max, managedMin: range.documentedMin ?? range.min },
     supportEndedOn: supportEndedOn(catalogue, version) ?? null,
-    withdrawn: withdrawn === undefined ? null : { reason: withdrawn.reason, use: withdrawn.use },
+    withdrawn:
+      withdrawn === undefined
+        ? null
+        : { reason: withdrawn.reason, use: withdrawn.use, upstream: isWithdrawnUpstream(version) },
     caution,
     discovered,
   };

@@ -1,13 +1,12 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { z } from 'zod';
-import { DomainError } from '../../domain/shared/errors';
-import { findSizeTier } from '../../domain/tiers/size-tiers';
 import type { PolicyPart } from '../../domain/version/version-policy';
 import { HttpResponse, etagOf } from '../../platform/http/http-response';
 import { refuseOtherVersion } from '../../platform/http/if-match';
 import { actorOf, type RequestContext } from '../../platform/http/request-context';
 import { Checked, Route, type Call } from '../../platform/http/route';
+import { GetSize } from '../sizes/queries/sizes.query';
 import { WriteVersionPolicy } from './commands/write-version-policy.command';
 import { GetVersionPolicy, type NamedPolicy } from './queries/version-policy.query';
 import {
@@ -42,13 +41,13 @@ export class VersionPoliciesController {
   }
 
   @Route(getTierPolicy)
-  getTier(@Checked() call: Call<typeof getTierPolicy>): Answered {
-    return this.read(call, ofTier(call.params.tier));
+  async getTier(@Checked() call: Call<typeof getTierPolicy>): Answered {
+    return this.read(call, await this.ofTier(call.params.tier));
   }
 
   @Route(putTierPolicy)
-  putTier(@Checked() call: Call<typeof putTierPolicy>): Answered {
-    return this.write(call, ofTier(call.params.tier), call.body);
+  async putTier(@Checked() call: Call<typeof putTierPolicy>): Answered {
+    return this.write(call, await this.ofTier(call.params.tier), call.body);
   }
 
   @Route(getTenantPolicy)
@@ -59,6 +58,11 @@ export class VersionPoliciesController {
   @Route(putTenantPolicy)
   putTenant(@Checked() call: Call<typeof putTenantPolicy>): Answered {
     return this.write(call, ofTenant(call), call.body);
+  }
+
+  private async ofTier(name: string): Promise<NamedPolicy> {
+    await this.queries.execute(new GetSize(name));
+    return { key: { scope: 'tier', subject: name }, name };
   }
 
   private async read(call: Asked, named: NamedPolicy): Answered {
@@ -77,13 +81,6 @@ export class VersionPoliciesController {
 }
 
 const ofInstallation: NamedPolicy = { key: { scope: 'installation', subject: '' }, name: '' };
-
-function ofTier(name: string): NamedPolicy {
-  if (findSizeTier(name) === undefined) {
-    throw new DomainError('not-found', 'TIER_NOT_FOUND', `size tier ${name} not found`);
-  }
-  return { key: { scope: 'tier', subject: name }, name };
-}
 
 const ofTenant = ({ tenant }: RequestContext): NamedPolicy => ({
   key: { scope: 'tenant', subject: tenant.id },

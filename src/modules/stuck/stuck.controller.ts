@@ -34,8 +34,8 @@ export class StuckController {
   ): Promise<ResponseOf<typeof listStuckAnywhere>> {
     const scope = ['stuck-anywhere'];
     const page = await this.queries.execute(new ListStuckAnywhere(this.pages.read(scope, call.query)));
-    const ofClusters = page.items.flatMap(({ tenantName, clusterName, stuck }) =>
-      stuck.map((row) => presentStuckAnywhere(tenantName, clusterName, row)),
+    const ofClusters = page.items.flatMap((cluster) =>
+      cluster.stuck.map((row) => presentStuckAnywhere(cluster, row)),
     );
     return this.pages.write(scope, { ...page, items: [...page.unowned.map(presentUnowned), ...ofClusters] });
   }

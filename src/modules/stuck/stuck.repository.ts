@@ -14,6 +14,9 @@ export interface StuckRow {
 export interface StuckCluster {
   readonly tenantName: string;
   readonly clusterName: string;
+  readonly managed: boolean;
+  /** The names of the cluster's machines that belong to the tenant. */
+  readonly tenantMachines: readonly string[];
   readonly stuck: readonly StuckRow[];
 }
 

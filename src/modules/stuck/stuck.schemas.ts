@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { TenantParams, Time, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
-import type { StuckRow, UnownedMachine } from './stuck.repository';
+import type { StuckCluster, StuckRow, UnownedMachine } from './stuck.repository';
 
 const fields = {
   kind: z.string().describe('Cluster, Machine or MachineRequest; more kinds may be added.'),
@@ -16,7 +16,12 @@ const fields = {
 
 export const StuckView = z.strictObject({ cluster: z.string(), ...fields }).meta({ id: 'StuckObject' });
 export const StuckAnywhereView = z
-  .strictObject({ tenant: z.string().nullable(), cluster: z.string().nullable(), ...fields })
+  .strictObject({
+    tenant: z.string().nullable(),
+    cluster: z.string().nullable(),
+    managed: z.boolean().describe('It belongs to a managed control plane, so no support session is needed.'),
+    ...fields,
+  })
   .meta({ id: 'StuckAnywhere' });
 
 const present = (row: StuckRow): Omit<z.output<typeof StuckView>, 'cluster'> => {
@@ -30,14 +35,19 @@ export const presentStuck = (cluster: string, row: StuckRow): z.output<typeof St
 });
 
 export const presentStuckAnywhere = (
-  tenant: string,
-  cluster: string,
+  { tenantName: tenant, clusterName: cluster, managed, tenantMachines }: StuckCluster,
   row: StuckRow,
-): z.output<typeof StuckAnywhereView> => ({ tenant, cluster, ...present(row) });
+): z.output<typeof StuckAnywhereView> => ({
+  tenant,
+  cluster,
+  managed: managed && !tenantMachines.includes(row.name),
+  ...present(row),
+});
 
 export const presentUnowned = (machine: UnownedMachine): z.output<typeof StuckAnywhereView> => ({
   tenant: null,
   cluster: null,
+  managed: false,
   kind: 'Machine',
   name: machine.providerMachineRef,
   waitsFor: 'Owner',

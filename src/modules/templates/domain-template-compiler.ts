@@ -1,11 +1,17 @@
 import { Injectable } from '@nestjs/common';
-import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
-import { DomainError } from '../../domain/shared/errors';
+import { DomainError, type Violation } from '../../domain/shared/errors';
+import { sortKeys } from '../../domain/shared/sort-keys';
+import { offerSizes } from '../../domain/template/read-managed';
+import { chooseSize } from '../../domain/tiers/choose-size';
+import type { ChosenSize } from '../../domain/tiers/size-tiers';
 import { nearestPlace } from '../../domain/template/nearest-place';
 import { checkClusterVersionChange } from '../../domain/version/check-version-change';
 import { checkCreate } from '../../domain/version/check-versions';
 import { Config } from '../../platform/config/config';
+import { ClusterRepository } from '../clusters/cluster.repository';
 import { VersionRules } from '../releases/version-rules';
+import { SizeRepository } from '../sizes/size.repository';
+import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import {
   TemplateCompiler,
   type CompiledTemplate,
@@ -26,24 +32,49 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     private readonly rules: VersionRules,
     private readonly runner: TemplateRunner,
     private readonly providers: ManagedCatalogue,
+    private readonly sizes: SizeRepository,
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
   ) {
     super();
   }
 
   async compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate> {
-    const { spec, violations, warnings, places, digest } = await this.runner.run(tenantId, 'compile', source);
+    const sizes = await this.sizes.list();
+    const { spec, violations, warnings, places, digest } = await this.runner.run(tenantId, 'compile', {
+      ...source,
+      sizes,
+    });
     if (spec === undefined) {
-      throw new DomainError('invalid', 'TEMPLATE_INVALID', 'the template was refused; nothing was changed', {
-        violations,
-      });
+      throw invalid(violations);
     }
+    const locate: CompiledTemplate['locate'] = (path) => nearestPlace((at) => places.get(at), path);
+    const { source: wanted } = spec.controlPlane;
+    if (wanted.kind !== 'managed') {
+      return { source, digest, warnings, spec, locate };
+    }
+    const current = await this.currentSize(tenantId, spec.name);
+    const chosen = chooseSize({ size: wanted.size, current, isResize: source.isResize }, sizes);
+    if (chosen === undefined) {
+      const path = 'ControlPlane.managed.size';
+      const reason = `Size "${wanted.size}" is no longer offered.`;
+      throw invalid([{ ...locate(path), path, code: 'TIER_RETIRED', reason, remedy: offerSizes(sizes) }]);
+    }
+    const resolved = { ...wanted, provider: await this.resolveProvider(wanted.provider), ...chosen };
     return {
       source,
-      digest,
+      // An edit of the size after a preview makes that preview stale.
+      digest: digest + (chosen.tier === undefined ? '' : JSON.stringify(sortKeys(chosen.tier))),
       warnings,
-      spec: await this.resolveProvider(spec),
-      locate: (path) => nearestPlace((at) => places.get(at), path),
+      spec: { ...spec, controlPlane: { ...spec.controlPlane, source: resolved } },
+      locate,
     };
+  }
+
+  private async currentSize(tenantId: string, name: string): Promise<ChosenSize | undefined> {
+    const cluster = await this.work.run(tenantId, (tx) => this.clusters.findOverview(tx, { name }));
+    const source = cluster?.spec.controlPlane.source;
+    return source?.kind === 'managed' ? source : undefined;
   }
 
   async checkCreate(tenantId: string, { spec, locate }: CompiledTemplate): Promise<TemplateVerdict> {
@@ -75,14 +106,13 @@ export class DomainTemplateCompiler extends TemplateCompiler {
   }
 
   /** Resolves a name from PROVIDER_ALIASES to its provider, so that the cluster survives a change of that setting. */
-  private async resolveProvider(spec: ClusterSpec): Promise<ClusterSpec> {
-    const { source } = spec.controlPlane;
-    if (source.kind !== 'managed') {
-      return spec;
-    }
-    const [, provider] = this.config.values.PROVIDER_ALIASES.find(([name]) => name === source.provider) ?? [];
-    return provider === undefined || (await this.providers.aliases()).includes(source.provider)
-      ? spec
-      : { ...spec, controlPlane: { ...spec.controlPlane, source: { ...source, provider } } };
+  private async resolveProvider(named: string): Promise<string> {
+    const [, provider] = this.config.values.PROVIDER_ALIASES.find(([name]) => name === named) ?? [];
+    return provider === undefined || (await this.providers.aliases()).includes(named) ? named : provider;
   }
 }
+
+const invalid = (violations: readonly Violation[]): DomainError =>
+  new DomainError('invalid', 'TEMPLATE_INVALID', 'the template was refused; nothing was changed', {
+    violations,
+  });

@@ -36,7 +36,7 @@ export const scaleCluster = declareRoute({
   path: 'tenants/{tenant}/clusters/{cluster}:scale',
   summary: "Changes a cluster's size tier or machine counts",
   description:
-    "Equivalent to syncing the cluster's template with these sizes; update your copy too. Unchanged sizes start no operation. Use dryRun to preview.",
+    "Equivalent to syncing the cluster's template with these sizes; update your copy too. Naming the current size applies the operator's latest definition of it. Unchanged sizes start no operation. Use dryRun to preview.",
   body: SizeBody,
 });
 

@@ -1,6 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import type { SizeTier } from '../../domain/tiers/size-tiers';
+import { SizeRepository } from '../sizes/size.repository';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
@@ -12,7 +14,11 @@ import { PreviewTemplate } from './queries/template.query';
 import { TemplateRunner } from './ports/template-runner';
 
 /** Edits a cluster spec. Throws DomainError if the change is not possible. */
-export type Revision = (spec: ClusterSpec) => ClusterSpec;
+export interface Revision {
+  (spec: ClusterSpec, sizes: readonly SizeTier[]): ClusterSpec;
+  /** The edit names a size explicitly; see `chooseSize`. */
+  readonly isResize?: boolean;
+}
 
 export interface RevisionTerms extends ChangeTerms {
   /** The token of the preview that the user confirmed, which limits the change to what was shown. */
@@ -26,6 +32,7 @@ export class StoredTemplate {
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly compiler: TemplateCompiler,
+    private readonly sizes: SizeRepository,
     private readonly runner: TemplateRunner,
     private readonly commands: CommandBus,
     private readonly queries: QueryBus,
@@ -57,7 +64,14 @@ export class StoredTemplate {
     const cluster = await this.work.run(tenantId, async (tx) =>
       existing(await this.clusters.find(tx, name), name),
     );
-    const { template, files } = await this.runner.run(tenantId, 'print', revise(cluster.spec));
-    return { cluster, source: { template, files, fileName: `template of ${name}` } };
+    const { template, files } = await this.runner.run(
+      tenantId,
+      'print',
+      revise(cluster.spec, await this.sizes.list()),
+    );
+    return {
+      cluster,
+      source: { template, files, fileName: `template of ${name}`, isResize: revise.isResize === true },
+    };
   }
 }

@@ -16,15 +16,17 @@ import {
   type ManagedOptions,
 } from '../../domain/template/convert/convert-to-managed';
 import { nearestPlace } from '../../domain/template/nearest-place';
-import { parseTemplate, type ParsedTemplate } from '../../domain/template/parse-template';
+import { parseTemplate, type ParsedTemplate, type TemplateInput } from '../../domain/template/parse-template';
 import { printTemplate } from '../../domain/template/print-template';
 import { withInvisible } from '../../domain/yaml/find-invisible';
 import type { Place, StoredCluster, TemplateReview, TemplateSource } from './ports/template-compiler';
 
-const parse = ({ template, ...rest }: TemplateSource): ParsedTemplate =>
+type SizedSource = TemplateSource & Pick<TemplateInput, 'sizes'>;
+
+const parse = ({ template, ...rest }: SizedSource): ParsedTemplate =>
   parseTemplate({ ...rest, text: template, mayExist: true });
 
-function compile(source: TemplateSource): Omit<ParsedTemplate, 'locate'> & { readonly digest: string } {
+function compile(source: SizedSource): Omit<ParsedTemplate, 'locate'> & { readonly digest: string } {
   const { spec, violations, warnings, places } = parse(source);
   const digest = createHash('sha256')
     .update(JSON.stringify([spec]))
@@ -49,7 +51,8 @@ async function review({ source, spec, catalogue, stored, withDiffs }: ReviewInpu
   } = stored ?? {};
   // Parse the template again only if an error needs a line number.
   let parsed: ParsedTemplate | undefined;
-  const locate = (path: string): Place | undefined => (parsed ??= parse(source)).locate(path);
+  const locate = (path: string): Place | undefined =>
+    (parsed ??= parse({ ...source, sizes: 'unknown' })).locate(path);
   const placed = (found: readonly Violation[]): Violation[] =>
     found.map((one) => ({ ...nearestPlace(locate, one.path), ...one }));
   const configs = checkResults(spec, {

@@ -52,7 +52,8 @@ function describeRoute(route: RouteDeclaration, schemas: SchemaRegistry, problem
       ? {}
       : {
           requestBody: {
-            required: true,
+            // A missing body is read as an empty one. Only a PUT, which replaces its object, should never omit it.
+            required: route.method === 'PUT' || !body.safeParse({}).success,
             content: { 'application/json': { schema: schemas.refer(body, 'input') } },
           },
         }),

@@ -87,6 +87,7 @@ export interface ClusterRow {
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
   readonly etcdUpkeep?: EtcdUpkeep;
+  readonly defragmentRequest?: Hold;
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;

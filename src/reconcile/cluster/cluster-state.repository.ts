@@ -38,6 +38,16 @@ import type { NodeTask } from '../../domain/planner/model/node-cleanup';
 import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 
 /** An event for the tenant's timeline. It must not name objects hidden from the tenant. */
+export interface RequestEnd {
+  /** The kind of the request's operation. */
+  readonly kind: 'remediate' | 'repair' | 'defragment';
+  /** The ID of the machine's mark. Absent for a defragmentation. */
+  readonly markedId?: string | undefined;
+  readonly message: string;
+  /** The error code; absent if the request succeeded. */
+  readonly code?: string;
+}
+
 export interface ClusterEvent {
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;
@@ -147,6 +157,7 @@ export abstract class ClusterStateRepository {
   abstract recordConfig(lease: Lease, machineId: string, configHash: string, at: Date): Promise<void>;
   abstract recordConfigState(lease: Lease, machineId: string, state: ConfigState): Promise<void>;
   abstract recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void>;
+  /** A requested round also clears the request. */
   abstract recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void>;
   abstract beginTeardown(lease: Lease, at: Date): Promise<void>;
   /** Records the machine chosen to bootstrap etcd, but only if the one recorded so far is still `insteadOf`. */
@@ -210,13 +221,8 @@ export abstract class ClusterStateRepository {
     set: MachineSetView,
     start: RemediationStart,
   ): Promise<void>;
-  /** Clears a user's request to replace a machine, and fails its operation with the message. */
-  abstract refuseReplacement(
-    lease: Lease,
-    cluster: ClusterRow,
-    markedId: string,
-    message: string,
-  ): Promise<void>;
+  /** Clears a user's request, and ends its operation. */
+  abstract endRequest(lease: Lease, cluster: ClusterRow, end: RequestEnd): Promise<void>;
   abstract endRemediation(
     lease: Lease,
     remediationId: string,

@@ -29,7 +29,7 @@ import {
 import { applyManifest, removeManifest } from './manifests/execute-manifest';
 import { recordBootstrapped, syncBootstrapManifests } from './manifests/execute-bootstrap-manifests';
 import { beginRestore, createSecrets, abandonRestore, endRestore, recover } from './backups/execute-restore';
-import { repairMachine } from './remediation/execute-repair';
+import { endRequest, repairMachine } from './remediation/execute-repair';
 import { rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
@@ -145,6 +145,8 @@ export async function executeStep(
       return store.checkPower(lease, step.requestId, now());
     case 'RepairMachine':
       return repairMachine(tools, step, rows, lease);
+    case 'EndRequest':
+      return endRequest(tools, step, rows, lease);
     case 'CancelRebuild':
       return store
         .withEvent(normal('RebuildCancelled', `${step.target} is running again; the cluster keeps its data`))

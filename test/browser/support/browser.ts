@@ -49,11 +49,13 @@ interface Finding {
   readonly nodes: readonly { readonly html: string; readonly failureSummary: string }[];
 }
 
-/** Lists the page's accessibility violations. */
-export async function barriers(page: Page): Promise<string[]> {
-  await page.evaluate(axe);
+/** Lists the page's accessibility violations, by default of all rules. */
+export async function barriers(page: Page, runOnly?: readonly string[]): Promise<string[]> {
+  if (await page.evaluate<boolean>(`typeof axe === 'undefined'`)) {
+    await page.evaluate(axe);
+  }
   const { violations } = await page.evaluate<{ violations: Finding[] }>(
-    `axe.run(document, { resultTypes: ['violations'] })`,
+    `axe.run(document, ${JSON.stringify({ resultTypes: ['violations'], runOnly })})`,
   );
   return violations
     .filter(({ impact }) => impact !== 'minor')

@@ -64,6 +64,10 @@ export class KubernetesParts {
     };
   }
 
+  restartKubelet(now: number): void {
+    this.kubeletSince = now;
+  }
+
   kubelet(now: number): { state: string; healthy: boolean; since: string } {
     const healthy = this.isReady('kubelet', now);
     return { state: healthy ? 'Running' : 'Preparing', healthy, since: `${this.kubeletSince}` };

@@ -2,12 +2,14 @@
 import type { ClusterSpec } from '../../../src/domain/cluster/cluster-spec';
 import { listMachineSets } from '../../../src/domain/cluster/list-machine-sets';
 import { listTenantPatches } from '../../../src/domain/cluster/list-tenant-patches';
+import type { RequestedRepair } from '../../../src/domain/machine/repair';
 import { PrismaClusterRepository } from '../../../src/infrastructure/prisma/clusters/prisma-cluster.repository';
 import { PrismaOperationRepository } from '../../../src/infrastructure/prisma/events/prisma-operation.repository';
 import { PrismaOutbox } from '../../../src/infrastructure/prisma/events/prisma-outbox';
 import { PrismaTenantUnitOfWork } from '../../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
 import { ClusterOperations } from '../../../src/modules/clusters/cluster-operations';
 import type { ClusterRow } from '../../../src/modules/clusters/cluster.repository';
+import { refuseRepair } from '../../../src/modules/clusters/evaluate-cluster-actions';
 import type { TenantTx } from '../../../src/modules/tenancy/tenant-unit-of-work';
 import { A_SPEC } from '../../support/a-cluster';
 import type { MemoryDatabase } from '../database/memory-database';
@@ -18,7 +20,8 @@ const WORKERS = { name: 'workers', role: 'worker', patches: [], labels: {}, anno
 export class Orders {
   private readonly work: PrismaTenantUnitOfWork;
   private readonly clusters = new PrismaClusterRepository();
-  private readonly operations = new ClusterOperations(new PrismaOperationRepository(), new PrismaOutbox());
+  private readonly running = new PrismaOperationRepository();
+  private readonly operations = new ClusterOperations(this.running, new PrismaOutbox());
 
   constructor(database: MemoryDatabase) {
     this.work = new PrismaTenantUnitOfWork(database.app);
@@ -108,6 +111,36 @@ export class Orders {
       if (machine !== undefined) {
         await this.clusters.mark(tx, machine, 'replace', { by: 'tenant', at: new Date(), reason: 'asked' });
         await this.operations.start(tx, cluster, 'remediate', 'tenant');
+      }
+    });
+  }
+
+  /** An operator's repair of a control-plane machine. `choose` picks it. */
+  repair(
+    tenant: Tenant,
+    name: string,
+    kind: RequestedRepair,
+    choose: <T>(all: readonly T[]) => T | undefined,
+  ): Promise<void> {
+    return this.on(tenant, name, async (tx, cluster) => {
+      const { items } = await this.clusters.listMachines(tx, cluster.id, { size: 50, after: undefined });
+      const machine = choose(items.filter((m) => m.managed && refuseRepair(m) === undefined));
+      if (
+        machine !== undefined &&
+        (await this.running.findUnfinished(tx, cluster.id, 'repair')) === undefined
+      ) {
+        await this.clusters.mark(tx, machine, kind, { by: 'operator', at: new Date(), reason: 'asked' });
+        await this.operations.start(tx, cluster, 'repair', 'operator');
+      }
+    });
+  }
+
+  defragment(tenant: Tenant, name: string): Promise<void> {
+    return this.on(tenant, name, async (tx, cluster) => {
+      if ((await this.running.findUnfinished(tx, cluster.id, 'defragment')) === undefined) {
+        const request = { by: 'operator', at: new Date().toISOString(), reason: 'asked' };
+        await this.clusters.requestDefragmentation(tx, cluster.id, request);
+        await this.operations.start(tx, cluster, 'defragment', 'operator');
       }
     });
   }

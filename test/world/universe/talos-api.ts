@@ -178,6 +178,7 @@ export class FakeTalosApi extends TalosMachines {
     await this.travel();
     const machine = this.world.center.byEndpoint(talosEndpoint);
     if (machine?.answersPlatform === true) {
+      machine.kubernetes.restartKubelet(this.world.clock.now);
       machine.startKubelet();
     }
   }

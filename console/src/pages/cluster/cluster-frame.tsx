@@ -1,18 +1,16 @@
 /** Shared layout of the cluster pages: name, status and tabs. */
 import { useQuery } from '@tanstack/react-query';
-import { Link, NavLink, Outlet, useParams } from 'react-router';
-import type { Cluster } from '../../api/clusters';
+import { Link, Outlet, useParams } from 'react-router';
 import { asProblem } from '../../api/problem';
 import { clusterQuery, type ClusterRef } from '../../api/cluster';
 import { Empty, Loading, Page } from '../../ui/page';
 import { Notice } from '../../ui/notice';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { CheckButton } from './cluster-check';
 import { Kubeconfig } from './kubeconfig';
 import { ResumeButton } from './pause';
-import classes from './cluster.module.css';
+import { Lead, Tabs } from './cluster-heading';
 import type { ClusterContext } from './cluster-context';
 
 const TABS = {
@@ -26,11 +24,6 @@ const TABS = {
   timeline: 'Timeline',
   settings: 'Settings',
 } as const;
-
-/** Scrolls the active tab into view on narrow screens. */
-function showCurrent(tabs: HTMLElement | null): void {
-  tabs?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-}
 
 export function ClusterFrame() {
   const { tenant = '', cluster = '' } = useParams();
@@ -67,13 +60,7 @@ export function ClusterFrame() {
       )}
       {context !== undefined && (
         <>
-          <nav aria-label={`Cluster ${cluster}`} className={classes.tabs} ref={showCurrent}>
-            {Object.entries(TABS).map(([path, label]) => (
-              <NavLink key={path} to={path} end={path === ''} relative="route">
-                {label}
-              </NavLink>
-            ))}
-          </nav>
+          <Tabs cluster={cluster} tabs={TABS} />
           <Outlet context={context} />
         </>
       )}
@@ -89,20 +76,5 @@ function Gone({ tenant, cluster }: ClusterRef) {
         If the cluster was deleted, you can restore its backups to a new cluster for 30 days.
       </Empty>
     </Page>
-  );
-}
-
-function Lead({ found }: { found: Cluster }) {
-  const { state, managed, size, talosVersion, kubernetesVersion, createdAt } = found;
-  return (
-    <span className={classes.lead}>
-      <State state={state} />
-      <span>{managed ? `Managed control plane, size ${size ?? ''}` : 'Self-hosted control plane'}</span>
-      <span>Talos {talosVersion}</span>
-      <span>Kubernetes {kubernetesVersion}</span>
-      <span>
-        <Age at={createdAt} /> old
-      </span>
-    </span>
   );
 }

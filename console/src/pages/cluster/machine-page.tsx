@@ -15,7 +15,8 @@ import { Age } from '../../ui/time';
 import { useCluster } from './cluster-context';
 import { Conditions } from './conditions';
 import { toneOfMachine } from './machine-tone';
-import { MachineMenu, MARKS } from './machines-page';
+import { MARKS } from './machine-marks';
+import { MachineMenu } from './machines-page';
 import classes from './cluster.module.css';
 
 export function MachinePage() {

@@ -3,5 +3,5 @@ import type { Tone } from '../../ui/state';
 
 const TROUBLED = ['Unreachable', 'Foreign', 'Lost', 'Failed'];
 
-export const toneOfMachine = ({ ready, state }: ClusterMachine): Tone =>
+export const toneOfMachine = ({ ready, state }: Pick<ClusterMachine, 'ready' | 'state'>): Tone =>
   TROUBLED.includes(state) ? 'bad' : ready && state === 'Running' ? 'ok' : 'busy';

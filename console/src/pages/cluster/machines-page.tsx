@@ -12,10 +12,11 @@ import { Listing } from '../../ui/listing';
 import { Empty, Section } from '../../ui/page';
 import { Note, PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { State, Tag } from '../../ui/state';
+import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { displayLabel } from '../../ui/format';
 import { useCluster } from './cluster-context';
+import { Marks } from './machine-marks';
 import { toneOfMachine } from './machine-tone';
 import { PoolActions } from './pool-actions';
 
@@ -41,13 +42,6 @@ const ACTS = {
   },
 } as const;
 type Act = keyof typeof ACTS;
-
-export const MARKS: Readonly<Record<string, string>> = {
-  lock: 'locked',
-  keep: 'protected',
-  replace: 'replacement pending',
-  end: 'removal forced',
-};
 
 export function MachinesPage() {
   return (
@@ -109,12 +103,7 @@ function Name({ machine: { name, marks, message } }: { machine: ClusterMachine }
   return (
     <>
       <Link to={name}>{name}</Link>
-      {marks.map(({ kind, reason, by }) => (
-        <span key={kind} title={`${reason} (${by})`}>
-          {' '}
-          <Tag tone="warn">{MARKS[kind] ?? kind}</Tag>
-        </span>
-      ))}
+      <Marks marks={marks} />
       {message !== '' && <Note>{message}</Note>}
     </>
   );

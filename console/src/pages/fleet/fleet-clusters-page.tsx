@@ -1,41 +1,53 @@
-import { Button, NativeSelect } from '@mantine/core';
+import { Button, Checkbox, NativeSelect } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { Fragment } from 'react';
 import { Link } from 'react-router';
 import { fleetClustersQuery, fleetQuery, type FleetCluster, type FleetListParams } from '../../api/fleet';
+import { ClusterLink } from '../../ui/cluster-link';
 import { DataTable, moreOf, type Column } from '../../ui/data-table';
 import { Empty, Loading, Page } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Search } from '../../ui/search';
 import { State, Tag } from '../../ui/state';
-import { Age } from '../../ui/time';
+import { Age, LastTime } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
 import { displayLabel } from '../../ui/format';
 import classes from './fleet.module.css';
 import { SIGNAL_NAMES, SIGNALS } from './signals';
 
-const FILTERS = ['search', 'state', 'waitsFor', 'signal', 'talosVersion', 'kubernetesVersion'] as const;
+const FILTERS = [
+  'needsAttention',
+  'search',
+  'state',
+  'waitsFor',
+  'signal',
+  'talosVersion',
+  'kubernetesVersion',
+] as const;
 
 const columns: readonly Column<FleetCluster>[] = [
   {
     title: 'Cluster',
-    width: '24%',
+    width: '22%',
     order: 'name',
-    cell: ({ tenant, name }) => (
-      <>
-        <Link to={`/platform/tenants/${tenant}`}>{tenant}</Link> / {name}
-      </>
-    ),
+    cell: ({ tenant, name }) => <ClusterLink tenant={tenant} cluster={name} />,
   },
   { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
   {
-    title: 'Waiting for',
+    title: 'Cause',
     room: 'some',
-    cell: ({ waitsFor, message }) =>
-      waitsFor !== null && (
-        <span title={message}>
-          {displayLabel(waitsFor)} <span className="q-dim">{message}</span>
-        </span>
-      ),
+    cell: ({ waitsFor, message, signals }) => (
+      <div className={classes.cause} title={message}>
+        {signals
+          .filter((signal) => SIGNALS[signal].tone !== 'idle')
+          .map((signal) => (
+            <Fragment key={signal}>
+              <Tag tone={SIGNALS[signal].tone}>{SIGNALS[signal].label}</Tag>{' '}
+            </Fragment>
+          ))}
+        {waitsFor !== null && (message || displayLabel(waitsFor))}
+      </div>
+    ),
   },
   {
     title: 'Since',
@@ -43,24 +55,14 @@ const columns: readonly Column<FleetCluster>[] = [
     order: 'waitsSince',
     cell: ({ waitsSince }) => waitsSince !== null && <Age at={waitsSince} />,
   },
-  {
-    title: 'Signals',
-    width: '190px',
-    room: 'much',
-    cell: ({ signals }) =>
-      signals.map((signal) => (
-        <Tag key={signal} tone={SIGNALS[signal].tone}>
-          {SIGNALS[signal].label}
-        </Tag>
-      )),
-  },
   { title: 'Talos', width: '84px', room: 'much', cell: ({ talosVersion }) => talosVersion },
   {
     title: 'Reconciled',
     width: '100px',
     order: 'passedAt',
     room: 'some',
-    cell: ({ passedAt }) => (passedAt === null ? 'never' : <Age at={passedAt} ago />),
+    cell: ({ passedAt, signals }) =>
+      signals.includes('in-pass') ? 'now' : signals.includes('due') ? 'queued' : <LastTime at={passedAt} />,
   },
 ];
 
@@ -112,6 +114,12 @@ export function FleetClustersPage() {
         )}
         {choice('Talos', 'talosVersion', shares(fleet?.clusters.talosVersions))}
         {choice('Kubernetes', 'kubernetesVersion', shares(fleet?.clusters.kubernetesVersions))}
+        <Checkbox
+          label="Needs attention"
+          iconColor="var(--mantine-primary-color-contrast)"
+          checked={url.needsAttention === 'true'}
+          onChange={({ target }) => setUrl({ needsAttention: target.checked ? 'true' : undefined })}
+        />
       </div>
       {found.error !== null && <ProblemNotice error={found.error} retry={found.refetch} />}
       {found.isPending && <Loading rows={8} />}

@@ -1,6 +1,7 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { fleetOperationsQuery, type FleetOperation } from '../../api/fleet';
+import { ClusterLink } from '../../ui/cluster-link';
 import { DataTable, moreOf, type Column } from '../../ui/data-table';
 import { Empty, Loading, Page } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
@@ -15,11 +16,8 @@ const columns: readonly Column<FleetOperation>[] = [
   {
     title: 'Cluster',
     width: '24%',
-    cell: ({ tenant, cluster }) => (
-      <>
-        <Link to={`/platform/tenants/${tenant}`}>{tenant}</Link> / {cluster}
-      </>
-    ),
+    cell: ({ tenant, cluster }) =>
+      cluster === null ? tenant : <ClusterLink tenant={tenant} cluster={cluster} />,
   },
   { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
   { title: 'Last message', room: 'some', cell: ({ message }) => message },

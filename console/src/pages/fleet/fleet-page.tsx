@@ -12,7 +12,9 @@ import { Glyph, ProviderHealth, type Tone } from '../../ui/state';
 import { Age, LastTime, formatDuration } from '../../ui/time';
 import { counted, grouped, nameOfOperation, displayLabel } from '../../ui/format';
 import list from '../../ui/list.module.css';
-import { SIGNAL_NAMES, SIGNALS } from './signals';
+import { SIGNAL_NAMES, SIGNALS, type Signal } from './signals';
+import { AttentionSection } from './attention-section';
+import classes from './fleet.module.css';
 import { BreakersSection } from './breakers-section';
 
 type Fleet = Schemas['Fleet'];
@@ -41,7 +43,15 @@ export function FleetPage() {
       {fleet !== undefined && (
         <>
           <HealthBar to={CLUSTERS} summary={fleet.clusters} />
-          <Signals fleet={fleet} />
+          <AttentionSection />
+          <div className={classes.signals}>
+            <Signals
+              title="Cluster health"
+              fleet={fleet}
+              names={SIGNAL_NAMES.filter((name) => !isOfQueue(name))}
+            />
+            <Signals title="Reconcile queue" fleet={fleet} names={SIGNAL_NAMES.filter(isOfQueue)} />
+          </div>
           <Waits waits={fleet.waits} />
           <Syncs syncs={fleet.syncs} />
           <Agents />
@@ -52,11 +62,13 @@ export function FleetPage() {
   );
 }
 
-function Signals({ fleet: { signals, at } }: { fleet: Fleet }) {
+const isOfQueue = (name: Signal): boolean => SIGNALS[name].tone === 'idle';
+
+function Signals({ title, fleet: { signals, at }, names }: { title: string; fleet: Fleet; names: Signal[] }) {
   return (
-    <Section title="Signals">
+    <Section title={title}>
       <ul className={list.list}>
-        {SIGNAL_NAMES.map((name) => {
+        {names.map((name) => {
           const { label, tone } = SIGNALS[name];
           const found = signals.find(({ value }) => value === name);
           const isLate = found !== undefined && Date.parse(at) - Date.parse(found.since) > LATE_MS;

@@ -14,6 +14,7 @@ import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
 import { ConfirmDialog } from '../../ui/confirm-dialog';
+import { ClusterLink } from '../../ui/cluster-link';
 import { DataTable, type Column } from '../../ui/data-table';
 import { Facts } from '../../ui/facts';
 import { HealthBar } from '../../ui/health-bar';
@@ -28,7 +29,14 @@ import { versionsOf } from './fleet-upgrades-page';
 type Cluster = Schemas['FleetUpgradeCluster'];
 
 const columns: readonly Column<Cluster>[] = [
-  { title: 'Cluster', width: '32%', cell: ({ name }) => name },
+  {
+    title: 'Cluster',
+    width: '32%',
+    cell: ({ name }) => {
+      const [tenant = '', cluster = ''] = name.split('/');
+      return <ClusterLink tenant={tenant} cluster={cluster} />;
+    },
+  },
   { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
   { title: 'Message', cell: ({ message }) => message },
   {

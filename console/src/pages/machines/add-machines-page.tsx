@@ -80,7 +80,7 @@ function JoinForm({ tenant }: { tenant: string }) {
   return create.data !== undefined ? (
     <BootOptions join={create.data} />
   ) : (
-    <Stack component="form" onSubmit={submit} align="flex-start">
+    <Stack component="form" onSubmit={submit} align="flex-start" p="md">
       <Group>
         <TextInput
           label="Initial labels"

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { fleetMetricsQuery } from '../../api/monitoring';
+import { planePath } from '../../ui/cluster-link';
 import { counted } from '../../ui/format';
 import { Listing } from '../../ui/listing';
 import { Empty, Page, Section } from '../../ui/page';
@@ -31,7 +32,7 @@ export function FleetMonitoringPage() {
               cells={{
                 Cluster: ({ tenant, cluster, size }) => (
                   <>
-                    {cluster}
+                    <Link to={`${planePath({ tenant, cluster })}/monitoring`}>{cluster}</Link>
                     <Note>
                       <Link to={`/platform/tenants/${tenant}`}>{tenant}</Link>, size {size}
                     </Note>

@@ -7,8 +7,8 @@ import { type ClusterMetrics, metricsQuery, type MetricsRange } from '../../api/
 import { Notice } from '../../ui/notice';
 import { Empty, Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { Tag } from '../../ui/state';
-import { formatDuration, Moment } from '../../ui/time';
+import { Glyph, Tag } from '../../ui/state';
+import { Age, formatDuration } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../cluster/cluster-context';
 import { Chart } from './chart';
@@ -48,7 +48,10 @@ export function MonitoringPage() {
         <Notice
           key={resource}
           tone="warn"
-          action={size !== null && <Link to="../config">Edit template</Link>}
+          action={
+            size !== null &&
+            context.found.allowedActions.includes('scale') && <Link to="../config">Edit template</Link>
+          }
         >
           {message}
         </Notice>
@@ -116,9 +119,14 @@ function Markers({ markers }: Pick<ClusterMetrics, 'markers'>) {
       <ul className={list.list}>
         {markers.map(({ at, kind, message }) => (
           <li key={at + message}>
-            <Tag tone={markerTone(kind)}>{kind}</Tag>
-            <div className={list.description}>{message}</div>
-            <Moment at={at} />
+            <Glyph tone={markerTone(kind)} />
+            <div className={list.description}>
+              <Tag tone={markerTone(kind)}>{kind}</Tag>
+              {message}
+            </div>
+            <span className="q-dim">
+              <Age at={at} ago />
+            </span>
           </li>
         ))}
       </ul>

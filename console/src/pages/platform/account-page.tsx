@@ -2,7 +2,7 @@
 import { Button, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState, type SyntheticEvent } from 'react';
-import { Link, useParams } from 'react-router';
+import { Link, useParams, useSearchParams } from 'react-router';
 import { useTenantMutation } from '../../api/mutation';
 import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
@@ -55,7 +55,7 @@ export function AccountPage() {
 function OpenSession({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant)('support-session', 'open');
   const [reason, setReason] = useState('');
-  const [clusters, setClusters] = useState('');
+  const [clusters, setClusters] = useState(useSearchParams()[0].get('cluster') ?? '');
   const open = useTenantMutation(tenant, () =>
     unwrap(
       api.POST(SESSIONS, {

@@ -1,17 +1,19 @@
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { Button } from '@mantine/core';
+import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
+import { Link } from 'react-router';
 import { useTenantMutation } from '../../api/mutation';
 import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, stuckQuery } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
 import { ConfirmDialog } from '../../ui/confirm-dialog';
-import { Consequences } from '../../ui/consequences';
+import { ClusterLink, planePath, supportPath } from '../../ui/cluster-link';
+import { DRY_RUN, DryRun } from '../../ui/dry-run';
 import { Command } from '../../ui/copy';
 import { Listing } from '../../ui/listing';
-import { Empty, Loading, Page, Section } from '../../ui/page';
+import { Empty, Page, Section } from '../../ui/page';
 import { Note, PlainTable } from '../../ui/plain-table';
-import { ProblemNotice } from '../../ui/problem-notice';
 import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { displayLabel } from '../../ui/format';
@@ -48,7 +50,7 @@ export function StuckPage() {
                   </>
                 ),
                 Cluster: ({ tenant, cluster }) =>
-                  tenant === null ? 'no tenant' : `${tenant} / ${cluster ?? ''}`,
+                  tenant === null ? 'no tenant' : <ClusterLink tenant={tenant} cluster={cluster ?? ''} />,
                 'Waiting for': ({ waitsFor, message }) => (
                   <>
                     <Tag tone="warn">{displayLabel(waitsFor)}</Tag>
@@ -59,7 +61,7 @@ export function StuckPage() {
                 'Suggested action': ({ action }) => action,
               }}
               actions={(row) =>
-                row.forceable && (
+                row.forceable && row.managed ? (
                   <ActionButton
                     size="xs"
                     variant="default"
@@ -68,6 +70,8 @@ export function StuckPage() {
                   >
                     Force removal…
                   </ActionButton>
+                ) : (
+                  <NextStep row={row} />
                 )
               }
             />
@@ -79,26 +83,28 @@ export function StuckPage() {
   );
 }
 
+/** Links to the page on which an operator can act. Anything of the tenant's own needs a support session. */
+function NextStep({ row: { tenant, cluster, managed, waitsFor } }: { row: Stuck }) {
+  const ref = { tenant: tenant ?? '', cluster: cluster ?? '' };
+  const [label, to] =
+    tenant === null
+      ? ['View providers', '/platform/providers']
+      : managed
+        ? [waitsFor === 'Resume' ? 'Review and resume' : 'Open control plane', planePath(ref)]
+        : ['Open support session', supportPath(ref)];
+  return (
+    <Button component={Link} to={to} size="xs" variant="default">
+      {label}
+    </Button>
+  );
+}
+
 function ForceEnd({ row, close }: { row: Stuck; close: () => void }) {
   const { tenant, cluster, name: machine } = row;
   const path = { tenant: tenant ?? '', cluster: cluster ?? '', machine };
   const end = useTenantMutation(PLATFORM, (reason: string) =>
     unwrap(api.POST(FORCE_END, { params: { path }, body: { reason } })),
   );
-  const preview = useQuery({
-    queryKey: [PLATFORM, 'Stuck', 'preview', path],
-    // The API requires a reason, even for a dry run.
-    queryFn: ({ signal }) =>
-      unwrap(
-        api.POST(FORCE_END, {
-          params: { path, query: { dryRun: 'true' } },
-          body: { reason: 'dry run' },
-          signal,
-        }),
-      ),
-    gcTime: 0,
-    retry: false,
-  });
   return (
     <ConfirmDialog
       title={`Force removal of ${machine}`}
@@ -109,11 +115,11 @@ function ForceEnd({ row, close }: { row: Stuck; close: () => void }) {
       act={end.mutateAsync}
       close={close}
     >
-      {preview.isPending && <Loading rows={2} />}
-      {preview.error !== null && <ProblemNotice error={preview.error} />}
-      {preview.data !== undefined && 'consequences' in preview.data && (
-        <Consequences consequences={preview.data.consequences} />
-      )}
+      <DryRun
+        run={() =>
+          unwrap(api.POST(FORCE_END, { params: { path, query: DRY_RUN.query }, body: DRY_RUN.body }))
+        }
+      />
       <Command>{`quorate cluster force-delete-machine ${cluster} ${machine} --tenant ${tenant} --reason WHY`}</Command>
     </ConfirmDialog>
   );

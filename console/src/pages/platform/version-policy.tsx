@@ -48,7 +48,7 @@ export function VersionPolicy() {
 
 /** Empty policy fields use the defaults. */
 function ChangePolicy({ policy: current, close }: { policy: Policy; close: () => void }) {
-  const [{ policy, version }] = useState(current);
+  const [{ policy, effective, version }] = useState(current);
   const [rules, setRules] = useState<Rules>(policy);
   const [only, setOnly] = useState(policy.talosVersions?.join(', ') ?? '');
   const put = useTenantMutation(PLATFORM, () => {
@@ -61,6 +61,9 @@ function ChangePolicy({ policy: current, close }: { policy: Policy; close: () =>
       }),
     );
   });
+  // The effective value is the default only while the policy leaves the field out.
+  const defaultOf = (field: 'managedMinimum' | 'generalMinimum' | 'supportGraceDays'): string =>
+    policy[field] === undefined ? `Default: ${effective[field]}` : 'Default';
   const set = <F extends keyof Rules>(field: F, value: Rules[F] | undefined): void => {
     const { [field]: _, ...others } = rules;
     setRules(value === undefined ? others : { ...others, [field]: value });
@@ -82,13 +85,13 @@ function ChangePolicy({ policy: current, close }: { policy: Policy; close: () =>
       </p>
       <TextInput
         label="Minimum Talos (managed)"
-        placeholder="1.13.0"
+        placeholder={defaultOf('managedMinimum')}
         value={rules.managedMinimum ?? ''}
         onChange={({ currentTarget: { value } }) => set('managedMinimum', value || undefined)}
       />
       <TextInput
         label="Minimum Talos (self-hosted)"
-        placeholder="1.12.0"
+        placeholder={defaultOf('generalMinimum')}
         value={rules.generalMinimum ?? ''}
         onChange={({ currentTarget: { value } }) => set('generalMinimum', value || undefined)}
       />
@@ -108,6 +111,7 @@ function ChangePolicy({ policy: current, close }: { policy: Policy; close: () =>
         label="Grace period (days)"
         description="Counted from the next minor release."
         inputMode="numeric"
+        placeholder={defaultOf('supportGraceDays')}
         value={rules.supportGraceDays ?? ''}
         onChange={({ currentTarget: { value } }) => {
           const digits = value.replaceAll(/\D/g, '');

@@ -1,4 +1,4 @@
-import { TextInput } from '@mantine/core';
+import { Button, NativeSelect, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useTenantMutation } from '../../api/mutation';
@@ -7,9 +7,10 @@ import { useRefusals } from '../../api/permissions';
 import { PLATFORM, releasesQuery } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
 import { ConfirmDialog } from '../../ui/confirm-dialog';
+import { counted } from '../../ui/format';
 import { Listing } from '../../ui/listing';
 import { Empty, Page, Section } from '../../ui/page';
-import { PlainTable } from '../../ui/plain-table';
+import { Note, PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
@@ -18,24 +19,16 @@ import { VersionPolicy } from './version-policy';
 
 type Release = Schemas['TalosRelease'];
 
+const minorOf = ({ version }: Release): string => version.split('.', 2).join('.');
+
 export function VersionsPage() {
   const releases = useQuery(releasesQuery);
-  const refusals = useRefusals(PLATFORM);
-  const [chosen, setChosen] = useState<Release>();
-  const restore = useTenantMutation(PLATFORM, (version: string) =>
-    unwrap(api.POST('/api/v1/releases/{version}:restore', { params: { path: { version } } })),
-  );
+  const [shown, setShown] = useState<string>();
   return (
     <Page title="Versions" lead="Versions that tenants can install or upgrade to">
-      {restore.error !== null && <ProblemNotice error={restore.error} />}
       <VersionPolicy />
-      <p className="q-dim">
-        Community support for a Talos minor version ends when the next one is released. The starter templates
-        stay on Talos 1.13, the newest minor version that Quorate has run on real machines. The version policy
-        decides whether a version past its support gets a warning or is refused.
-      </p>
       <Section
-        title="Talos releases"
+        title="Talos and Kubernetes"
         aside={
           releases.data?.refreshedAt && (
             <span className="q-dim">
@@ -45,48 +38,121 @@ export function VersionsPage() {
         }
       >
         <Listing query={releases} empty={<Empty title="No releases found" />}>
-          {(rows) => (
-            <PlainTable
-              rows={rows}
-              idOf={({ version }) => version}
-              cells={{
-                Talos: ({ version }) => <span className={classes.whole}>{version}</span>,
-                Kubernetes: ({ kubernetes }) =>
-                  kubernetes === null ? 'unknown' : `${kubernetes.min}\u00a0to\u00a0${kubernetes.max}`,
-                Support: ({ supportEndedOn }) => (
-                  <span className={classes.whole}>
-                    {supportEndedOn === null ? 'yes' : `ended ${supportEndedOn}`}
-                  </span>
-                ),
-                Notes: ({ withdrawn, caution }) => (
-                  <>
-                    {withdrawn !== null && (
-                      <>
-                        <Tag tone="bad">withdrawn</Tag> {withdrawn.reason}; use {withdrawn.use}
-                      </>
-                    )}{' '}
-                    {caution}
-                  </>
-                ),
-              }}
-              actions={(release) => (
-                <ActionButton
-                  size="xs"
-                  variant="subtle"
-                  refused={refusals('release', release.withdrawn === null ? 'withdraw' : 'restore')}
-                  onClick={() =>
-                    release.withdrawn === null ? setChosen(release) : restore.mutate(release.version)
-                  }
-                >
-                  {release.withdrawn === null ? 'Withdraw…' : 'Restore'}
-                </ActionButton>
-              )}
-            />
-          )}
+          {(rows) => <Minors releases={rows} show={setShown} />}
         </Listing>
       </Section>
-      {chosen !== undefined && <Withdraw release={chosen} close={() => setChosen(undefined)} />}
+      <p className="q-dim">
+        Community support for a Talos minor version ends when the next one is released. Its releases still
+        work, and the version policy decides whether tenants get a warning or a refusal. The starter templates
+        use the newest minor version that Quorate has been tested with on real machines, even if its community
+        support has ended.
+      </p>
+      {releases.data !== undefined && <Patches all={releases.data.items} minor={shown} show={setShown} />}
     </Page>
+  );
+}
+
+const range = (min: string, max: string) => <span className={classes.whole}>{`${min}–${max}`}</span>;
+
+function Minors({ releases, show }: { releases: readonly Release[]; show: (minor: string) => void }) {
+  const rows = [...Map.groupBy(releases, minorOf)].flatMap(([minor, all]) => {
+    const newest = all.find(({ withdrawn }) => withdrawn === null) ?? all[0];
+    return newest === undefined ? [] : { ...newest, minor, count: all.length };
+  });
+  return (
+    <PlainTable
+      rows={rows}
+      idOf={({ minor }) => minor}
+      cells={{
+        Talos: ({ minor }) => minor,
+        Newest: ({ version }) => <span className={classes.whole}>{version}</span>,
+        Kubernetes: ({ kubernetes }) =>
+          kubernetes === null ? 'unknown' : range(kubernetes.min, kubernetes.max),
+        'Kubernetes (managed)': ({ kubernetes }) =>
+          kubernetes === null ? 'unknown' : range(kubernetes.managedMin, kubernetes.max),
+        'Community support': ({ supportEndedOn }) => (
+          <span className={classes.whole}>
+            {supportEndedOn === null ? 'current' : `ended ${supportEndedOn}`}
+          </span>
+        ),
+      }}
+      actions={({ minor, count }) => (
+        <Button component="a" href="#releases" size="xs" variant="subtle" onClick={() => show(minor)}>
+          {counted(count, 'release')}
+          <span className="q-hidden"> of Talos {minor}</span>
+        </Button>
+      )}
+    />
+  );
+}
+
+interface PatchesProps {
+  readonly all: readonly Release[];
+  /** Defaults to the newest. */
+  readonly minor: string | undefined;
+  readonly show: (minor: string) => void;
+}
+
+function Patches({ all, minor, show }: PatchesProps) {
+  const minors = [...new Set(all.map(minorOf))];
+  const shown = minor ?? minors[0];
+  const refusals = useRefusals(PLATFORM);
+  const [chosen, setChosen] = useState<Release>();
+  const restore = useTenantMutation(PLATFORM, (version: string) =>
+    unwrap(api.POST('/api/v1/releases/{version}:restore', { params: { path: { version } } })),
+  );
+  return (
+    <Section
+      title="Talos releases"
+      aside={
+        <NativeSelect
+          id="releases"
+          aria-label="Talos minor version"
+          size="xs"
+          data={minors}
+          value={shown ?? ''}
+          onChange={({ target }) => show(target.value)}
+        />
+      }
+    >
+      {restore.error !== null && <ProblemNotice error={restore.error} />}
+      <PlainTable
+        rows={all.filter((release) => minorOf(release) === shown)}
+        idOf={({ version }) => version}
+        cells={{
+          Release: ({ version, withdrawn, caution }) => (
+            <>
+              {version}{' '}
+              {withdrawn !== null && (
+                <Tag tone="bad">{withdrawn.upstream ? 'withdrawn upstream' : 'withdrawn'}</Tag>
+              )}
+              {withdrawn !== null && (
+                <Note>
+                  {withdrawn.reason}; use {withdrawn.use}
+                </Note>
+              )}
+              {caution !== null && <Note>{caution}</Note>}
+            </>
+          ),
+          Released: ({ releasedOn }) => <span className={classes.whole}>{releasedOn ?? 'unknown'}</span>,
+        }}
+        actions={(release) =>
+          release.withdrawn?.upstream !== true && (
+            <ActionButton
+              size="xs"
+              variant="subtle"
+              refused={refusals('release', release.withdrawn === null ? 'withdraw' : 'restore')}
+              onClick={() =>
+                release.withdrawn === null ? setChosen(release) : restore.mutate(release.version)
+              }
+            >
+              {release.withdrawn === null ? 'Withdraw…' : 'Restore'}
+            </ActionButton>
+          )
+        }
+      />
+      {chosen !== undefined && <Withdraw release={chosen} close={() => setChosen(undefined)} />}
+    </Section>
   );
 }
 

@@ -131,9 +131,10 @@ function Sizes({
   return (
     <Radio.Group label="Managed control plane size" value={value} onChange={choose} error={error}>
       <div className={classes.sizes}>
-        {sizes.map(({ name, machines, cpus, memoryBytes }) => (
+        {sizes.map(({ name, machines, cpus, memoryBytes, description }) => (
           <Radio.Card key={name} value={name} className={classes.size}>
             <strong>{name}</strong>
+            {description !== '' && <span>{description}</span>}
             <span>{counted(machines, 'machine')}</span>
             <span className="q-dim">
               {cpus} CPU, {bytes(memoryBytes)} each

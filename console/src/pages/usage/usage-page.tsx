@@ -1,8 +1,9 @@
 import { Button, NativeSelect } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { useParams } from 'react-router';
+import { Link, useParams } from 'react-router';
 import { usageQuery } from '../../api/monitoring';
 import { PLATFORM } from '../../api/platform';
+import { planePath } from '../../ui/cluster-link';
 import { Listing } from '../../ui/listing';
 import { Empty, Page, Section } from '../../ui/page';
 import { PlainTable } from '../../ui/plain-table';
@@ -67,9 +68,22 @@ export function UsagePage() {
               rows={rows}
               idOf={({ clusterId, tier }) => clusterId + tier}
               cells={{
-                Cluster: ({ cluster, deleted }) => (
+                Cluster: ({ tenant: owner, cluster, deleted }) => (
                   <>
-                    {cluster} {deleted && <Tag>Deleted</Tag>}
+                    {deleted ? (
+                      cluster
+                    ) : (
+                      <Link
+                        to={
+                          tenant === PLATFORM
+                            ? planePath({ tenant: owner, cluster })
+                            : `/t/${tenant}/clusters/${cluster}`
+                        }
+                      >
+                        {cluster}
+                      </Link>
+                    )}{' '}
+                    {deleted && <Tag>Deleted</Tag>}
                   </>
                 ),
                 ...ofTenant,

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import type { Backup, BackupDownload, Cluster, Operation } from '../../api/api-types';
+import type { Backup, BackupDownload, Caller, Cluster, ControlPlane, Operation } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { follow } from '../../operation/follow';
 import { printForPrograms, printOne } from '../../output/print-result';
@@ -11,7 +11,7 @@ import { showList, type WatchFlags } from '../../watch/show';
 import { clusterPath } from '../clusters/cluster-path';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { saveDownload } from './save-download';
-import { durationFlag, openSession, type SessionFlags } from '../session';
+import { durationFlag, openSession, type Session, type SessionFlags } from '../session';
 
 export async function list(
   terminal: Terminal,
@@ -27,23 +27,28 @@ export async function list(
 export async function create(
   terminal: Terminal,
   cluster: string,
-  flags: SessionFlags & WaitFlags,
+  { reason, ...flags }: SessionFlags & WaitFlags & { readonly reason?: string },
 ): Promise<void> {
   const timeoutMs = durationFlag('--timeout', flags.timeout);
   const session = await openSession(terminal, flags);
   const { api, format, now } = session;
-  const asked = await api.post<{ askedAt: string }>(clusterPath(session, cluster, ':back-up'), {});
+  const asked = await api.post<{ askedAt: string }>(clusterPath(session, cluster, ':back-up'), { reason });
   if (flags.wait !== true) {
     terminal.err(`Backup requested. Next: quorate backup list --cluster ${cluster}\n`);
     return printForPrograms(terminal, format, asked);
   }
+  // An operator always gives a reason.
+  const isOperator = reason !== undefined && (await api.get<Caller>('whoami')).role.startsWith('platform-');
   let failure: string | undefined;
   const read = async (): Promise<Backup | undefined> => {
-    const [newest] = await api.list<Backup>(api.inTenant('backups'), { cluster }, 1);
+    const {
+      backups: [newest],
+      found,
+    } = await readBackupState(session, cluster, isOperator);
     if (newest !== undefined && newest.takenAt >= asked.askedAt) {
       return newest;
     }
-    const last = backupStateOf(await api.get<Cluster>(clusterPath(session, cluster)))?.lastFailure;
+    const last = backupStateOf(found)?.lastFailure;
     if (last && last.at >= asked.askedAt && last.message !== failure) {
       failure = last.message;
       terminal.err(`The backup failed and will be retried: ${failure}\n`);
@@ -69,6 +74,21 @@ export async function create(
   if (taken !== undefined) {
     await printOne(terminal, format, taken, backupShape(now));
   }
+}
+
+/** Platform operators may not list a tenant's backups, so they read those of the managed control plane. */
+async function readBackupState(
+  session: Session,
+  cluster: string,
+  isOperator: boolean,
+): Promise<{ readonly backups: readonly Backup[]; readonly found: Cluster }> {
+  const { api } = session;
+  if (isOperator) {
+    const plane = await api.get<ControlPlane>(clusterPath(session, cluster, '/control-plane'));
+    return { backups: plane.backups, found: plane.cluster };
+  }
+  const backups = await api.list<Backup>(api.inTenant('backups'), { cluster }, 1);
+  return { backups, found: await api.get<Cluster>(clusterPath(session, cluster)) };
 }
 
 export async function restore(

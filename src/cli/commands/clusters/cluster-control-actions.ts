@@ -40,6 +40,19 @@ export async function resume(
   await printOne(terminal, session.format, cluster, shape, () => `${name}: resumed\n`);
 }
 
+export async function defragment(
+  terminal: Terminal,
+  name: string,
+  { reason, dryRun, ...flags }: ReasonFlags & DryRunFlags & WaitFlags,
+): Promise<void> {
+  durationFlag('--timeout', flags.timeout);
+  const session = await openSession(terminal, { ...flags, asOperator: true });
+  const path = clusterPath(session, name, ':defragment');
+  return dryRun === true
+    ? showDryRun(session, path, { reason })
+    : finishOperation(session, await session.api.post<Operation>(path, { reason }), flags);
+}
+
 export async function setProtection(
   terminal: Terminal,
   name: string,

@@ -62,7 +62,7 @@ export function upgradeRunText(run: UpgradeRun, now: number): string {
   return `${lines.join('\n')}\n`;
 }
 
-function backupLines(cluster: Cluster, now: number): string[] {
+export function backupLines(cluster: Cluster, now: number): string[] {
   const backup = backupStateOf(cluster);
   if (backup === undefined || (backup.newestAt === null && backup.intervalSeconds === 0)) {
     return [];
@@ -104,7 +104,7 @@ function arithmetic(values: Readonly<Record<string, unknown>> | undefined): stri
   return words.length === 0 ? '' : `  ${words.join(', ')}`;
 }
 
-function section(title: string, lines: readonly string[]): string[] {
+export function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
 }
 

@@ -106,6 +106,7 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
 
 interface ClusterFlags extends SessionFlags {
   readonly signal?: string;
+  readonly needsAttention?: boolean;
   readonly state?: string;
   readonly waitsFor?: string;
   readonly search?: string;
@@ -116,7 +117,14 @@ export async function clusters(terminal: Terminal, flags: ClusterFlags): Promise
   const { state, waitsFor, search, order } = flags;
   const signal = [...SIGNAL_NAMES].find(([, name]) => name === flags.signal)?.[0] ?? flags.signal;
   const { api, format, now } = await openSession(terminal, flags);
-  const found = await api.list<FleetCluster>('fleet/clusters', { signal, state, waitsFor, search, order });
+  const found = await api.list<FleetCluster>('fleet/clusters', {
+    signal,
+    state,
+    waitsFor,
+    search,
+    order,
+    needsAttention: flags.needsAttention === true ? 'true' : undefined,
+  });
   await printList(terminal, format, found, clusterShape(now));
 }
 

@@ -40,7 +40,7 @@ export async function listClasses(terminal: Terminal, flags: SessionFlags): Prom
   await printList(terminal, format, found, { ...machineClassShape(now), none });
 }
 
-function numberFlag(flag: string, text: string): number {
+export function numberFlag(flag: string, text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) {
     throw usageError(`${flag} ${text} is not a positive integer`);

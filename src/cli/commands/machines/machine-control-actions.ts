@@ -29,14 +29,16 @@ export async function mark(
   await printOne(terminal, session.format, marked, clusterMachineShape(session.now));
 }
 
-export async function remediate(
+/** Requests a replacement or a repair, which the planner then checks and runs. */
+export async function request(
   terminal: Terminal,
   [cluster, machine]: readonly [string, string],
+  verb: 'remediate' | 'restart-kubelet' | 'reboot' | 'power-cycle',
   { reason, dryRun, ...flags }: DryRunFlags & WaitFlags & { readonly reason: string },
 ): Promise<void> {
   durationFlag('--timeout', flags.timeout);
   const session = await openSession(terminal, flags);
-  const path = clusterPath(session, cluster, verbPath(machine, 'remediate'));
+  const path = clusterPath(session, cluster, verbPath(machine, verb));
   return dryRun === true
     ? showDryRun(session, path, { reason })
     : finishOperation(session, await session.api.post<Operation>(path, { reason }), flags);

@@ -134,7 +134,7 @@ function optionsText(options: Options): string {
     'Sizes',
     ...options.sizes.map(
       (s) =>
-        `  ${s.name}: ${s.machines} x ${s.cpus} CPU, ${bytes(s.memoryBytes)} memory, ${bytes(s.diskBytes)} disk`,
+        `  ${s.name}: ${s.machines} x ${s.cpus} CPU, ${bytes(s.memoryBytes)} memory, ${bytes(s.diskBytes)} disk${s.description ? `. ${s.description}` : ''}`,
     ),
     'Talos versions',
     ...talosLines(options),

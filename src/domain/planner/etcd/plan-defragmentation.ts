@@ -6,6 +6,7 @@ import { type Decision, NOTHING } from '../model/cluster-plan';
 import { type ClusterSnapshot, isInService } from '../model/cluster-snapshot';
 import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
 import { type ServingMember, servingMembers } from '../observe/observe-etcd-space';
+import { planRequestedDefragmentation } from './plan-requested-defragmentation';
 import { ageMs, awaitResult, beginRound, defragment, endRound, nextMember, openRound } from './upkeep-round';
 
 const MIN_FREE_BYTES = 100 * 2 ** 20;
@@ -17,6 +18,10 @@ const BECAUSE = 'much of the etcd database is unused space';
 
 export function planDefragmentation(snapshot: ClusterSnapshot): Decision {
   const { cluster, now } = snapshot;
+  const requested = planRequestedDefragmentation(snapshot);
+  if (requested !== undefined) {
+    return requested;
+  }
   if (!cluster.managed || !isInService(snapshot)) {
     return NOTHING;
   }

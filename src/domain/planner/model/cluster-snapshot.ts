@@ -6,7 +6,7 @@ import type { ComponentVersions, KubernetesComponent } from '../../kubernetes/co
 import type { ConfigChange } from '../../machine/config-change';
 import type { MachineFacts } from '../../machine/machine-facts';
 import type { Presence } from '../../machine/machine-presence';
-import type { Repair } from '../../machine/repair';
+import type { Repair, RepairRequest } from '../../machine/repair';
 import type { ProviderHealth } from '../../provider/evaluate-heartbeat';
 import type { Hold } from '../../shared/hold';
 import type { MachineShape } from '../../tiers/size-tiers';
@@ -59,6 +59,7 @@ export interface ClusterView {
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
   readonly etcdUpkeep?: EtcdUpkeep;
+  readonly defragmentRequest?: Hold;
   /** Set after a platform restore. No steps run on the cluster until an operator releases it. */
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
@@ -244,6 +245,8 @@ export interface MachineView extends Presence {
   /** A user excluded the machine from automatic replacement. */
   readonly kept?: Hold;
   readonly replacementAsked?: Hold;
+  /** An operator's request to repair the machine. It stays until its outcome is known. */
+  readonly repairAsked?: RepairRequest;
   readonly upgrade?: SentUpgrade;
   readonly kubernetes: MachineKubernetes;
   readonly firstSeenAt: Date;

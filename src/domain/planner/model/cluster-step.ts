@@ -1,6 +1,6 @@
 /** The steps that a reconcile can run on a cluster. Each is idempotent and planned from observation, so a crash is safe. */
 import type { KubernetesComponent } from '../../kubernetes/components';
-import type { RepairAction } from '../../machine/repair';
+import type { Repair } from '../../machine/repair';
 import type { MachineShape } from '../../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { ComponentFailure } from './cluster-snapshot';
@@ -87,7 +87,17 @@ export type ClusterStep =
   | Of<'DisarmEtcdAlarm', { readonly machineId: string }>
   | Of<'EndEtcdUpkeep', { readonly outcome: NonNullable<EtcdUpkeep['outcome']> }>
   | Of<'CheckPower', { readonly requestId: string }>
-  | Of<'RepairMachine', { readonly machineId: string; readonly action: RepairAction } & WithoutBackup>
+  | Of<'RepairMachine', { readonly machineId: string } & Omit<Repair, 'at'> & WithoutBackup>
+  /** Ends an operator's request for a repair or a defragmentation, and its operation. */
+  | Of<
+      'EndRequest',
+      {
+        readonly kind: 'repair' | 'defragment';
+        readonly outcome: 'Succeeded' | 'Refused' | 'Failed';
+        /** The ID of the machine's mark. Absent for a defragmentation. */
+        readonly markedId?: string;
+      }
+    >
   /** Cancels a cluster's automatic rebuild, because the lost machine returned before it was destroyed. */
   | Of<'CancelRebuild'>
   /** Marks an unhealthy machine for removal and requests a replacement, in one transaction. */
@@ -259,6 +269,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   CancelRebuild: 10 * SECOND,
   Remediate: 10 * SECOND,
   RefuseReplacement: 10 * SECOND,
+  EndRequest: 10 * SECOND,
   EndRemediation: 10 * SECOND,
   DrainNode: 30 * SECOND,
   GiveUpDrain: 10 * SECOND,

@@ -1,6 +1,6 @@
 /** The latest round of etcd maintenance. */
 export interface EtcdUpkeep {
-  readonly cause: 'no-space' | 'fragmentation';
+  readonly cause: 'no-space' | 'fragmentation' | 'request';
   readonly startedAt: Date;
   /** When the latest etcd maintenance action ran. Earlier probes do not show its result. */
   readonly updatedAt: Date;

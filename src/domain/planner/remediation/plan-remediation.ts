@@ -3,8 +3,10 @@
  * replacements are retried a few times with backoff, and then need manual action.
  */
 import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
+import { mayRemove } from '../../quorum/check-membership-change';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { oncePer } from '../../shared/once-per';
+import { awaitsProbes, describeQuorum, type Objection } from '../disruption/operator-requests';
 import type { Decision } from '../model/cluster-plan';
 import type {
   ClusterSnapshot,
@@ -15,6 +17,7 @@ import type {
 import { step, type ClusterStep } from '../model/cluster-step';
 import { memberOf } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
+import { planRequestedRepair } from './plan-requested-repair';
 import { planRepair, restartingMachine } from './plan-repair';
 import {
   isOnlyMember,
@@ -27,19 +30,20 @@ import {
 import { healthProblems, type HealthProblem } from '../observe/unhealthy-machines';
 import { rebuildSource } from '../observe/observe-backups';
 
-/** How long a user's request to replace a machine waits for probes that are recent enough to check it. */
-const ANSWER_LIMIT_MS = 60_000;
-
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
   const membership = observeMembership(snapshot);
   const followUps = snapshot.remediations.flatMap((r) => planRemediationEnd(snapshot, r));
   const parts = snapshot.sets.map((set) => ofSet(snapshot, set, membership));
   const restarting = restartingMachine(snapshot);
+  const requested = planRequestedRepair(snapshot);
+  const automatic = parts
+    .flatMap((p) => p.steps)
+    .filter(({ disruptive }) => !disruptive || restarting === undefined);
   return {
     ...(restarting && { inFlight: `${restarting.hostname} is being restarted` }),
-    followUps: [...followUps, ...parts.flatMap((p) => p.followUps ?? [])],
-    steps: parts.flatMap((p) => p.steps).filter(({ disruptive }) => !disruptive || restarting === undefined),
-    waiting: parts.flatMap((p) => p.waiting),
+    followUps: [...followUps, ...[requested, ...parts].flatMap((p) => p.followUps ?? [])],
+    steps: [...requested.steps, ...automatic],
+    waiting: [requested, ...parts].flatMap((p) => p.waiting),
     refused: parts.flatMap((p) => p.refused ?? []),
   };
 });
@@ -60,12 +64,9 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
         ? `${a.message}; the machine will be replaced unless it recovers`
         : a.message,
     }));
-  // A control-plane machine that is not an etcd voter does not count as unhealthy here: it does not affect quorum.
-  const counted = overdue.filter(
-    (a) => !a.isTenantControlled && (set.role === 'worker' || hasVote(membership, a)),
-  );
+  const unhealthy = countUnhealthy(set, membership, problems);
   const checked = overdue.map((a) => {
-    const no = refuseReplacement(snapshot, set, membership, a, counted.length);
+    const no = refuseReplacement(snapshot, set, membership, a, unhealthy);
     return { ...a, no, repair: planRepair(snapshot, a, no?.refusal.reason) };
   });
   const repairs = checked.flatMap(({ repair }) => repair ?? []);
@@ -80,15 +81,56 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
     steps:
       next === undefined
         ? repairs.flatMap((r) => r.steps).slice(0, 1)
-        : [remediate(snapshot, set, next, counted.length)],
+        : [remediate(snapshot, set, next, unhealthy)],
     waiting: [...repairs.flatMap((r) => r.waiting), ...queue, ...notOverdue],
     refused: others.flatMap(({ no }) => (no === undefined ? [] : [no.refusal])),
   };
 }
 
+/** A control-plane machine that is not an etcd voter does not count as unhealthy here: it does not affect quorum. */
+const countUnhealthy = (
+  set: MachineSetView,
+  membership: Membership,
+  problems: readonly HealthProblem[],
+): number =>
+  problems.filter(
+    (a) => a.overdue && !a.isTenantControlled && (set.role === 'worker' || hasVote(membership, a)),
+  ).length;
+
+const QUORUM_REASONS: readonly string[] = ['QuorumLost', 'QuorumAtRisk', 'TooManyUnhealthy'];
+
+/** Explains why a request to replace the machine would not run now; undefined if it would. */
+export function objectToReplacement(
+  observed: ClusterSnapshot,
+  { id, setId }: MachineView,
+): Objection | undefined {
+  const replacementAsked = { by: '', at: observed.now, reason: '' };
+  const machines = observed.machines.map((m) => (m.id === id ? { ...m, replacementAsked } : m));
+  const snapshot = { ...observed, machines };
+  const set = snapshot.sets.find((one) => one.id === setId);
+  const problems = set === undefined ? [] : healthProblems(snapshot, set);
+  const problem = problems.find(({ machine }) => machine.id === id);
+  if (set === undefined || problem === undefined) {
+    return { reason: 'MachineChanging', message: 'the machine is being removed or upgraded' };
+  }
+  const membership = observeMembership(snapshot);
+  const no = refuseReplacement(snapshot, set, membership, problem, countUnhealthy(set, membership, problems));
+  if (no === undefined) {
+    return undefined;
+  }
+  const { reason } = no.refusal;
+  const terms = { now: snapshot.now, changeInFlight: false };
+  const { arithmetic } = mayRemove(membership, memberOf(membership, id)?.id ?? '', terms);
+  const isOfQuorum = set.role === 'control-plane' && QUORUM_REASONS.includes(reason);
+  return {
+    reason,
+    message: isOfQuorum && arithmetic ? `${no.words} (${describeQuorum(arithmetic)})` : no.words,
+  };
+}
+
 /** Refuses a blocked request to replace a machine at once, so that it cannot run unexpectedly hours later. */
 function answerReplacementRequest(
-  { now }: ClusterSnapshot,
+  snapshot: ClusterSnapshot,
   machine: MachineView,
   no: No | undefined,
 ): readonly ClusterStep[] {
@@ -97,10 +139,8 @@ function answerReplacementRequest(
     return [];
   }
   const { reason, arithmetic = {} } = no.refusal;
-  // An unknown or outdated etcd member list usually resolves within moments, so wait instead of refusing.
-  const isTransient = reason.startsWith('Membership') && now.getTime() - asked.at.getTime() < ANSWER_LIMIT_MS;
   const markedId = machine.requestId ?? machine.id;
-  return isTransient
+  return awaitsProbes(snapshot, asked, reason)
     ? []
     : [step('RefuseReplacement', machine.hostname, no.words, { markedId, reason, arithmetic })];
 }

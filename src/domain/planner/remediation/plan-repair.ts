@@ -24,7 +24,7 @@ export const REPAIR_WAIT_MS: Readonly<Record<RepairAction, number>> = {
 /** A machine that fails again within this time after a repair gets the next repair action, not the first. */
 export const RELAPSE_MS = 60 * MINUTE;
 
-const WORDS: Readonly<Record<RepairAction, string>> = {
+export const REPAIR_WORDS: Readonly<Record<RepairAction, string>> = {
   RestartKubelet: 'restarting its kubelet',
   Reboot: 'rebooting it',
   PowerCycle: 'power-cycling it',
@@ -51,26 +51,34 @@ export function planRepair(
   problem: HealthProblem,
   refusal: string | undefined,
 ): Contribution | undefined {
-  const { machine, message, since } = problem;
-  const { id: machineId, hostname, role } = machine;
+  const { machine, message } = problem;
   if (!isRepairable(snapshot, machine) || NO_REPAIR_REASONS.includes(refusal ?? '')) {
     return undefined;
   }
   const last = lastRepair(snapshot, problem);
   if (last !== undefined && isUnderWay(snapshot, last)) {
-    return waitingFor(hostname, `${message}; ${WORDS[last.action]}`);
+    return waitingFor(machine.hostname, `${message}; ${REPAIR_WORDS[last.action]}`);
   }
   const untried = REPAIR_ACTIONS.slice(last === undefined ? 0 : REPAIR_ACTIONS.indexOf(last.action) + 1);
   const action = untried.find((one) => applies(one, machine) && isSafe(snapshot, one, machine, refusal));
-  if (action === undefined) {
-    return undefined;
-  }
+  return action === undefined ? undefined : sendRepair(snapshot, machine, { action }, problem);
+}
+
+/** Plans a repair step. One that stops etcd first waits for a running backup, and for a new one of the last copy. */
+export function sendRepair(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  planned: Omit<Repair, 'at'>,
+  { message, since }: Pick<HealthProblem, 'message' | 'since'>,
+): Contribution {
+  const { id: machineId, hostname, role } = machine;
+  const { action } = planned;
   const stopsEtcd = role === 'control-plane' && (action === 'Reboot' || action === 'PowerCycle');
   const { waiting, ...backup } =
     stopsEtcd && holdsLastCopy(snapshot, machine) ? tryBackup(snapshot, 'request', since) : {};
-  const repair = step('RepairMachine', hostname, `${message}; ${WORDS[action]}`, {
+  const repair = step('RepairMachine', hostname, `${message}; ${REPAIR_WORDS[action]}`, {
     machineId,
-    action,
+    ...planned,
     ...backup,
   });
   return (
@@ -85,13 +93,16 @@ export function planRepair(
 /** Finds the control-plane machine that a repair is rebooting or power-cycling. No other is disrupted meanwhile. */
 export const restartingMachine = (snapshot: ClusterSnapshot): MachineView | undefined =>
   snapshot.machines.find(
-    ({ role, gone, repair, history }) =>
+    ({ role, gone, repair, repairAsked, history }) =>
       role === 'control-plane' &&
       !gone &&
       (repair?.action === 'Reboot' || repair?.action === 'PowerCycle') &&
       isUnderWay(snapshot, repair) &&
       // A machine may look healthy just after a repair was sent, while its reboot is still pending.
-      (history.unhealthySince !== undefined || snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE),
+      (history.unhealthySince !== undefined ||
+        (repair.request === undefined
+          ? snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE
+          : repair.request.at === repairAsked?.at.toISOString())),
   );
 
 /** A machine that was never healthy, or that a restore wipes anyway, is replaced without trying repairs. */
@@ -104,11 +115,13 @@ const isRepairable = (snapshot: ClusterSnapshot, machine: MachineView): boolean 
 const isUnderWay = ({ now }: ClusterSnapshot, { action, at }: Repair): boolean =>
   now.getTime() - at.getTime() < REPAIR_WAIT_MS[action];
 
+/** A requested repair from before the problem began says nothing about what helps against it. */
 const lastRepair = (
   { now }: ClusterSnapshot,
   { machine: { repair }, since }: HealthProblem,
 ): Repair | undefined =>
-  repair !== undefined && (repair.at >= since || now.getTime() - repair.at.getTime() < RELAPSE_MS)
+  repair !== undefined &&
+  (repair.at >= since || (repair.request === undefined && now.getTime() - repair.at.getTime() < RELAPSE_MS))
     ? repair
     : undefined;
 

@@ -2,7 +2,7 @@
 import { Document, isMap, isSeq, Pair, type YAMLMap } from 'yaml';
 import { isKnownContract } from '../../machine-config/talos-contract';
 import type { Violation } from '../../shared/errors';
-import { SIZE_TIERS } from '../../tiers/size-tiers';
+import { BUILT_IN_TIERS } from '../../tiers/size-tiers';
 import { Report } from '../../yaml/report';
 import { checkResults } from '../check-results';
 import { collectFiles } from '../collect-files';
@@ -41,13 +41,15 @@ const SUCCESSOR = 'former-control-plane';
 const PLATFORM_MACHINES = 'the platform provides the control-plane machines';
 
 export function convertToManaged(input: TemplateInput, options: ManagedOptions): Conversion {
-  const unreadable = parseTemplate(input).violations.filter(({ code }) => !CONVERTIBLE.includes(code));
+  const unreadable = parseTemplate({ ...input, sizes: 'unknown' }).violations.filter(
+    ({ code }) => !CONVERTIBLE.includes(code),
+  );
   if (unreadable.length > 0) {
     return { template: '', notes: [], violations: unreadable };
   }
   const converter = new TemplateConverter(input);
   const template = converter.convert(options);
-  const parsed = parseTemplate({ ...input, text: template, fileName: '<converted>' });
+  const parsed = parseTemplate({ ...input, text: template, fileName: '<converted>', sizes: 'unknown' });
   const { violations } = parsed.spec === undefined ? parsed : checkResults(parsed.spec, parsed);
   return { template, notes: converter.notes, violations: [...violations] };
 }
@@ -236,7 +238,7 @@ class TemplateConverter {
 function setManaged(controlPlane: YAMLMap, { provider, size }: ManagedOptions): void {
   if (!isMap(controlPlane.get('managed'))) {
     const count = Math.min(5, sizeOf(controlPlane));
-    const similar = SIZE_TIERS.find(({ machines }) => machines + 1 >= count)?.name ?? DEFAULT_SIZE;
+    const similar = BUILT_IN_TIERS.find(({ machines }) => machines + 1 >= count)?.name ?? DEFAULT_SIZE;
     controlPlane.delete('managed');
     controlPlane.items.splice(
       1,

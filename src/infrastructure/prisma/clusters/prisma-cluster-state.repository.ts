@@ -27,6 +27,7 @@ import {
   type KubernetesChange,
   type KnownBackup,
   type RemediationStart,
+  type RequestEnd,
   type RestoreRefusal,
   type SeenFacts,
   type StatusWrite,
@@ -45,7 +46,7 @@ import {
   markStrays,
   putClusterCondition,
   recordEvent,
-  refuseReplacement,
+  endRequest,
   forgetMachineSetRows,
   releaseMachineRow,
 } from './write-cluster-state';
@@ -262,7 +263,8 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   }
 
   recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void> {
-    return this.changeCluster(lease, lease.id, { etcdUpkeep: round });
+    const defragmentRequest = round.cause === 'request' ? null : undefined;
+    return this.changeCluster(lease, lease.id, { etcdUpkeep: round, defragmentRequest });
   }
 
   markRemoval(lease: Lease, machineId: string, at: Date): Promise<void> {
@@ -311,8 +313,8 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.write(lease, (tx) => cancelRebuild(tx, cluster, at));
   }
 
-  refuseReplacement(lease: Lease, cluster: ClusterRow, machineId: string, message: string): Promise<void> {
-    return this.write(lease, (tx) => refuseReplacement(tx, cluster, machineId, message));
+  endRequest(lease: Lease, cluster: ClusterRow, end: RequestEnd): Promise<void> {
+    return this.write(lease, (tx) => endRequest(tx, cluster, end));
   }
 
   endRemediation(lease: Lease, id: string, outcome: RemediationOutcome, endedAt: Date): Promise<void> {

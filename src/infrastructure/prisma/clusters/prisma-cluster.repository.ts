@@ -233,6 +233,10 @@ export class PrismaClusterRepository extends ClusterRepository {
     return change(tx, id, { deletionProtection });
   }
 
+  requestDefragmentation(tx: TenantTx, id: string, request: StoredHold): Promise<ClusterRow> {
+    return change(tx, id, { defragmentRequest: stored(request) });
+  }
+
   setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow> {
     return change(tx, id, { pause: stored(pause) });
   }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { MarkKind } from '../../../domain/machine/machine-marks';
 import { evaluateHeartbeat, type ProviderHealth } from '../../../domain/provider/evaluate-heartbeat';
-import { findSizeTier, type MachineShape } from '../../../domain/tiers/size-tiers';
+import { resourcesOf, type ChosenSize, type MachineShape } from '../../../domain/tiers/size-tiers';
 import type {
   MachineRequestView,
   MachineSetView,
@@ -176,6 +176,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     ...(r.discovery !== null && { discovery: discoveryCheckFrom(r.discovery) }),
     ...(r.restore !== null && { restore: restoreFrom(r.restore) }),
     ...(r.etcdUpkeep !== null && { etcdUpkeep: etcdUpkeepFrom(r.etcdUpkeep) }),
+    ...(r.defragmentRequest !== null && { defragmentRequest: holdFrom(r.defragmentRequest) }),
     ...(r.recovery !== null && { recovery: recoveryFrom(r.recovery) }),
     ...(r.caRotation !== null && { caRotation: caRotationFrom(r.caRotation, secretsRevision ?? 0) }),
     ...(r.membershipChange !== null && { membershipChange: changeFrom(r.membershipChange) }),
@@ -213,10 +214,10 @@ function healthOf({ providers }: ClusterRecords): ReadonlyMap<string, ProviderHe
 function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, SetSupply> {
   const supplies = new Map<string, SetSupply>();
   for (const set of sets) {
-    const source = set.source as { provider?: string; size?: string; className?: string };
+    const source = set.source as { provider?: string; className?: string };
     if (set.sourceKind === 'managed' && source.provider !== undefined) {
       const provider = providers.find((p) => p.alias === source.provider);
-      const tier = findSizeTier(source.size ?? '');
+      const tier = resourcesOf(set.source as unknown as ChosenSize);
       if (provider !== undefined && tier !== undefined) {
         supplies.set(set.id, { providerId: provider.id, shape: tier.shape });
       }

@@ -2,9 +2,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Prisma } from '../../../generated/prisma/client';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
+import { REQUESTED_REPAIRS } from '../../../domain/machine/repair';
 import type { Removal } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
-import type { ClusterEvent, StatusWrite } from '../../../reconcile/cluster/cluster-state.repository';
+import type {
+  ClusterEvent,
+  RequestEnd,
+  StatusWrite,
+} from '../../../reconcile/cluster/cluster-state.repository';
 import { newId } from '../../../platform/ids';
 import { json, removalFrom, straysFrom } from './json-columns';
 
@@ -171,35 +176,53 @@ export async function markMachine(
   await tx.machine.updateMany({ where, data: { removal } });
 }
 
-/** Clears a user's request to replace a machine, and fails its operation with the reason. */
-export async function refuseReplacement(
+/** Clears a user's request, and ends its operation. */
+export async function endRequest(
   tx: Tx,
-  { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
-  machineId: string,
-  message: string,
+  cluster: ClusterRow,
+  { kind, markedId, message, code }: RequestEnd,
 ): Promise<void> {
-  const { count } = await tx.machineMark.deleteMany({ where: { clusterId, machineId, kind: 'replace' } });
-  if (count === 0) {
-    return;
+  const { tenantId, id: clusterId, etcdUpkeep } = cluster;
+  if (markedId === undefined) {
+    const ended = etcdUpkeep?.cause === 'request' && { etcdUpkeep: json({ ...etcdUpkeep, outcome: 'done' }) };
+    await tx.cluster.updateMany({
+      where: { id: clusterId },
+      data: { defragmentRequest: Prisma.DbNull, ...ended },
+    });
+  } else {
+    const kinds = kind === 'repair' ? [...REQUESTED_REPAIRS] : ['replace'];
+    const { count } = await tx.machineMark.deleteMany({
+      where: { clusterId, machineId: markedId, kind: { in: kinds } },
+    });
+    if (count === 0) {
+      return;
+    }
+    await writeOutbox(tx, tenantId, [{ kind: 'ClusterMachine', objectId: markedId, change: 'updated' }]);
   }
-  await failOperations(tx, { tenantId, id: clusterId }, 'remediate', {
-    code: 'REPLACEMENT_REFUSED',
-    message,
-  });
-  await writeOutbox(tx, tenantId, [{ kind: 'ClusterMachine', objectId: machineId, change: 'updated' }]);
+  await (code === undefined
+    ? endOperations(tx, cluster, kind, { state: 'Succeeded', message })
+    : failOperations(tx, cluster, kind, { code, message }));
 }
 
-export async function failOperations(
+type OperationError = { readonly code: string; readonly message: string };
+
+export const failOperations = (
+  tx: Tx,
+  cluster: Pick<ClusterRow, 'tenantId' | 'id'>,
+  kind: string,
+  error: OperationError,
+): Promise<void> => endOperations(tx, cluster, kind, { state: 'Failed', message: error.message, error });
+
+async function endOperations(
   tx: Tx,
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
   kind: string,
-  error: { readonly code: string; readonly message: string },
+  outcome: { readonly state: string; readonly message: string; readonly error?: OperationError },
 ): Promise<void> {
   const now = new Date();
-  const ended = { state: 'Failed', message: error.message, error, finishedAt: now, updatedAt: now };
   const operations = await tx.operation.updateManyAndReturn({
     where: { tenantId, clusterId, kind, state: { in: ['Pending', 'Running'] } },
-    data: { ...ended, version: { increment: 1 } },
+    data: { ...outcome, finishedAt: now, updatedAt: now, version: { increment: 1 } },
     select: { id: true },
   });
   await writeOutbox(

@@ -1,6 +1,7 @@
 import { EventRepository, type EventRow } from '../../../modules/events/event.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import { recordEvent } from '../clusters/write-cluster-state';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 
 type Stored = Omit<EventRow, 'clusterName'> & { readonly clusterId: string | null };
@@ -19,6 +20,10 @@ export class PrismaEventRepository extends EventRepository {
       ...(after?.[0] === undefined ? {} : { cursor: { id: after[0] }, skip: 1 }),
     });
     return cutPage(await this.named(tx, rows), size, (row) => [row.id]);
+  }
+
+  record(tx: TenantTx, id: string, event: Pick<EventRow, 'reason' | 'message'>): Promise<void> {
+    return recordEvent(clientOf(tx), { tenantId: tx.tenantId, id }, { type: 'Normal', ...event });
   }
 
   async findById(tx: TenantTx, id: string): Promise<EventRow | undefined> {

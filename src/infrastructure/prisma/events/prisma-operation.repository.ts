@@ -1,4 +1,5 @@
 import {
+  MAINTENANCE_KINDS,
   OperationRepository,
   type NewOperation,
   type OperationFilter,
@@ -20,10 +21,12 @@ export class PrismaOperationRepository extends OperationRepository {
     filter: OperationFilter,
     { size, after }: PageRequest,
   ): Promise<Page<OperationRow>> {
-    const { cluster, state } = filter;
+    const { cluster, state, clusterId, kinds } = filter;
     const rows = await clientOf(tx).operation.findMany({
       where: {
         ...(cluster === undefined ? {} : { clusterName: cluster }),
+        ...(clusterId === undefined ? {} : { clusterId }),
+        ...(kinds === undefined ? {} : { kind: { in: [...kinds] } }),
         ...(state === undefined ? {} : { state }),
       },
       orderBy: NEWEST_FIRST,
@@ -48,7 +51,7 @@ export class PrismaOperationRepository extends OperationRepository {
   }
 
   findNewest(tx: TenantTx, clusterId: string): Promise<OperationRow | undefined> {
-    return newest(tx, { clusterId, kind: { notIn: ['remediate', 'restore', 'rotate-ca'] } });
+    return newest(tx, { clusterId, kind: { notIn: [...MAINTENANCE_KINDS, 'restore', 'rotate-ca'] } });
   }
 
   findUnfinished(tx: TenantTx, clusterId: string, kind: OperationKind): Promise<OperationRow | undefined> {

@@ -166,6 +166,9 @@ function wanted(input: FleetFilter): Prisma.Sql {
       ...(states === undefined ? [] : [Prisma.sql`state = ANY(${states})`]),
       ...(waitsFor === undefined ? [] : [Prisma.sql`"waitsFor" = ${waitsFor}`]),
       ...(signal === undefined ? [] : [Prisma.sql`signals ->> ${signal} IS NOT NULL`]),
+      ...(input.needsAttention === undefined
+        ? []
+        : [Prisma.sql`(state = 'Degraded' OR signals - '{unpublished,due,in-pass}'::text[] <> '{}')`]),
       ...(talosVersion === undefined ? [] : [Prisma.sql`"talosVersion" = ${talosVersion}`]),
       ...(kubernetesVersion === undefined ? [] : [Prisma.sql`"kubernetesVersion" = ${kubernetesVersion}`]),
     ],

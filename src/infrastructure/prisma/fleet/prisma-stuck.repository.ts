@@ -16,7 +16,8 @@ export class PrismaStuckRepository extends StuckRepository {
 
   async list({ size, after }: PageRequest): Promise<Page<StuckCluster>> {
     const rows = await this.prisma.$queryRaw<Listed[]>`
-      SELECT c.id, t.name AS "tenantName", c.name AS "clusterName", c.stuck
+      SELECT c.id, t.name AS "tenantName", c.name AS "clusterName", c.managed, c.stuck,
+             ARRAY(SELECT name FROM cluster_machines m WHERE m.tenant_id = c.tenant_id AND m.cluster_id = c.id AND NOT m.managed) AS "tenantMachines"
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id
       WHERE c.stuck <> '[]'::jsonb AND (${after?.[0] ?? null}::uuid IS NULL OR c.id > ${after?.[0] ?? null}::uuid)
       ORDER BY c.id LIMIT ${size + 1}`;

@@ -15,6 +15,7 @@ import { MONITORED_STATES } from './prisma-collection.repository';
 
 const COLUMNS = Prisma.sql`
   c.id, c.name, c.managed, CASE WHEN c.managed THEN c.spec #>> '{controlPlane,source,size}' END AS size,
+  c.spec #> '{controlPlane,source,tier}' AS tier,
   date_part('epoch', m.since) * 1000 AS since, (m.state #>> '{scrape,at}')::float8 AS "scrapedAt", m.state -> 'latest' AS latest`;
 const CLUSTERS = Prisma.sql`clusters c LEFT JOIN cluster_monitors m ON m.cluster_id = c.id`;
 const UPTIME = Prisma.sql`coalesce(sum(up_seconds), 0)::int AS "upSeconds", coalesce(sum(down_seconds), 0)::int AS "downSeconds"`;

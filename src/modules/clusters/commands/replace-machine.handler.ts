@@ -7,6 +7,7 @@ import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository, type ClusterMachineRow } from '../cluster.repository';
 import { existing, existingMachine } from '../existing-cluster';
 import { refuseUnlessReplaceable } from '../check-machine-end';
+import { OperatorNotices } from '../operator-notices';
 import { ReplaceMachine } from './replace-machine.command';
 
 @CommandHandler(ReplaceMachine)
@@ -16,6 +17,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
     private readonly clusters: ClusterRepository,
     private readonly operations: ClusterOperations,
     private readonly repository: OperationRepository,
+    private readonly notices: OperatorNotices,
     private readonly audit: AuditLog,
   ) {}
 
@@ -32,6 +34,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
       refuseUnlessReplaceable(cluster, machine, running);
       await this.clusters.mark(tx, machine, 'replace', { by: invocation.actor, at: new Date(), reason });
       const operation = await this.operations.start(tx, cluster, 'remediate', invocation.actor);
+      await this.notices.post(tx, caller, cluster.id, `requested the replacement of ${machine.name}`, reason);
       await this.audit.append(tx, {
         ...invocation,
         action: 'machine.remediate',

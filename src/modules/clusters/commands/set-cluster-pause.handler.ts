@@ -1,9 +1,11 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { admitToCluster } from '../admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository, type ClusterRow } from '../cluster.repository';
 import { existing } from '../existing-cluster';
+import { OperatorNotices } from '../operator-notices';
 import { SetClusterPause } from './set-cluster-pause.command';
 
 @CommandHandler(SetClusterPause)
@@ -12,12 +14,18 @@ export class SetClusterPauseHandler implements ICommandHandler<SetClusterPause> 
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly operations: ClusterOperations,
+    private readonly notices: OperatorNotices,
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, cluster: name, reason }: SetClusterPause): Promise<ClusterRow> {
+  execute({ invocation, caller, cluster: name, reason }: SetClusterPause): Promise<ClusterRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
+      admitToCluster(
+        caller,
+        { resource: 'cluster', verb: reason === undefined ? 'resume' : 'pause' },
+        cluster,
+      );
       if (cluster.pause?.reason === reason) {
         return cluster;
       }
@@ -25,6 +33,13 @@ export class SetClusterPauseHandler implements ICommandHandler<SetClusterPause> 
       const pause = reason === undefined ? null : { by: invocation.actor, at, reason };
       const row = await this.clusters.setPause(tx, cluster.id, pause);
       await this.operations.announce(tx, cluster.id);
+      await this.notices.post(
+        tx,
+        caller,
+        cluster.id,
+        `${pause === null ? 'resumed' : 'paused'} the cluster`,
+        reason,
+      );
       await this.audit.append(tx, {
         ...invocation,
         action: pause === null ? 'cluster.resume' : 'cluster.pause',

@@ -1,13 +1,23 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { previewForcedEnd, previewReplacement, previewResume } from '../../../domain/preview/dry-run';
+import { isRequestedRepair } from '../../../domain/machine/repair';
+import { checkDefragmentation, checkMachineAction } from '../../../domain/planner/status/check-actions';
+import {
+  previewDefragmentation,
+  previewForcedEnd,
+  previewRepair,
+  previewReplacement,
+  previewResume,
+} from '../../../domain/preview/dry-run';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
-import { admitToMachine } from '../admit-to-machine';
+import { admitToCluster, admitToMachine } from '../admit-to-machine';
 import { ClusterRepository } from '../cluster.repository';
 import { existing, existingMachine } from '../existing-cluster';
-import { refuseUnlessForceable, refuseUnlessReplaceable } from '../check-machine-end';
-import { PreviewMachineEnd, PreviewResume } from './preview-change.query';
+import { refuseMaintenance, refuseUnlessForceable, refuseUnlessReplaceable } from '../check-machine-end';
+import { refuse, refuseRepair } from '../evaluate-cluster-actions';
+import { ClusterInspector } from '../ports/cluster-inspector';
+import { PreviewDefragmentation, PreviewMachineAction, PreviewResume } from './preview-change.query';
 
 /** A page size large enough for all machines of a cluster. */
 const ALL = { size: 10_000, after: undefined };
@@ -19,43 +29,88 @@ export class PreviewResumeHandler implements IQueryHandler<PreviewResume> {
     private readonly clusters: ClusterRepository,
   ) {}
 
-  execute({ tenantId, cluster: name }: PreviewResume): Promise<readonly Consequence[]> {
+  execute({ tenantId, caller, cluster: name }: PreviewResume): Promise<readonly Consequence[]> {
     return this.work.run(tenantId, async (tx) => {
-      const { explain, deleteRequestedAt } = existing(await this.clusters.find(tx, name), name);
-      return previewResume(explain.refused ?? [], deleteRequestedAt !== null);
+      const cluster = existing(await this.clusters.find(tx, name), name);
+      admitToCluster(caller, { resource: 'cluster', verb: 'resume' }, cluster);
+      return previewResume(cluster.explain.refused ?? [], cluster.deleteRequestedAt !== null);
     });
   }
 }
 
-@QueryHandler(PreviewMachineEnd)
-export class PreviewMachineEndHandler implements IQueryHandler<PreviewMachineEnd> {
+@QueryHandler(PreviewMachineAction)
+export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachineAction> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly operations: OperationRepository,
+    private readonly inspector: ClusterInspector,
   ) {}
 
-  execute({ tenantId, caller, verb, ...asked }: PreviewMachineEnd): Promise<readonly Consequence[]> {
-    return this.work.run(tenantId, async (tx) => {
-      const cluster = existing(await this.clusters.find(tx, asked.cluster), asked.cluster);
-      const found = await this.clusters.findMachineByName(tx, cluster.id, asked.machine);
-      const machine = existingMachine(found, asked.machine);
-      admitToMachine(caller, { resource: 'cluster-machine', verb }, machine);
-      const { items } = await this.clusters.listMachines(tx, cluster.id, ALL);
-      if (verb === 'remediate') {
-        const running = await this.operations.findUnfinished(tx, cluster.id, 'remediate');
-        refuseUnlessReplaceable(cluster, machine, running);
-        const members = items.filter(({ role }) => role === 'control-plane');
-        const isOnlyMember = machine.role === 'control-plane' && members.length === 1;
-        return previewReplacement(machine.name, cluster.explain.refused ?? [], isOnlyMember);
+  async execute({ tenantId, caller, verb, ...asked }: PreviewMachineAction): Promise<readonly Consequence[]> {
+    const { cluster, machine, items } = await this.work.run(tenantId, async (tx) => {
+      const row = existing(await this.clusters.find(tx, asked.cluster), asked.cluster);
+      const found = existingMachine(
+        await this.clusters.findMachineByName(tx, row.id, asked.machine),
+        asked.machine,
+      );
+      admitToMachine(
+        caller,
+        { resource: 'cluster-machine', verb: isRequestedRepair(verb) ? 'repair' : verb },
+        found,
+      );
+      if (verb === 'force-end') {
+        refuseUnlessForceable(row, found);
+      } else if (verb === 'remediate') {
+        refuseUnlessReplaceable(row, found, await this.operations.findUnfinished(tx, row.id, 'remediate'));
+      } else {
+        refuse(
+          refuseMaintenance(row, await this.operations.findUnfinished(tx, row.id, 'repair')) ??
+            refuseRepair(found),
+        );
       }
-      refuseUnlessForceable(cluster, machine);
+      return { cluster: row, machine: found, ...(await this.clusters.listMachines(tx, row.id, ALL)) };
+    });
+    if (verb === 'force-end') {
       return previewForcedEnd({
         machine: machine.name,
         cluster: cluster.name,
         isClusterDeleted: cluster.deleteRequestedAt !== null,
         others: items.length - 1,
       });
+    }
+    const { snapshot } = existing(await this.inspector.inspect(cluster.id), cluster.name);
+    const no = checkMachineAction(snapshot, machine.name, verb);
+    const isOnlyMember =
+      machine.role === 'control-plane' && items.filter(({ role }) => role === 'control-plane').length === 1;
+    return verb === 'remediate'
+      ? previewReplacement(machine.name, no, isOnlyMember)
+      : previewRepair(machine.name, verb, no, isOnlyMember);
+  }
+}
+
+@QueryHandler(PreviewDefragmentation)
+export class PreviewDefragmentationHandler implements IQueryHandler<PreviewDefragmentation> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly operations: OperationRepository,
+    private readonly inspector: ClusterInspector,
+  ) {}
+
+  async execute({
+    tenantId,
+    caller,
+    cluster: name,
+  }: PreviewDefragmentation): Promise<readonly Consequence[]> {
+    const id = await this.work.run(tenantId, async (tx) => {
+      const cluster = existing(await this.clusters.find(tx, name), name);
+      admitToCluster(caller, { resource: 'control-plane', verb: 'defragment' }, cluster);
+      refuse(refuseMaintenance(cluster, await this.operations.findUnfinished(tx, cluster.id, 'defragment')));
+      return cluster.id;
     });
+    const { snapshot } = existing(await this.inspector.inspect(id), name);
+    const members = snapshot.machines.filter(({ role, gone }) => role === 'control-plane' && !gone);
+    return previewDefragmentation(checkDefragmentation(snapshot), members.length);
   }
 }

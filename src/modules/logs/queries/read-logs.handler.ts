@@ -4,6 +4,9 @@ import { hideIpAddresses } from '../../../domain/shared/hide-ip-addresses';
 import type { ResponseOf } from '../../../platform/http/route';
 import { ControlPlaneAccess } from '../../monitoring/control-plane-access';
 import type { ControlPlaneMachine } from '../../monitoring/control-planes';
+import { AuditLog } from '../../tenancy/audit-log';
+import { invocationOf } from '../../tenancy/invocation-of';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ComponentLogs } from '../component-logs';
 import { readClusterLogs } from '../logs.schemas';
 import { ReadClusterLogs } from './read-logs.query';
@@ -13,11 +16,24 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
   constructor(
     private readonly access: ControlPlaneAccess,
     private readonly logs: ComponentLogs,
+    private readonly work: TenantUnitOfWork,
+    private readonly audit: AuditLog,
   ) {}
 
   async execute({ call }: ReadClusterLogs): Promise<ResponseOf<typeof readClusterLogs>> {
     const { component, tail, cursor } = call.query;
     const plane = await this.access.controlPlane(call, call.params.cluster, call.query.machine);
+    if (call.principal.isPlatform) {
+      // Logs name the tenant's objects, so the tenant can see who read them.
+      const entry = {
+        action: 'logs.get',
+        object: `cluster/${call.params.cluster}`,
+        outcome: 'allowed',
+      } as const;
+      await this.work.run(call.tenant.id, (tx) =>
+        this.audit.append(tx, { ...invocationOf(call), ...entry, detail: { component } }),
+      );
+    }
     const warnings = plane.machines.length === 0 ? ['The cluster has no running control-plane machine.'] : [];
     const read = async (machine: ControlPlaneMachine): Promise<[string, LogLine[]]> => {
       const { hostname } = machine;

@@ -12,6 +12,7 @@ import { Config } from '../../../platform/config/config';
 import { timeOf } from '../../../platform/http/names';
 import type { ResponseOf } from '../../../platform/http/route';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { SizeRepository } from '../../sizes/size.repository';
 import { ControlPlaneAccess } from '../control-plane-access';
 import { currentSample, FleetMetricsRepository, MetricsRepository } from '../metrics.repository';
 import { getClusterMetrics, listFleetMetrics, presentCurrent, presentValue } from '../monitoring.schemas';
@@ -23,6 +24,7 @@ export class GetClusterMetricsHandler implements IQueryHandler<GetClusterMetrics
     private readonly access: ControlPlaneAccess,
     private readonly work: TenantUnitOfWork,
     private readonly metrics: MetricsRepository,
+    private readonly sizes: SizeRepository,
     private readonly config: Config,
   ) {}
 
@@ -32,6 +34,7 @@ export class GetClusterMetricsHandler implements IQueryHandler<GetClusterMetrics
     range,
   }: GetClusterMetrics): Promise<ResponseOf<typeof getClusterMetrics>> {
     const cluster = await this.access.cluster(caller, name);
+    const { size, tier } = cluster;
     const now = Date.now();
     const intervalMs = this.config.values.MONITORING_INTERVAL_SECONDS * 1000;
     const grid = gridOf(range, now, intervalMs);
@@ -51,7 +54,11 @@ export class GetClusterMetricsHandler implements IQueryHandler<GetClusterMetrics
         ...uptime,
         unknownSeconds: unknownSeconds(uptime, coverage),
       },
-      advice: adviseSize(lastHour, cluster.size),
+      advice: adviseSize(
+        lastHour,
+        size === null ? null : { size, ...(tier && { tier }) },
+        await this.sizes.list(),
+      ),
       markers: markers.map((marker) => ({ ...marker, at: timeOf(marker.at) })),
       stepSeconds: grid.stepMs / 1000,
       times: grid.times.map((at) => timeOf(new Date(at))),

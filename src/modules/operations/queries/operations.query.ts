@@ -17,7 +17,7 @@ export class GetOperation extends Query<OperationRow> {
     readonly tenantId: string,
     readonly id: string,
     /** Platform admins can start remediations in a tenant, so they may view only those operations. */
-    readonly remediationOnly: boolean,
+    readonly maintenanceOnly: boolean,
   ) {
     super();
   }

@@ -1,11 +1,12 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { SIZE_TIERS, type SizeTier } from '../../../domain/tiers/size-tiers';
+import { offeredTiers, type SizeTier } from '../../../domain/tiers/size-tiers';
 import { compareVersions } from '../../../domain/version/parse-version';
 import { listOffers, type Offer } from '../../../domain/version/offer-talos';
 import type { VersionPolicy } from '../../../domain/version/version-policy';
 import { Config } from '../../../platform/config/config';
 import type { ResponseOf } from '../../../platform/http/route';
 import { ManagedCatalogue } from '../../templates/ports/managed-catalogue';
+import { SizeRepository } from '../../sizes/size.repository';
 import { VersionRules } from '../../releases/version-rules';
 import type { getOptions } from '../options.schemas';
 import { GetOptions } from './get-options.query';
@@ -17,6 +18,7 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
   constructor(
     private readonly config: Config,
     private readonly catalogue: ManagedCatalogue,
+    private readonly sizes: SizeRepository,
     private readonly rules: VersionRules,
   ) {}
 
@@ -29,7 +31,9 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
       machineJoining: this.config.values.LINK_URL !== undefined,
       tenantProviders: this.config.values.TENANT_PROVIDERS,
       providers: isOffered ? [...(await this.catalogue.aliases())] : [],
-      sizes: await Promise.all(SIZE_TIERS.map((tier) => this.sizeOf(tenantId, tier))),
+      sizes: await Promise.all(
+        offeredTiers(await this.sizes.list()).map((tier) => this.sizeOf(tenantId, tier)),
+      ),
       talosVersions: versionsOf(listOffers(undefined, own), managed),
       versionPolicy: presentPolicy(own.policy),
     };
@@ -37,13 +41,13 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
 
   private async sizeOf(
     tenantId: string,
-    { name, machines, shape }: SizeTier,
+    { name, machines, shape, etcdQuotaBytes, description }: SizeTier,
   ): Promise<Options['sizes'][number]> {
     const offers = this.config.values.MANAGED_CONTROL_PLANES
       ? listOffers(undefined, await this.rules.contextFor({ tenantId, tier: name, managed: true }))
       : [];
     const talosVersions = offers.map(({ version }) => version).reverse();
-    return { name, machines, ...shape, talosVersions };
+    return { name, machines, ...shape, etcdQuotaBytes, description, talosVersions };
   }
 }
 

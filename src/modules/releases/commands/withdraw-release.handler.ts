@@ -1,12 +1,11 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { findRelease, type ReleaseCatalogue, type TalosRelease } from '../../../domain/releases/release';
-import { SHIPPED_RELEASES } from '../../../domain/releases/shipped-releases';
 import { DomainError } from '../../../domain/shared/errors';
 import { readVersion } from '../../../domain/version/parse-version';
 import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ReleaseRepository } from '../release.repository';
-import { presentRelease, type ReleaseView } from '../releases.schemas';
+import { isWithdrawnUpstream, presentRelease, type ReleaseView } from '../releases.schemas';
 import { VersionRules } from '../version-rules';
 import { RestoreRelease, WithdrawRelease } from './withdraw-release.command';
 
@@ -62,7 +61,7 @@ export class RestoreReleaseHandler implements ICommandHandler<RestoreRelease> {
 
   async execute({ invocation, version: named }: RestoreRelease): Promise<ReleaseView> {
     const { version } = known(await this.rules.catalogue(), named);
-    if (findRelease(SHIPPED_RELEASES, version)?.withdrawn !== undefined) {
+    if (isWithdrawnUpstream(version)) {
       throw new DomainError(
         'refused',
         'RELEASE_WITHDRAWN_AT_SOURCE',

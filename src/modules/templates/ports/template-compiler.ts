@@ -12,6 +12,8 @@ export interface TemplateSource {
   readonly files: Readonly<Record<string, string>>;
   /** How many folders the template is below its repository's root. */
   readonly depth?: number | undefined;
+  /** The user asked for the template's size explicitly; see `chooseSize`. */
+  readonly isResize?: boolean;
 }
 
 export interface Place {

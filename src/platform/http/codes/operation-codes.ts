@@ -2,6 +2,22 @@ import { gone, type ProblemCode } from './problem-code';
 
 export const OPERATION_CODES: Readonly<Record<string, ProblemCode>> = {
   OPERATION_NOT_FOUND: { status: 404, title: 'Operation not found', help: gone },
+  ACTION_PENDING: {
+    status: 409,
+    title: 'An earlier request has not finished',
+    retryable: true,
+    help: 'Wait for it to finish: quorate fleet control-plane NAME --tenant TENANT.',
+  },
+  CLUSTER_PAUSED: {
+    status: 409,
+    title: 'The cluster is paused',
+    help: 'Resume it first: quorate cluster resume NAME.',
+  },
+  REASON_REQUIRED: {
+    status: 422,
+    title: 'A reason is required',
+    help: "Give a reason, which the tenant sees in the cluster's timeline: --reason WHY.",
+  },
   RESUME_TOKEN_EXPIRED: {
     status: 410,
     title: 'The watch position has expired',

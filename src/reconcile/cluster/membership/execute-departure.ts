@@ -83,7 +83,7 @@ export function refuseReplacement(
   const message = `${hostname} cannot be replaced (${reason}): ${because}${numbers}`;
   return tools.store
     .withEvent(warning('ReplacementRefused', message))
-    .refuseReplacement(lease, rows.cluster, markedId, message);
+    .endRequest(lease, rows.cluster, { kind: 'remediate', markedId, message, code: 'REPLACEMENT_REFUSED' });
 }
 
 export function endRemediation(

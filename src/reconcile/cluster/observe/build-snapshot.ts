@@ -2,6 +2,7 @@
 import { needsGatewayPort, usesGatewayPort } from '../../../domain/cluster/gateway-ports';
 import { machineHostname } from '../../../domain/cluster/machine-hostname';
 import type { MarkKind } from '../../../domain/machine/machine-marks';
+import { isRequestedRepair } from '../../../domain/machine/repair';
 import type { ClusterSnapshot, MachineView } from '../../../domain/planner/model/cluster-snapshot';
 import { isRetried } from '../../../domain/planner/observe/config-status';
 import { AVAILABLE } from '../../../domain/planner/status/available-condition';
@@ -57,6 +58,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       ...(cluster.backup && { backup: cluster.backup }),
       ...(cluster.restore && { restore: cluster.restore }),
       ...(cluster.etcdUpkeep && { etcdUpkeep: cluster.etcdUpkeep }),
+      ...(cluster.defragmentRequest && { defragmentRequest: cluster.defragmentRequest }),
       ...(cluster.recovery && { recovery: cluster.recovery }),
       ...(cluster.caRotation && { caRotation: cluster.caRotation }),
       ...(cluster.bootstrapManifests && { bootstrapManifests: cluster.bootstrapManifests }),
@@ -99,8 +101,11 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
   }
   const desiredConfigHash = inputHash(machineConfigInput(rows, set, machine, settings));
   const { wanted, missing } = wantedImage(rows.cluster, settings.imageFactory, set.name, machine);
-  const marked = (kind: MarkKind): Hold | undefined =>
-    rows.marks.find((m) => m.machineId === (machine.requestId ?? machine.id) && m.kind === kind);
+  const marks = rows.marks.filter((m) => m.machineId === (machine.requestId ?? machine.id));
+  const marked = (kind: MarkKind): Hold | undefined => marks.find((m) => m.kind === kind);
+  const [repairAsked] = marks.flatMap(({ kind, ...hold }) =>
+    isRequestedRepair(kind) ? { ...hold, kind } : [],
+  );
   const [lock, kept, replacementAsked] = [marked('lock'), marked('keep'), marked('replace')];
   const isLocked = rows.cluster.spec.machines.some((m) => m.machineId === machine.id && m.locked);
   const { configRejection, ...rest } = machine;
@@ -117,6 +122,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
       locked: isLocked || lock !== undefined,
       ...(kept && { kept }),
       ...(replacementAsked && { replacementAsked }),
+      ...(repairAsked && { repairAsked }),
       desiredConfigHash,
       ...(configRejection?.rolledBack && {
         goodConfigHash: inputHash(goodInput(rows, set, machine, settings)),

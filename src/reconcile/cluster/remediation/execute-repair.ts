@@ -7,7 +7,7 @@ import { findMachine, targetOf } from '../step-target';
 
 export async function repairMachine(
   tools: StepTools,
-  { machineId, action, because }: Extract<ClusterStep, { type: 'RepairMachine' }>,
+  { machineId, action, request, because }: Extract<ClusterStep, { type: 'RepairMachine' }>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -18,10 +18,25 @@ export async function repairMachine(
     reason: 'Repairing',
     message: `${machine.hostname}: ${because}`,
   });
-  await store.recordRepair(lease, machine, { action, at: now() });
+  await store.recordRepair(lease, machine, { action, at: now(), ...(request && { request }) });
   if (action === 'RestartKubelet') {
     await talos.restartKubelet(await targetOf(tools, rows, machine));
   } else if (action === 'Reboot') {
     await talos.reboot(await targetOf(tools, rows, machine));
   }
+}
+
+export function endRequest(
+  { store }: StepTools,
+  { kind, outcome, markedId, because: message }: Extract<ClusterStep, { type: 'EndRequest' }>,
+  { cluster }: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const code = outcome === 'Refused' ? 'ACTION_REFUSED' : 'ACTION_FAILED';
+  return store.endRequest(lease, cluster, {
+    kind,
+    markedId,
+    message,
+    ...(outcome !== 'Succeeded' && { code }),
+  });
 }

@@ -10,6 +10,7 @@ import { mergeProgress } from '../../../domain/planner/status/merge-progress';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
 import type { ClusterRow, ClusterRows, OperationRow, ProjectionRow } from '../cluster-rows';
 import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
+import { followRequest, isOperatorRequest } from './follow-request';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
@@ -19,7 +20,14 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const kinds = rows.operations.map(({ kind }) => kind);
   const shown = failing[0] === undefined ? plan : withFailure(plan, failing[0].message);
   const operations = rows.operations.flatMap((op) =>
-    advance(op, ownProgress(op, progressOfOperation(op, kinds, shown), plan.stuck.length > 0), cluster, now),
+    isOperatorRequest(op) && cluster.deleteRequestedAt === undefined
+      ? followRequest(op, rows, plan)
+      : advance(
+          op,
+          ownProgress(op, progressOfOperation(op, kinds, shown), plan.stuck.length > 0),
+          cluster,
+          now,
+        ),
   );
   const machines = difference(rows.projections, plan.machines, now);
   const isUnchanged =

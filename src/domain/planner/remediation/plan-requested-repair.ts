@@ -1,0 +1,175 @@
+/** Runs the repair that an operator requested for a control-plane machine, if it is safe, and reports its outcome. */
+import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
+import { confirmedPower } from '../../machine/machine-presence';
+import type { Repair, RepairAction, RepairRequest, RequestedRepair } from '../../machine/repair';
+import { mayDisrupt } from '../../quorum/check-membership-change';
+import { quorumOf } from '../../quorum/etcd-membership';
+import { pendingChange, QUORUM_MESSAGES } from '../disruption/membership-change';
+import {
+  awaitsProbes,
+  describeQuorum,
+  endRequest,
+  type Objection,
+  refuseExpired,
+  refuseOutOfService,
+} from '../disruption/operator-requests';
+import { isProviderOffline } from '../disruption/plan-machine-teardown';
+import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { mayServe } from '../observe/is-available';
+import { memberOf } from '../observe/leaving-machines';
+import { isChangeInFlight } from '../observe/observe-config-change';
+import { observeMembership } from '../observe/observe-membership';
+import { isUpgrading } from '../observe/observe-talos-versions';
+import { REPAIR_WAIT_MS, REPAIR_WORDS, restartingMachine, sendRepair } from './plan-repair';
+import { requestOf } from './replacement-rules';
+
+const NOUNS: Readonly<Record<RequestedRepair, string>> = {
+  'restart-kubelet': 'kubelet restart',
+  reboot: 'reboot',
+  'power-cycle': 'power cycle',
+};
+
+export function planRequestedRepair(snapshot: ClusterSnapshot): Decision {
+  const machine = snapshot.machines.find(({ repairAsked }) => repairAsked !== undefined);
+  if (machine?.repairAsked === undefined) {
+    return NOTHING;
+  }
+  const { repair, repairAsked: asked } = machine;
+  return repair?.request?.at === asked.at.toISOString()
+    ? awaitOutcome(snapshot, machine, asked, repair)
+    : start(snapshot, machine, asked);
+}
+
+function start(snapshot: ClusterSnapshot, machine: MachineView, asked: RepairRequest): Decision {
+  const { hostname } = machine;
+  const no = refuseExpired(snapshot, asked) ?? refuseRepair(snapshot, machine, asked.kind);
+  if (no !== undefined) {
+    const noun = NOUNS[asked.kind];
+    return awaitsProbes(snapshot, asked, no.reason)
+      ? waitingFor(hostname, `the ${noun} is blocked: ${no.message}`)
+      : end(machine, 'Refused', `the ${noun} of ${hostname} was refused: ${no.message}`);
+  }
+  const action = actionOf(asked.kind, machine);
+  const replaces = instanceOf(machine, action);
+  const request = { at: asked.at.toISOString(), ...(replaces !== undefined && { replaces }) };
+  const cause = { message: `repair requested: ${asked.reason}`, since: asked.at };
+  return sendRepair(snapshot, machine, { action, request }, cause);
+}
+
+function awaitOutcome(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  { kind }: RepairRequest,
+  { action, at, request }: Repair,
+): Decision {
+  const { hostname, facts, factsAt = at, role } = machine;
+  const what = `the ${NOUNS[kind]} of ${hostname}`;
+  const hasRestarted =
+    factsAt > at &&
+    facts?.contact === 'configured' &&
+    (request?.replaces === undefined || instanceOf(machine, action) !== request.replaces);
+  if (hasRestarted && evaluateMachineHealth(facts, role).status === 'True') {
+    return end(machine, 'Succeeded', `${what} is complete, and the machine is healthy`);
+  }
+  // Waiting would only delay the repair of the next machine.
+  if (hasRestarted && lacksPeers(snapshot)) {
+    return end(machine, 'Succeeded', `${what} is complete, but etcd needs more machines for a quorum`);
+  }
+  const limitMs = REPAIR_WAIT_MS[action];
+  const state = hasRestarted ? 'the machine is still unhealthy' : 'no restart was observed';
+  return snapshot.now.getTime() - at.getTime() < limitMs
+    ? waitingFor(hostname, `${REPAIR_WORDS[action]} on request`)
+    : end(machine, 'Failed', `${what} failed: after ${limitMs / 60_000} minutes ${state}`);
+}
+
+const end = (
+  { hostname, requestId, id }: MachineView,
+  outcome: 'Succeeded' | 'Refused' | 'Failed',
+  because: string,
+): Decision => endRequest(hostname, because, { kind: 'repair', outcome, markedId: requestId ?? id });
+
+function actionOf(kind: RequestedRepair, machine: MachineView): RepairAction {
+  if (kind === 'power-cycle') {
+    return confirmedPower(machine) === 'stopped' ? 'PowerOn' : 'PowerCycle';
+  }
+  return kind === 'reboot' ? 'Reboot' : 'RestartKubelet';
+}
+
+/** Identifies the kubelet process or the boot that a repair action ends. */
+const instanceOf = ({ facts }: MachineView, action: RepairAction): string | undefined =>
+  action === 'RestartKubelet' ? facts?.services?.['kubelet']?.since : facts?.bootId;
+
+function lacksPeers(snapshot: ClusterSnapshot): boolean {
+  const members = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
+  return members.filter(({ facts }) => facts?.contact === 'configured').length < quorumOf(members.length);
+}
+
+/** Explains why a requested repair must not run now; undefined if it may. */
+export function refuseRepair(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  kind: RequestedRepair,
+): Objection | undefined {
+  const action = actionOf(kind, machine);
+  return (
+    refuseOutOfService(snapshot) ??
+    refuseBusy(snapshot, machine) ??
+    refuseImpossible(snapshot, machine, action) ??
+    (action === 'Reboot' || action === 'PowerCycle' ? refuseOutage(snapshot, machine) : undefined)
+  );
+}
+
+function refuseBusy(snapshot: ClusterSnapshot, machine: MachineView): Objection | undefined {
+  if (!activeMachines(snapshot).includes(machine) || machine.replacementAsked !== undefined) {
+    return { reason: 'MachineLeaving', message: 'the machine is being removed or replaced' };
+  }
+  const { sent } = machine.kubernetes;
+  return isUpgrading(machine) ||
+    (sent !== undefined && sent.failure === undefined) ||
+    isChangeInFlight(snapshot, machine)
+    ? { reason: 'MachineChanging', message: 'the machine is being upgraded or reconfigured' }
+    : undefined;
+}
+
+function refuseImpossible(
+  snapshot: ClusterSnapshot,
+  { facts, power, requestId }: MachineView,
+  action: RepairAction,
+): Objection | undefined {
+  if (action === 'RestartKubelet' || action === 'Reboot') {
+    return facts?.contact === 'configured'
+      ? undefined
+      : { reason: 'MachineUnreachable', message: 'the Talos API of the machine does not respond' };
+  }
+  const request = requestOf(snapshot, requestId);
+  if (power === undefined || request === undefined) {
+    return { reason: 'NoPowerControl', message: 'the provider does not support power operations' };
+  }
+  return isProviderOffline(request)
+    ? { reason: 'ProviderOffline', message: 'the provider is offline' }
+    : undefined;
+}
+
+function refuseOutage(snapshot: ClusterSnapshot, machine: MachineView): Objection | undefined {
+  // A restart keeps the disk, so it costs nothing once every API server is confirmed to be down.
+  if (!mayServe(snapshot)) {
+    return undefined;
+  }
+  const restarting = restartingMachine(snapshot);
+  if (restarting !== undefined && restarting.id !== machine.id) {
+    return { reason: 'RestartInProgress', message: `${restarting.hostname} is being restarted` };
+  }
+  const membership = observeMembership(snapshot);
+  const verdict = mayDisrupt(membership, memberOf(membership, machine.id)?.id ?? '', {
+    now: snapshot.now,
+    changeInFlight: pendingChange(snapshot, membership) !== undefined,
+    singleMemberCovered: snapshot.cluster.backup?.newest !== undefined,
+  });
+  if (verdict.allowed) {
+    return undefined;
+  }
+  const { reason, arithmetic } = verdict;
+  const numbers = arithmetic === undefined ? '' : ` (${describeQuorum(arithmetic)})`;
+  return { reason, message: QUORUM_MESSAGES[reason] + numbers };
+}

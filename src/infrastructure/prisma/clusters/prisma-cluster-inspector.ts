@@ -1,0 +1,31 @@
+import { ClusterInspector, type InspectedCluster } from '../../../modules/clusters/ports/cluster-inspector';
+import type { ConfigSettings } from '../../../reconcile/cluster/config/machine-config-inputs';
+import { buildSnapshot } from '../../../reconcile/cluster/observe/build-snapshot';
+import type { SystemPrisma } from '../prisma-clients';
+import { readClusterRecords } from './read-cluster-records';
+import { rowsOf } from './read-cluster-state';
+
+export class PrismaClusterInspector extends ClusterInspector {
+  constructor(
+    private readonly prisma: SystemPrisma,
+    private readonly settings: ConfigSettings,
+  ) {
+    super();
+  }
+
+  async inspect(clusterId: string): Promise<InspectedCluster | undefined> {
+    const records = await readClusterRecords(this.prisma, clusterId);
+    if (records === undefined) {
+      return undefined;
+    }
+    const providers = await this.prisma.provider.findMany({
+      where: { id: { in: records.providers.map(({ id }) => id) } },
+      select: { id: true, name: true },
+    });
+    const names = new Map(providers.map(({ id, name }) => [id, name]));
+    return {
+      snapshot: buildSnapshot(rowsOf(records), this.settings, new Date()),
+      providers: new Map(records.requests.map(({ id, providerId }) => [id, names.get(providerId) ?? ''])),
+    };
+  }
+}

@@ -1,0 +1,44 @@
+import { Controller } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { HttpResponse } from '../../platform/http/http-response';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { operationHeaders } from '../operations/operation-headers';
+import { presentOperation } from '../operations/operations.schemas';
+import { invocationOf } from '../tenancy/invocation-of';
+import { callerOf } from './admit-to-machine';
+import { DefragmentEtcd } from './commands/maintenance.command';
+import { defragmentEtcd, getControlPlane } from './control-plane.schemas';
+import { presentDryRun } from './dry-run.schemas';
+import { presentControlPlane } from './present-control-plane';
+import { GetControlPlane } from './queries/control-plane.query';
+import { PreviewDefragmentation } from './queries/preview-change.query';
+
+@Controller()
+export class ControlPlaneController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+  ) {}
+
+  @Route(getControlPlane)
+  async get(@Checked() call: Call<typeof getControlPlane>): Promise<ResponseOf<typeof getControlPlane>> {
+    const query = new GetControlPlane(call.tenant.id, callerOf(call), call.params.cluster);
+    return presentControlPlane(await this.queries.execute(query), call);
+  }
+
+  @Route(defragmentEtcd)
+  async defragment(
+    @Checked() call: Call<typeof defragmentEtcd>,
+  ): Promise<HttpResponse<ResponseOf<typeof defragmentEtcd> | ReturnType<typeof presentDryRun>>> {
+    const { cluster } = call.params;
+    if (call.query.dryRun === 'true') {
+      const query = new PreviewDefragmentation(call.tenant.id, callerOf(call), cluster);
+      return new HttpResponse(presentDryRun(await this.queries.execute(query)), { status: 200 });
+    }
+    const command = new DefragmentEtcd(invocationOf(call), callerOf(call), cluster, call.body.reason);
+    const operation = await this.commands.execute(command);
+    return new HttpResponse(presentOperation(operation), {
+      headers: operationHeaders(call.tenant, operation),
+    });
+  }
+}

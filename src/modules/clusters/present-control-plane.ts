@@ -1,0 +1,135 @@
+/** Converts a managed control plane to its API form, with the verdict on each action. */
+import { confirmedPower } from '../../domain/machine/machine-presence';
+import type { Objection } from '../../domain/planner/disruption/operator-requests';
+import type { ClusterSnapshot, MachineView } from '../../domain/planner/model/cluster-snapshot';
+import { isLeader } from '../../domain/planner/observe/machine-health';
+import { observeMembership } from '../../domain/planner/observe/observe-membership';
+import { checkDefragmentation, checkMachineAction } from '../../domain/planner/status/check-actions';
+import type { PowerState } from '../../domain/provider/power';
+import { headcount } from '../../domain/quorum/etcd-membership';
+import { optionalTimeOf } from '../../platform/http/names';
+import { presentBackup } from '../backups/backups.schemas';
+import type { OperationKind, OperationRow } from '../operations/operation.repository';
+import { presentOperation } from '../operations/operations.schemas';
+import { refuseMaintenance, refuseSecondReplacement } from './check-machine-end';
+import type { ClusterMachineRow } from './cluster.repository';
+import { presentCluster, presentClusterMachine } from './clusters.schemas';
+import { type ControlPlaneView, PLANE_ACTIONS, PLANE_MACHINE_ACTIONS } from './control-plane.schemas';
+import {
+  judged,
+  refuseBackup,
+  refuseRole,
+  refuseWhileDeleting,
+  type Refusal,
+  type Viewer,
+} from './evaluate-cluster-actions';
+import { presentExplain } from './explain.schemas';
+import type { ControlPlaneState } from './queries/control-plane.query';
+
+const ACCESS = {
+  defragment: { resource: 'control-plane', verb: 'defragment' },
+  'back-up': { resource: 'backup', verb: 'create' },
+  pause: { resource: 'cluster', verb: 'pause' },
+  resume: { resource: 'cluster', verb: 'resume' },
+} as const;
+
+export function presentControlPlane(state: ControlPlaneState, viewer: Viewer): ControlPlaneView {
+  const { row, snapshot, machines, operations, backups } = state;
+  const refuseNow = (action: keyof typeof ACCESS): Refusal | undefined =>
+    action === 'defragment'
+      ? (refuseMaintenance(row, running(state, 'defragment')) ??
+        refusalOf('ACTION_REFUSED', checkDefragmentation(snapshot)))
+      : action === 'back-up'
+        ? refuseBackup(row)
+        : undefined;
+  return {
+    tenant: viewer.tenant.name,
+    cluster: presentCluster(row, viewer),
+    machines: machines.map((machine) => presentMachine(state, machine, viewer)),
+    etcd: presentEtcd(snapshot),
+    explain: presentExplain(state),
+    operations: operations.map(presentOperation),
+    backups: backups.map(presentBackup),
+    ...judged(
+      PLANE_ACTIONS,
+      (action) => refuseRole(viewer, viewer.principal.role, ACCESS[action]) ?? refuseNow(action),
+    ),
+  };
+}
+
+const running = ({ operations }: ControlPlaneState, kind: OperationKind): OperationRow | undefined =>
+  operations.find((one) => one.kind === kind && one.finishedAt === null);
+
+const refusalOf = (code: string, no: Objection | undefined): Refusal | undefined =>
+  no && { code, reason: no.message };
+
+function presentMachine(
+  state: ControlPlaneState,
+  machine: ClusterMachineRow,
+  viewer: Viewer,
+): ControlPlaneView['machines'][number] {
+  const { row, snapshot, providers } = state;
+  const { id, name, ready, talosVersion, message, marks, createdAt } = presentClusterMachine(machine, viewer);
+  const probed = snapshot.machines.find(({ requestId }) => requestId === id);
+  const actions = judged(PLANE_MACHINE_ACTIONS, (action) => {
+    const isRepair = action !== 'remediate';
+    return (
+      refuseRole(viewer, viewer.principal.role, {
+        resource: 'cluster-machine',
+        verb: isRepair ? 'repair' : action,
+      }) ??
+      refuseWhileDeleting(row) ??
+      refusalOf(
+        isRepair ? 'ACTION_REFUSED' : 'REPLACEMENT_REFUSED',
+        checkMachineAction(snapshot, name, action),
+      ) ??
+      (isRepair
+        ? refuseMaintenance(row, running(state, 'repair'))
+        : refuseSecondReplacement(row, running(state, 'remediate')))
+    );
+  });
+  return {
+    ...{ id, name, state: machine.state, ready, talosVersion, message, marks, createdAt },
+    provider: providers.get(id) ?? '',
+    zone: probed?.failureDomain ?? null,
+    power: probed === undefined ? 'absent' : powerOf(probed),
+    probedAt: optionalTimeOf(probed?.factsAt ?? null),
+    ...actions,
+  };
+}
+
+function powerOf(machine: MachineView): PowerState {
+  const { gone, facts, history } = machine;
+  if (gone) {
+    return 'absent';
+  }
+  const responds = facts !== undefined && history.silentSince === undefined;
+  return responds ? 'running' : (confirmedPower(machine) ?? 'unknown');
+}
+
+function presentEtcd(snapshot: ClusterSnapshot): ControlPlaneView['etcd'] {
+  const membership = observeMembership(snapshot);
+  if (!membership.known) {
+    return null;
+  }
+  const { n: voters, healthy, quorum } = headcount(membership.members);
+  const members = membership.members.map(({ id, machineId, isLearner, health }) => {
+    const machine = snapshot.machines.find((m) => m.id === machineId);
+    const { alarms = [], sizeBytes = null, usedBytes = null } = machine?.facts?.etcd ?? {};
+    const role: 'learner' | 'leader' | 'follower' = isLearner
+      ? 'learner'
+      : machine !== undefined && isLeader(machine)
+        ? 'leader'
+        : 'follower';
+    return {
+      id,
+      machine: machine?.hostname ?? null,
+      role,
+      health,
+      alarms: [...alarms],
+      sizeBytes,
+      usedBytes,
+    };
+  });
+  return { voters, healthy, quorum, members };
+}

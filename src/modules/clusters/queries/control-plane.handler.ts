@@ -1,0 +1,46 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import type { PageRequest } from '../../../platform/http/paging';
+import { BackupRepository } from '../../backups/backup.repository';
+import { MAINTENANCE_KINDS, OperationRepository } from '../../operations/operation.repository';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { admitToCluster } from '../admit-to-machine';
+import { ClusterRepository } from '../cluster.repository';
+import { existing } from '../existing-cluster';
+import { ClusterInspector } from '../ports/cluster-inspector';
+import { type ControlPlaneState, GetControlPlane } from './control-plane.query';
+
+const first = (size: number): PageRequest => ({ size, after: undefined });
+
+@QueryHandler(GetControlPlane)
+export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly operations: OperationRepository,
+    private readonly backups: BackupRepository,
+    private readonly inspector: ClusterInspector,
+  ) {}
+
+  async execute({ tenantId, caller, name }: GetControlPlane): Promise<ControlPlaneState> {
+    const stored = await this.work.run(tenantId, async (tx) => {
+      const row = existing(await this.clusters.find(tx, name), name);
+      admitToCluster(caller, { resource: 'control-plane', verb: 'get' }, row);
+      const machines = await this.clusters.listMachines(tx, row.id, first(10_000));
+      const operations = await this.operations.list(
+        tx,
+        { clusterId: row.id, kinds: MAINTENANCE_KINDS },
+        first(5),
+      );
+      const backups = await this.backups.list(tx, { cluster: name }, first(20));
+      return {
+        row,
+        replacements: await this.clusters.lastReplacements(tx, row.id),
+        machines: machines.items.filter(({ managed }) => managed),
+        operations: operations.items,
+        // A deleted cluster of the same name may have left backups.
+        backups: backups.items.filter(({ clusterId }) => clusterId === row.id),
+      };
+    });
+    return { ...stored, ...existing(await this.inspector.inspect(stored.row.id), name) };
+  }
+}

@@ -1,0 +1,56 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { refuseOtherVersion } from '../../../platform/http/if-match';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { existingSize, SizeRepository, type SizeRow } from '../size.repository';
+import { PutSize, SetSizeRetired } from './sizes.command';
+
+@CommandHandler(PutSize)
+export class PutSizeHandler implements ICommandHandler<PutSize> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly sizes: SizeRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, size, ifMatch }: PutSize): Promise<SizeRow> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const { name, machines, shape, etcdQuotaBytes } = size;
+      const { version = 0, retired = false } = (await this.sizes.lock(tx, name)) ?? {};
+      refuseOtherVersion(ifMatch, version);
+      const row = { ...size, retired, version: version + 1 };
+      await this.sizes.put(tx, row);
+      await this.audit.append(tx, {
+        ...invocation,
+        action: version === 0 ? 'size.create' : 'size.update',
+        object: `size/${name}`,
+        outcome: 'allowed',
+        detail: { machines, ...shape, etcdQuotaBytes },
+      });
+      return row;
+    });
+  }
+}
+
+@CommandHandler(SetSizeRetired)
+export class SetSizeRetiredHandler implements ICommandHandler<SetSizeRetired> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly sizes: SizeRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, name, retired }: SetSizeRetired): Promise<SizeRow> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const before = existingSize(await this.sizes.lock(tx, name), name);
+      if (before.retired === retired) {
+        return before;
+      }
+      const row = { ...before, retired, version: before.version + 1 };
+      await this.sizes.put(tx, row);
+      const action = retired ? 'size.retire' : 'size.restore';
+      await this.audit.append(tx, { ...invocation, action, object: `size/${name}`, outcome: 'allowed' });
+      return row;
+    });
+  }
+}

@@ -1,0 +1,115 @@
+/** What platform operators may see and do on a tenant's cluster without a support session. */
+import { newId } from '../../src/platform/ids';
+import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
+
+const reason = 'ticket 7';
+const ACTIONS = ['/machines/cp-1:reboot', ':defragment', ':back-up', '/machines/cp-1:remediate', ':pause'];
+let api: TestApi;
+let staff: string;
+let admin: string;
+
+beforeAll(async () => {
+  api = await createTestApi();
+  [staff, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+  for (const name of ['managed', 'own']) {
+    await api.send('POST', 'tenants/acme/templates:sync', {
+      token: admin,
+      body: { template: managedTemplate(name) },
+    });
+    const { rows } = await api.sql.query<{ id: string }>(
+      'UPDATE clusters SET bootstrapped_at = now(), managed = $2 WHERE name = $1 RETURNING id',
+      [name, name === 'managed'],
+    );
+    for (const [machine, role] of [
+      ['cp-1', 'control-plane'],
+      ['worker-1', 'worker'],
+    ]) {
+      await api.sql.query(
+        `INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready)
+         VALUES ($1, $2, $3, $4, $5, $4, $6, 'Running', true)`,
+        [newId(), api.tenantIds.acme, rows[0]?.id, role, machine, name === 'managed' && role !== 'worker'],
+      );
+    }
+  }
+});
+afterAll(() => api.close());
+
+const get = (path: string, token = staff): Promise<Answered> =>
+  api.send('GET', `tenants/acme/clusters/${path}`, { token });
+const post = (path: string, token = staff): Promise<Answered> =>
+  api.send('POST', `tenants/acme/clusters/${path}`, {
+    token,
+    body: path.includes(':resume') ? {} : { reason },
+  });
+
+test("an operator can neither see nor change a tenant's own control plane, nor repair its workers", async () => {
+  const paths = [
+    ...ACTIONS,
+    ':resume',
+    ':resume?dryRun=true',
+    ':defragment?dryRun=true',
+    '/machines/cp-1:reboot?dryRun=true',
+  ];
+  for (const path of [...paths.map((one) => `own${one}`), 'managed/machines/worker-1:power-cycle']) {
+    expect([path, (await post(path)).body.code]).toEqual([path, 'FORBIDDEN']);
+  }
+  expect([(await get('own/control-plane')).status, (await get('own/logs')).status]).toEqual([403, 404]);
+});
+
+test('platform support sees a managed control plane without its workers, and can take no action', async () => {
+  const token = await api.token('platform', 'platform-support');
+  const { body } = await get('managed/control-plane', token);
+  expect(body).toMatchObject({ machines: [{ name: 'cp-1', allowedActions: [] }], allowedActions: [] });
+  for (const path of ACTIONS) {
+    expect([path, (await post(`managed${path}`, token)).status]).toEqual([path, 403]);
+  }
+});
+
+test('a backup without a reason is refused to an operator, but not to the tenant', async () => {
+  const ask = (token: string): Promise<Answered> =>
+    api.send('POST', 'tenants/acme/clusters/managed:back-up', { token, body: {} });
+  expect([(await ask(staff)).body.code, (await ask(admin)).status]).toEqual(['REASON_REQUIRED', 202]);
+});
+
+test("each of an operator's actions is in the tenant's timeline and audit log, with its reason", async () => {
+  for (const path of ACTIONS) {
+    expect([path, (await post(`managed${path}`)).status < 300]).toEqual([path, true]);
+  }
+  await get('managed/logs');
+  const entries = (await get('managed/timeline', admin)).body.items as { reason: string; message: string }[];
+  expect(
+    entries
+      .filter((one) => one.reason === 'OperatorAction')
+      .map(({ message }) => message)
+      .reverse(),
+  ).toEqual(
+    [
+      'requested a reboot of cp-1',
+      'requested a defragmentation of etcd',
+      'requested a backup',
+      'requested the replacement of cp-1',
+      'paused the cluster',
+    ].map((did) => `a platform operator ${did}: ${reason}`),
+  );
+  const { rows } = await api.sql.query<{ entry: string }>(
+    `SELECT concat_ws(' ', action, detail ->> 'reason') AS entry FROM audit_events
+     WHERE tenant_id = $1 AND actor LIKE '%platform-admin%' AND outcome = 'allowed' ORDER BY seq`,
+    [api.tenantIds.acme],
+  );
+  expect(rows.map(({ entry }) => entry)).toEqual([
+    ...['machine.reboot', 'cluster.defragment', 'cluster.back-up', 'machine.remediate', 'cluster.pause'].map(
+      (action) => `${action} ${reason}`,
+    ),
+    'logs.get',
+  ]);
+});
+
+test('repeating a repair returns its operation, and another is refused while it runs or the cluster is paused', async () => {
+  const again = await post('managed/machines/cp-1:reboot');
+  expect(
+    (await api.send('GET', `tenants/acme/operations/${String(again.body.id)}`, { token: staff })).body.kind,
+  ).toBe('repair');
+  expect((await post('managed/machines/cp-1:power-cycle')).body.code).toBe('ACTION_PENDING');
+  await api.sql.query("UPDATE operations SET state = 'Failed' WHERE kind = 'repair'");
+  expect((await post('managed/machines/cp-1:power-cycle')).body.code).toBe('CLUSTER_PAUSED');
+});
