@@ -748,7 +748,10 @@ describe('the console', () => {
       one.ref.startsWith(hostname),
     );
     await installation.simulator('PUT', '/faults', { machine: machine?.ref ?? hostname, kind });
-    await installation.api('/tenants/demo/clusters/older:pause', { method: 'POST', body: '{"reason":"probe"}' });
+    await installation.api('/tenants/demo/clusters/older:pause', {
+      method: 'POST',
+      body: '{"reason":"probe"}',
+    });
     await installation.api('/tenants/demo/clusters/older:resume', { method: 'POST' });
   }
 
@@ -779,6 +782,8 @@ describe('the console', () => {
     await goTo(page, 'Backups');
     await page.getByRole('button', { name: 'Back up…' }).click();
     await confirm('Back up');
+    const shown = await installation.cli('fleet', 'control-plane', 'older');
+    expect(shown.stdout).toMatch(/power running[^]*etcd: 3\/3 members healthy[^]*defragment Succeeded/);
     const tenant = await enter();
     await tenant.goto(`${installation.quickstart.url}/t/demo/clusters/older/timeline`);
     for (const what of [`a reboot of ${name}`, 'a defragmentation of etcd', 'a backup']) {
@@ -861,9 +866,14 @@ describe('the console', () => {
         machine,
         upgrade: upgrade?.id ?? 'none',
       };
-      const patterns = routePatterns().filter(
-        (pattern) => pattern.startsWith('/platform') === isPlatform && pattern !== '',
-      );
+      // A tenant's own machines go by ID.
+      const [own] = ((await installation.api('/tenants/demo/machines')).body as { items: { id: string }[] })
+        .items;
+      const patterns = routePatterns()
+        .filter((pattern) => pattern.startsWith('/platform') === isPlatform)
+        .map((pattern) =>
+          pattern.replace(':tenant/machines/:machine', `:tenant/machines/${own?.id ?? 'none'}`),
+        );
       expect(patterns).toContain(
         isPlatform ? '/platform/clusters/:account/:cluster/logs' : '/t/:tenant/clusters/:cluster',
       );

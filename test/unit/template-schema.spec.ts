@@ -18,7 +18,7 @@ test.each(readdirSync(path.join(root, 'templates')))('the JSON Schema accepts %s
 test.each([
   'kind: Worker',
   '{kind: Workers, machine: []}',
-  '{kind: ControlPlane, managed: {enabled: true, size: huge}}',
+  '{kind: ControlPlane, managed: {enabled: true, size: 3}}',
   '{kind: Machine, name: a}',
 ])('the JSON Schema refuses %s', (text) => {
   expect(errorsIn(text)).not.toEqual([]);

@@ -38,6 +38,15 @@ function Allowed({ needs: [resource, verb], page: Shown }: { needs: Needs; page:
   );
 }
 
+/** Tenants and platform operators see the same pages. */
+const observability: RouteObject[] = [
+  {
+    path: 'monitoring',
+    lazy: page(() => import('../pages/monitoring/monitoring-page').then((m) => m.MonitoringPage)),
+  },
+  { path: 'logs', lazy: page(() => import('../pages/logs/logs-page').then((m) => m.LogsPage)) },
+];
+
 const ofCluster: RouteObject[] = [
   { index: true, lazy: page(() => import('../pages/cluster/overview-page').then((m) => m.OverviewPage)) },
   {
@@ -48,11 +57,7 @@ const ofCluster: RouteObject[] = [
     path: 'machines/:machine',
     lazy: page(() => import('../pages/cluster/machine-page').then((m) => m.MachinePage)),
   },
-  {
-    path: 'monitoring',
-    lazy: page(() => import('../pages/monitoring/monitoring-page').then((m) => m.MonitoringPage)),
-  },
-  { path: 'logs', lazy: page(() => import('../pages/logs/logs-page').then((m) => m.LogsPage)) },
+  ...observability,
   { path: 'config', lazy: page(() => import('../pages/cluster/config-page').then((m) => m.ConfigPage)) },
   {
     path: 'upgrades',
@@ -130,7 +135,7 @@ const ofControlPlane: RouteObject[] = [
     index: true,
     lazy: page(() => import('../pages/control-plane/overview-page').then((m) => m.PlaneOverviewPage)),
   },
-  ...ofCluster.filter(({ path }) => path === 'monitoring' || path === 'logs'),
+  ...observability,
   {
     path: 'backups',
     lazy: page(() => import('../pages/control-plane/backups-page').then((m) => m.PlaneBackupsPage)),

@@ -142,3 +142,46 @@ test('a join token is revoked by ID, and its secret is never sent', async () => 
   expect(await terminal.run('provider', 'revoke-token', 'rack', 'id-1', '--tenant', 'acme')).toBe(0);
   expect(server.asked).toHaveLength(1);
 });
+
+const GIB = 2 ** 30;
+const M = {
+  machines: 3,
+  cpus: 2,
+  memoryBytes: 4 * GIB,
+  diskBytes: 20 * GIB,
+  etcdQuotaBytes: 2 * GIB,
+  description: 'For production',
+};
+const SIZES = { body: { items: [{ name: 'm', ...M, version: 4, clusters: 2, outdatedClusters: 0 }] } };
+
+test('size set changes one value, keeps the others, and says that clusters keep their resources', async () => {
+  server
+    .on('GET sizes', SIZES)
+    .on('PUT sizes/m', { body: { name: 'm', ...M, clusters: 2, outdatedClusters: 2 } });
+  expect(await terminal.run('size', 'set', 'm', '--memory-gib', '8')).toBe(0);
+  expect(server.asked.at(-1)).toMatchObject({
+    body: { ...M, memoryBytes: 8 * GIB },
+    headers: { 'if-match': '"4"' },
+  });
+  expect(terminal.stdout).toContain('2 (2 outdated)');
+  expect(terminal.stderr).toContain('quorate cluster resize NAME m');
+});
+
+test('size set names the flag that a new size lacks', async () => {
+  server.on('GET sizes', SIZES);
+  expect(await terminal.run('size', 'set', 'wide', '--machines', '3')).toBe(2);
+  expect(terminal.stderr).toContain('a new one needs --cpus');
+});
+
+test.each([
+  [['restart-kubelet', 'shop', 'cp-1'], '/machines/cp-1:restart-kubelet'],
+  [['reboot-machine', 'shop', 'cp-1'], '/machines/cp-1:reboot'],
+  [['power-cycle-machine', 'shop', 'cp-1'], '/machines/cp-1:power-cycle'],
+  [['defragment', 'shop'], ':defragment'],
+])('cluster %j --dry-run prints the consequences from %s', async (words, path) => {
+  server.on(`POST tenants/acme/clusters/shop${path}`, {
+    body: { consequences: [{ what: 'it pauses', destructive: true }] },
+  });
+  expect(await terminal.run('cluster', ...words, '--reason', 'slow', '--dry-run')).toBe(0);
+  expect(terminal.stdout).toContain('it pauses');
+});
