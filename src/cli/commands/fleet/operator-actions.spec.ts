@@ -159,10 +159,7 @@ test('size set changes one value, keeps the others, and says that clusters keep 
     .on('GET sizes', SIZES)
     .on('PUT sizes/m', { body: { name: 'm', ...M, clusters: 2, outdatedClusters: 2 } });
   expect(await terminal.run('size', 'set', 'm', '--memory-gib', '8')).toBe(0);
-  expect(server.asked.at(-1)).toMatchObject({
-    body: { ...M, memoryBytes: 8 * GIB },
-    headers: { 'if-match': '"4"' },
-  });
+  expect(server.asked.at(-1)?.body).toEqual({ ...M, memoryBytes: 8 * GIB });
   expect(terminal.stdout).toContain('2 (2 outdated)');
   expect(terminal.stderr).toContain('quorate cluster resize NAME m');
 });

@@ -16,6 +16,16 @@ test.each<[string, SnapshotBuilder, string[]]>([
     living(3).with({ defragmentRequest: word }),
     ['BeginEtcdUpkeep etcd'],
   ],
+  [
+    'a request is refused for a single member without backups',
+    living(1).with({ defragmentRequest: word }),
+    ['Refused'],
+  ],
+  [
+    'a request for a single member with backups begins a round',
+    living(1).with({ spec, defragmentRequest: word }),
+    ['BeginEtcdUpkeep etcd'],
+  ],
   ['a request is refused while a member is down', degraded().with({ defragmentRequest: word }), ['Refused']],
   [
     'a round first asks for a backup',

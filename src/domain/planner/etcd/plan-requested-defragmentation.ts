@@ -62,6 +62,19 @@ export function refuseDefragmentation(snapshot: ClusterSnapshot): Objection | un
   const unfit = whyNotHealthy(snapshot);
   return (
     refuseOutOfService(snapshot) ??
-    (unfit === undefined ? undefined : { reason: 'EtcdUnhealthy', message: unfit })
+    (unfit === undefined ? refuseWithoutBackups(snapshot) : { reason: 'EtcdUnhealthy', message: unfit })
   );
+}
+
+/** The only member is not interrupted without a fresh backup, and with backups off the round would wait for one in vain. */
+function refuseWithoutBackups(snapshot: ClusterSnapshot): Objection | undefined {
+  const { spec, unprotectedUpgrade } = snapshot.cluster;
+  return spec.features.backupIntervalSeconds === 0 &&
+    !unprotectedUpgrade &&
+    servingMembers(snapshot).length === 1
+    ? {
+        reason: 'BackupRequired',
+        message: 'etcd has a single member, and the cluster has backups turned off',
+      }
+    : undefined;
 }
