@@ -1,5 +1,13 @@
-# The final image has only runtime dependencies.
-FROM node:22-slim AS build
+# The final image has only runtime dependencies. To use a mirror, set the base images with --build-arg.
+ARG NODE_IMAGE=docker.io/library/node:22-slim
+# The images that Talos 1.13 and 1.14 run.
+ARG ETCD_3_6_IMAGE=registry.k8s.io/etcd:v3.6.12
+ARG ETCD_3_7_IMAGE=registry.k8s.io/etcd:3.7.1
+
+FROM $ETCD_3_6_IMAGE AS etcd-3.6
+FROM $ETCD_3_7_IMAGE AS etcd-3.7
+
+FROM $NODE_IMAGE AS build
 WORKDIR /app
 ENV PRISMA_SCHEMA_ENGINE_BINARY=/usr/local/bin/node
 COPY package.json package-lock.json .npmrc ./
@@ -12,20 +20,22 @@ RUN node_modules/.bin/prisma generate \
  && node_modules/.bin/openapi-typescript docs/reference/openapi.json --output=console/src/generated/api.d.ts --default-non-nullable=false \
  && node_modules/.bin/vite build console --logLevel=warn
 
-FROM node:22-slim AS packages
+FROM $NODE_IMAGE AS packages
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts --omit=dev --omit=optional --no-audit --no-fund
 
-FROM node:22-slim
+FROM $NODE_IMAGE
 # For the link role.
 RUN apt-get update \
  && apt-get install -y --no-install-recommends iproute2 nftables wireguard-go wireguard-tools \
  && rm -rf /var/lib/apt/lists/*
 WORKDIR /app
 ENV NODE_ENV=production NODE_OPTIONS=--enable-source-maps LISTEN_HOST=0.0.0.0
-# For restore drills.
-COPY --from=registry.k8s.io/etcd:v3.6.12 /usr/local/bin/etcd /usr/local/bin/etcdutl /usr/local/bin/
+# For restore drills, which choose an etcd on PATH by the snapshot's version.
+COPY --from=etcd-3.6 /usr/local/bin/etcd /usr/local/bin/etcdutl /usr/local/bin/
+COPY --from=etcd-3.7 /usr/local/bin/etcd /usr/local/bin/etcdutl /opt/etcd-3.7/
+ENV PATH=$PATH:/opt/etcd-3.7
 COPY --from=packages /app/node_modules node_modules
 COPY --from=build /app/dist dist
 COPY --from=build /app/dist-console dist-console

@@ -1,8 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { RealEtcd } from '../../src/simulator/etcd/real-etcd';
 import { EtcdRestoreDrill } from '../../src/infrastructure/backup/etcd-restore-drill';
+import { readSnapshotMinor } from '../../src/infrastructure/backup/etcd-versions';
 import { requireEtcd } from './require-etcd';
 
 const drill = EtcdRestoreDrill.find();
@@ -29,6 +31,10 @@ test('the restore drill passes for a real snapshot and fails for a truncated one
       yield bytes;
     };
     const snapshot = Buffer.concat(parts);
+    writeFileSync(path.join(dir, 'snapshot'), snapshot);
+    expect(execFileSync('etcd', ['--version'], { encoding: 'utf8' })).toContain(
+      `Version: 3.${await readSnapshotMinor(path.join(dir, 'snapshot'))}.`,
+    );
     expect(await drill.run(stream(snapshot), signal)).toEqual({ keys: 20, revision: 21 });
     await expect(drill.run(stream(snapshot.subarray(0, 20_000)), signal)).rejects.toThrow();
   } finally {

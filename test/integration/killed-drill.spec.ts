@@ -26,7 +26,7 @@ test.each(['etcdutl', 'etcd'])('a worker killed while %s runs leaves no process 
   const server = net.createServer().listen(path.join(root, 'alive'));
   const hang = `exec "${process.execPath}" -e "net.connect('${root}/alive')"`;
   for (const name of ['etcdutl', 'etcd']) {
-    const script = `#!/bin/sh\ncase "$*" in *--data-dir*) ${name === hanging ? hang : ''};; esac\n`;
+    const script = `#!/bin/sh\necho 3.99.0\ncase "$*" in *--data-dir*) ${name === hanging ? hang : ''};; esac\n`;
     writeFileSync(path.join(root, name), script, { mode: 0o755 });
   }
   const env = { PATH: `${root}:${process.env.PATH}`, TMPDIR: root };

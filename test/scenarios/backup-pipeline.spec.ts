@@ -368,6 +368,20 @@ describe('a stored backup', () => {
     expect((await inspect(drill)).filter((outcome) => outcome === 'restores')).toEqual([]);
   });
 
+  test('that needs a newer etcd is skipped without a warning, until a drill passes', async () => {
+    const [id = ''] = await world.addClusters('newer', 1);
+    await backUp(id, world.tools());
+    const status = () => one(`SELECT (backup -> 'drill') - 'at' AS it FROM clusters WHERE id = $1`, id);
+    for (let week = 0; week < 2; week += 1) {
+      world.pass(7 * DAY);
+      expect(await inspect({ run: async () => ({ needsEtcd: '3.8' }) })).toContain('drill-skipped');
+    }
+    expect([await status(), await told(id)]).toEqual([{ failures: 0, needsEtcd: '3.8' }, []]);
+    world.pass(7 * DAY);
+    await inspect({ run: async () => ({ keys: 1, revision: 2 }) });
+    expect(await status()).toEqual({ failures: 0 });
+  });
+
   test('that cannot be deleted blocks no other deletion, and is retried', async () => {
     const ids = await world.addClusters('swept', 3);
     for (const id of ids) {

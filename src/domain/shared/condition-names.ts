@@ -131,6 +131,7 @@ type BackupReason =
   | 'BackupMissed'
   | 'Drilled'
   | 'DrillFailed'
+  | 'DrillSkipped'
   | 'Restoring'
   | 'AwaitsRelease'
   | 'Differs';

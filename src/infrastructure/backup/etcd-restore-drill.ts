@@ -1,14 +1,13 @@
-import { spawnSync } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import http from 'node:http';
 import os from 'node:os';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { programEnvironment } from '../../platform/config/program-environment';
 import { SupervisedProcess } from '../../platform/supervised-process';
-import { RestoreDrill, type DrilledContent } from '../../reconcile/ports/restore-drill';
+import { RestoreDrill, type DrilledContent, type SkippedDrill } from '../../reconcile/ports/restore-drill';
 import { removeAbandonedDrills, withDrillDirectory } from './drill-directory';
+import { ETCD_ENVIRONMENT, findInstalledEtcd, readSnapshotMinor, type InstalledEtcd } from './etcd-versions';
 
 const START_LIMIT_MS = 60_000;
 const RESTORE_LIMIT_MS = 10 * 60_000;
@@ -16,40 +15,42 @@ const POLL_MS = 200;
 /** Unix sockets in a private directory keep the data from other users of this host. */
 const [CLIENTS, PEERS] = ['localhost:1', 'localhost:2'];
 
-const ENVIRONMENT = { ETCDCTL_API: '3' };
-
-const isThere = (program: string, args: readonly string[]): boolean =>
-  spawnSync(program, args, { env: programEnvironment(ENVIRONMENT) }).status === 0;
-
-/** Restores the snapshot with `etcdutl`, or `etcdctl` before 3.6, and starts `etcd` on it. */
+/** Restores the snapshot and starts etcd on it. etcd refuses newer data, so this takes the oldest that is new enough. */
 export class EtcdRestoreDrill extends RestoreDrill {
-  private constructor(private readonly restorer: string) {
+  private constructor(private readonly installed: readonly InstalledEtcd[]) {
     super();
   }
 
   /** Returns undefined if the etcd programs are not on the PATH. */
-  static find(): EtcdRestoreDrill | undefined {
-    const restorer = ['etcdutl', 'etcdctl'].find((name) => isThere(name, ['snapshot', 'restore', '--help']));
-    return restorer !== undefined && isThere('etcd', ['--version'])
-      ? new EtcdRestoreDrill(restorer)
-      : undefined;
+  static find(searchPath?: string): EtcdRestoreDrill | undefined {
+    const installed = findInstalledEtcd(searchPath);
+    return installed.length === 0 ? undefined : new EtcdRestoreDrill(installed);
   }
 
-  async run(snapshot: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<DrilledContent> {
+  async run(
+    snapshot: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<DrilledContent | SkippedDrill> {
     await removeAbandonedDrills(os.tmpdir());
     return withDrillDirectory(os.tmpdir(), async (dir) => {
       const file = path.join(dir, 'snapshot');
       await pipeline(snapshot, createWriteStream(file, { mode: 0o600 }), { signal });
-      await this.restore(file, dir, signal);
+      const needed = await readSnapshotMinor(file);
+      const etcd =
+        needed === undefined ? this.installed.at(-1) : this.installed.find(({ minor }) => minor >= needed);
+      if (etcd === undefined) {
+        return { needsEtcd: `3.${needed}` };
+      }
+      await this.restore(etcd.restorer, file, dir, signal);
       await rm(file);
-      return inspectDataDir(dir, signal);
+      return inspectDataDir(etcd.server, dir, signal);
     });
   }
 
-  private async restore(file: string, dir: string, signal: AbortSignal): Promise<void> {
+  private async restore(program: string, file: string, dir: string, signal: AbortSignal): Promise<void> {
     let lastLine = '';
-    const command = [this.restorer, 'snapshot', 'restore', file, '--data-dir', path.join(dir, 'data')];
-    const restorer = new SupervisedProcess(command, (line) => (lastLine = line), ENVIRONMENT, dir);
+    const command = [program, 'snapshot', 'restore', file, '--data-dir', path.join(dir, 'data')];
+    const restorer = new SupervisedProcess(command, (line) => (lastLine = line), ETCD_ENVIRONMENT, dir);
     const kill = (): void => void restorer.stop('kill');
     const timer = setTimeout(kill, RESTORE_LIMIT_MS);
     signal.addEventListener('abort', kill);
@@ -58,17 +59,17 @@ export class EtcdRestoreDrill extends RestoreDrill {
     signal.removeEventListener('abort', kill);
     signal.throwIfAborted();
     if (code !== 0) {
-      throw new Error(`${this.restorer} exited with code ${code}: ${lastLine}`);
+      throw new Error(`${path.basename(program)} exited with code ${code}: ${lastLine}`);
     }
   }
 }
 
-async function inspectDataDir(dir: string, signal: AbortSignal): Promise<DrilledContent> {
+async function inspectDataDir(server: string, dir: string, signal: AbortSignal): Promise<DrilledContent> {
   const urls = [CLIENTS, PEERS].map((name) => `unix://${name}`);
   const [clients = '', peers = ''] = urls;
   const args = ['--data-dir', 'data', '--listen-client-urls', clients, '--advertise-client-urls', clients];
   const etcd = new SupervisedProcess(
-    ['etcd', ...args, '--listen-peer-urls', peers],
+    [server, ...args, '--listen-peer-urls', peers],
     () => undefined,
     {},
     dir,

@@ -7,7 +7,13 @@ import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { StoredBackup } from './backup-schedule.repository';
 import type { BackupTools } from './take-backup';
 
-export type InspectionOutcome = 'whole' | 'broken' | 'unread' | 'restores' | 'does-not-restore';
+export type InspectionOutcome =
+  | 'whole'
+  | 'broken'
+  | 'unread'
+  | 'restores'
+  | 'does-not-restore'
+  | 'drill-skipped';
 
 export interface BackupInspectorParts extends Pick<BackupTools, 'repository' | 'archive' | 'keys' | 'now'> {
   /** Runs restore drills; absent if this host has no etcd binary. */
@@ -75,7 +81,10 @@ export class BackupInspector {
       const snapshot = this.read(backup, () => (store.isUnavailable = true));
       const found = await drill.run(snapshot, signal);
       await repository.endDrill(backup, now(), this.later(DRILL_EVERY_MS), found);
-      ended('restores');
+      if ('needsEtcd' in found) {
+        log.warn({ backup: backup.id }, `restore drill skipped: add etcd ${found.needsEtcd} to the PATH`);
+      }
+      ended('needsEtcd' in found ? 'drill-skipped' : 'restores');
     } catch (error) {
       if (signal.aborted) {
         return false;

@@ -2,7 +2,7 @@
 import type { DueBackup } from '../../domain/backup/choose-backups';
 import type { BackupSource } from '../../domain/backup/order-sources';
 import type { ClusterBackup } from '../../domain/backup/thin-backups';
-import type { DrilledContent } from '../ports/restore-drill';
+import type { DrilledContent, SkippedDrill } from '../ports/restore-drill';
 import type { BackupName, StoredSnapshot } from './backup-archive';
 
 export const BACKUP_REASONS = ['schedule', 'request', 'upgrade', 'deletion', 'restore'] as const;
@@ -83,8 +83,13 @@ export abstract class BackupScheduleRepository {
   abstract endReading(backup: StoredBackup, at: Date, next: Date, broken?: string): Promise<void>;
   /** Claims the newest intact backup of the cluster that has waited longest for a restore drill. */
   abstract claimDrill(now: Date, again: Date): Promise<StoredBackup | undefined>;
-  /** Records a restore drill. `found` is the restored content; undefined if the drill failed. */
-  abstract endDrill(backup: StoredBackup, at: Date, next: Date, found?: DrilledContent): Promise<void>;
+  /** Records a restore drill. `result` is undefined if it failed. A skipped drill is neither a pass nor a failure. */
+  abstract endDrill(
+    backup: StoredBackup,
+    at: Date,
+    next: Date,
+    result?: DrilledContent | SkippedDrill,
+  ): Promise<void>;
 
   abstract listKept(clusterId: string): Promise<(ClusterBackup & { readonly abandoned: boolean })[]>;
   /** Hides the backups from listings and schedules their deletion. */

@@ -18,15 +18,13 @@ import {
   withRoot,
   type BoltMeta,
 } from './bbolt-format';
+import { isFormatError, MAX_DEPTH, readBucketLeaf, readNode } from './bbolt-reader';
 import { SnapshotEditor, type OpenSnapshot, type SnapshotEdit } from './snapshot-editor';
 
 const META_BUCKET = Buffer.from('meta');
 const COMPACTION_KEYS: readonly string[] = ['finishedCompactRev', 'scheduledCompactRev'];
 /** Revision increment used if the snapshot's revision is already ahead of the clock. */
 const FALLBACK_BUMP = 1_000_000_000n;
-/** Limits for untrusted snapshots from tenants' machines, far above what etcd writes. */
-const MAX_NODE_BYTES = 256 * 1024;
-const MAX_DEPTH = 3;
 
 export interface PreparedSnapshot {
   readonly snapshot: AsyncIterable<Uint8Array>;
@@ -47,9 +45,8 @@ export async function bumpRevision(open: OpenSnapshot, now: Date): Promise<Prepa
   try {
     return { snapshot: editor.write(await planEdit(editor, head, BigInt(now.getTime()) * 1000n)) };
   } catch (error) {
-    // Buffer throws a RangeError for an offset outside of a page.
-    if (error instanceof BoltFormatError || (error as Error).name === 'RangeError') {
-      return { snapshot: open(), skipped: (error as Error).message };
+    if (isFormatError(error)) {
+      return { snapshot: open(), skipped: error.message };
     }
     throw error;
   }
@@ -102,7 +99,7 @@ class TreeUpdate {
 
   /** Applies `change` to the named bucket. @returns the ID of the page that replaces `page`. */
   async updateBucket(page: number, name: Buffer, change: LeafChange, depth = 1): Promise<number> {
-    const node = await this.readNode(page);
+    const node = await readNode(this.editor, this.meta, page);
     if (isBranch(node) && depth < MAX_DEPTH) {
       const at = childOffset(node, name);
       const child = await this.updateBucket(Number(node.readBigUInt64LE(at)), name, change, depth + 1);
@@ -114,21 +111,10 @@ class TreeUpdate {
     if (bucket === undefined) {
       throw new BoltFormatError(`no bucket named ${name.toString()}`);
     }
-    const root = Number(bucket.value.readBigUInt64LE());
-    const leaf = root === 0 ? bucket.value.subarray(BUCKET_HEADER_BYTES) : await this.readNode(root);
+    const leaf = await readBucketLeaf(this.editor, this.meta, bucket);
     const value = Buffer.from(bucket.value.subarray(0, BUCKET_HEADER_BYTES));
     value.writeBigUInt64LE(BigInt(this.append(change(leaf))));
     return this.append(encodeLeaf(entries.map((entry) => (entry === bucket ? { ...entry, value } : entry))));
-  }
-
-  private async readNode(page: number): Promise<Buffer> {
-    const { pageSize, pageCount } = this.meta;
-    const bytes = await this.editor.read(page * pageSize, MAX_NODE_BYTES);
-    const pages = pagesOf(bytes);
-    if (page + pages > pageCount || pages * pageSize > bytes.length) {
-      throw new BoltFormatError(`page ${page} is out of bounds`);
-    }
-    return bytes.subarray(0, pages * pageSize);
   }
 
   private append(node: Buffer): number {

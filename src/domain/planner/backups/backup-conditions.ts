@@ -46,6 +46,10 @@ function drillConditions({ cluster: { backup } }: ClusterSnapshot): ConditionDra
     return [];
   }
   const type = 'BackupsRestore';
+  if (drill.needsEtcd !== undefined) {
+    const message = `the restore drill was skipped: it needs etcd ${drill.needsEtcd}, which this installation does not have`;
+    return [{ type, status: 'Unknown', reason: 'DrillSkipped', message }];
+  }
   return drill.failures >= WARN_AFTER_DRILLS
     ? [
         {

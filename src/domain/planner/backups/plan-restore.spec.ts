@@ -188,3 +188,13 @@ test.each([
   const plan = planCluster(served(1).with(backup).machine('a', 'ready').build());
   expect(plan.conditions.find((c) => c.type === 'BackedUp')).toMatchObject({ reason, status });
 });
+
+test.each([
+  [{ failures: 0 }, 'Drilled', 'True'],
+  [{ failures: 2 }, 'DrillFailed', 'False'],
+  [{ failures: 2, needsEtcd: '3.8' }, 'DrillSkipped', 'Unknown'],
+])('a restore drill with %j reports %s', (drill, reason, status) => {
+  const backup = { failures: 0, drill: { at: T0, ...drill } };
+  const plan = planCluster(served(1).with({ backup }).machine('a', 'ready').build());
+  expect(plan.conditions.find((c) => c.type === 'BackupsRestore')).toMatchObject({ reason, status });
+});

@@ -81,8 +81,8 @@ export interface BackupView {
   readonly askedAt?: Date;
   /** When the backup that is being taken now began. */
   readonly runningSince?: Date;
-  /** The latest restore drill, and the number of consecutive failed drills. */
-  readonly drill?: { readonly at: Date; readonly failures: number };
+  /** The latest restore drill, the number of consecutive failed drills, and the etcd version that a skipped one lacked. */
+  readonly drill?: { readonly at: Date; readonly failures: number; readonly needsEtcd?: string };
 }
 
 export interface RestoreView extends Hold {

@@ -9,7 +9,7 @@ import {
 } from '../../../domain/backup/backup-interval';
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { MachineFacts } from '../../../domain/machine/machine-facts';
-import { FIRST_READ_MS, WARN_AFTER_DRILLS } from '../../../domain/backup/schedule-inspection';
+import { FIRST_READ_MS } from '../../../domain/backup/schedule-inspection';
 import { formatTime } from '../../../domain/shared/format-time';
 import { newId } from '../../../platform/ids';
 import type { BackupName } from '../../../reconcile/backup/backup-archive';
@@ -23,8 +23,9 @@ import {
   type TakenBackup,
 } from '../../../reconcile/backup/backup-schedule.repository';
 import type { ClusterEvent } from '../../../reconcile/cluster/cluster-state.repository';
-import type { DrilledContent } from '../../../reconcile/ports/restore-drill';
+import type { DrilledContent, SkippedDrill } from '../../../reconcile/ports/restore-drill';
 import { GOOD_BACKUP as GOOD, mergeBackupStatus, recountNewest } from './backup-status';
+import { recordDrill } from './record-drill';
 import { backupFrom } from '../clusters/json-columns';
 import { recordEvent } from '../clusters/write-cluster-state';
 import type { SystemPrisma } from '../prisma-clients';
@@ -241,30 +242,13 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
     return found;
   }
 
-  async endDrill(backup: StoredBackup, at: Date, next: Date, found?: DrilledContent): Promise<void> {
-    const { id, clusterId, tenantId, takenAt } = backup;
-    const drillFailures = found === undefined ? { increment: 1 } : 0;
-    await this.prisma.$transaction(async (tx) => {
-      const [schedule] = await tx.backupSchedule.updateManyAndReturn({
-        where: { clusterId },
-        data: { drillDueAt: next, drillFailures },
-      });
-      if (found !== undefined) {
-        const { keys: drilledKeys, revision } = found;
-        const data = { drilledAt: at, drilledKeys, drilledRevision: BigInt(revision) };
-        await tx.etcdBackup.updateMany({ where: { id }, data });
-      }
-      const failures = schedule?.drillFailures ?? 0;
-      await mergeBackupStatus(tx, clusterId, { drill: { at, failures } });
-      if (failures === WARN_AFTER_DRILLS) {
-        const message = `the restore drill of the backup from ${formatTime(takenAt)} failed ${WARN_AFTER_DRILLS} times in a row`;
-        await recordEvent(
-          tx,
-          { tenantId, id: clusterId },
-          { type: 'Warning', reason: 'RestoreDrillFailed', message },
-        );
-      }
-    });
+  endDrill(
+    backup: StoredBackup,
+    at: Date,
+    next: Date,
+    result?: DrilledContent | SkippedDrill,
+  ): Promise<void> {
+    return this.prisma.$transaction((tx) => recordDrill(tx, backup, { at, next }, result));
   }
 
   listKept(clusterId: string): ReturnType<BackupScheduleRepository['listKept']> {

@@ -184,7 +184,7 @@ export function backupFrom(stored: unknown): BackupView {
     newest?: { id: string; takenAt: string };
     askedAt?: string;
     failures?: number;
-    drill?: { at: string; failures: number };
+    drill?: { at: string; failures: number; needsEtcd?: string };
   };
   return {
     failures: failures ?? 0,
