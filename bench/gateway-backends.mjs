@@ -8,6 +8,7 @@ const grpc = require('@grpc/grpc-js');
 
 export const VERSION = '/machine.MachineService/Version';
 export const SNAPSHOT = '/machine.MachineService/EtcdSnapshot';
+export const RESTRICTED_HOST = 'restricted.clusters.test';
 /** What a stream carries, in pieces as Talos cuts them. */
 export const STREAM_BYTES = 64 * 1024 * 1024;
 const PIECE = Buffer.alloc(64 * 1024, 1);
@@ -88,6 +89,11 @@ async function gateways({ bundle, proxyTls, machine: ports, principal, tenantId,
     {
       preload: async () => undefined,
       ports: async () => new Map(),
+      // The client's network is the last of 100.
+      allowedClients: async () =>
+        new Map([
+          [RESTRICTED_HOST, [...Array.from({ length: 99 }, (_, n) => `127.1.${n}.0/24`), '127.0.0.0/24']],
+        ]),
       resolve: async () => [`127.0.0.1:${ports.kubernetes}`],
     },
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },

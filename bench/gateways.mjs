@@ -4,7 +4,7 @@ import { fork } from 'node:child_process';
 import { createRequire } from 'node:module';
 import tls from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { SNAPSHOT, STREAM_BYTES, VERSION } from './gateway-backends.mjs';
+import { RESTRICTED_HOST, SNAPSHOT, STREAM_BYTES, VERSION } from './gateway-backends.mjs';
 import { median, progress, report } from './measure.mjs';
 
 const require = createRequire(import.meta.url);
@@ -65,10 +65,10 @@ function talosClient(port, { ca, cert, key }) {
   return { ask, download, close: () => client.close() };
 }
 
-function kubernetesClient(port) {
+function kubernetesClient(port, servername = HOST) {
   const connect = () =>
     new Promise((resolve, reject) => {
-      const options = { host: '127.0.0.1', port, servername: HOST, rejectUnauthorized: false };
+      const options = { host: '127.0.0.1', port, servername, rejectUnauthorized: false };
       const socket = tls.connect(options, () => resolve(socket.setNoDelay(true)));
       socket.once('error', reject);
     });
@@ -80,6 +80,7 @@ function kubernetesClient(port) {
       kept.write('ping');
       await answered;
     },
+    handshake: async () => (await connect()).destroy(),
     async download() {
       const socket = await connect();
       socket.write('s');
@@ -155,6 +156,17 @@ async function measureGateway(gateway, direct, through, severalAtOnce, size) {
   return rows;
 }
 
+async function measureAuthorizedNetworks(port, size) {
+  progress('Measuring authorized networks');
+  const [open, restricted] = [HOST, RESTRICTED_HOST].map((host) => kubernetesClient(port, host).handshake);
+  const rate = await compare(callsPerSecond, open, restricted, size);
+  return report(
+    'kube-gateway: connections/s with 100 authorized networks',
+    `${rate.b.toFixed(0)}, ${rate.ratio}`,
+    `without any ${rate.a.toFixed(0)}; target 0.9x`,
+  );
+}
+
 export const SMOKE = { rounds: 1, calls: 10 };
 
 export async function run({ rounds = 5, calls = 300 } = {}) {
@@ -185,6 +197,7 @@ export async function run({ rounds = 5, calls = 300 } = {}) {
     return [
       ...(await measureGateway('talos-proxy', talos, proxied, true, { rounds, calls })),
       ...(await measureGateway('kube-gateway', kubernetes, passed, false, { rounds, calls })),
+      await measureAuthorizedNetworks(gateways.kubernetes, { rounds, calls: Math.ceil(calls / 2) }),
     ];
   } finally {
     clients.forEach((client) => client.close());

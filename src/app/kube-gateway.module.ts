@@ -29,6 +29,7 @@ export class KubeGatewayModule implements OnModuleInit {
     const gateway = new KubeGateway(new PrismaEndpointRepository(this.prisma), {
       host,
       port,
+      trustedProxies: this.config.values.KUBE_GATEWAY_TRUSTED_PROXIES,
       warn: (message) => log.warn(message),
       maxConnections: MAX_CONNECTIONS,
       connectionsPerCluster: CONNECTIONS_PER_CLUSTER,

@@ -22,6 +22,7 @@ import { HealthRegistry } from '../../src/platform/health/health-registry';
 const CLUSTER = newId();
 const SET = newId();
 const TENANT = newId();
+const BALANCER = '127.0.0.9';
 
 let database: TestDatabase;
 let sql: Client;
@@ -53,6 +54,7 @@ async function startGateway(): Promise<void> {
     DATABASE_SYSTEM_URL: database.systemUrl,
     SECRETS_KEY: Buffer.alloc(32, 7).toString('base64'),
     KUBE_GATEWAY_PORT: String(port),
+    KUBE_GATEWAY_TRUSTED_PROXIES: `${BALANCER}/32`,
     LOG_LEVEL: 'silent',
   });
   gateway = await Test.createTestingModule({
@@ -95,10 +97,14 @@ async function add(name: string, facts: object, configAppliedAt: Date | null = n
   );
 }
 
-function ask(): Promise<string> {
+async function ask(localAddress = '127.0.0.1', header = '', to = port): Promise<string> {
+  const tcp = connectTcp({ host: '127.0.0.1', port: to, localAddress }).on('error', () => undefined);
+  if (await new Promise((resolve) => tcp.write(header, resolve))) {
+    return '';
+  }
   return new Promise((resolve) => {
     let text = '';
-    const socket = connect({ host: '127.0.0.1', port, servername: 'shop.test', rejectUnauthorized: false });
+    const socket = connect({ socket: tcp, servername: 'shop.test', rejectUnauthorized: false });
     socket.on('data', (chunk: Buffer) => (text += chunk.toString()));
     socket.on('error', () => undefined);
     socket.on('close', () => resolve(text));
@@ -114,6 +120,81 @@ test('connections go to every ready machine of a cluster and to no other', async
   const heard = new Set<string>();
   await eventually('both have answered', async () => heard.add(await ask()).size === 2);
   expect([...heard].sort()).toEqual(['one', 'two']);
+});
+
+describe('with authorized networks', () => {
+  const allow = (networks?: string[]) =>
+    sql.query('UPDATE clusters SET spec = $1', [{ features: { authorizedNetworks: networks } }]);
+  const reaches = async (...client: Parameters<typeof ask>) => (await ask(...client)) !== '';
+  const proxied = (source: string) => `PROXY TCP${source.includes(':') ? 6 : 4} ${source} ${source} 1 2\r\n`;
+  let ownPort: number;
+
+  beforeAll(async () => {
+    ownPort = await freePort();
+    await sql.query('UPDATE clusters SET gateway_port = $1', [ownPort]);
+    await sql.query(`UPDATE machines SET addresses = '["127.0.0.3"]' WHERE provider_machine_ref = 'one'`);
+    await sql.query(
+      `UPDATE machines SET addresses = '["127.0.0.4"]', link_address = 'fd00::1' WHERE provider_machine_ref = 'bare'`,
+    );
+    await allow(['127.0.0.2/32', '2001:db8::/32']);
+    await eventually(
+      'the rules apply',
+      async () => !(await reaches()) && (await reaches('127.0.0.2', '', ownPort)),
+    );
+  });
+  afterAll(async () => {
+    await allow();
+    await sql.query('UPDATE clusters SET gateway_port = NULL');
+    await eventually('everyone is admitted', reaches);
+  });
+
+  test.each([
+    ['a listed client', '127.0.0.2', '', true],
+    ['another client', '127.0.0.5', '', false],
+    ["the cluster's direct machine", '127.0.0.3', '', true],
+    ['a client with the address that a linked machine has at home', '127.0.0.4', '', false],
+    ['a listed IPv6 client behind the balancer', BALANCER, proxied('2001:db8::7'), true],
+    ['another IPv6 client behind the balancer', BALANCER, proxied('2001:db9::7'), false],
+    ['the balancer without a header', BALANCER, '', false],
+    ['a client that sends a header itself', '127.0.0.5', proxied('127.0.0.2'), false],
+  ])('%s (%s, %j) reaches the API on both ports: %s', async (_, source, header, expected) => {
+    expect([await reaches(source, header), await reaches(source, header, ownPort)]).toEqual([
+      expected,
+      expected,
+    ]);
+  });
+
+  test('the rules hold while the database hangs', async () => {
+    await sql.query('BEGIN; LOCK TABLE clusters');
+    const waiting = `SELECT FROM pg_locks WHERE NOT granted AND relation = 'clusters'::regclass`;
+    await eventually(
+      'a read of the rules has timed out',
+      async () => ((await sql.query(waiting)).rowCount ?? 0) > 1,
+    );
+    const results = [await reaches('127.0.0.2'), await reaches('127.0.0.5')];
+    await sql.query('ROLLBACK');
+    expect(results).toEqual([true, false]);
+  });
+
+  test('a change closes the connection of a client that it no longer lists, and no other', async () => {
+    const listeners = apis.map((api) => api.listeners('secureConnection')[0] as () => void);
+    apis.forEach((api) =>
+      api
+        .removeAllListeners('secureConnection')
+        .on('secureConnection', (s) => s.on('error', () => undefined)),
+    );
+    const open = async (localAddress: string) => {
+      const socket = connectTcp({ host: '127.0.0.1', port, localAddress });
+      const client = connect({ socket, servername: 'shop.test', rejectUnauthorized: false });
+      await once(client, 'secureConnect');
+      return client.on('error', () => undefined).resume();
+    };
+    const [removed, machine] = [await open('127.0.0.2'), await open('127.0.0.3')];
+    await Promise.all([new Promise((resolve) => removed.once('close', resolve)), allow(['192.0.2.0/24'])]);
+    expect(machine.destroyed).toBe(false);
+    machine.destroy();
+    apis.forEach((api, index) => api.on('secureConnection', listeners[index] as () => void));
+  });
 });
 
 test('a cached route is served while the database hangs', async () => {

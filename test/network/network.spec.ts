@@ -2,6 +2,7 @@
 import { DEFAULT_CHECK_IMAGE } from '../../src/domain/checks/check-job';
 import { KONNECTIVITY_IMAGES as IMAGES } from '../../src/domain/konnectivity/konnectivity';
 import { LINK_NETWORK, LINK_PORTS, LINK_SERVER } from '../../src/domain/link/link-addresses';
+import { describeAuthorizedNetworks } from './authorized-networks';
 import { describeLinkFailover } from './link-failover';
 import { startCloud } from './support/cloud';
 import { Cluster } from './support/cluster';
@@ -240,6 +241,8 @@ describe.each(checked)('a workload with $name control-plane nodes', (cluster) =>
 );
 
 if (IS_LONG) {
+  describe('authorized networks', () => describeAuthorizedNetworks(hidden, () => platform));
+
   describe('link failover', () => describeLinkFailover(clusters, () => platform));
 
   describe('a workload with registered control-plane nodes', () =>

@@ -42,10 +42,8 @@ export function parsePrefix(text: string): Prefix | undefined {
 }
 
 export function overlaps(a: Prefix, b: Prefix): boolean {
-  const leading = ({ bytes }: Prefix): string =>
-    bytes
-      .map((byte) => byte.toString(2).padStart(8, '0'))
-      .join('')
-      .slice(0, Math.min(a.bits, b.bits));
-  return a.bytes.length === b.bytes.length && leading(a) === leading(b);
+  const bits = Math.min(a.bits, b.bits);
+  const agrees = (byte: number, index: number): boolean =>
+    (byte ^ (b.bytes[index] ?? 0)) >> Math.min(8, Math.max(0, 8 * (index + 1) - bits)) === 0;
+  return a.bytes.length === b.bytes.length && a.bytes.every(agrees);
 }

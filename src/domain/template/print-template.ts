@@ -136,8 +136,14 @@ const printStrategy = (strategy: RollingStrategy | undefined): Fields | undefine
   strategy && { type: 'Rolling', rolling: { maxParallelism: strategy.maxParallelism } };
 
 function printFeatures(spec: ClusterSpec): Fields | undefined {
-  const { backupIntervalSeconds, disablePublicDiscoveryService, konnectivity, deletionProtection, ...flags } =
-    spec.features;
+  const {
+    backupIntervalSeconds,
+    disablePublicDiscoveryService,
+    konnectivity,
+    deletionProtection,
+    authorizedNetworks,
+    ...flags
+  } = spec.features;
   const backup =
     backupIntervalSeconds === defaultBackupSeconds(isManaged(spec)) && spec.explicitBackupInterval !== true;
   return unlessEmpty(
@@ -146,6 +152,7 @@ function printFeatures(spec: ClusterSpec): Fields | undefined {
       disablePublicDiscoveryService,
       konnectivity,
       deletionProtection,
+      authorizedNetworks,
       backupConfiguration: backup ? undefined : { interval: printInterval(backupIntervalSeconds) },
     }),
   );

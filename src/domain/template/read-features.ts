@@ -2,6 +2,7 @@
 import { MANAGED_BACKUP_SECONDS, SHORTEST_BACKUP_SECONDS } from '../backup/backup-interval';
 import type { ClusterFeatures, ClusterSpec } from '../cluster/cluster-spec';
 import { openFields, type Fields } from '../yaml/fields';
+import { readAuthorizedNetworks } from './read-authorized-networks';
 import { readSeconds } from './read-seconds';
 import type { TemplateContext } from './template-context';
 import { FEATURE_FIELDS } from './template-fields';
@@ -21,6 +22,7 @@ export function readFeatures(
   const fields = spot && openFields(spot, FEATURE_FIELDS, context.report);
   const disablePublicDiscoveryService = fields?.flag('disablePublicDiscoveryService');
   const deletionProtection = fields?.flag('deletionProtection');
+  const authorizedNetworks = fields && readAuthorizedNetworks(fields);
   const diskEncryption = fields?.flag('diskEncryption') ?? false;
   if (fields !== undefined && diskEncryption && talosVersion !== undefined) {
     checkEncryption(fields, talosVersion);
@@ -32,6 +34,7 @@ export function readFeatures(
     ...(disablePublicDiscoveryService !== undefined && { disablePublicDiscoveryService }),
     ...readKonnectivity(fields, context),
     ...(deletionProtection !== undefined && { deletionProtection }),
+    ...(authorizedNetworks && { authorizedNetworks }),
     enableNodeAuditSkip: fields?.flag('enableNodeAuditSkip') ?? false,
   };
   const interval = fields && readBackupInterval(fields);

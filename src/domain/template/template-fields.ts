@@ -77,6 +77,7 @@ export const FEATURE_FIELDS: Known = {
       'disablePublicDiscoveryService',
       'konnectivity',
       'deletionProtection',
+      'authorizedNetworks',
     ],
     ...['enableNodeAuditSkip', 'backupConfiguration', 'managedControlPlanes'],
   ],

@@ -6,7 +6,11 @@ import { toStandardLabel } from '../../infrastructure/pki/pem-labels';
 import { KubeGateway } from './kube-gateway';
 import { readServerName } from './read-server-name';
 
-const noPorts = { preload: () => Promise.resolve(), ports: () => Promise.resolve(new Map<number, string>()) };
+const noPorts = {
+  allowedClients: () => Promise.resolve(new Map<string, string[]>()),
+  preload: () => Promise.resolve(),
+  ports: () => Promise.resolve(new Map<number, string>()),
+};
 
 /** Creates a certificate that is never verified: tests identify a backend by its response. */
 async function certificateOf(commonName: string): Promise<{ key: string; cert: string }> {

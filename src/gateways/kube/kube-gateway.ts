@@ -3,14 +3,18 @@
  * needs none. The gateway holds no key and sees no plaintext.
  */
 import { createServer, type Server, type Socket } from 'node:net';
+import { isInNetworks, parseNetworks } from '../../domain/network/authorized-networks';
+import type { Prefix } from '../../domain/shared/ip-address';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { within } from '../../platform/within';
+import { ClientFilter } from './client-filter';
 import { ClusterListeners } from './cluster-listeners';
 import { EndpointRepository } from './endpoint.repository';
 import { dialFirst, joinSockets } from './join-sockets';
 import { isTls, readServerName } from './read-server-name';
 import { SOCKET_BUFFER_BYTES } from '../../platform/network/machine-dialer';
-import { receiveHello, upstreamsFor } from './route-hello';
+import { receiveProxyHeader } from './proxy-header';
+import { isAgent, receiveHello, upstreamsFor } from './route-hello';
 
 /** Timeout for the whole ClientHello, and for closing after a refusal. */
 const UNAUTHENTICATED_MS = 5_000;
@@ -21,6 +25,8 @@ const KEEP_ALIVE_MS = 30_000;
 const UNRECOGNIZED_NAME = Buffer.from([21, 3, 3, 0, 2, 2, 112]);
 /** TLS alert: fatal, internal_error. The cluster is unreachable or has too many connections. */
 const INTERNAL_ERROR = Buffer.from([21, 3, 3, 0, 2, 2, 80]);
+/** TLS alert: fatal, access_denied. The client is outside the cluster's authorized networks. */
+const ACCESS_DENIED = Buffer.from([21, 3, 3, 0, 2, 2, 49]);
 
 export interface GatewayOptions {
   readonly host: string;
@@ -28,6 +34,8 @@ export interface GatewayOptions {
   readonly maxConnections: number;
   /** The connection limit per cluster, so that none starves the others. */
   readonly connectionsPerCluster: number;
+  /** The CIDRs of load balancers. Their connections, and no others, begin with a PROXY protocol header. */
+  readonly trustedProxies?: readonly string[];
   readonly unauthenticatedMs?: number;
   readonly warn?: (message: string) => void;
 }
@@ -37,6 +45,8 @@ export class KubeGateway {
   private readonly open = new Set<Socket>();
   private readonly perCluster: KeyedSemaphore;
   private readonly clusterListeners: ClusterListeners;
+  private readonly filter = new ClientFilter();
+  private readonly proxies: readonly Prefix[];
   /** Client connections across all ports. */
   private clients = 0;
   private preloadedAt: number | undefined;
@@ -45,6 +55,7 @@ export class KubeGateway {
     private readonly directory: EndpointRepository,
     private readonly options: GatewayOptions,
   ) {
+    this.proxies = parseNetworks(options.trustedProxies ?? []);
     this.perCluster = new KeyedSemaphore(options.connectionsPerCluster);
     this.clusterListeners = new ClusterListeners({
       loadPorts: () => this.loadRoutes(),
@@ -81,6 +92,7 @@ export class KubeGateway {
   }
 
   private async loadRoutes(): Promise<ReadonlyMap<number, string>> {
+    this.filter.update(await this.directory.allowedClients());
     const ports = await this.directory.ports();
     if (this.preloadedAt === undefined || performance.now() - this.preloadedAt >= PRELOAD_PERIOD_MS) {
       await this.directory.preload();
@@ -114,8 +126,13 @@ export class KubeGateway {
       this.open.delete(client);
     });
     client.on('error', () => client.destroy());
-    const hello = await receiveHello(client, this.options.unauthenticatedMs ?? UNAUTHENTICATED_MS);
-    if (hello === undefined || !isTls(hello)) {
+    const { unauthenticatedMs = UNAUTHENTICATED_MS } = this.options;
+    const { remoteAddress = '' } = client;
+    const source = isInNetworks(remoteAddress, this.proxies)
+      ? await receiveProxyHeader(client, unauthenticatedMs)
+      : remoteAddress;
+    const hello = source === undefined ? undefined : await receiveHello(client, unauthenticatedMs);
+    if (source === undefined || hello === undefined || !isTls(hello)) {
       client.destroy();
       return;
     }
@@ -123,8 +140,11 @@ export class KubeGateway {
     const host = endpointHost ?? (name.kind === 'name' ? name.host : undefined);
     if (host === undefined) {
       this.refuse(client, UNRECOGNIZED_NAME); // kubectl --server drops the cluster's TLS server name
-    } else {
+    } else if (isAgent(hello) || this.filter.admit(client, host, source)) {
+      // Agents may be behind NAT. They reach only the konnectivity server, which authenticates them.
       await this.route(client, host, hello);
+    } else {
+      this.refuse(client, this.isReady ? ACCESS_DENIED : INTERNAL_ERROR);
     }
   }
 

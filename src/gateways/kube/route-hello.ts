@@ -19,12 +19,14 @@ export function receiveHello(client: Socket, timeoutMs: number): Promise<Buffer 
         finish();
       }
     };
-    client.on('data', onData).on('close', finish);
+    client.on('data', onData).on('close', finish).resume();
   });
 }
 
+export const isAgent = (hello: Buffer): boolean => readFirstProtocol(hello) === KONNECTIVITY_ALPN;
+
 /** The API servers, or for a konnectivity agent the konnectivity servers next to them. */
 export const upstreamsFor = (hello: Buffer, apiServers: readonly string[]): readonly string[] =>
-  readFirstProtocol(hello) === KONNECTIVITY_ALPN
+  isAgent(hello)
     ? apiServers.map((endpoint) => endpoint.replace(/\d+$/, String(KONNECTIVITY_PORTS.server)))
     : apiServers;

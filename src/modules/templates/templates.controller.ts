@@ -1,4 +1,4 @@
-import { Controller } from '@nestjs/common';
+import { Ip, Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
@@ -51,18 +51,24 @@ export class TemplatesController {
   }
 
   @Route(previewTemplate)
-  async preview(@Checked() call: Call<typeof previewTemplate>): Promise<ResponseOf<typeof previewTemplate>> {
-    const query = new PreviewTemplate(call.tenant.id, call.body, termsOf(call.query));
+  async preview(
+    @Checked() call: Call<typeof previewTemplate>,
+    @Ip() caller: string,
+  ): Promise<ResponseOf<typeof previewTemplate>> {
+    const query = new PreviewTemplate(call.tenant.id, call.body, termsOf(call.query), caller);
     return presentPreview(await this.queries.execute(query));
   }
 
   @Route(syncTemplate)
   async sync(
     @Checked() call: Call<typeof syncTemplate>,
+    @Ip() caller: string,
   ): Promise<HttpResponse<ResponseOf<typeof syncTemplate> | ResponseOf<typeof previewTemplate>>> {
     const terms = termsOf(call.query);
     if (call.query.dryRun !== 'false') {
-      const preview = await this.queries.execute(new PreviewTemplate(call.tenant.id, call.body, terms));
+      const preview = await this.queries.execute(
+        new PreviewTemplate(call.tenant.id, call.body, terms, caller),
+      );
       return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
     const synced = await this.commands.execute(

@@ -72,6 +72,9 @@ export const ConfigSchema = z.object({
     .describe(
       'Gateway ports, one for each cluster with direct machines of a tenant. Forward them with the same port numbers. With `none`, tenants can use only linked machines.',
     ),
+  KUBE_GATEWAY_TRUSTED_PROXIES: networks.describe(
+    'Comma-separated CIDRs of load balancers in front of the gateway. They must send the PROXY protocol, and no other client may.',
+  ),
   TALOS_PROXY_PORT: port.default(50000).describe('Port of the Talos API proxy.'),
   ...LINK_SETTINGS,
   PUBLIC_URL: z.url().default('http://127.0.0.1:8080').describe('External URL of the API and console.'),

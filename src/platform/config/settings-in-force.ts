@@ -66,6 +66,7 @@ const SHOWN: Shown = {
   DISCOVERY_PORT: plain,
   REQUESTS_PER_SECOND: plain,
   TRUSTED_PROXIES: list,
+  KUBE_GATEWAY_TRUSTED_PROXIES: list,
   ALLOW_PRERELEASES: plain,
   IMAGE_FACTORY_URL: address,
   OIDC_ISSUERS: (issuers) => list(issuers.map(({ name }) => name)),

@@ -8,6 +8,8 @@ import { CLOUD_URL, SIMULATOR_TOKEN } from './cloud';
 import { daemon, QUORATE } from './hosts';
 
 export const LINK_PORT = 8090;
+/** The source address of a load balancer in front of the gateway. */
+export const BALANCER = '203.0.113.254';
 const LINK_HTTP_PORT = 8089;
 
 export class Platform {
@@ -22,6 +24,7 @@ export class Platform {
       LISTEN_HOST: QUORATE,
       LINK_URL: `grpc://${QUORATE}:${LINK_PORT}`,
       TENANT_MACHINE_NETWORKS: '203.0.113.0/24',
+      KUBE_GATEWAY_TRUSTED_PROXIES: `${BALANCER}/32`,
       CLUSTER_DOMAIN: 'clusters.test',
       INSTALLATION_PROFILE: 'production',
       IMAGE_FACTORY_URL: `${CLOUD_URL}/image-factory/`,

@@ -64,6 +64,20 @@ export class PrismaEndpointRepository extends EndpointRepository {
     );
   }
 
+  /** A linked machine uses its tunnel, and its own addresses mean nothing on the gateway's network. */
+  async allowedClients(): Promise<ReadonlyMap<string, readonly string[]>> {
+    const clusters = await this.inTime(
+      () => this.prisma.$queryRaw<{ host: string; networks: string[]; machines: string[] | null }[]>`
+        SELECT endpoint_host AS host, spec #> '{features,authorizedNetworks}' AS networks,
+          (SELECT jsonb_agg(address ORDER BY address) FROM machines m, jsonb_array_elements_text(m.addresses) address
+           WHERE m.cluster_id = c.id AND m.link_address IS NULL) AS machines
+        FROM clusters c WHERE spec #> '{features,authorizedNetworks}' IS NOT NULL`,
+    );
+    return new Map(
+      clusters.map(({ host, networks, machines }) => [host, [...networks, ...(machines ?? [])]]),
+    );
+  }
+
   private ask(endpointHost: string): Promise<Endpoints> {
     const asked = this.inTime(() => this.lookUp(endpointHost)).then(
       (found) => {

@@ -2,6 +2,7 @@ import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../../domain/shared/errors';
 import { withActualProtection } from '../../../domain/cluster/deletion-protection';
 import { diffClusterSpec } from '../../../domain/cluster/diff-cluster-spec';
+import { warnOfLockout } from '../../../domain/network/authorized-networks';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterRepository } from '../../clusters/cluster.repository';
@@ -39,13 +40,21 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     private readonly clusters: ClusterRepository,
   ) {}
 
-  async execute({ tenantId, source, terms }: PreviewTemplate): Promise<SyncPreview> {
+  async execute({ tenantId, source, terms, caller }: PreviewTemplate): Promise<SyncPreview> {
     const compiled = await this.planner.review(tenantId, source, true);
+    const [before, after] = [compiled.existing?.spec, compiled.spec].map(
+      (spec) => spec?.features.authorizedNetworks,
+    );
+    const lockout = warnOfLockout(before, after, caller).map((one) => ({
+      ...compiled.locate(one.path),
+      ...one,
+    }));
+    const warned = (plan: SyncPlan): SyncPlan => ({ ...plan, warnings: [...plan.warnings, ...lockout] });
     return this.work.run(tenantId, async (tx) => {
       const machines =
         compiled.existing &&
         (await this.clusters.listMachines(tx, compiled.existing.id, { size: 10_000, after: undefined }));
-      const outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).catch(refusal);
+      const outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).then(warned, refusal);
       return previewSync(compiled, outcome, machines?.items ?? []);
     });
   }

@@ -21,6 +21,8 @@ export class PreviewTemplate extends Query<SyncPreview> {
     readonly tenantId: string,
     readonly source: TemplateSource,
     readonly terms: ChangeTerms,
+    /** The IP address from which the preview is requested. */
+    readonly caller?: string,
   ) {
     super();
   }
