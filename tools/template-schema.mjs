@@ -59,6 +59,10 @@ const features = {
   enableNodeAuditSkip: typed('boolean', 'Has no effect.'),
   konnectivity: typed('boolean', 'Lets a managed API server reach workers behind NAT.'),
   deletionProtection: typed('boolean', 'Refuses requests to delete the cluster.'),
+  authorizedNetworks: {
+    ...typed('array', 'The only IP addresses and CIDRs that may reach the Kubernetes API.'),
+    items: text,
+  },
   backupConfiguration: object({ interval: typed(['string', 'integer'], '5m to 24h, or 0 for no backups.') }),
   managedControlPlanes: typed('object', 'Deprecated: use managed in the ControlPlane document.'),
 };

@@ -641,7 +641,7 @@ describe('templates and clusters', () => {
       api.send('POST', 'tenants/acme/clusters/ready/kubeconfig', { token, body });
     expect((await ask({})).body.code).toBe('CLUSTER_NOT_READY');
     await api.sql.query(`UPDATE clusters SET bootstrapped_at = now() WHERE name = 'ready'`);
-    expect((await ask({}, viewer)).status).toBe(403);
+    expect((await ask({ breakGlass: true })).status).toBe(403);
     expect((await ask({ ttlSeconds: 86_401 })).status).toBe(422);
     const { body } = await ask({});
     expect(body.kubeconfig).toMatch(/^kubeconfig of ready for token:operator-/);
@@ -650,9 +650,35 @@ describe('templates and clusters', () => {
       `SELECT actor, detail FROM audit_events WHERE action = 'kubeconfig.create'`,
     );
     expect(audit.rows).toEqual([
-      { actor: expect.stringMatching(/^token:operator-/), detail: { ttlSeconds: 3600 } },
+      {
+        actor: expect.stringMatching(/^token:operator-/),
+        detail: { ttlSeconds: 3600, groups: ['system:masters'], bypass: 'bindings-missing' },
+      },
     ]);
   });
+
+  test.each([
+    ['viewer', false, false, 'quorate:viewers', undefined],
+    ['operator', true, false, 'quorate:operators', undefined],
+    ['admin', true, false, 'quorate:admins', undefined],
+    ['admin', true, true, 'system:masters', 'break-glass'],
+  ] as const)(
+    'a %s (bindings applied: %s, break-glass: %s) gets the group %s',
+    async (role, applied, breakGlass, group, bypass) => {
+      const manifests = { 'quorate:access': { mode: 'full', objects: [], ...(applied && { hash: 'a' }) } };
+      await api.sql.query(`UPDATE clusters SET manifests = $1 WHERE name = 'ready'`, [manifests]);
+      const token = await api.token('acme', role);
+      const { body } = await api.send('POST', 'tenants/acme/clusters/ready/kubeconfig', {
+        token,
+        body: { breakGlass },
+      });
+      expect(body.kubeconfig.split(' in ')[1]).toBe(group);
+      const audit = await api.sql.query(
+        `SELECT detail FROM audit_events WHERE action = 'kubeconfig.create' ORDER BY seq DESC`,
+      );
+      expect(audit.rows[0].detail).toEqual({ ttlSeconds: 3600, groups: [group], bypass });
+    },
+  );
 
   test('a token with 10 minutes left that asks for a 24-hour kubeconfig gets one that ends with the token', async () => {
     const ends = new Date(Date.now() + 600_000);
@@ -897,6 +923,38 @@ describe('an installation without managed control planes', () => {
 });
 
 describe('an installation for untrusted tenants', () => {
+  test('with KUBECONFIG_MAX_SECONDS=300 shortens a 24-hour kubeconfig to five minutes', async () => {
+    const api = await createTestApi({ KUBECONFIG_MAX_SECONDS: '300' });
+    const token = await api.token('acme', 'operator');
+    await api.send('POST', 'tenants/acme/templates:sync', { token, body: { template: managed('short') } });
+    await api.sql.query('UPDATE clusters SET bootstrapped_at = now()');
+    await api.send('POST', 'tenants/acme/clusters/short/kubeconfig', { token, body: { ttlSeconds: 86_400 } });
+    const { rows } = await api.sql.query(
+      `SELECT detail FROM audit_events WHERE action = 'kubeconfig.create'`,
+    );
+    await api.close();
+    expect(rows).toMatchObject([{ detail: { ttlSeconds: 300 } }]);
+  });
+
+  test('warns in a preview of authorized networks that leave out the caller', async () => {
+    const api = await createTestApi();
+    const token = await api.token('acme', 'operator');
+    const warnings = async (network: string) => {
+      const template = managed('closed').replace(
+        'talos:',
+        `features: {authorizedNetworks: [${network}]}\ntalos:`,
+      );
+      const { body } = await api.send('POST', 'tenants/acme/templates:preview', {
+        token,
+        body: { template },
+      });
+      return body.warnings.filter(({ code }: { code: string }) => code === 'CALLER_NOT_AUTHORIZED');
+    };
+    const found = [await warnings('127.0.0.0/8'), await warnings('192.0.2.0/24')];
+    await api.close();
+    expect(found).toMatchObject([[], [{ line: 5, reason: expect.stringContaining('127.0.0.1') }]]);
+  });
+
   test('creates managed control planes with hidden nodes', async () => {
     const api = await createTestApi({ CONTROL_PLANE_NODES: 'hidden' });
     const token = await api.token('acme', 'operator');

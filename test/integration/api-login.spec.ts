@@ -2,6 +2,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
 import { FakeTerminal } from '../fakes/terminal';
+import { hashToken } from '../../src/modules/access/api-token';
+import { TokenLookupRepository } from '../../src/modules/access/token-lookup.repository';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { confirmDevice, logInAs, startIssuer, type TestIssuer } from '../support/oidc-browser';
 import { eventually } from '../support/reconcile-fixture';
@@ -90,6 +92,8 @@ describe('login by OpenID Connect', () => {
     const trail = await api.send('GET', 'tenants/acme/audit?action=login', { token: admin });
     expect(trail.body.items[0]).toMatchObject({ actor: 'user:corp:alice@example.com' });
     expect(JSON.stringify(trail.body)).not.toContain(body.token);
+    const stored = await api.app.get(TokenLookupRepository).find(hashToken(body.token));
+    expect(stored?.principal.groups).toEqual(['corp:devs', 'corp:leads']);
   });
 
   test('signs a browser in, and the login ends when it signs out', async () => {

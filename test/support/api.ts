@@ -29,9 +29,9 @@ export const managedTemplate = (name: string): string =>
   `kind: Cluster\nname: ${name}\nkubernetes:\n  version: v1.31.1\ntalos:\n  version: v1.8.2\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  provider: default\n  size: xs\n`;
 
 class FakeKubeconfigIssuer extends KubeconfigIssuer {
-  issue({ clusterName, userName, ttlSeconds }: KubeconfigRequest): Promise<IssuedKubeconfig> {
+  issue({ clusterName, userName, groups, ttlSeconds }: KubeconfigRequest): Promise<IssuedKubeconfig> {
     return Promise.resolve({
-      kubeconfig: `kubeconfig of ${clusterName} for ${userName}`,
+      kubeconfig: `kubeconfig of ${clusterName} for ${userName} in ${groups.join()}`,
       expiresAt: new Date(Date.now() + ttlSeconds * 1000),
     });
   }

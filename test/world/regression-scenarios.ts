@@ -396,4 +396,8 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
   drawScenario(831_103_656),
   // A machine whose CA rotation was rolled back got no config after a restore had wiped it.
   drawScenario(710_099),
+  // A machine answered after its provider had denied it, and its cluster was rebuilt during a short partition.
+  drawScenario(9_101_256),
+  // A worker whose answer to its first config was lost was destroyed while it installed.
+  drawScenario(9_100_545),
 ];

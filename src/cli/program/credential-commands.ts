@@ -11,6 +11,7 @@ export function declareCredentialCommands(cluster: Command, { terminal }: Progra
     usage: 'kubeconfig <name>',
     about: 'Issue a short-lived kubeconfig',
     examples: [
+      'quorate cluster kubeconfig shop --merge',
       'quorate cluster kubeconfig shop --file shop.kubeconfig',
       'quorate cluster kubeconfig shop --ttl 8h > shop.kubeconfig',
       'quorate cluster kubeconfig shop --exec --file ~/.kube/shop',
@@ -19,6 +20,8 @@ export function declareCredentialCommands(cluster: Command, { terminal }: Progra
       FILE(),
       option('--ttl <duration>', 'validity period, at most 24h', '1h'),
       option('--exec', 'embed no certificate: kubectl gets one from quorate while your token is valid'),
+      option('--merge', 'add a context like that of --exec to your kubeconfig, or to --file'),
+      option('--break-glass', 'for admins: bypass RBAC as a member of system:masters; audited'),
     ],
     run: ([name = ''], flags: actions.CredentialFlags) => load().kubeconfig(terminal, name, flags),
   });

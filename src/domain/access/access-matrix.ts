@@ -123,7 +123,7 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster-machine', verb: 'repair', reach: {}, managed: managedAdmins },
   { resource: 'control-plane', verb: 'get', reach: {}, managed: platformRoles },
   { resource: 'control-plane', verb: 'defragment', reach: {}, managed: managedAdmins },
-  { resource: 'kubeconfig', verb: 'create', reach: clusterOperators },
+  { resource: 'kubeconfig', verb: 'create', reach: clusterReaders },
   { resource: 'talosconfig', verb: 'create', reach: clusterReaders },
   { resource: 'support-talosconfig', verb: 'create', reach: support },
   { resource: 'support-kubeconfig', verb: 'create', reach: { 'support-operator': 'own' } },

@@ -7,6 +7,8 @@ export interface Principal {
   /** The token's or user's name, as shown in audit entries and operations. */
   readonly name: string;
   readonly isPerson?: boolean;
+  /** A person's groups at the time of the login, as `issuer:group`. */
+  readonly groups?: readonly string[];
   readonly tenantId: string;
   readonly tenantName: string;
   readonly role: AccessRole;

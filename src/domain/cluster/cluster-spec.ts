@@ -70,6 +70,8 @@ export interface ClusterFeatures {
   readonly konnectivity?: boolean;
   /** If absent, the template leaves the protection as it is. */
   readonly deletionProtection?: boolean;
+  /** The addresses and CIDRs that may connect to the Kubernetes API. If absent, all may. */
+  readonly authorizedNetworks?: readonly string[];
   readonly enableNodeAuditSkip: boolean;
   /** 0 disables scheduled backups. `wantedBackupSeconds` applies the default for the cluster's size. */
   readonly backupIntervalSeconds: number;

@@ -28,7 +28,7 @@ test.each([
 );
 
 test('a new cluster without machines runs the assignment once, to fix its token issuer', () => {
-  expect(needsGatewayPort({ gatewayPortOnDemand: true, managed: true }, [], range, T0)).toBe(false);
+  expect(needsGatewayPort({ gatewayPortOnDemand: true, managed: true }, [], range, T0)).toBe(true);
   expect(needsGatewayPort({ ...onDemand, managed: true }, [], range, T0)).toBe(false);
 });
 

@@ -46,13 +46,13 @@ export function needsGatewayPort(
   range: PortRange,
   now: Date,
 ): boolean {
-  const { gatewayPort, gatewayPortTriedAt } = cluster;
+  const { gatewayPort, gatewayPortTriedAt, issuer } = cluster;
   if (gatewayPort !== undefined) {
     return !isInRange(gatewayPort, range);
   }
   return wantsGatewayPort(cluster, machines)
     ? now.getTime() - (gatewayPortTriedAt?.getTime() ?? 0) >= ASSIGN_AGAIN_MS
-    : false;
+    : issuer === undefined;
 }
 
 export function firstFreePort(

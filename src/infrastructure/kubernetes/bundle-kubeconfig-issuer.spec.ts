@@ -25,6 +25,7 @@ describe('BundleKubeconfigIssuer', () => {
     clusterName: 'orders',
     endpointHost: 'orders.clusters.example',
     userName: 'eve',
+    groups: ['system:masters'],
     ttlSeconds: 3600,
   };
   let bundle: SecretsBundle;

@@ -16,9 +16,6 @@ export interface BundleKubeconfigIssuerOptions {
   readonly gatewayAddress: string;
 }
 
-/** Bypasses RBAC, like Talos's admin kubeconfig: the tenant owns its cluster. */
-const GROUPS = ['system:masters'];
-
 /** Signs with the CA from the secrets bundle, so the cluster need not be reachable. */
 export class BundleKubeconfigIssuer extends KubeconfigIssuer {
   constructor(private readonly options: BundleKubeconfigIssuerOptions) {
@@ -36,7 +33,7 @@ export class BundleKubeconfigIssuer extends KubeconfigIssuer {
     const ca = await CertificateAuthority.load(bundle.certs.k8s);
     const client = await ca.issue({
       commonName: request.userName,
-      organizations: GROUPS,
+      organizations: request.groups,
       usage: 'client',
       now: at,
       ttlMs,

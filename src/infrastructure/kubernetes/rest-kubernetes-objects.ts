@@ -10,6 +10,7 @@ import type { ClientIdentities } from '../talos/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { applyObjects, serverSideApply } from './apply-objects';
 import { parseJson } from './kubernetes-response';
+import { listMetadata } from './list-metadata';
 import { ObjectApi } from './object-api';
 import { restartSystemWorkloads } from './restart-system-workloads';
 import { runJob } from './run-job';
@@ -63,6 +64,16 @@ export class RestKubernetesObjects extends KubernetesObjects {
 
   async exists(via: ConfiguredTarget, ref: ObjectRef): Promise<boolean> {
     return (await readLive(await this.open(via), ref)) !== undefined;
+  }
+
+  /** A definition is named PLURAL.GROUP. */
+  async listCustomGroups(via: ConfiguredTarget): Promise<readonly string[]> {
+    const api = await this.open(via);
+    const ref = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', name: '' };
+    const paths = await api.findPaths(ref);
+    const found =
+      paths === undefined ? [] : await listMetadata((call) => api.call(ref, call), paths.collection);
+    return [...new Set(found.map(({ name }) => name.slice(name.indexOf('.') + 1)))].sort();
   }
 
   async runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState> {

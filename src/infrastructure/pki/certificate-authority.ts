@@ -129,10 +129,16 @@ function randomSerial(): string {
 const pemOf = (certificate: InstanceType<typeof x509.X509Certificate>): string =>
   `${certificate.toString('pem').trimEnd()}\n`;
 
-function subjectOf({ commonName, organizations = [] }: LeafRequest): { [type: string]: string[] }[] {
+/** The library reads quotes and escapes in a plain string, which would let `a"b"` become the name `b`. */
+function subjectOf({
+  commonName,
+  organizations = [],
+}: LeafRequest): Record<string, { utf8String: string }[]>[] {
   return [
-    ...(organizations.length > 0 ? [{ O: [...organizations].sort() }] : []),
-    ...(commonName === undefined ? [] : [{ CN: [commonName] }]),
+    ...(organizations.length > 0
+      ? [{ O: [...organizations].sort().map((utf8String) => ({ utf8String })) }]
+      : []),
+    ...(commonName === undefined ? [] : [{ CN: [{ utf8String: commonName }] }]),
   ];
 }
 

@@ -43,6 +43,8 @@ export interface ClusterOverview {
 export interface ClusterRow extends ClusterOverview {
   readonly spec: ClusterSpec;
   readonly templateText: string;
+  /** The reconciler's records, by manifest name. One with a hash has been applied. */
+  readonly manifests: Readonly<Record<string, { readonly hash?: string }>>;
   readonly konnectivityDefault: boolean;
   readonly embeddedDiscovery: boolean;
   readonly createdWithTalos: string;

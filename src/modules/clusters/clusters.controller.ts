@@ -1,6 +1,5 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { lifetimeFor } from '../../domain/access/principal';
 import { HttpResponse, etagOf } from '../../platform/http/http-response';
 import { refuseOtherVersion } from '../../platform/http/if-match';
 import { PageTokens } from '../../platform/http/paging';
@@ -101,8 +100,7 @@ export class ClustersController {
   async kubeconfig(
     @Checked() call: Call<typeof createKubeconfig>,
   ): Promise<ResponseOf<typeof createKubeconfig>> {
-    const ttlSeconds = lifetimeFor(call.principal, call.body.ttlSeconds, new Date());
-    const command = new IssueKubeconfig(invocationOf(call), call.params.cluster, ttlSeconds);
+    const command = new IssueKubeconfig(invocationOf(call), call.principal, call.params.cluster, call.body);
     const { kubeconfig, expiresAt } = await this.commands.execute(command);
     return { kubeconfig, expiresAt: expiresAt.toISOString() };
   }

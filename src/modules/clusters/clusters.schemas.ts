@@ -335,7 +335,16 @@ export const createKubeconfig = declareRoute({
   access: { resource: 'kubeconfig', verb: 'create' },
   params: ClusterParams,
   body: z.strictObject({
-    ttlSeconds: z.int().min(60).max(86_400).default(3600).describe('Shortened if the token expires sooner.'),
+    ttlSeconds: z
+      .int()
+      .min(60)
+      .max(86_400)
+      .default(3600)
+      .describe('Shortened if the token expires sooner, or the installation allows less.'),
+    breakGlass: z
+      .boolean()
+      .default(false)
+      .describe('For admins: a certificate in system:masters, which bypasses RBAC.'),
   }),
   status: 201,
   secret: true,

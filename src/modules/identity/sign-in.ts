@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { createHash, randomBytes } from 'node:crypto';
 import { bindingsOf, chooseGrant } from '../../domain/access/choose-binding';
+import { loginGroups } from '../../domain/access/kubernetes-identity';
 import { DomainError } from '../../domain/shared/errors';
 import { DerivedKeys } from '../../platform/http/derived-keys';
 import { newId } from '../../platform/ids';
@@ -59,6 +60,8 @@ export interface Granted extends Expiring {
   readonly id: string;
   readonly tenantId: string;
   readonly bindingIds: readonly string[];
+  /** Absent in a code from an earlier release. */
+  readonly groups?: readonly string[];
   readonly cluster?: string | undefined;
   readonly subject: string;
 }
@@ -184,6 +187,7 @@ export class SignIn {
       id: input.id,
       tenantId,
       bindingIds,
+      groups: loginGroups(person),
       cluster: input.cluster,
       subject: `${issuer.name}:${subject}`,
       expiresAt: Date.now() + CODE_MS,

@@ -27,6 +27,7 @@ export interface NewToken {
   readonly id?: string;
   readonly subject?: string;
   readonly bindingIds?: string[];
+  readonly groups?: string[];
   readonly clusters?: readonly NamedCluster[];
   readonly validFrom?: Date;
 }

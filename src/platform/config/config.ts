@@ -192,6 +192,13 @@ export const ConfigSchema = z.object({
     .describe(
       'How long a new machine may go without progress before it is [replaced](../how-to/remediation.md), 5 to 1440.',
     ),
+  KUBECONFIG_MAX_SECONDS: z.coerce
+    .number()
+    .int()
+    .min(60)
+    .max(86_400)
+    .default(86_400)
+    .describe("The longest lifetime of a kubeconfig's certificate. Longer requests are shortened."),
   MACHINE_OUTAGE_SECONDS: z.coerce
     .number()
     .int()

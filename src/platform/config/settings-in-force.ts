@@ -53,6 +53,7 @@ const SHOWN: Shown = {
   MONITORING_INTERVAL_SECONDS: plain,
   MACHINE_STARTUP_MINUTES: plain,
   MACHINE_OUTAGE_SECONDS: plain,
+  KUBECONFIG_MAX_SECONDS: plain,
   MANAGED_CONTROL_PLANES: plain,
   PROVIDER_ALIASES: (pairs) => list(pairs.map((pair) => pair.join('='))),
   CONTROL_PLANE_NODES: plain,

@@ -113,7 +113,8 @@ export interface ConfigState {
 }
 
 export interface GatewayPortRequest {
-  readonly range: PortRange;
+  /** Undefined if the cluster needs no port. */
+  readonly range: PortRange | undefined;
   readonly issuer: string;
   readonly at: Date;
 }

@@ -1,4 +1,5 @@
 /** Executes one planned step. All decisions belong in the planner. */
+import { wantsGatewayPort } from '../../domain/cluster/gateway-ports';
 import { ROTATION_PHASES } from '../../domain/machine-config/secrets/rotate-cas';
 import type { ClusterStep } from '../../domain/planner/model/cluster-step';
 import { assertNever } from '../../domain/shared/assert-never';
@@ -36,7 +37,7 @@ import { resetMachine } from './teardown/execute-reset';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import { withOperatorPatchHidden } from './config/hide-operator-patch';
-import { endpointUrl } from './config/machine-config-inputs';
+import { endpointUrl, membersOf } from './config/machine-config-inputs';
 import { patchesHash } from './config/reverted-patches';
 import { findSet } from './step-target';
 import { outdatedSchematics } from './provision/wanted-image';
@@ -67,7 +68,8 @@ export async function executeStep(
       return createSecrets(tools, rows);
     case 'AssignGatewayPort': {
       const { issuer = endpointUrl(cluster, tools.settings.gatewayPort) } = cluster;
-      return store.assignGatewayPort(lease, { range: tools.settings.clusterPorts, issuer, at: now() });
+      const range = wantsGatewayPort(cluster, membersOf(rows)) ? tools.settings.clusterPorts : undefined;
+      return store.assignGatewayPort(lease, { range, issuer, at: now() });
     }
     case 'RegisterSchematic':
       return registerSchematic(tools, step, rows, lease);

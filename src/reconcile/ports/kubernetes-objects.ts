@@ -34,6 +34,9 @@ export abstract class KubernetesObjects {
   /** @throws as `apply`. */
   abstract exists(via: ConfiguredTarget, ref: ObjectRef): Promise<boolean>;
 
+  /** Lists the API groups of the cluster's custom resource definitions. @throws as `apply`. */
+  abstract listCustomGroups(via: ConfiguredTarget): Promise<readonly string[]>;
+
   /** Creates the Job once per `run`, replacing that of another run, and returns its state. @throws as `apply`. */
   abstract runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState>;
 

@@ -91,13 +91,14 @@ export class Server {
       talos: new FakeTalosApi(world, actor),
       etcd: this.withCrashes(new FakeEtcdMaintenance(world)),
       nodes,
-      // Templates without manifests: nobody calls the others.
+      // The only manifest is that of the role bindings, which no invariant concerns.
       kubernetes: {
-        apply: () => FOR_EVER,
+        apply: () => Promise.resolve(),
+        listCustomGroups: () => Promise.resolve([]),
         diff: () => FOR_EVER,
         exists: () => FOR_EVER,
         runJob: () => FOR_EVER,
-        delete: () => FOR_EVER,
+        delete: () => Promise.resolve(),
         renew: (via, made) => nodes.renew(via, made),
         restartSystemWorkloads: (via) => nodes.restartSystemWorkloads(via),
       },

@@ -20,7 +20,7 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
       unwrap(
         api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}/kubeconfig', {
           params: { path: { tenant, cluster } },
-          body: { ttlSeconds: Number(hours) * 3600 },
+          body: { ttlSeconds: Number(hours) * 3600, breakGlass: false },
         }),
       ),
     onSuccess: ({ kubeconfig }) => save(`${cluster}.kubeconfig`, kubeconfig),
@@ -44,10 +44,9 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
             On your workstation, use a kubeconfig that contains no secrets and renews its certificate
             automatically:
           </p>
-          <Command>{`quorate cluster kubeconfig ${cluster} --exec --file ${cluster}.kubeconfig`}</Command>
+          <Command>{`quorate cluster kubeconfig ${cluster} --merge`}</Command>
           <p>
-            Or download a temporary, standalone kubeconfig. It grants cluster admin access to anyone who has
-            it.
+            Or download a temporary, standalone kubeconfig. Anyone who has it acts as you, with your role.
           </p>
           <div className={classes.buttons}>
             <SegmentedControl

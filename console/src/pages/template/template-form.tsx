@@ -6,6 +6,7 @@ import { formatViolation, type Violation } from '../../api/problem';
 import { optionsQuery } from '../../api/templates';
 import { bytes, counted } from '../../ui/format';
 import { BACKUP, BackupField } from './backup-field';
+import { NetworksField } from './networks-field';
 import { hasField, readField, writeField, type Place } from './template-text';
 import classes from './template.module.css';
 import { SetFields, WorkerFields } from './worker-fields';
@@ -79,7 +80,7 @@ export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
   );
 }
 
-/** Machine counts and sizes, shared by the create and config pages. */
+/** Machine counts, sizes and authorized networks, shared by the create and config pages. */
 export function MachineFields({ tenant, text, setText, violations }: FormProps) {
   const { data: options } = useQuery(optionsQuery);
   const fault = faultIn(violations);
@@ -107,6 +108,7 @@ export function MachineFields({ tenant, text, setText, violations }: FormProps) 
         </fieldset>
       )}
       <WorkerFields tenant={tenant} text={text} setText={setText} fault={fault} />
+      <NetworksField text={text} setText={setText} error={fault('Cluster.features.authorizedNetworks')} />
     </>
   );
 }

@@ -1,4 +1,13 @@
-import { addWorkers, readField, removeWorkers, workersIn, writeField, type Place } from './template-text';
+import {
+  addWorkers,
+  readField,
+  removeWorkers,
+  workersIn,
+  writeField,
+  type Place,
+  readList,
+  writeList,
+} from './template-text';
 
 const TEXT = `# why
 kind: Cluster
@@ -51,3 +60,16 @@ describe('template text', () => {
     expect(readField('', size)).toBeUndefined();
   });
 });
+
+test.each(['', 'features:\n', 'features: {konnectivity: true}\n'])(
+  'a list is written and removed in a cluster with %j',
+  (features) => {
+    const place = { kind: 'Cluster', path: ['features', 'authorizedNetworks'] } as const;
+    const written = writeList(`kind: Cluster # mine\n${features}---\nkind: ControlPlane\n`, place, [
+      '::/0',
+      '192.0.2.7',
+    ]);
+    expect([readList(written, place), written.includes('# mine')]).toEqual([['::/0', '192.0.2.7'], true]);
+    expect(writeList(written, place, [])).not.toContain('authorizedNetworks');
+  },
+);

@@ -1,5 +1,5 @@
 /** Reads and writes form fields directly in the YAML text. */
-import { isCollection, isScalar, parseAllDocuments, type Document } from 'yaml';
+import { isCollection, isMap, isScalar, isSeq, parseAllDocuments, type Document } from 'yaml';
 
 export interface Place {
   readonly kind: 'Cluster' | 'ControlPlane' | 'Workers';
@@ -41,10 +41,35 @@ export function writeField(text: string, place: Place, value: string | number): 
         : JSON.stringify(value);
     return text.slice(0, from) + written + text.slice(to);
   }
+  return rewrite(text, found, (document) => document.setIn(place.path, value));
+}
+
+function rewrite(text: string, found: Document, change: (document: Document) => void): string {
   const all = documents(text);
-  const at = all.findIndex((one) => one.range?.[0] === found.range?.[0]);
-  all[at]?.setIn(place.path, value);
+  all.filter((one) => one.range?.[0] === found.range?.[0]).forEach(change);
   return all.map((one) => one.toString({ lineWidth: 0 })).join('');
+}
+
+export function readList(text: string, place: Place): string[] {
+  const list = find(text, place)?.getIn(place.path);
+  return isSeq(list) ? (list.toJSON() as unknown[]).map(String) : [];
+}
+
+/** An empty list removes the field. */
+export function writeList(text: string, place: Place, values: readonly string[]): string {
+  const found = find(text, place);
+  return found === undefined
+    ? text
+    : rewrite(text, found, (document) => {
+        const parent = place.path.slice(0, -1);
+        if (!isMap(document.getIn(parent))) {
+          document.setIn(parent, document.createNode({}));
+        }
+        document.setIn(place.path, document.createNode(values));
+        if (values.length === 0) {
+          document.deleteIn(place.path);
+        }
+      });
 }
 
 export const workersIn = (text: string): readonly number[] =>

@@ -1,4 +1,7 @@
 import path from 'node:path';
+import { CliError } from '../../cli-error';
+import { EXIT } from '../../exit-codes';
+import type * as merging from './merge-kubeconfig';
 import { quickstartPath } from '../../config/quickstart';
 import type { Terminal } from '../../terminal/terminal';
 import { clusterPath } from '../clusters/cluster-path';
@@ -33,22 +36,43 @@ const FILES = {
 export async function kubeconfig(
   terminal: Terminal,
   name: string,
-  flags: CredentialFlags & { readonly exec?: boolean },
+  flags: CredentialFlags & {
+    readonly exec?: boolean;
+    readonly merge?: boolean;
+    readonly breakGlass?: boolean;
+  },
 ): Promise<void> {
+  const { merge = false, breakGlass = false } = flags;
+  const renews = merge || flags.exec === true;
+  if (renews && breakGlass) {
+    throw new CliError('a break-glass kubeconfig does not renew', {
+      exitCode: EXIT.usage,
+      next: `quorate cluster kubeconfig ${name} --break-glass --file ${name}.kubeconfig`,
+    });
+  }
   const ttlSeconds = secondsFlag('--ttl', flags.ttl, LONGEST);
   const session = await openSession(terminal, flags);
   const { target } = session.api;
   const issued = await session.api.post<IssuedKubeconfig>(clusterPath(session, name, '/kubeconfig'), {
-    ttlSeconds: flags.exec === true ? UNUSED_SECONDS : ttlSeconds,
+    ttlSeconds: renews ? UNUSED_SECONDS : ttlSeconds,
+    ...(breakGlass && { breakGlass }),
   });
   const dataDir = path.dirname(quickstartPath(terminal));
+  const text = renews
+    ? await execKubeconfig(issued.kubeconfig, { cluster: name, target, dataDir })
+    : issued.kubeconfig;
+  if (merge) {
+    const { mergeKubeconfig } = require('./merge-kubeconfig') as typeof merging;
+    mergeKubeconfig(terminal, text, {
+      file: flags.file,
+      name: `quorate-${target.tenant}-${name}`,
+      endpoint: target.endpoint,
+    });
+    return;
+  }
   await writeCredentialFile(terminal, flags.file, {
-    ...(flags.exec === true
-      ? {
-          text: await execKubeconfig(issued.kubeconfig, { cluster: name, target, dataDir }),
-          expiresAt: undefined,
-        }
-      : { text: issued.kubeconfig, expiresAt: issued.expiresAt }),
+    text,
+    expiresAt: renews ? undefined : issued.expiresAt,
     ...FILES.kubeconfig,
   });
 }

@@ -1,4 +1,5 @@
 /** Applies, re-syncs and removes the template's manifests in a running cluster. */
+import { ACCESS_MANIFEST } from '../../access/access-manifest';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
@@ -71,7 +72,19 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
   };
 }
 
-export function manifestConditions({ manifests }: ClusterSnapshot): ConditionDraft[] {
+/** Every cluster has the role bindings, and works without them, so they are left out of its status. */
+export const reportedManifests = ({ manifests }: ClusterSnapshot): ManifestView[] =>
+  manifests.filter(({ name }) => name !== ACCESS_MANIFEST);
+
+/** An operation waits for one attempt at the role bindings, so that the first kubeconfig already uses them. */
+export const areManifestsDone = ({ manifests }: ClusterSnapshot): boolean =>
+  manifests.every(
+    ({ name, need, failure }) =>
+      need === 'nothing' || (name === ACCESS_MANIFEST ? failure !== undefined : failure?.final === true),
+  );
+
+export function manifestConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
+  const manifests = reportedManifests(snapshot);
   const type = 'ManifestsApplied';
   const failing = manifests.filter(isFailing);
   const open = manifests.filter(({ need }) => need !== 'nothing');

@@ -1,4 +1,5 @@
 /** Derives a cluster's state from its snapshot and conditions. */
+import { areManifestsDone } from '../manifests/plan-manifests';
 import type { ClusterState } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { areWorkersComplete } from './cluster-conditions';
@@ -68,6 +69,6 @@ export function isConverged(snapshot: ClusterSnapshot, conditions: readonly Cond
     (hasHalted(conditions) ||
       (UPGRADES.every((type) => isDone(conditions, type)) && !awaitsManifests(snapshot))) &&
     isTrue(conditions, 'ControlPlaneSized') &&
-    snapshot.manifests.every(({ need, failure }) => need === 'nothing' || failure?.final === true)
+    areManifestsDone(snapshot)
   );
 }

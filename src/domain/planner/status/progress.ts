@@ -1,4 +1,5 @@
 /** The stages of a cluster's running operation. Their names are part of the API. */
+import { reportedManifests } from '../manifests/plan-manifests';
 import type { ProgressStage } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { areWorkersComplete } from './cluster-conditions';
@@ -49,7 +50,7 @@ export function progressOf(
     ? ([[CA_STAGE, CA_ROTATION]] as const)
     : [];
   const manifests =
-    snapshot.manifests.length > 0 ? ([['Manifests applied', 'ManifestsApplied']] as const) : [];
+    reportedManifests(snapshot).length > 0 ? ([['Manifests applied', 'ManifestsApplied']] as const) : [];
   for (const [name, type] of [...STAGES, ...workers, ...manifests, ...authorities]) {
     const done = isTrue(conditions, type) || (type === 'WorkersReady' && areWorkersComplete(snapshot));
     const condition = conditions.find((c) => c.type === type);

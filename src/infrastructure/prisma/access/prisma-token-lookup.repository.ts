@@ -39,6 +39,7 @@ interface Row {
   readonly tenant_kind: string;
   readonly suspension: Suspension | null;
   readonly subject: string | null;
+  readonly groups: readonly string[] | null;
 }
 
 interface BrowserRow extends Row {
@@ -48,7 +49,7 @@ interface BrowserRow extends Row {
 }
 
 const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.hash, k.valid_from, k.expires_at,
-  coalesce(k.revoked_at, t.deleted_at) AS revoked_at, k.last_used_at, k.subject, t.suspension,
+  coalesce(k.revoked_at, t.deleted_at) AS revoked_at, k.last_used_at, k.subject, k.groups, t.suspension,
   t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind`;
 
 export class PrismaTokenLookupRepository extends TokenLookupRepository {
@@ -169,6 +170,7 @@ const storedToken = (row: Row): StoredToken => ({
     tokenId: row.id,
     name: row.subject ?? row.name,
     isPerson: row.subject !== null,
+    ...(row.subject !== null && row.groups !== null && { groups: row.groups }),
     role: roleOf(row),
     ...(row.clusters && { clusters: row.clusters }),
     tenantId: row.tenant_id,

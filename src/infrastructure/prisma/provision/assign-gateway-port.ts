@@ -9,18 +9,24 @@ export async function assignGatewayPort(
   lease: Lease,
   { range, issuer, at }: GatewayPortRequest,
 ): Promise<void> {
+  const save = (gatewayPort: number | null, gatewayPortTriedAt: Date | null): Promise<unknown> =>
+    tx.cluster.update({
+      where: { id: lease.id },
+      select: { id: true },
+      data: { gatewayPort, gatewayPortTriedAt, issuer },
+    });
+  if (range === undefined) {
+    await save(null, null);
+    return;
+  }
   await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('gateway ports', 0))`;
   const [taken] = await tx.$queryRaw<{ ports: number[] | null }[]>`
     SELECT json_agg(gateway_port) AS ports FROM clusters WHERE id <> ${lease.id}::uuid`;
   const gatewayPort = firstFreePort(range, new Set(taken?.ports)) ?? null;
-  await tx.cluster.update({
-    where: { id: lease.id },
-    select: { id: true },
-    data: { gatewayPort, gatewayPortTriedAt: at, issuer },
-  });
+  await save(gatewayPort, at);
   if (gatewayPort === null) {
     const message =
-      'No gateway port is free, so some connections through KubePrism will fail. Ask the operator to widen KUBE_GATEWAY_CLUSTER_PORTS.';
+      'No gateway port is free, and machines that connect without SideroLink need one. Ask the operator to widen KUBE_GATEWAY_CLUSTER_PORTS.';
     await recordEvent(tx, lease, { type: 'Warning', reason: 'NoGatewayPort', message });
   }
 }

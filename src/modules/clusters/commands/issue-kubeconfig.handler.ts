@@ -1,15 +1,21 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { ACCESS_MANIFEST } from '../../../domain/access/access-manifest';
+import { kubernetesGroups } from '../../../domain/access/kubernetes-identity';
+import { lifetimeFor } from '../../../domain/access/principal';
+import { DomainError } from '../../../domain/shared/errors';
+import { Config } from '../../../platform/config/config';
 import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
-import { ClusterRepository, type ClusterRow } from '../cluster.repository';
+import { ClusterRepository } from '../cluster.repository';
 import { existing } from '../existing-cluster';
 import { refuse, refuseKubeconfig } from '../evaluate-cluster-actions';
-import { KubeconfigIssuer, type IssuedKubeconfig } from '../ports/kubeconfig-issuer';
+import { KubeconfigIssuer, type IssuedKubeconfig, type KubeconfigRequest } from '../ports/kubeconfig-issuer';
 import { IssueKubeconfig } from './issue-kubeconfig.command';
 
 @CommandHandler(IssueKubeconfig)
 export class IssueKubeconfigHandler implements ICommandHandler<IssueKubeconfig> {
   constructor(
+    private readonly config: Config,
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly issuer: KubeconfigIssuer,
@@ -17,30 +23,41 @@ export class IssueKubeconfigHandler implements ICommandHandler<IssueKubeconfig> 
   ) {}
 
   async execute(command: IssueKubeconfig): Promise<IssuedKubeconfig> {
-    const cluster = await this.admit(command);
-    return this.issuer.issue({
-      clusterId: cluster.id,
-      clusterName: cluster.name,
-      endpointHost: cluster.endpointHost,
-      userName: command.invocation.actor,
-      ttlSeconds: command.ttlSeconds,
-    });
+    if (command.terms.breakGlass && command.principal.role !== 'admin') {
+      throw new DomainError('forbidden', 'FORBIDDEN', 'only an admin may get a break-glass kubeconfig');
+    }
+    return this.issuer.issue(await this.admit(command));
   }
 
   /** Writes the audit row before the credential is created, so that every kubeconfig is audited. */
-  private admit({ invocation, cluster: name, ttlSeconds }: IssueKubeconfig): Promise<ClusterRow> {
+  private admit({
+    invocation,
+    principal,
+    cluster: name,
+    terms,
+  }: IssueKubeconfig): Promise<KubeconfigRequest> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.find(tx, name), name);
       refuse(refuseKubeconfig(cluster));
-      const detail = { ttlSeconds };
+      const allowed = Math.min(terms.ttlSeconds, this.config.values.KUBECONFIG_MAX_SECONDS);
+      const ttlSeconds = lifetimeFor(principal, allowed, new Date());
+      const hasBindings = cluster.manifests[ACCESS_MANIFEST]?.hash !== undefined;
+      const identity = kubernetesGroups(principal, { breakGlass: terms.breakGlass, hasBindings });
       await this.audit.append(tx, {
         ...invocation,
         action: 'kubeconfig.create',
         object: `cluster/${name}`,
         outcome: 'allowed',
-        detail,
+        detail: { ttlSeconds, ...identity },
       });
-      return cluster;
+      return {
+        clusterId: cluster.id,
+        clusterName: name,
+        endpointHost: cluster.endpointHost,
+        userName: invocation.actor,
+        groups: identity.groups,
+        ttlSeconds,
+      };
     });
   }
 }

@@ -5,6 +5,7 @@ export interface KubeconfigRequest {
   readonly endpointHost: string;
   /** The client certificate's common name, which is the user name in the Kubernetes audit log. */
   readonly userName: string;
+  readonly groups: readonly string[];
   readonly ttlSeconds: number;
 }
 

@@ -49,6 +49,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         expiresAt,
         subject,
         bindingIds,
+        groups: [...(granted.groups ?? [])],
         ...(clusters && { clusters }),
       });
       await this.outbox.append(tx, { kind: 'Token', objectId: id, change: 'created' });

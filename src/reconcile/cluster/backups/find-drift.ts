@@ -1,4 +1,5 @@
 /** After a platform restore, compares a cluster's live configs and manifests with the restored records. */
+import { ACCESS_MANIFEST } from '../../../domain/access/access-manifest';
 import { changedFields } from '../../../domain/machine-config/changed-fields';
 import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
 import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
@@ -48,7 +49,9 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
       return { ...machine, configHash: hash };
     }),
   );
-  for (const manifest of manifestsOf(cluster, tools.settings).filter(({ mode }) => mode === 'full')) {
+  for (const manifest of manifestsOf(cluster, tools.settings).filter(
+    ({ mode, name }) => mode === 'full' && name !== ACCESS_MANIFEST,
+  )) {
     await compare(`manifest ${manifest.name}`, objectChanges(tools, rows, manifest));
   }
   return {

@@ -1,4 +1,5 @@
 /** Applies and removes template manifests. API errors are recorded for the planner to act on. */
+import { ACCESS_MANIFEST, accessManifest } from '../../../domain/access/access-manifest';
 import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
 import { ObjectError } from '../../../domain/manifest/object-error';
 import {
@@ -67,7 +68,13 @@ export async function applyManifest(
       throw new DomainError('refused', 'KUBERNETES_REFUSED', message);
     }
     const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-    await kubernetes.apply(via, objects, mode);
+    // The viewers' role names the cluster's custom API groups, so each re-apply picks up new ones.
+    const access = name === ACCESS_MANIFEST && accessManifest(await kubernetes.listCustomGroups(via));
+    await kubernetes.apply(
+      via,
+      access ? (await readWithPauses(access.content, yaml)).objects : objects,
+      mode,
+    );
     await kubernetes.delete(via, dropped, dropped.length === 0 ? [] : await namedBy(wanted));
   });
   await store.recordManifest(

@@ -1,5 +1,6 @@
 /** Compares the template's manifests with what was applied. */
 import { createHash } from 'node:crypto';
+import { accessManifest } from '../../../domain/access/access-manifest';
 import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import type { ManifestView } from '../../../domain/planner/model/manifest-view';
 import type { ClusterRow, ManifestRecord } from '../cluster-rows';
@@ -16,11 +17,16 @@ export const hashOf = (content: string): string => createHash('sha256').update(c
 export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string): YamlVersion =>
   (record?.hash ?? record?.revertedHash) === hash ? (record?.yaml ?? '1.2') : '1.1';
 
+const ACCESS = accessManifest();
+
 export function manifestsOf(cluster: ClusterRow, settings: ConfigSettings): readonly ManifestSpec[] {
   const { spec, hiddenNodes } = cluster;
-  const platform = usesKonnectivity(cluster)
-    ? konnectivityManifests(gatewayRoutesOf(cluster, settings), hiddenNodes)
-    : [];
+  const platform = [
+    ACCESS,
+    ...(usesKonnectivity(cluster)
+      ? konnectivityManifests(gatewayRoutesOf(cluster, settings), hiddenNodes)
+      : []),
+  ];
   return [...platform, ...spec.manifests.filter(({ name }) => !platform.some((one) => one.name === name))];
 }
 
