@@ -50,10 +50,17 @@ const about = (minutes: number) => ({
   asymmetricMatch: (found: number) => Math.abs(found - minutes) <= 0.051 * minutes,
 });
 
+/** A size that the operator has added or edited. */
+const withMachines = (machines: number): object => ({
+  controlPlane: { source: { kind: 'managed', size: machines === 1 ? 'custom' : 'xs', tier: { machines } } },
+});
+
 test.each([
   ['xs', {}, 5],
   ['xs', { explicitBackupInterval: true }, 60],
   ['m', {}, 60],
+  ['custom', withMachines(1), 5],
+  ['xs', withMachines(3), 60],
 ])(
   'size %s with %j is due again in %i minutes, also after a backup by release 0.2.0',
   async (size, more, minutes) => {
