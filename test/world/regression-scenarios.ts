@@ -39,7 +39,7 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
     lagMs: 5_000,
     clusters: [{ size, workers: 0 }],
     incidents: [
-      ...[0.0001, 0.0005, 0.0009].map((luck, index) => ({
+      ...[0.0001, 0.0005, 0.0002].map((luck, index) => ({
         at: 600_000 + index * 200_000,
         kind: 'repair' as const,
         luck,

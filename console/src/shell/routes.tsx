@@ -255,7 +255,14 @@ export const routes: RouteObject[] = [
         element: <Frame account="platform" destinations={platformDestinations} />,
         children: [{ errorElement: <RouteError />, children: ofPlatform }],
       },
-      { path: '*', element: <NotFound /> },
+      {
+        path: '*',
+        element: (
+          <main>
+            <NotFound />
+          </main>
+        ),
+      },
     ],
   },
 ];

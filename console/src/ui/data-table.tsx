@@ -93,7 +93,13 @@ export function DataTable<T>(props: DataTableProps<T>) {
       </tbody>
     </table>
   );
-  return isWide ? <div className={classes.wide}>{table}</div> : table;
+  return isWide ? (
+    <div className={classes.wide} role="group" aria-label={caption} tabIndex={0}>
+      {table}
+    </div>
+  ) : (
+    table
+  );
 }
 
 const Gap = ({ height }: { height: number }) =>

@@ -111,6 +111,10 @@ export async function faultsOf(page: Page, path: string): Promise<string[]> {
     await page.setViewportSize({ width, height: 844 });
     await page.locator(`html[data-mantine-color-scheme="${colorScheme}"]`).waitFor();
     await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
+    // Colors fade after a change of theme.
+    await page.evaluate(
+      'document.getAnimations().filter((one) => one instanceof CSSTransition).forEach((one) => one.finish())',
+    );
     const faults = [...(await barriers(page, rules)), ...(await cutOff(page)), ...(await collisions(page))];
     found.push(...faults.map((fault) => `${path} (${name}): ${fault.replace(page.url(), '')}`));
     if (folder !== undefined) {
