@@ -33,6 +33,17 @@ test.each([
   expect(open).toEqual([]);
 });
 
+test("failing workers of an offered class open their provider's breaker, and not the installation's", async () => {
+  await api.sql.query(
+    `INSERT INTO machine_classes (id, tenant_id, name, provider_id, shape, default_quota)
+     SELECT id, tenant_id, 'small', id, '{}', 1 FROM providers WHERE name = 'rack'`,
+  );
+  await refresh();
+  const open = await api.app.get(BreakerRepository).listOpen();
+  await api.sql.query('DELETE FROM machine_classes; DELETE FROM remediation_breakers');
+  expect(open.map(({ scope }) => scope)).toEqual(['provider platform/rack']);
+});
+
 test('workers agree on the open breakers, and only an operator sees and releases them', async () => {
   const [operator, tenant] = [
     await api.token('platform', 'platform-admin'),

@@ -5,6 +5,7 @@ import { printList, printOne, type ListShape } from '../../output/print-result';
 import { machineShape } from '../../output/shapes';
 import type { Terminal } from '../../terminal/terminal';
 import { openSession, secondsFlag, type SessionFlags } from '../session';
+import { featuresOf } from './machine-hints';
 
 export interface JoinFlags extends SessionFlags {
   readonly ttl: string;
@@ -61,13 +62,11 @@ function joinText({ images, kernelArgs, configDocuments }: MachineJoin, { print 
 }
 
 export async function listTokens(terminal: Terminal, flags: SessionFlags): Promise<void> {
-  const { api, format } = await openSession(terminal, flags);
-  await printList(
-    terminal,
-    format,
-    await api.list<MachineJoinToken>(api.inTenant('machine-join-tokens')),
-    TOKENS,
-  );
+  const session = await openSession(terminal, flags);
+  const tokens = await session.api.list<MachineJoinToken>(session.api.inTenant('machine-join-tokens'));
+  const isOff = tokens.length === 0 && (await featuresOf(session)).machineJoining === false;
+  const none = isOff ? 'No join tokens. Joining machines is turned off on this installation.' : TOKENS.none;
+  await printList(terminal, session.format, tokens, { ...TOKENS, none });
 }
 
 export async function revokeToken(terminal: Terminal, id: string, flags: SessionFlags): Promise<void> {

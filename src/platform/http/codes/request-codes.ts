@@ -73,7 +73,7 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
   QUOTA_EXCEEDED: {
     status: 429,
     title: 'Tenant quota exceeded',
-    help: 'Remove unused resources, or ask the operator for a larger quota; GET /api/v1/tenants/{tenant}/quota shows limits and usage.',
+    help: 'Remove unused resources, or ask the operator for a larger quota; quorate tenant quota shows limits and usage.',
   },
   RATE_LIMITED: {
     status: 429,

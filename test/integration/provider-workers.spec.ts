@@ -1,0 +1,46 @@
+/** What the agent of a hidden provider for tenants' workers reports. */
+import { newId } from '../../src/platform/ids';
+import {
+  createProviderFixture,
+  machine,
+  type ProviderFixture,
+  type TestAgent,
+  type TestProvider,
+} from '../support/provider-fixture';
+
+let world: ProviderFixture;
+let provider: TestProvider;
+let agent: TestAgent;
+beforeAll(async () => {
+  world = await createProviderFixture();
+  provider = await world.provider(world.platformId);
+  // The set belongs to a tenant, so the provider's transactions cannot see it.
+  await world.sql('UPDATE machine_sets SET tenant_id = $1', [await world.tenant('tenant')]);
+  agent = await world.join(provider);
+});
+afterAll(() => world.close());
+
+test('an agent counts as isolating clusters only while its heartbeat says so', async () => {
+  const beat = async (isolatesClusters?: true): Promise<unknown> => {
+    await agent.call('heartbeat', { softwareVersion: '1', inFlight: 0, isolatesClusters });
+    return (await world.sql('SELECT * FROM provider_agents'))[0]?.['isolates_clusters'];
+  };
+  expect([await beat(true), await beat()]).toEqual([true, false]);
+});
+
+test('a patch of the hostname is accepted for a worker of an offered class, and refused for a managed machine', async () => {
+  const report = async (offeredClass: string | null): Promise<unknown> => {
+    const requestId = await world.request(provider, { offered_class: offeredClass });
+    const fencingToken = await agent.claimToken(requestId);
+    const patches = [{ name: 'name', contentYaml: 'machine: {network: {hostname: vm}}' }];
+    await agent.call('reportProvisioned', {
+      requestId,
+      fencingToken,
+      machine: machine(requestId, newId()),
+      patches,
+    });
+    return (await world.requestRow(requestId))['phase'];
+  };
+  expect(await report('small')).toBe('Provisioned');
+  await expect(report(null)).rejects.toThrow(/hostname/);
+});
