@@ -1,4 +1,4 @@
-# The smallest managed cluster: one control-plane machine that the platform runs, no workers yet.
+# The smallest managed cluster: one control-plane machine that the platform runs. Pods need workers.
 kind: Cluster
 name: demo-xs
 kubernetes:

@@ -39,7 +39,7 @@ test('a patch of the hostname is accepted for a worker of an offered class, and 
       machine: machine(requestId, newId()),
       patches,
     });
-    return (await world.requestRow(requestId))['phase'];
+    return (await world.requestRow(requestId))?.['phase'];
   };
   expect(await report('small')).toBe('Provisioned');
   await expect(report(null)).rejects.toThrow(/hostname/);

@@ -1,5 +1,5 @@
 import type { BackupSpec } from '../../domain/backup/backup-interval';
-import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import type { ClusterSpec, MachineSetSpec } from '../../domain/cluster/cluster-spec';
 import type { MachineSetDraft } from '../../domain/cluster/list-machine-sets';
 import type { VersionSpan } from '../../domain/kubernetes/components';
 import type { TenantPatchDraft } from '../../domain/cluster/list-tenant-patches';
@@ -17,7 +17,8 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 export interface ClusterOverview {
   readonly id: string;
   readonly name: string;
-  readonly spec: Pick<ClusterSpec, 'talosVersion' | 'kubernetesVersion' | 'labels'> & BackupSpec;
+  readonly spec: Pick<ClusterSpec, 'talosVersion' | 'kubernetesVersion' | 'labels'> &
+    BackupSpec & { readonly workers: readonly Pick<MachineSetSpec, 'name' | 'source'>[] };
   readonly managed: boolean;
   readonly hiddenNodes: boolean;
   readonly generation: number;

@@ -20,7 +20,7 @@ import {
   evaluateMachineActions,
   type Viewer,
 } from './evaluate-cluster-actions';
-import type { ClusterSpec, MachineSetSpec } from '../../domain/cluster/cluster-spec';
+import type { MachineSetSpec } from '../../domain/cluster/cluster-spec';
 
 export const ConditionView = z
   .strictObject({
@@ -143,7 +143,7 @@ export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterVie
     id: row.id,
     name: row.name,
     managed: row.managed,
-    pools: (spec as typeof spec & Pick<ClusterSpec, 'workers'>).workers.map(presentPool),
+    pools: spec.workers.map(presentPool),
     size: source?.size ?? null,
     provider: source?.provider ?? null,
     hiddenNodes: row.hiddenNodes,

@@ -76,7 +76,7 @@ function Machine({ machine }: { machine: ClusterMachine }) {
         ))}
         {!managed && (
           <Section title="Access with talosctl" framed={false}>
-            <Command>{`quorate cluster talosconfig ${cluster} --file talosconfig\ntalosctl --talosconfig talosconfig --nodes ${name} version`}</Command>
+            <Command>{`quorate cluster talosconfig ${cluster} --file talosconfig\ntalosctl --talosconfig talosconfig \\\n  --nodes ${name} version`}</Command>
           </Section>
         )}
       </div>

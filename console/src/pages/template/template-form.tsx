@@ -116,7 +116,7 @@ export function MachineFields({ tenant, text, setText, violations }: FormProps) 
 /** etcd needs a majority of its members. */
 const toleranceOf = (machines: number): string =>
   machines < 3
-    ? 'The API is down during upgrades and failures'
+    ? 'Upgrades and failures stop the API'
     : `Survives the loss of ${counted(Math.floor((machines - 1) / 2), 'machine')}`;
 
 function Sizes({
@@ -139,7 +139,7 @@ function Sizes({
             {description !== '' && <span>{description}</span>}
             <span>{counted(machines, 'machine')}</span>
             <span className="q-dim">
-              {cpus} CPU, {bytes(memoryBytes)} each
+              {cpus} CPU, {bytes(memoryBytes)}
             </span>
             <span className="q-dim">{toleranceOf(machines)}</span>
           </Radio.Card>
