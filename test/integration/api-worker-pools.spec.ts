@@ -5,6 +5,7 @@ import { rowsOf } from '../../src/infrastructure/prisma/clusters/read-cluster-st
 import { PrismaManagedMachineNames } from '../../src/infrastructure/prisma/access/prisma-talos-cluster.repository';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
+import { PrismaGatewayPortRepository } from '../../src/infrastructure/prisma/templates/prisma-gateway-port.repository';
 
 const PROVIDER = 'secret-worker-fleet';
 const SHAPE = { cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
@@ -137,6 +138,12 @@ test("the tenant's talosctl reaches workers of an offered class, and not its man
     ['worker', false, 'talos'],
     ['worker', false, 'talos'],
   ]);
+});
+
+test('an offered class whose machines have no SideroLink needs a gateway port', async () => {
+  const ports = new PrismaGatewayPortRepository(api.app.get(SystemPrisma));
+  const source = { kind: 'class', className: 'small', size: 1 } as const;
+  expect(await ports.givesDirectMachines(api.tenantIds.globex, source)).toBe(true);
 });
 
 test('workers count as usage from their creation until their removal, for their tenant only', async () => {

@@ -29,10 +29,13 @@ export class PrismaGatewayPortRepository extends GatewayPortRepository {
   private async hasOnlyDirectMachines(tenantId: string, className: string): Promise<boolean> {
     const [found] = await this.prisma.$queryRaw<{ direct: boolean | null }[]>`
       SELECT bool_and(m.link_address IS NULL) AS direct
-      FROM machine_classes k
+      FROM (
+        SELECT * FROM machine_classes WHERE (tenant_id = ${tenantId}::uuid OR default_quota IS NOT NULL) AND name = ${className}
+        ORDER BY default_quota NULLS FIRST LIMIT 1
+      ) k
       JOIN machines m ON m.provider_id = k.provider_id
         OR (m.tenant_id = k.tenant_id AND m.cluster_id IS NULL AND m.labels @> k.selector)
-      WHERE k.tenant_id = ${tenantId}::uuid AND k.name = ${className} AND m.gone_at IS NULL`;
+      WHERE m.gone_at IS NULL`;
     return found?.direct === true;
   }
 }
