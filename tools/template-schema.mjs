@@ -63,6 +63,11 @@ const features = {
     ...typed('array', 'The only IP addresses and CIDRs that may reach the Kubernetes API.'),
     items: text,
   },
+  auditLog: {
+    enum: ['changes', 'metadata', 'bodies'],
+    description: 'Collects the Kubernetes audit log of a managed cluster.',
+  },
+  workloadIdentity: typed('boolean', 'Gives service-account tokens a public issuer. Cannot be turned off.'),
   backupConfiguration: object({ interval: typed(['string', 'integer'], '5m to 24h, or 0 for no backups.') }),
   managedControlPlanes: typed('object', 'Deprecated: use managed in the ControlPlane document.'),
 };

@@ -25,6 +25,7 @@ import { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/p
 import { PrismaMachineClassRepository } from '../infrastructure/prisma/machines/prisma-machine-class.repository';
 import { PrismaMachineRepository } from '../infrastructure/prisma/machines/prisma-machine.repository';
 import { PrismaGatewayPortRepository } from '../infrastructure/prisma/templates/prisma-gateway-port.repository';
+import { PrismaIssuerRepository } from '../infrastructure/prisma/clusters/prisma-issuer.repository';
 import { PrismaManagedCatalogue } from '../infrastructure/prisma/templates/prisma-managed-catalogue';
 import { PrismaOperationRepository } from '../infrastructure/prisma/events/prisma-operation.repository';
 import { PrismaQuotaRepository } from '../infrastructure/prisma/tenancy/prisma-quota.repository';
@@ -56,9 +57,11 @@ import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
 import { GatewayPortRepository } from '../modules/templates/ports/gateway-port.repository';
 import { PrismaClusterInspector } from '../infrastructure/prisma/clusters/prisma-cluster-inspector';
 import { ClusterInspector } from '../modules/clusters/ports/cluster-inspector';
+import { provide } from './provide';
 import { reconcileSettings } from './reconcile-settings';
 import { PrismaSizeRepository } from '../infrastructure/prisma/sizes/prisma-size.repository';
 import { SizeRepository } from '../modules/sizes/size.repository';
+import { IssuerRepository } from '../modules/workload-identity/issuer.repository';
 import { ManagedCatalogue } from '../modules/templates/ports/managed-catalogue';
 import { TemplateCompiler } from '../modules/templates/ports/template-compiler';
 import { TemplateRunner } from '../modules/templates/ports/template-runner';
@@ -162,6 +165,11 @@ const acrossTenants: Provider[] = [
   system(GatewayPortRepository, (prisma) => new PrismaGatewayPortRepository(prisma)),
   system(OfferedClassRepository, (prisma) => new PrismaOfferedClassRepository(prisma)),
   system(SizeRepository, (prisma) => new PrismaSizeRepository(prisma)),
+  provide(
+    IssuerRepository,
+    [SystemPrisma, ClusterSecrets],
+    (prisma, secrets) => new PrismaIssuerRepository(prisma, secrets),
+  ),
   system(ManagedCatalogue, (prisma) => new PrismaManagedCatalogue(prisma)),
   system(ReleaseCatalogRepository, (prisma) => new PrismaReleaseCatalogRepository(prisma)),
   system(InstallationRepository, (prisma) => new PrismaInstallationRepository(prisma)),

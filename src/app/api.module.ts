@@ -34,6 +34,7 @@ import { ApiPortsModule } from './api-ports.module';
 import { TemplatesModule } from '../modules/templates/templates.module';
 import { UpgradesModule } from '../modules/upgrades/upgrades.module';
 import { JoinTokensModule } from '../modules/join-tokens/join-tokens.module';
+import { WorkloadIdentityModule } from '../modules/workload-identity/workload-identity.module';
 import { LogsModule } from '../modules/logs/logs.module';
 import { MonitoringModule } from '../modules/monitoring/monitoring.module';
 import { UsageModule } from '../modules/usage/usage.module';
@@ -63,6 +64,7 @@ import { InvitationsModule } from '../modules/invitations/invitations.module';
     MonitoringPortsModule,
     MonitoringModule,
     LogsModule,
+    WorkloadIdentityModule,
     ChecksModule,
     UsageModule,
     StuckModule,

@@ -2,6 +2,7 @@ import { Global, Module, type Provider } from '@nestjs/common';
 import { RestCheckApis } from '../infrastructure/kubernetes/checks/rest-check-api';
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
+import { PrismaAuditBatchRepository } from '../infrastructure/prisma/monitoring/prisma-audit-batch.repository';
 import { PrismaControlPlaneRepository } from '../infrastructure/prisma/monitoring/prisma-control-plane.repository';
 import {
   PrismaFleetMetricsRepository,
@@ -9,13 +10,17 @@ import {
 } from '../infrastructure/prisma/monitoring/prisma-metrics.repository';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { PrismaUsageRepository } from '../infrastructure/prisma/usage/prisma-usage.repository';
+import { BundleAuditTokens } from '../infrastructure/secrets/bundle-audit-tokens';
 import { TalosComponentLogs } from '../infrastructure/talos/talos-component-logs';
 import { CheckApis } from '../modules/checks/check-api';
+import { AuditBatchRepository } from '../modules/logs/audit-batch.repository';
+import { AuditTokens } from '../modules/logs/audit-tokens';
 import { ComponentLogs } from '../modules/logs/component-logs';
 import { ControlPlaneRepository, ControlPlaneScraper } from '../modules/monitoring/control-planes';
 import { FleetMetricsRepository, MetricsRepository } from '../modules/monitoring/metrics.repository';
 import { UsageRepository } from '../modules/usage/usage.repository';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
+import { provide } from './provide';
 
 const providers: Provider[] = [
   { provide: MetricsRepository, useClass: PrismaMetricsRepository },
@@ -49,6 +54,8 @@ const providers: Provider[] = [
     inject: [ControlPlaneCredentials],
     useFactory: (credentials: ControlPlaneCredentials) => new TalosComponentLogs(credentials),
   },
+  provide(AuditTokens, [ClusterSecrets], (secrets) => new BundleAuditTokens(secrets)),
+  provide(AuditBatchRepository, [SystemPrisma], (prisma) => new PrismaAuditBatchRepository(prisma)),
   {
     provide: CheckApis,
     inject: [ControlPlaneCredentials],

@@ -9,6 +9,7 @@ export function reconcileSettings(values: ConfigValues): StepTools['settings'] {
   const { KUBE_GATEWAY_ADDRESS, DISCOVERY_URL, LINK_URL, IMAGE_FACTORY_URL: url } = values;
   const imageFactory = url === undefined ? PUBLIC_IMAGE_FACTORY : new URL(url).host;
   return {
+    publicUrl: values.PUBLIC_URL,
     gatewayAddress: KUBE_GATEWAY_ADDRESS,
     gatewayPort: splitEndpoint(KUBE_GATEWAY_ADDRESS).port,
     clusterPorts: values.KUBE_GATEWAY_CLUSTER_PORTS,

@@ -23,6 +23,7 @@ import { RsaKeyPool } from '../infrastructure/pki/rsa-key-pool';
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
 import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches';
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
+import { AuditWorkerModule } from './audit-worker.module';
 import { NetworkGaugesModule } from './network-gauges.module';
 import { exposeFleet } from '../modules/fleet/fleet-gauges';
 import { RefreshReleases } from '../modules/releases/refresh-releases';
@@ -156,7 +157,10 @@ const providers = [
   },
 ];
 
-@Module({ imports: [JobsModule, BackupWorkerModule, MonitoringWorkerModule, NetworkGaugesModule], providers })
+@Module({
+  imports: [JobsModule, BackupWorkerModule, MonitoringWorkerModule, NetworkGaugesModule, AuditWorkerModule],
+  providers,
+})
 export class WorkerModule implements OnModuleInit {
   constructor(
     private readonly config: Config,

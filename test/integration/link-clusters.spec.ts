@@ -17,6 +17,7 @@ import { managedTemplate } from '../support/api';
 import { booted, createLinkFixture, LINK_URL, type LinkFixture } from '../support/link-fixture';
 
 const AROUND = {
+  publicUrl: 'https://quorate.test',
   gatewayAddress: 'gateway.test:8443',
   gatewayPort: 8443,
   clusterPorts: { first: 1, last: 2 },

@@ -27,7 +27,7 @@ export function declareMonitoringCommands(cluster: Command, { terminal }: Progra
     options: [
       option(
         '--component <name>',
-        'kube-apiserver, kube-controller-manager or kube-scheduler',
+        'kube-apiserver, kube-controller-manager, kube-scheduler or audit',
         'kube-apiserver',
       ),
       option('--machine <name>', 'read one machine only'),

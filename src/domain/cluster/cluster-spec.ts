@@ -1,4 +1,5 @@
 /** The desired state of a cluster: its parsed template. Stored as `clusters.spec`. */
+import type { AuditPolicyName } from '../kubernetes-audit/audit-policies';
 import type { ChosenSize } from '../tiers/size-tiers';
 
 export interface PatchSpec {
@@ -72,6 +73,10 @@ export interface ClusterFeatures {
   readonly deletionProtection?: boolean;
   /** The addresses and CIDRs that may connect to the Kubernetes API. If absent, all may. */
   readonly authorizedNetworks?: readonly string[];
+  /** The policy by which the API servers send audit events to Quorate. If absent, they send none. */
+  readonly auditLog?: AuditPolicyName;
+  /** Service-account tokens name a public issuer. */
+  readonly workloadIdentity?: true;
   readonly enableNodeAuditSkip: boolean;
   /** 0 disables scheduled backups. `wantedBackupSeconds` applies the default for the cluster's size. */
   readonly backupIntervalSeconds: number;

@@ -26,6 +26,7 @@ export function refuseImmutableChange({ before, after, occupiedSets }: Immutable
   const all = [
     ...(moved ? [providerChange(was.provider)] : []),
     ...(before.features.diskEncryption === after.features.diskEncryption ? [] : [ENCRYPTION]),
+    ...(before.features.workloadIdentity && !after.features.workloadIdentity ? [WORKLOAD_IDENTITY] : []),
     ...sources,
   ];
   return occupied.has(before.controlPlane.name) && wantsNone(after) ? [...all, LAST_MACHINE] : all;
@@ -38,6 +39,13 @@ const ENCRYPTION: Violation = {
   code: 'ENCRYPTION_IMMUTABLE',
   reason: 'Talos encrypts a partition only when it creates it.',
   remedy: 'Keep the previous value, or create a new cluster.',
+};
+
+const WORKLOAD_IDENTITY: Violation = {
+  path: 'Cluster.features.workloadIdentity',
+  code: 'WORKLOAD_IDENTITY_IMMUTABLE',
+  reason: 'Turning it off would invalidate the service-account token of every pod.',
+  remedy: 'Keep workloadIdentity: true. To end the trust, remove the issuer from your cloud account.',
 };
 
 const LAST_MACHINE: Violation = {

@@ -1,6 +1,11 @@
 /** Parses container logs as Talos returns them, and merges those of several machines. */
 
-export const LOG_COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+export const LOG_COMPONENTS = [
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'audit',
+] as const;
 export const MAX_LOG_LINES = 1000;
 
 export interface LogLine {

@@ -45,6 +45,8 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly kubePrismEndpoint?: string;
   /** The issuer of service-account tokens, if it differs from the Kubernetes API URL. */
   readonly issuer?: string;
+  /** The issuer of new service-account tokens, with workload identity. */
+  readonly publicIssuer?: string;
   /** The machine already runs with its assigned hostname, so a patch that only sets `auto: off` does not rename it. */
   readonly keepsHostname?: boolean;
   /** Kernel arguments that the installed system needs to reach SideroLink. */

@@ -1,5 +1,7 @@
 /** The patches that the platform adds to a template's. Applying, validating and previewing all take them from here. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
+import { EXAMPLE_URLS, type ClusterUrls } from '../cluster/cluster-urls';
+import { auditPatch } from '../kubernetes-audit/audit-patch';
 import { usesKonnectivity } from '../konnectivity/konnectivity';
 import { KONNECTIVITY_PATCH } from '../konnectivity/server-patch';
 import { linkPatches } from '../link/join-configuration';
@@ -18,6 +20,8 @@ export interface PlatformPatchesInput {
   readonly linkUrl?: string | undefined;
   /** Checked when the server starts, and not with templates, because an error could quote it to a tenant. */
   readonly operatorPatch?: WeightedPatch | undefined;
+  /** A template alone does not say which ID its cluster has. */
+  readonly urls?: ClusterUrls;
 }
 
 export interface PlatformPatch extends WeightedPatch {
@@ -27,13 +31,15 @@ export interface PlatformPatch extends WeightedPatch {
 
 /** Lists the patches in the order in which they are applied. */
 export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
-  const { spec, role, managed, contractVersion, linkUrl, operatorPatch } = input;
+  const { spec, role, managed, contractVersion, linkUrl, operatorPatch, urls = EXAMPLE_URLS } = input;
+  const { auditLog } = spec.features;
   const isControlPlane = role === 'control-plane';
   const etcdQuotaBytes = etcdQuotaOf(spec.controlPlane.source);
   return [
     ...(managed && isControlPlane && operatorPatch !== undefined ? [operatorPatch] : []),
     ...(managed ? managedPatches({ role, contractVersion, etcdQuotaBytes }) : []),
     ...(isControlPlane && usesKonnectivity(input) ? [{ ...KONNECTIVITY_PATCH, visible: true as const }] : []),
+    ...(isControlPlane && auditLog ? [{ ...auditPatch(auditLog, urls.audit), visible: true as const }] : []),
     ...(linkUrl === undefined ? [] : linkPatches(linkUrl, role, spec.features.diskEncryption)),
   ].sort(inPatchOrder);
 }

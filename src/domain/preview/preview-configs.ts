@@ -1,5 +1,7 @@
 /** Previews a spec change for each machine group: the redacted config diff and its impact. */
 import { isManaged, type ClusterSpec } from '../cluster/cluster-spec';
+import { EXAMPLE_URLS } from '../cluster/cluster-urls';
+import { withPublicIssuer } from '../machine-config/render/cluster-endpoint';
 import { isKnownContract } from '../machine-config/talos-contract';
 import {
   counterpartsIn,
@@ -61,13 +63,14 @@ export function previewConfigs({
       contractVersion,
       konnectivityDefault,
     });
-    return settled(
+    const documents = settled(
       withPatches(
         top,
         patches.filter(({ visible }) => visible),
       ),
       spec,
     );
+    return withPublicIssuer(documents, spec.features.workloadIdentity && EXAMPLE_URLS.issuer);
   };
   const differ = new ConfigDiffer();
   const compare = (

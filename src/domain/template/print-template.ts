@@ -142,6 +142,7 @@ function printFeatures(spec: ClusterSpec): Fields | undefined {
     konnectivity,
     deletionProtection,
     authorizedNetworks,
+    auditLog,
     ...flags
   } = spec.features;
   const backup =
@@ -153,6 +154,7 @@ function printFeatures(spec: ClusterSpec): Fields | undefined {
       konnectivity,
       deletionProtection,
       authorizedNetworks,
+      auditLog,
       backupConfiguration: backup ? undefined : { interval: printInterval(backupIntervalSeconds) },
     }),
   );

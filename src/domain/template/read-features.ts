@@ -1,6 +1,7 @@
 /** `features` of the Cluster document, with the defaults of a managed and of an unmanaged cluster. */
 import { MANAGED_BACKUP_SECONDS, SHORTEST_BACKUP_SECONDS } from '../backup/backup-interval';
 import type { ClusterFeatures, ClusterSpec } from '../cluster/cluster-spec';
+import { AUDIT_POLICY_NAMES } from '../kubernetes-audit/audit-policies';
 import { openFields, type Fields } from '../yaml/fields';
 import { readAuthorizedNetworks } from './read-authorized-networks';
 import { readSeconds } from './read-seconds';
@@ -35,6 +36,8 @@ export function readFeatures(
     ...readKonnectivity(fields, context),
     ...(deletionProtection !== undefined && { deletionProtection }),
     ...(authorizedNetworks && { authorizedNetworks }),
+    ...(fields && readAuditLog(fields, context)),
+    ...(fields && readWorkloadIdentity(fields, talosVersion)),
     enableNodeAuditSkip: fields?.flag('enableNodeAuditSkip') ?? false,
   };
   const interval = fields && readBackupInterval(fields);
@@ -58,6 +61,41 @@ function readKonnectivity(
     );
   }
   return konnectivity === undefined ? {} : { konnectivity };
+}
+
+function readAuditLog(fields: Fields, { managed }: TemplateContext): Pick<ClusterFeatures, 'auditLog'> {
+  const text = fields.text('auditLog');
+  const auditLog = AUDIT_POLICY_NAMES.find((name) => name === text);
+  if (text !== undefined && auditLog === undefined) {
+    const remedy = `Choose one of: ${AUDIT_POLICY_NAMES.join(', ')}.`;
+    fields.refuse('auditLog', 'AUDIT_POLICY_UNKNOWN', 'There is no audit policy of this name.', remedy);
+  } else if (text !== undefined && !managed) {
+    const remedy = 'Remove it, and set the audit flags of your own API servers with a patch.';
+    fields.refuse(
+      'auditLog',
+      'AUDIT_LOG_UNMANAGED',
+      'The audit log requires a managed control plane.',
+      remedy,
+    );
+  }
+  return auditLog === undefined ? {} : { auditLog };
+}
+
+function readWorkloadIdentity(
+  fields: Fields,
+  talosVersion: string | undefined,
+): Pick<ClusterFeatures, 'workloadIdentity'> {
+  const isOn = fields.flag('workloadIdentity') === true;
+  if (isOn && talosVersion !== undefined && !talosHas('listsInExtraArgs', talosVersion)) {
+    const reason = `Workload identity requires Talos 1.13 or newer; the template uses ${talosVersion}.`;
+    fields.refuse(
+      'workloadIdentity',
+      'WORKLOAD_IDENTITY_TALOS',
+      reason,
+      'Raise talos.version, or remove the field.',
+    );
+  }
+  return isOn ? { workloadIdentity: true } : {};
 }
 
 function checkEncryption(fields: Fields, talosVersion: string): void {

@@ -78,6 +78,8 @@ export const FEATURE_FIELDS: Known = {
       'konnectivity',
       'deletionProtection',
       'authorizedNetworks',
+      'auditLog',
+      'workloadIdentity',
     ],
     ...['enableNodeAuditSkip', 'backupConfiguration', 'managedControlPlanes'],
   ],

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupBuckets, type BucketPlace } from '../../modules/backups/backup-buckets';
+import type { AuditBuckets } from '../../modules/logs/audit-delivery';
 import { newId } from '../../platform/ids';
 import type { OpenNetworks } from '../../platform/network/open-networks';
 import { within } from '../../platform/within';
@@ -13,11 +14,13 @@ import { S3BackupStore } from './s3-backup-store';
 /** Idle timeout, because a hanging backup holds a slot. */
 const IDLE_MS = 15_000;
 const PROBE_MS = 15_000;
+/** Shorter than the claim on the audit events that are being uploaded. */
+const DELIVERY_MS = 50_000;
 
 const secretOf = (bucketId: string): string => `backup-bucket:${bucketId}`;
 
 /** Tracks which backups are in tenant buckets, and connects to them. Works across tenants. */
-export class TenantBuckets extends BackupBuckets {
+export class TenantBuckets extends BackupBuckets implements AuditBuckets {
   constructor(
     private readonly prisma: SystemPrisma,
     private readonly secrets: SecretRepository,
@@ -83,6 +86,26 @@ export class TenantBuckets extends BackupBuckets {
       throw new DomainError('not-found', 'BACKUP_MISSING', "the backup's bucket is no longer configured");
     }
     return this.open(bucket, Buffer.from(secret).toString('utf8'));
+  }
+
+  async deliver(tenantId: string, name: string, content: Uint8Array): Promise<string | undefined> {
+    const bucket = await this.prisma.backupBucket.findFirst({
+      where: { tenantId, leftAt: null },
+      orderBy: { since: 'desc' },
+    });
+    const secret = bucket && (await this.secrets.get(secretOf(bucket.id)));
+    if (!bucket || !secret) {
+      return 'the tenant has no bucket';
+    }
+    try {
+      await within(
+        DELIVERY_MS,
+        this.open(bucket, Buffer.from(secret).toString('utf8')).put(name, one(content)),
+      );
+      return undefined;
+    } catch (error) {
+      return whyOf(error);
+    }
   }
 
   async release(backupId: string): Promise<void> {

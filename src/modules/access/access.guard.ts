@@ -34,6 +34,9 @@ export class AccessGuard implements CanActivate {
       return !request.url.startsWith('/api');
     }
     if (route.access === 'public') {
+      if (route.ownCredential) {
+        return true;
+      }
       // A sign-in request may carry an expired session cookie, so ignore it.
       const credential = route.method === 'POST' ? undefined : this.credentials.read(request);
       await this.anonymousRates.countVisit(request.ip, credential);

@@ -29,7 +29,7 @@ import { TenantStateGuard } from './tenant-state.guard';
     { provide: APP_INTERCEPTOR, useClass: DenialInterceptor },
     { provide: APP_INTERCEPTOR, useClass: ClusterReachInterceptor },
   ],
-  exports: [Authenticator, RequestCredentials],
+  exports: [AnonymousRates, Authenticator, RequestCredentials],
 })
 export class AccessModule implements OnModuleInit {
   constructor(

@@ -1,7 +1,14 @@
 import { Module } from '@nestjs/common';
+import { AccessModule } from '../access/access.module';
 import { MonitoringModule } from '../monitoring/monitoring.module';
+import { AuditWindow } from './audit-window';
+import { ReceiveAuditHandler } from './commands/receive-audit.handler';
 import { LogsController } from './logs.controller';
 import { ReadClusterLogsHandler } from './queries/read-logs.handler';
 
-@Module({ imports: [MonitoringModule], controllers: [LogsController], providers: [ReadClusterLogsHandler] })
+@Module({
+  imports: [AccessModule, MonitoringModule],
+  controllers: [LogsController],
+  providers: [AuditWindow, ReadClusterLogsHandler, ReceiveAuditHandler],
+})
 export class LogsModule {}

@@ -44,3 +44,18 @@ export const readClusterLogs = declareRoute({
     })
     .meta({ id: 'ClusterLogs' }),
 });
+
+export const receiveKubernetesAudit = declareRoute({
+  id: 'receiveKubernetesAudit',
+  method: 'POST',
+  path: 'kubernetes-audit/{clusterId}',
+  tag: 'Monitoring',
+  summary: "Receives audit events from a managed cluster's API servers",
+  description: "It takes the token in the control plane's config, and no API token.",
+  access: 'public',
+  ownCredential: true,
+  params: z.strictObject({ clusterId: z.guid() }),
+  body: z.object({ items: z.array(z.record(z.string(), z.unknown())) }),
+  status: 200,
+  response: z.strictObject({}),
+});

@@ -8,6 +8,9 @@ export const TEMPLATE_BODY_LIMIT_BYTES = 40 * 1024 * 1024;
 
 export const isTemplateRoute = (url = ''): boolean => url.includes('/templates:');
 
+/** Audit events quote the keys of requests. Refusing one such as `__proto__` would let its sender drop the whole batch. */
+export const isAuditRoute = (url = ''): boolean => url.includes('/kubernetes-audit/');
+
 export function checkJsonBody(body: Buffer): DomainError | undefined {
   if (!isUtf8(body)) {
     return new DomainError('invalid', 'BODY_MALFORMED', 'the body is not valid UTF-8');

@@ -7,7 +7,13 @@ import { closeAbandonedResponses } from './client-gone';
 import { compressAnswers } from './compress';
 import { fromFramework } from './framework-error';
 import { toProblem } from './problem';
-import { BODY_LIMIT_BYTES, checkJsonBody, isTemplateRoute, TEMPLATE_BODY_LIMIT_BYTES } from './body-limits';
+import {
+  BODY_LIMIT_BYTES,
+  checkJsonBody,
+  isAuditRoute,
+  isTemplateRoute,
+  TEMPLATE_BODY_LIMIT_BYTES,
+} from './body-limits';
 import { serializeInSlices } from './serialize-in-slices';
 
 /** Timeout for receiving a request, and for a stalled reader. Watches send keepalives more often. */
@@ -76,11 +82,12 @@ export function createFastifyAdapter({
 /** Treats an empty body as absent: clients send `Content-Type: application/json` with DELETE too. */
 function parseBodies(adapter: FastifyAdapter): void {
   const parseJson = adapter.getInstance().getDefaultJsonParser('error', 'error');
+  const parseEvents = adapter.getInstance().getDefaultJsonParser('ignore', 'ignore');
   adapter.useBodyParser('application/json', false, { bodyLimit: BODY_LIMIT_BYTES }, (request, body, done) => {
     const error = checkJsonBody(body) ?? null;
     return error !== null || body.length === 0
       ? done(error, undefined)
-      : parseJson(request, body.toString(), done);
+      : (isAuditRoute(request.routeOptions.url) ? parseEvents : parseJson)(request, body.toString(), done);
   });
 }
 

@@ -35,6 +35,8 @@ export interface RouteDeclaration {
   readonly description?: string;
   /** The row of the access matrix; `public` needs no token. */
   readonly access: AccessKey | 'public';
+  /** A public route whose handler checks a credential of its own, and limits the failures. */
+  readonly ownCredential?: true;
   readonly params?: z.ZodObject;
   readonly query?: z.ZodObject;
   readonly body?: z.ZodObject;

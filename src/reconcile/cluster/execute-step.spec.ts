@@ -55,6 +55,7 @@ test.each([
       upgrade: async (_target: unknown, { image }: { image: string }) => void images.push(image),
     },
     settings: {
+      publicUrl: 'https://quorate.test',
       gatewayAddress: 'gateway.test:1',
       gatewayPort: 1,
       clusterPorts: { first: 20_000, last: 20_099 },

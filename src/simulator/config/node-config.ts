@@ -6,6 +6,11 @@ export type StaticPod = (typeof STATIC_PODS)[number];
 /** The x.y.z version of each Kubernetes component in the config. */
 export type ComponentVersions = Readonly<Record<StaticPod | 'kube-proxy' | 'kubelet', string>>;
 
+export interface MachineFile {
+  readonly path?: string;
+  readonly content?: string;
+}
+
 export interface NodeConfig {
   /** The config exactly as submitted. */
   readonly text: string;
@@ -28,6 +33,7 @@ export interface NodeConfig {
   readonly kubeletImage: string;
   readonly apiServerSans: readonly string[];
   readonly skipNodeRegistration: boolean;
+  readonly files: readonly MachineFile[];
   readonly allowScheduling: boolean;
   readonly nodeLabels: Readonly<Record<string, string>>;
   readonly nodeTaints: Readonly<Record<string, string>>;
@@ -95,6 +101,7 @@ export interface V1Alpha1 {
         readonly allowedRoles?: readonly string[];
       };
     };
+    readonly files?: readonly MachineFile[];
     readonly nodeLabels?: Record<string, Scalar>;
     readonly nodeAnnotations?: Record<string, Scalar>;
     readonly nodeTaints?: Record<string, Scalar>;

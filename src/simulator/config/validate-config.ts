@@ -95,6 +95,7 @@ function readNodeConfig(text: string, { machine, cluster }: V1Alpha1, parsed: Pa
     skipNodeRegistration: machine?.kubelet?.skipNodeRegistration === true,
     allowScheduling:
       cluster?.allowSchedulingOnControlPlanes === true || cluster?.allowSchedulingOnMasters === true,
+    files: machine?.files ?? [],
     nodeLabels: texts(machine?.nodeLabels),
     nodeTaints: texts(machine?.nodeTaints),
     ...(machine?.install?.image === undefined ? {} : { installImage: machine.install.image }),

@@ -10,6 +10,8 @@ const ALLOWED: Readonly<Record<StaticPod, readonly string[]>> = {
     ...['enable-admission-plugins', 'disable-admission-plugins', 'service-account-issuer', 'api-audiences'],
     ...['oidc-issuer-url', 'oidc-client-id', 'oidc-username-claim', 'oidc-username-prefix'],
     ...['oidc-groups-claim', 'oidc-groups-prefix', 'oidc-required-claim', 'oidc-signing-algs'],
+    ...['audit-webhook-mode', 'audit-webhook-batch-max-size', 'audit-webhook-batch-max-wait'],
+    ...['audit-webhook-truncate-enabled', 'audit-webhook-truncate-max-batch-size'],
   ],
   'kube-controller-manager': [
     ...['feature-gates', 'node-monitor-period', 'node-monitor-grace-period'],

@@ -2,6 +2,7 @@
 import { createPublicKey } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { auditWebhook } from './audit-webhook';
 import { addressIn, podSubnets, serviceSubnets } from '../config/cluster-network';
 import { decodePem, type ClusterSection, type NodeConfig, type StaticPod } from '../config/node-config';
 import type { KeyPairPem } from '../pki/certificates';
@@ -95,6 +96,7 @@ async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise
   const issuer = cluster.controlPlane?.endpoint ?? '';
   const signingKey = decodePem(cluster.serviceAccount?.key);
   const aggregator = keyPairOf(cluster.aggregatorCA);
+  const webhook = auditWebhook(config);
   const frontProxy = await issueClientCertificate(aggregator, 'front-proxy-client');
   return {
     // The address must be of the first service subnet's family. Nothing listens on it or publishes it.
@@ -127,6 +129,7 @@ async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise
       'audit-log-maxsize': '10',
       'audit-log-maxbackup': '1',
     }),
+    ...(webhook && { 'audit-webhook-config-file': file('audit-webhook.json', webhook) }),
     'api-audiences': issuer,
     'service-account-issuer': issuer,
     'service-account-signing-key-file': file('service-account.key', signingKey),

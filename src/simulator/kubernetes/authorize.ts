@@ -1,8 +1,10 @@
 /** Stands in for RBAC with Quorate's bindings: admins may do everything, and viewers read all but Secrets. */
-import { ROLE_GROUPS } from '../../domain/access/kubernetes-identity';
 import { MASTERS, type KubeUser } from './authenticate';
 import type { ResourceRequest } from './parse-request-path';
 import { StatusError } from './status-error';
+
+const ADMINS = [MASTERS, 'quorate:admins', 'quorate:operators'];
+const VIEWERS = 'quorate:viewers';
 
 export type Verb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection';
 
@@ -16,17 +18,13 @@ const READS: readonly string[] = ['get', 'list', 'watch'];
 const REVIEWS: readonly string[] = ['selfsubjectreviews', 'selfsubjectaccessreviews'];
 
 export function isAllowed(user: KubeUser, question: AccessQuestion): boolean {
-  if ([MASTERS, ROLE_GROUPS.admin, ROLE_GROUPS.operator].some((group) => user.groups.includes(group))) {
+  if (ADMINS.some((group) => user.groups.includes(group))) {
     return true;
   }
   if (question.verb === 'create' && REVIEWS.includes(question.resource)) {
     return true;
   }
-  return (
-    user.groups.includes(ROLE_GROUPS.viewer) &&
-    READS.includes(question.verb) &&
-    question.resource !== 'secrets'
-  );
+  return user.groups.includes(VIEWERS) && READS.includes(question.verb) && question.resource !== 'secrets';
 }
 
 function where(request: ResourceRequest): string {

@@ -106,6 +106,7 @@ export class Server {
       backups,
       schematics: { register: async (text) => createHash('sha256').update(text).digest('hex') },
       settings: {
+        publicUrl: 'https://quorate.test',
         gatewayAddress: 'gateway.test:8443',
         gatewayPort: 8443,
         clusterPorts: { first: 20_000, last: 20_099 },

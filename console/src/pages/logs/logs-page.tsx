@@ -10,7 +10,7 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../cluster/cluster-context';
 
-const COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+const COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'audit'] as const;
 const FOLLOW_MS = 3_000;
 
 export function LogsPage() {

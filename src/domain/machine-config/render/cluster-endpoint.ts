@@ -30,3 +30,21 @@ export function withEndpoint(documents: ConfigMap[], input: MachineConfigInput):
     { cluster: { controlPlane: { endpoint }, ...(pinned.length > 0 && { apiServer: { extraArgs } }) } },
   ]);
 }
+
+/** An API server signs with its first issuer and accepts them all, so earlier tokens stay valid. */
+export function withPublicIssuer(documents: ConfigMap[], publicIssuer: string | undefined): ConfigMap[] {
+  const main = documents.find(isV1Alpha1) ?? {};
+  if (publicIssuer === undefined || valueAt(main, 'cluster.apiServer') === undefined) {
+    return documents;
+  }
+  const patched = valueAt(main, 'cluster.apiServer.extraArgs.service-account-issuer');
+  const earlier = [patched ?? valueAt(main, 'cluster.controlPlane.endpoint') ?? []].flat();
+  const set = (documentsSoFar: ConfigMap[], value: ConfigMap[string]): ConfigMap[] =>
+    mergeDocuments(documentsSoFar, [
+      { cluster: { apiServer: { extraArgs: { 'service-account-issuer': value } } } },
+    ]);
+  return set(patched === undefined ? documents : set(documents, { $patch: 'delete' }), [
+    publicIssuer,
+    ...earlier,
+  ]);
+}

@@ -7,7 +7,7 @@ import { withKubeSpanMtu } from '../../network/kubespan-mtu';
 import { applyPatch } from '../merge/apply-patch';
 import { baseClusterSection } from './base-cluster-section';
 import { baseMachineSection } from './base-machine-section';
-import { withEndpoint } from './cluster-endpoint';
+import { withEndpoint, withPublicIssuer } from './cluster-endpoint';
 import { identityOf, isV1Alpha1, printConfigDocuments, valueAt, type ConfigMap } from '../config-document';
 import { installerImage } from './installer-image';
 import type { MachineConfigBase, MachineConfigInput, WeightedPatch } from '../machine-config-input';
@@ -27,7 +27,8 @@ export function installerOf(input: MachineConfigInput): string {
 
 function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const documents = byWeight(input.patches).reduce(applyWeighted, baseDocuments(input));
-  const settled = settleDocuments(withGrubArgs(withEndpoint(documents, input), input.linkArgs), input);
+  const addressed = withPublicIssuer(withEndpoint(documents, input), input.publicIssuer);
+  const settled = settleDocuments(withGrubArgs(addressed, input.linkArgs), input);
   return withKubeSpanMtu(settled, input.linkMtu);
 }
 

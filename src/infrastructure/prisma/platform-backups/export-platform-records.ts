@@ -24,6 +24,8 @@ export const NOT_KEPT: readonly string[] = [
   'outbox',
   'journal_outbox',
   'link_replicas',
+  'kubernetes_audit_batches',
+  'kubernetes_audit_losses',
   'journal_state',
   'cluster_monitors',
   'cluster_samples',

@@ -1,5 +1,6 @@
 import { type IQueryHandler, QueryHandler } from '@nestjs/cqrs';
 import { type LogLine, MAX_LOG_LINES, mergeLogs, parseContainerLog } from '../../../domain/logs/merge-logs';
+import { DomainError } from '../../../domain/shared/errors';
 import { hideIpAddresses } from '../../../domain/shared/hide-ip-addresses';
 import type { ResponseOf } from '../../../platform/http/route';
 import { ControlPlaneAccess } from '../../monitoring/control-plane-access';
@@ -7,6 +8,7 @@ import type { ControlPlaneMachine } from '../../monitoring/control-planes';
 import { AuditLog } from '../../tenancy/audit-log';
 import { invocationOf } from '../../tenancy/invocation-of';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { AuditWindow } from '../audit-window';
 import { ComponentLogs } from '../component-logs';
 import { readClusterLogs } from '../logs.schemas';
 import { ReadClusterLogs } from './read-logs.query';
@@ -18,10 +20,18 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
     private readonly logs: ComponentLogs,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
+    private readonly window: AuditWindow,
   ) {}
 
   async execute({ call }: ReadClusterLogs): Promise<ResponseOf<typeof readClusterLogs>> {
     const { component, tail, cursor } = call.query;
+    if (component === 'audit' && call.principal.isPlatform && call.principal.role !== 'support-operator') {
+      throw new DomainError(
+        'forbidden',
+        'FORBIDDEN',
+        "the audit log holds the tenant's data, and needs an elevated support session",
+      );
+    }
     const plane = await this.access.controlPlane(call, call.params.cluster, call.query.machine);
     if (call.principal.isPlatform) {
       // Logs name the tenant's objects, so the tenant can see who read them.
@@ -33,6 +43,9 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
       await this.work.run(call.tenant.id, (tx) =>
         this.audit.append(tx, { ...invocationOf(call), ...entry, detail: { component } }),
       );
+    }
+    if (component === 'audit') {
+      return this.window.read(plane.clusterId, tail, cursor);
     }
     const warnings = plane.machines.length === 0 ? ['The cluster has no running control-plane machine.'] : [];
     const read = async (machine: ControlPlaneMachine): Promise<[string, LogLine[]]> => {

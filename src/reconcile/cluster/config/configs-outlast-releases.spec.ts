@@ -33,6 +33,7 @@ const machine = {
   history: { schematicId: 'f00d' },
 } as MachineRow;
 const settings = {
+  publicUrl: 'https://quorate.test',
   gatewayAddress: 'gateway.test:6443',
   gatewayPort: 6443,
   clusterPorts: { first: 20_000, last: 20_099 },

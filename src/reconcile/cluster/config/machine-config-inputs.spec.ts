@@ -6,6 +6,7 @@ import { machineConfigInput } from './machine-config-inputs';
 const set = { id: 'cps', name: 'control-planes', role: 'control-plane' } as ClusterRows['sets'][number];
 const machine = { id: 'a', setId: 'cps', hostname: 'a', history: {} } as MachineRow;
 const settings = {
+  publicUrl: 'https://quorate.test',
   gatewayAddress: 'gateway.test:1',
   gatewayPort: 1,
   clusterPorts: { first: 20_000, last: 20_099 },

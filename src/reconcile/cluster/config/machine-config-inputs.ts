@@ -1,5 +1,6 @@
 /** Collects the inputs of a machine's config, and hashes them without needing secrets. */
 import { createHash } from 'node:crypto';
+import { clusterUrls } from '../../../domain/cluster/cluster-urls';
 import { usesGatewayPort, type ClusterMember, type PortRange } from '../../../domain/cluster/gateway-ports';
 import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
@@ -15,6 +16,7 @@ import { memoizeText } from '../../../domain/shared/memoize-text';
 import { BoundedCache } from '../../../platform/bounded-cache';
 
 export interface ConfigSettings {
+  readonly publicUrl: string;
   /** The gateway's external host:port. */
   readonly gatewayAddress: string;
   /** The gateway port that all clusters share, routed by SNI. */
@@ -108,6 +110,10 @@ function inputFrom(
     endpoint,
     ...(kubePrismEndpoint !== undefined && { kubePrismEndpoint }),
     ...(cluster.issuer !== undefined && cluster.issuer !== endpoint && { issuer: cluster.issuer }),
+    ...(set.role === 'control-plane' &&
+      cluster.spec.features.workloadIdentity && {
+        publicIssuer: clusterUrls(settings.publicUrl, cluster.id).issuer,
+      }),
     talosVersion,
     contractVersion: cluster.createdWithTalos,
     ...configVersions(kubernetesOf(rows, set.role, machine).versions, kubernetesVersion),
@@ -128,7 +134,7 @@ function patchesFor(
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
-  { linkUrl, operatorPatch }: ConfigSettings,
+  { linkUrl, operatorPatch, publicUrl }: ConfigSettings,
 ): WeightedPatch[] {
   const { cluster } = rows;
   const stored = rows.patches
@@ -144,6 +150,7 @@ function patchesFor(
     contractVersion: cluster.createdWithTalos,
     linkUrl: machine.linked ? linkUrl : undefined,
     operatorPatch,
+    ...(cluster.spec.features.auditLog && { urls: clusterUrls(publicUrl, cluster.id) }),
   });
   return [...stored, ...platform].sort(inPatchOrder);
 }

@@ -1,4 +1,6 @@
 /** Renders the config to send to a machine, from stored inputs and facts read from the machine. */
+import { withAuditToken } from '../../../domain/kubernetes-audit/audit-patch';
+import { auditTokenOf } from './audit-token';
 import { chooseInstallDisk } from '../../../domain/disk/choose-install-disk';
 import { linkKernelArgs } from '../../../domain/link/join-configuration';
 import { parseConfigDocuments, valueAt } from '../../../domain/machine-config/config-document';
@@ -57,7 +59,10 @@ export async function renderForMachine(
     ...own,
   });
   // The install disk in a template's Machine document overrides one set by a patch.
-  const patches = patched === undefined ? input.patches : [...input.patches, installDiskPatch(disk.path)];
+  const patches = [
+    ...withAuditToken(input.patches, () => auditTokenOf(target.secrets)),
+    ...(patched === undefined ? [] : [installDiskPatch(disk.path)]),
+  ];
   const text = renderMachineConfig({ ...complete, patches, installDisk: disk.path });
   const faults = [
     ...validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`),

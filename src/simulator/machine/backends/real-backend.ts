@@ -49,9 +49,9 @@ export class RealBackend implements KubeBackend {
       world.warn(`cluster ${config.clusterName}: ${(error as Error).message}`);
       throw error;
     }
-    // Quorate itself sets bind-address on every managed cluster.
+    // Quorate itself sets these, and the simulator has its own values for them.
     for (const flag of filterExtraArgs(config.cluster, name).ignored.filter(
-      (one) => one !== 'bind-address',
+      (one) => one !== 'bind-address' && one !== 'audit-webhook-config-file',
     )) {
       world.warn(`cluster ${config.clusterName}: simulated machines do not pass --${flag} to ${name}`);
     }

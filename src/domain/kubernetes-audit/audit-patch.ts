@@ -1,0 +1,54 @@
+/** Makes a managed API server send its audit events to Quorate. */
+import type { WeightedPatch } from '../machine-config/machine-config-input';
+import { MANAGED_PATCH_WEIGHT } from '../patch/managed-patches';
+import { auditPolicy, type AuditPolicyName } from './audit-policies';
+
+const NAME = 'managed-audit';
+const DIRECTORY = '/var/lib/quorate-audit';
+const WEBHOOK_FILE = `${DIRECTORY}/webhook.json`;
+/** Patches are hashed and previewed without secrets, so the token is filled in when the config is sent. */
+const TOKEN = 'AUDIT_TOKEN';
+
+/** In batch mode a slow receiver never delays a request. Batches stay below the API's limit for a request body. */
+const FLAGS = {
+  'audit-webhook-config-file': WEBHOOK_FILE,
+  'audit-webhook-mode': 'batch',
+  'audit-webhook-batch-max-size': '200',
+  'audit-webhook-batch-max-wait': '5s',
+  'audit-webhook-truncate-enabled': 'true',
+  'audit-webhook-truncate-max-batch-size': '1500000',
+};
+
+/** Kubernetes clients send a token only over TLS, so a plaintext URL carries it as a password. */
+const webhook = (url: string): object => ({
+  apiVersion: 'v1',
+  kind: 'Config',
+  clusters: [{ name: 'quorate', cluster: { server: url.replace('http://', `http://cluster:${TOKEN}@`) } }],
+  users: [{ name: 'quorate', user: { token: TOKEN } }],
+  contexts: [{ name: 'quorate', context: { cluster: 'quorate', user: 'quorate' } }],
+  'current-context': 'quorate',
+});
+
+/** Written as JSON: the text is part of the config hash, and must not depend on YAML formatting. */
+export function auditPatch(policy: AuditPolicyName, url: string): WeightedPatch {
+  const file = {
+    path: WEBHOOK_FILE,
+    op: 'create',
+    permissions: 0o644,
+    content: JSON.stringify(webhook(url)),
+  };
+  const apiServer = {
+    auditPolicy: auditPolicy(policy),
+    extraArgs: FLAGS,
+    extraVolumes: [{ hostPath: DIRECTORY, mountPath: DIRECTORY, readonly: true }],
+  };
+  const content = JSON.stringify({ machine: { files: [file] }, cluster: { apiServer } });
+  return { name: NAME, weight: MANAGED_PATCH_WEIGHT, origin: 'managed', content };
+}
+
+export const withAuditToken = (patches: readonly WeightedPatch[], token: () => string): WeightedPatch[] =>
+  patches.map((patch) =>
+    patch.origin === 'managed' && patch.name === NAME
+      ? { ...patch, content: patch.content.replaceAll(TOKEN, token()) }
+      : patch,
+  );

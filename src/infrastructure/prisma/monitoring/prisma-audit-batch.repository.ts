@@ -1,0 +1,93 @@
+import {
+  AuditBatchRepository,
+  type AuditBacklog,
+  type AuditBatch,
+  type AuditLosses,
+} from '../../../modules/logs/audit-batch.repository';
+import type { SystemPrisma } from '../prisma-clients';
+
+/** Compressed, for each cluster. */
+const BUFFER_BYTES = 32 * 1024 * 1024;
+const BATCHES_PER_OBJECT = 200;
+
+export class PrismaAuditBatchRepository extends AuditBatchRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async append(clusterId: string, events: number, body: Uint8Array): Promise<void> {
+    await this.prisma.$executeRaw`
+      INSERT INTO kubernetes_audit_batches (tenant_id, cluster_id, events, body, due_at)
+      SELECT tenant_id, id, ${events}, ${body},
+        (SELECT now() FROM backup_buckets b WHERE b.tenant_id = c.tenant_id AND b.left_at IS NULL LIMIT 1)
+      FROM clusters c WHERE id = ${clusterId}::uuid`;
+  }
+
+  newest(clusterId: string, seq: bigint, limit: number): Promise<readonly AuditBatch[]> {
+    return this.prisma.kubernetesAuditBatch.findMany({
+      where: { clusterId, seq: { gt: seq } },
+      orderBy: { seq: 'desc' },
+      take: limit,
+    });
+  }
+
+  async losses(clusterId: string): Promise<AuditLosses> {
+    const row = await this.prisma.kubernetesAuditLoss.findUnique({ where: { clusterId } });
+    return {
+      dropped: Number(row?.dropped ?? 0),
+      ...(typeof row?.failure === 'string' && { failure: row.failure }),
+    };
+  }
+
+  backlogs(): Promise<readonly AuditBacklog[]> {
+    return this.prisma.$queryRaw<AuditBacklog[]>`
+      SELECT tenant_id AS "tenantId", array_agg(DISTINCT cluster_id::text) AS "clusterIds"
+      FROM kubernetes_audit_batches WHERE due_at <= now() GROUP BY tenant_id ORDER BY min(due_at)`;
+  }
+
+  claim(clusterId: string): Promise<readonly AuditBatch[]> {
+    return this.prisma.$queryRaw<AuditBatch[]>`
+      WITH claimed AS (
+        UPDATE kubernetes_audit_batches SET due_at = now() + interval '1 minute'
+        WHERE seq IN (
+          SELECT seq FROM kubernetes_audit_batches WHERE cluster_id = ${clusterId}::uuid AND due_at <= now()
+          ORDER BY seq LIMIT ${BATCHES_PER_OBJECT} FOR UPDATE SKIP LOCKED)
+        RETURNING seq, received_at AS "receivedAt", body)
+      SELECT * FROM claimed ORDER BY seq`;
+  }
+
+  async markDelivered(clusterId: string, batches: readonly AuditBatch[]): Promise<void> {
+    const where = { seq: { in: batches.map(({ seq }) => seq) } };
+    await this.prisma.kubernetesAuditBatch.updateMany({ where, data: { dueAt: null } });
+    await this.prisma.kubernetesAuditLoss.updateMany({ where: { clusterId }, data: { failure: null } });
+  }
+
+  async recordFailure(tenantId: string, clusterId: string, failure: string): Promise<void> {
+    await this.prisma.kubernetesAuditLoss.upsert({
+      where: { clusterId },
+      create: { clusterId, tenantId, failure },
+      update: { failure },
+    });
+  }
+
+  async prune(): Promise<number> {
+    const [row] = await this.prisma.$queryRaw<{ dropped: number }[]>`
+      WITH gone AS (
+        DELETE FROM kubernetes_audit_batches WHERE seq IN (
+          SELECT seq FROM (
+            SELECT seq, received_at, due_at, sum(octet_length(body)) OVER (PARTITION BY cluster_id ORDER BY seq DESC) AS bytes
+            FROM kubernetes_audit_batches) sized
+          WHERE bytes > ${BUFFER_BYTES}
+            OR received_at < now() - CASE WHEN due_at IS NULL THEN interval '1 hour' ELSE interval '1 day' END)
+        RETURNING tenant_id, cluster_id, events, due_at
+      ), counted AS (
+        INSERT INTO kubernetes_audit_losses AS l (cluster_id, tenant_id, dropped)
+        SELECT cluster_id, tenant_id, sum(events) FROM gone WHERE due_at IS NOT NULL GROUP BY 1, 2
+        ON CONFLICT (cluster_id) DO UPDATE SET dropped = l.dropped + excluded.dropped
+      )
+      SELECT coalesce(sum(events), 0)::int AS dropped FROM gone WHERE due_at IS NOT NULL`;
+    await this.prisma.$executeRaw`
+      DELETE FROM kubernetes_audit_losses l WHERE NOT EXISTS (SELECT FROM clusters WHERE id = l.cluster_id)`;
+    return row?.dropped ?? 0;
+  }
+}

@@ -1,0 +1,33 @@
+import { Controller, Param } from '@nestjs/common';
+import { QueryBus } from '@nestjs/cqrs';
+import { parsePart } from '../../platform/http/parse-part';
+import { Route, type ResponseOf } from '../../platform/http/route';
+import { getIssuerConfiguration, getIssuerKeys } from './issuer.schemas';
+import { GetIssuer, type PublicIssuer } from './queries/get-issuer.query';
+
+@Controller()
+export class IssuerController {
+  constructor(private readonly queries: QueryBus) {}
+
+  @Route(getIssuerConfiguration)
+  async configuration(@Param() params: unknown): Promise<ResponseOf<typeof getIssuerConfiguration>> {
+    const { url, key } = await this.find(params);
+    return {
+      issuer: url,
+      jwks_uri: `${url}/keys`,
+      response_types_supported: ['id_token'],
+      subject_types_supported: ['public'],
+      id_token_signing_alg_values_supported: [key.alg],
+    };
+  }
+
+  @Route(getIssuerKeys)
+  async keys(@Param() params: unknown): Promise<ResponseOf<typeof getIssuerKeys>> {
+    return { keys: [(await this.find(params)).key] };
+  }
+
+  private find(params: unknown): Promise<PublicIssuer> {
+    const { clusterId } = parsePart('params', getIssuerKeys.params, params) as { clusterId: string };
+    return this.queries.execute(new GetIssuer(clusterId.toLowerCase()));
+  }
+}

@@ -1,0 +1,35 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { createHash } from 'node:crypto';
+import { clusterUrls } from '../../../domain/cluster/cluster-urls';
+import { DomainError } from '../../../domain/shared/errors';
+import { Config } from '../../../platform/config/config';
+import { IssuerRepository } from '../issuer.repository';
+import { GetIssuer, type PublicIssuer } from './get-issuer.query';
+
+@QueryHandler(GetIssuer)
+export class GetIssuerHandler implements IQueryHandler<GetIssuer> {
+  constructor(
+    private readonly config: Config,
+    private readonly issuers: IssuerRepository,
+  ) {}
+
+  async execute({ clusterId }: GetIssuer): Promise<PublicIssuer> {
+    const key = await this.issuers.findKey(clusterId);
+    if (key === undefined) {
+      throw new DomainError(
+        'not-found',
+        'CLUSTER_NOT_FOUND',
+        'no cluster with workload identity has this ID',
+      );
+    }
+    // Kubernetes derives a token's key ID in this way.
+    const kid = createHash('sha256')
+      .update(key.export({ type: 'spki', format: 'der' }))
+      .digest('base64url');
+    const alg = key.asymmetricKeyType === 'rsa' ? 'RS256' : 'ES256';
+    return {
+      url: clusterUrls(this.config.values.PUBLIC_URL, clusterId).issuer,
+      key: { ...(key.export({ format: 'jwk' }) as Record<string, string>), kid, alg, use: 'sig' },
+    };
+  }
+}

@@ -1,0 +1,137 @@
+/** The routes and jobs that serve a cluster by its ID: the audit receiver with its delivery, and the public issuer. */
+import { gunzipSync } from 'node:zlib';
+import { PrismaAuditBatchRepository } from '../../src/infrastructure/prisma/monitoring/prisma-audit-batch.repository';
+import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { AuditDelivery } from '../../src/modules/logs/audit-delivery';
+import { auditTokenOf } from '../../src/reconcile/cluster/config/audit-token';
+import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
+import { createTestApi, managedTemplate, TENANTS, type TestApi, type TestTenant } from '../support/api';
+import { until } from '../support/simulated-cloud';
+
+let api: TestApi;
+let batches: PrismaAuditBatchRepository;
+const clusters = {} as Record<TestTenant, { id: string; token: string; operator: string }>;
+
+const template = (features: string) =>
+  managedTemplate('shop').replace('v1.8.2', 'v1.13.9').replace('v1.31.1', `v1.34.3\nfeatures: {${features}}`);
+const sync = (tenant: TestTenant, features: string, route = 'sync') =>
+  api.send('POST', `tenants/${tenant}/templates:${route}`, {
+    token: clusters[tenant].operator,
+    body: { template: template(features) },
+  });
+const post = (tenant: TestTenant, token: string, ...items: object[]) =>
+  api.send('POST', `kubernetes-audit/${clusters[tenant].id}`, { token, body: { items } });
+const read = async (tenant: TestTenant, cursor = '') =>
+  (
+    await api.send(
+      'GET',
+      `tenants/${tenant}/clusters/shop/logs?component=audit&cursor=${encodeURIComponent(cursor)}`,
+      { token: clusters[tenant].operator },
+    )
+  ).body;
+const textsOf = ({ lines }: { lines: { text: string }[] }) => lines.map(({ text }) => text);
+
+beforeAll(async () => {
+  api = await createTestApi();
+  batches = new PrismaAuditBatchRepository(api.app.get(SystemPrisma));
+  const secrets = api.app.get(ClusterSecrets);
+  for (const tenant of TENANTS) {
+    clusters[tenant] = { id: '', token: '', operator: await api.token(tenant, 'operator') };
+    await sync(tenant, 'auditLog: changes');
+    const { id } = (
+      await api.send('GET', `tenants/${tenant}/clusters/shop`, { token: clusters[tenant].operator })
+    ).body;
+    await secrets.ensure(id, '1.13.9');
+    Object.assign(clusters[tenant], { id, token: auditTokenOf(await secrets.load(id)) });
+    await api.sql.query(
+      `INSERT INTO backup_buckets (id, tenant_id, endpoint, region, bucket, access_key_id, since) VALUES (gen_random_uuid(), $1, '', '', '', '', now())`,
+      [api.tenantIds[tenant]],
+    );
+  }
+});
+beforeEach(() => api.sql.query('TRUNCATE kubernetes_audit_batches, kubernetes_audit_losses'));
+afterAll(() => api.close());
+
+test("another cluster's token, an API token and no token are refused, and store nothing", async () => {
+  for (const token of [clusters.globex.token, clusters.acme.operator, 'none']) {
+    expect((await post('acme', token, { auditID: 'forged' })).status).toBe(401);
+  }
+  expect(textsOf(await read('acme'))).toEqual([]);
+});
+
+test("a tenant reads and follows its own cluster's events, without source addresses", async () => {
+  await post('acme', clusters.acme.token, { auditID: 'a', sourceIPs: ['10.0.0.1'] });
+  await post('globex', clusters.globex.token, { auditID: 'g' });
+  const first = await read('acme');
+  await post('acme', clusters.acme.token, { auditID: 'b' });
+  expect([textsOf(first), textsOf(await read('acme', first.cursor))]).toEqual([
+    ['{"auditID":"a"}'],
+    ['{"auditID":"b"}'],
+  ]);
+});
+
+test('an event with a NUL and the key __proto__ is kept, so that no request can suppress its batch', async () => {
+  const text = '{"user":{"extra":{"__proto__":["\\u0000"]}}}';
+  expect((await post('acme', clusters.acme.token, JSON.parse(text))).status).toBe(200);
+  expect(textsOf(await read('acme'))).toEqual([text]);
+});
+
+test("a bucket that hangs delays no other tenant's delivery, and its events are counted when they expire", async () => {
+  const delivered: string[] = [];
+  let fail = (_why: string): void => undefined;
+  const deliver = async (tenantId: string, name: string, content: Uint8Array) =>
+    tenantId === api.tenantIds.acme
+      ? new Promise<string>((resolve) => (fail = resolve))
+      : void delivered.push(`${name.split('/')[1]} ${gunzipSync(content).toString()}`);
+  const delivery = new AuditDelivery(batches, { deliver }, (error) => delivered.push(String(error)));
+  await post('acme', clusters.acme.token, { auditID: 'a' }, { auditID: 'b' });
+  for (const auditID of ['g', 'h']) {
+    await post('globex', clusters.globex.token, { auditID });
+    await until('it is delivered', () =>
+      delivery.poll().then(() => delivered.join().includes(`"${auditID}"`)),
+    );
+  }
+  expect(delivered).toEqual(['g', 'h'].map((id) => `${clusters.globex.id} {"auditID":"${id}"}\n`));
+
+  fail('the bucket is unreachable');
+  await until('the failure is shown', async () =>
+    (await read('acme')).warnings.join().includes('is unreachable'),
+  );
+  await api.sql.query(`UPDATE kubernetes_audit_batches SET received_at = now() - interval '2 hours'`);
+  expect([await batches.prune(), textsOf(await read('globex')), textsOf(await read('acme')).length]).toEqual([
+    0,
+    [],
+    2,
+  ]);
+  await api.sql.query(`UPDATE kubernetes_audit_batches SET received_at = now() - interval '25 hours'`);
+  expect(await batches.prune()).toBe(2);
+  expect((await read('acme')).warnings).toContain('2 events were dropped before reaching your bucket.');
+});
+
+test('a cluster beyond 32 MiB loses its oldest batches, and another cluster none', async () => {
+  await post('globex', clusters.globex.token, { auditID: 'g' });
+  for (const events of [1, 10, 100]) {
+    await batches.append(clusters.acme.id, events, Buffer.alloc(12 * 1024 * 1024));
+  }
+  expect([await batches.prune(), await batches.losses(clusters.globex.id)]).toEqual([1, { dropped: 0 }]);
+});
+
+test('only a cluster with workload identity has a public issuer, which serves no private key and cannot be turned off', async () => {
+  const get = (tenant: TestTenant, path: string) => api.send('GET', `issuers/${clusters[tenant].id}/${path}`);
+  const preview = await sync('acme', 'auditLog: changes, workloadIdentity: true', 'preview');
+  expect(preview.body.groups).toMatchObject([
+    { effect: 'live', diff: expect.stringContaining('service-account-issuer') },
+  ]);
+  await sync('acme', 'workloadIdentity: true');
+  expect((await get('acme', '.well-known/openid-configuration')).body.issuer).toContain(clusters.acme.id);
+  expect(Object.keys((await get('acme', 'keys')).body.keys[0]).sort()).toEqual([
+    'alg',
+    'e',
+    'kid',
+    'kty',
+    'n',
+    'use',
+  ]);
+  expect((await get('globex', 'keys')).status).toBe(404);
+  expect((await sync('acme', '')).body.errors).toMatchObject([{ code: 'WORKLOAD_IDENTITY_IMMUTABLE' }]);
+});
