@@ -134,7 +134,7 @@ export const ACCESS_MATRIX = [
 
   { resource: 'metrics', verb: 'get', reach: readers, managed: { ...readers, ...platformRoles } },
   { resource: 'metrics', verb: 'discover', reach: clusterReaders },
-  // Logs name objects inside the cluster, which viewers cannot otherwise see. An operator's reads are audited.
+  // Logs can quote requests and the names of Secrets, which viewers cannot see. An operator's reads are audited.
   {
     resource: 'logs',
     verb: 'get',

@@ -124,12 +124,15 @@ describe('a support session', () => {
     expect(may('support-operator')).toEqual(expect.arrayContaining(may('support-viewer')));
   });
 
-  test('has only read access to managed machines, even when elevated', () => {
+  test('can pause a managed cluster but only read its machines, even when elevated', () => {
     const managed = rows.filter((row) => row.managed !== undefined);
     expect(managed.length).toBeGreaterThan(3);
     expect(managed.filter((row) => row.managed?.['support-operator'] !== undefined)).toMatchObject([
+      { resource: 'cluster', verb: 'pause' },
+      { resource: 'cluster', verb: 'resume' },
       { resource: 'talos-api', verb: 'read' },
       { resource: 'metrics', verb: 'get' },
+      { resource: 'logs', verb: 'get' },
       { resource: 'operation', verb: 'get' },
     ]);
   });

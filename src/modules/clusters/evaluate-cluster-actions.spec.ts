@@ -101,10 +101,10 @@ test.each([
   expect(codes(evaluateClusterActions(row, by))).toEqual(refused);
 });
 
-test('a viewer is refused every action, with a reason', () => {
+test('a viewer is refused every action but a kubeconfig, with a reason', () => {
   const { allowedActions, refusedActions } = evaluateClusterActions(cluster(), viewer('viewer'));
   expect([allowedActions, new Set(refusedActions.map(({ code }) => code))]).toEqual([
-    [],
+    ['kubeconfig'],
     new Set(['FORBIDDEN']),
   ]);
   expect(refusedActions.find(({ action }) => action === 'pause')?.reason).toBe(
