@@ -32,11 +32,10 @@ export class GatewayPortCheck {
     for (const set of sets) {
       if (LINK_URL === undefined || (await this.ports.givesDirectMachines(tenantId, set.source))) {
         const path = setPath(set);
-        const code = 'NO_GATEWAY_PORT';
         const reason = 'These machines connect without SideroLink, so the cluster needs a gateway port.';
         const remedy = `${LINK_URL === undefined ? 'Ask' : 'Use linked machines, or ask'} the platform operator to widen KUBE_GATEWAY_CLUSTER_PORTS.`;
-        throw new DomainError('refused', code, 'no gateway port is free; nothing was changed', {
-          violations: [{ ...locate(path), path, code, reason, remedy }],
+        throw new DomainError('refused', 'NO_GATEWAY_PORT', 'no gateway port is free; nothing was changed', {
+          violations: [{ ...locate(path), path, code: 'NO_GATEWAY_PORT', reason, remedy }],
         });
       }
     }
