@@ -162,6 +162,32 @@ describe('failure domains', () => {
     const [first, next] = [await agent.claim(one), await agent.claim(two)];
     expect(first.request?.peerFailureDomains).toEqual(['east', 'west']);
     expect((next.request?.ordinal ?? 0) - (first.request?.ordinal ?? 0)).toBe(1);
+    expect(first.request?.controlPlane).toBe(false);
+  });
+
+  it('leave out the members that a resize will remove', async () => {
+    const larger = {
+      spec: { shape: { cpus: 4, memoryBytes: 4096, diskBytes: 8192 }, talosVersion: '1.13.9' },
+    };
+    for (const [failureDomain, more] of [
+      ['a', larger],
+      ['b', {}],
+      ['c', {}],
+    ] as const) {
+      const requestId = await world.request(provider, more);
+      const fencingToken = await agent.claimToken(requestId);
+      const made = machine(`in-${failureDomain}`, newId(), { failureDomain });
+      await agent.call('reportProvisioned', { requestId, fencingToken, machine: made, patches: [] });
+    }
+    const claimWith = async (replicas: number) => {
+      await world.sql(
+        `UPDATE machine_request_sets SET name = 'control-planes', replicas = $2 WHERE id = $1`,
+        [provider.requestSetId, replicas],
+      );
+      return (await agent.claim(await world.request(provider, larger))).request;
+    };
+    expect(await claimWith(3)).toMatchObject({ peerFailureDomains: ['a'], controlPlane: true });
+    expect(await claimWith(5)).toMatchObject({ peerFailureDomains: ['a', 'b', 'c'] });
   });
 });
 

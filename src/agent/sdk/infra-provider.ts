@@ -19,6 +19,8 @@ export interface WorkRequest {
   readonly ordinal: number;
   /** The cluster's ID, for anti-affinity and network isolation. Older servers omit it. */
   readonly clusterId?: string;
+  /** The machine is an etcd member: never take two of one cluster down together. Older servers omit it. */
+  readonly controlPlane?: boolean;
   /**
    * Deprovision: never stop the machine. The SDK has just checked that it is stopped or absent; if your infrastructure has a
    * conditional delete, use it too.

@@ -5,7 +5,7 @@ import type { WorkRequest } from './infra-provider';
  * Picks the failure domain with the fewest machines of the set. Ties go to a different domain for each cluster and for
  * each concurrent request.
  * @param domains all of the provider's domains, in a stable order.
- * @param existing the domain of each machine of the cluster, if you can list them. Quorate knows only the booted ones.
+ * @param existing the domain of each machine of the set, if you can list them. Quorate knows only the booted ones.
  */
 export function leastUsedDomain(
   domains: readonly string[],

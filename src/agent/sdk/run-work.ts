@@ -210,6 +210,7 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
     peerFailureDomains,
     ordinal,
     clusterId: request.clusterId,
+    ...(request.controlPlane === true && { controlPlane: true }),
     ...(onlyIfStopped === true && { onlyIfStopped }),
     ...(keepDiskSeconds > 0 && { keepDiskSeconds }),
   };

@@ -251,6 +251,7 @@ function describeClaim(
       machineRef: machineRef ?? '',
       attempt,
       peerFailureDomains: [...claimed.peerFailureDomains],
+      controlPlane: claimed.controlPlane,
       ordinal: claimed.ordinal,
       clusterId: claimed.clusterId,
       join,

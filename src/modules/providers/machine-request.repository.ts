@@ -19,9 +19,10 @@ export interface ClaimedRequest extends PendingWork, DeprovisionTerms {
   readonly schematicId: string;
   readonly machineRef: string | null;
   readonly attempt: number;
-  /** The failure domain of each other machine in the set that has one. */
+  /** The failure domain of each other machine that stays in the set and has one. */
   readonly peerFailureDomains: readonly string[];
   readonly ordinal: number;
+  readonly controlPlane: boolean;
   readonly fencingToken: bigint;
   readonly leaseExpiresAt: Date;
 }

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { until } from '../../support/simulated-cloud';
 import { ROOT, run, type HostCluster } from '../helm/host-cluster';
 import { INSTANCES, MACHINES, NAMESPACE, VOLUMES } from './controllers';
+import { BUDGETS, describePlacement } from './placement';
 import { ProviderFixture, signal, work } from './provider-fixture';
 import { publishedSchemas } from './published-schema';
 
@@ -30,11 +31,12 @@ export function describeProvider(cluster: HostCluster): void {
       for (const { requestId } of await provider.list(signal)) {
         await provider.deprovision(work(requestId));
       }
-      for (const collection of [MACHINES, INSTANCES, VOLUMES, POLICIES, SECRETS]) {
+      for (const collection of [MACHINES, INSTANCES, VOLUMES, POLICIES, SECRETS, BUDGETS]) {
         expect(await cluster.items(collection)).toEqual([]);
       }
     });
     describeObjects(fixture);
+    describePlacement(fixture);
     describePower(fixture);
     describeFailures(fixture);
 
@@ -127,7 +129,11 @@ function describeObjects(fixture: ProviderFixture): void {
       volumeMode: 'Block',
       zones: ['a'],
     };
-    await Promise.all([{}, options].map((one) => fixture.provider(one).provision(work(undefined, { join }))));
+    await Promise.all(
+      [{}, options].map((one) =>
+        fixture.provider(one).provision(work(undefined, { join, controlPlane: true })),
+      ),
+    );
     expect(await cluster.items(VOLUMES)).toContainEqual(
       expect.objectContaining({
         spec: expect.objectContaining({

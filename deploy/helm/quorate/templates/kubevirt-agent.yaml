@@ -23,6 +23,7 @@ rules:
   - { apiGroups: [kubevirt.io], resources: [virtualmachineinstances], verbs: [get, list, delete] }
   - { apiGroups: [cdi.kubevirt.io], resources: [datavolumes], verbs: [get, list, create, patch, delete] }
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [create, delete] }
+  - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [create, patch, delete] }
   - { apiGroups: [""], resources: [secrets], verbs: [create, delete] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -9,9 +9,10 @@ import {
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
-import { leastUsedDomain } from '../../sdk/least-used-domain';
 import { notStopped } from '../../sdk/require-stopped';
 import { bootFailure } from './boot-failure';
+import { chooseZone, fullZoneOf } from './choose-zone';
+import { syncDisruptionBudget } from './disruption-budget';
 import { machineManifests, type MachineOptions } from './machine-manifests';
 import { NamespaceClient } from './namespace-client';
 import { addressOf, annotationOf, ANNOTATIONS, imageName, LABELS, type Resource } from './resources';
@@ -20,6 +21,8 @@ import { powerStateOf, VirtualMachines, type Observed } from './virtual-machines
 const POLL_MS = 1_000;
 const BOOT_LIMIT_MS = 15 * 60_000;
 const DELETE_LIMIT_MS = 2 * 60_000;
+/** Time for an autoscaler to add a host, and for volumes to bind. */
+const MOVE_AFTER_MS = 5 * 60_000;
 const TALOS_PORT = 50_000;
 const CONNECT_MS = 2_000;
 
@@ -27,6 +30,7 @@ export interface KubeVirtProviderOptions extends MachineOptions {
   readonly kubeconfigFile?: string;
   readonly pollMs?: number;
   readonly deleteLimitMs?: number;
+  readonly moveAfterMs?: number;
 }
 
 export class KubeVirtProvider implements InfraProvider {
@@ -35,7 +39,7 @@ export class KubeVirtProvider implements InfraProvider {
   readonly isolatesClusters = true;
   private readonly client: NamespaceClient;
   private readonly selector: string;
-  private creating: Promise<unknown> = Promise.resolve();
+  private changing: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: KubeVirtProviderOptions) {
     this.client = new NamespaceClient(options.namespace, options.kubeconfigFile);
@@ -45,15 +49,20 @@ export class KubeVirtProvider implements InfraProvider {
 
   async provision({ request, signal, progress }: Work): Promise<InventoryMachine> {
     const target = this.targetOf(request);
-    const { machine } = await this.powerControl.observe(target, signal);
+    const observed = await this.powerControl.observe(target, signal);
     await progress('create-machine', 1, 2, 'Creating the machine', target.machineRef);
-    if (machine === undefined) {
-      // One at a time, so that each choice of a zone counts the machines before it.
-      const created = this.creating.then(() => this.create(request, signal));
-      this.creating = created.catch(() => undefined);
-      await created;
+    const full = fullZoneOf(observed, this.options.moveAfterMs ?? MOVE_AFTER_MS);
+    if (observed.machine === undefined) {
+      await this.create(request, signal);
+    } else if (full !== undefined && (await this.zoneFor(request, signal, full)) !== full) {
+      await this.discard(target, observed.machine, signal);
+      await this.create(request, signal, full);
     } else {
-      await this.powerControl.keepRunning(machine, signal);
+      await this.powerControl.keepRunning(observed.machine, signal);
+    }
+    const { controlPlane, clusterId } = request;
+    if (controlPlane === true && clusterId !== undefined) {
+      await this.inTurn(() => syncDisruptionBudget(this.client, clusterId, signal));
     }
     await progress('boot', 2, 2, 'Importing the Talos image and booting', target.machineRef);
     const booted = await this.powerControl.wait(target, signal, BOOT_LIMIT_MS, (now) =>
@@ -71,22 +80,24 @@ export class KubeVirtProvider implements InfraProvider {
     if (onlyIfStopped && state !== 'stopped' && state !== 'absent') {
       throw notStopped(state);
     }
-    if (machine !== undefined) {
-      // Starting the machine changes its resource version, which fails the conditional delete.
-      const { uid, resourceVersion } = machine.metadata;
-      await this.client.delete(
-        'VirtualMachine',
-        name,
-        signal,
-        onlyIfStopped ? { uid, resourceVersion } : { uid },
-      );
-    }
-    await this.powerControl.wait(
-      target,
-      signal,
-      this.options.deleteLimitMs ?? DELETE_LIMIT_MS,
-      pendingDeletion,
-    );
+    const clusterId = machine?.metadata.labels?.[LABELS.controlPlane];
+    await this.inTurn(async () => {
+      // First, because a retry would no longer find the machine's label.
+      if (clusterId !== undefined) {
+        await syncDisruptionBudget(this.client, clusterId, signal, name);
+      }
+      if (machine !== undefined) {
+        // Starting the machine changes its resource version, which fails the conditional delete.
+        const { uid, resourceVersion } = machine.metadata;
+        await this.client.delete(
+          'VirtualMachine',
+          name,
+          signal,
+          onlyIfStopped ? { uid, resourceVersion } : { uid },
+        );
+      }
+    });
+    await this.powerControl.wait(target, signal, this.deleteLimitMs, pendingDeletion);
     await this.releaseDisk(name, keepDiskSeconds, signal);
     await this.client.delete('DataVolume', imageName(name), signal);
     await this.client.delete('Secret', name, signal);
@@ -109,14 +120,58 @@ export class KubeVirtProvider implements InfraProvider {
     }
   }
 
-  private async create(request: WorkRequest, signal: AbortSignal): Promise<void> {
+  private get deleteLimitMs(): number {
+    return this.options.deleteLimitMs ?? DELETE_LIMIT_MS;
+  }
+
+  /** One change at a time, so that each choice of a zone and each budget counts the machines before it. */
+  private inTurn(change: () => Promise<void>): Promise<void> {
+    const done = this.changing.then(change);
+    this.changing = done.catch(() => undefined);
+    return done;
+  }
+
+  private async zoneFor(
+    request: WorkRequest,
+    signal: AbortSignal,
+    full?: string,
+  ): Promise<string | undefined> {
     const selector = `${this.selector},${LABELS.cluster}=${request.clusterId ?? ''}`;
-    const machines = await this.client.list('VirtualMachine', selector, signal);
-    const existing = machines.flatMap((machine) => annotationOf(machine, 'zone') ?? []);
-    const zone = leastUsedDomain(this.options.zones, request, existing);
-    for (const manifest of machineManifests(request, zone, this.options)) {
-      await this.client.create(manifest, signal);
-    }
+    return chooseZone(
+      this.options.zones,
+      request,
+      await this.client.list('VirtualMachine', selector, signal),
+      full,
+    );
+  }
+
+  private create(request: WorkRequest, signal: AbortSignal, full?: string): Promise<void> {
+    return this.inTurn(async () => {
+      for (const manifest of machineManifests(
+        request,
+        await this.zoneFor(request, signal, full),
+        this.options,
+      )) {
+        await this.client.create(manifest, signal);
+      }
+    });
+  }
+
+  /** Deletes a machine that has never run, and its volumes, which can be bound to its zone. */
+  private async discard(
+    target: PowerTarget,
+    { metadata: { name, uid } }: Resource,
+    signal: AbortSignal,
+  ): Promise<void> {
+    await this.client.delete('VirtualMachine', name, signal, { uid });
+    await this.powerControl.wait(target, signal, this.deleteLimitMs, async (observed) => {
+      const volumes = [name, imageName(name)];
+      for (const volume of volumes) {
+        await this.client.delete('DataVolume', volume, signal);
+      }
+      const left = await Promise.all(volumes.map((volume) => this.client.get('DataVolume', volume, signal)));
+      return pendingDeletion(observed) ?? (left.some(Boolean) ? 'the volumes to be deleted' : undefined);
+    });
   }
 
   /** Deletes the disk or marks it to be kept. One that is already marked stays until it expires. */

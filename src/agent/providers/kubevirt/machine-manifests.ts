@@ -13,6 +13,8 @@ export interface MachineOptions extends KubeVirtOptions {
 const IMAGE_BYTES = 2 * 2 ** 30;
 /** The shutdown grace period: a hung guest must be off well within a power cycle's one-minute limit. */
 const SHUTDOWN_SECONDS = 15;
+/** Talos starts the API server once etcd is healthy. Until this passes, the disruption budget counts the member as down. */
+const MEMBER_PROBE = { tcpSocket: { port: 6443 }, periodSeconds: 10, successThreshold: 3 };
 
 /** A machine's objects in creation order. The VM comes last, so it never runs without its NetworkPolicy. */
 export function machineManifests(
@@ -20,12 +22,17 @@ export function machineManifests(
   zone: string | undefined,
   options: MachineOptions,
 ): Manifest[] {
-  const { id, clusterId } = request;
+  const { id, clusterId, controlPlane = false } = request;
   if (clusterId === undefined) {
     throw new ProviderError('INVALID_CONFIG', 'the request has no cluster ID; upgrade the Quorate server');
   }
   const name = machineName(id);
-  const labels = { [LABELS.site]: options.site, [LABELS.request]: id, [LABELS.cluster]: clusterId };
+  const labels = {
+    [LABELS.site]: options.site,
+    [LABELS.request]: id,
+    [LABELS.cluster]: clusterId,
+    ...(controlPlane && { [LABELS.controlPlane]: clusterId }),
+  };
   const annotations = {
     [ANNOTATIONS.hostname]: request.name,
     [ANNOTATIONS.linked]: String(options.link),
@@ -33,7 +40,12 @@ export function machineManifests(
   };
   const template = {
     metadata: { labels, annotations: { 'kubevirt.io/allow-pod-bridge-network-live-migration': 'true' } },
-    spec: { ...placement(clusterId, zone, options), ...resolvers(options), ...hardware(request, options) },
+    spec: {
+      ...placement(clusterId, zone, options),
+      ...resolvers(options),
+      ...hardware(request, options),
+      ...(controlPlane && { readinessProbe: MEMBER_PROBE }),
+    },
   };
   const join: Manifest[] = options.link
     ? [

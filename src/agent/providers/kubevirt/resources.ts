@@ -3,6 +3,7 @@ export const API_VERSIONS = {
   VirtualMachineInstance: 'kubevirt.io/v1',
   DataVolume: 'cdi.kubevirt.io/v1beta1',
   NetworkPolicy: 'networking.k8s.io/v1',
+  PodDisruptionBudget: 'policy/v1',
   Secret: 'v1',
 } as const;
 export type Kind = keyof typeof API_VERSIONS;
@@ -11,6 +12,8 @@ export const LABELS = {
   site: 'quorate.dev/site',
   request: 'quorate.dev/request',
   cluster: 'quorate.dev/cluster',
+  /** Only members of a control plane have it. Its value is their cluster's ID. */
+  controlPlane: 'quorate.dev/control-plane',
 } as const;
 
 export const ANNOTATIONS = {
@@ -38,6 +41,7 @@ export interface Resource {
     readonly name: string;
     readonly uid: string;
     readonly resourceVersion: string;
+    readonly creationTimestamp?: Date;
     readonly deletionTimestamp?: Date;
     readonly labels?: Record<string, string>;
     readonly annotations?: Record<string, string>;

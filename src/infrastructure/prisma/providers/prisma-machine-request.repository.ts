@@ -1,5 +1,6 @@
 import { Prisma } from '../../../generated/prisma/client';
 import type { RequestPhase } from '../../../domain/planner/model/cluster-snapshot';
+import { CONTROL_PLANE_SET } from '../../../domain/cluster/cluster-spec';
 import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
 import {
   MachineRequestRepository,
@@ -36,6 +37,7 @@ interface ClaimedRow {
   readonly fencing_token: bigint;
   readonly lease_expires_at: Date;
   readonly peer_domains: readonly string[];
+  readonly set_name: string;
   readonly ordinal: number;
   readonly only_if_stopped: boolean;
   readonly keep_disk: boolean;
@@ -44,6 +46,10 @@ interface ClaimedRow {
 /** Selects the other active machine requests of the same machine set. */
 const PEERS = Prisma.sql`machine_requests p WHERE p.request_set_id = machine_requests.request_set_id
   AND p.deprovision_requested_at IS NULL`;
+
+/** A set that is being resized has one machine more than its replicas, and will remove those of another shape. */
+const IS_OUTDATED = Prisma.sql`p.spec -> 'shape' <> machine_requests.spec -> 'shape' AND
+  (SELECT count(*) FROM ${PEERS}) > (SELECT replicas FROM machine_request_sets s WHERE s.id = p.request_set_id)`;
 
 const ENDED = { leaseHolder: null, leaseExpiresAt: null, step: Prisma.DbNull } as const;
 
@@ -72,10 +78,11 @@ export class PrismaMachineRequestRepository extends MachineRequestRepository {
       WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower)}
       RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,
                 fencing_token, lease_expires_at, only_if_stopped, keep_disk,
+                (SELECT name FROM machine_request_sets s WHERE s.id = request_set_id) AS set_name,
                 (SELECT count(*)::int FROM ${PEERS} AND p.id < machine_requests.id) AS ordinal,
                 ARRAY(SELECT m.failure_domain FROM machines m
                       WHERE m.gone_at IS NULL AND m.failure_domain IS NOT NULL AND m.request_id <> machine_requests.id
-                        AND m.request_id IN (SELECT p.id FROM ${PEERS})
+                        AND m.request_id IN (SELECT p.id FROM ${PEERS} AND NOT (${IS_OUTDATED}))
                       ORDER BY 1) AS peer_domains`;
     return row && claimedOf(row);
   }
@@ -181,6 +188,7 @@ function claimedOf(row: ClaimedRow): ClaimedRequest {
     attempt: row.attempt,
     peerFailureDomains: row.peer_domains,
     ordinal: row.ordinal,
+    controlPlane: row.set_name === CONTROL_PLANE_SET,
     onlyIfStopped: row.only_if_stopped,
     keepDisk: row.keep_disk,
     fencingToken: row.fencing_token,
