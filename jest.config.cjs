@@ -71,6 +71,8 @@ module.exports = {
     { ...base, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.spec.ts'] },
     // Machines behind NAT, with real WireGuard and kubelets. Only through `npm run test:network`.
     { ...base, displayName: 'network', testMatch: ['<rootDir>/test/network/**/*.spec.ts'] },
+    // The image and the Helm chart on a real kubelet. Only through `npm run test:install`.
+    { ...base, displayName: 'install', testMatch: ['<rootDir>/test/install/**/*.spec.ts'] },
     // The console of a running installation, in Chromium.
     { ...base, displayName: 'browser', testMatch: ['<rootDir>/test/browser/**/*.spec.ts'] },
   ],

@@ -9,10 +9,10 @@ const USAGE = `npm run test:soak -- [--seed N] [--runs N] [--simulation-only]
 
   --seed             the first seed (default: a new one, which is printed)
   --runs             how many simulation runs (default: 2000); each parser property gets five times as many inputs
-  --simulation-only  skip the parser fuzzing, the benchmark smoke run and the kill, service and network tests
+  --simulation-only  skip the parser fuzzing, the benchmark smoke run and the kill, service, network and install tests
 
 The service tests need pgbouncer, redis-server, haproxy, kubectl, git, openssl and SeaweedFS's weed on PATH.
-The network tests need root and the programs in test/network/README.md.`;
+The network and install tests need root and the programs in test/network/README.md and test/install/README.md.`;
 
 const KILL_TESTS = [
   'test/e2e/survives-kills.spec.ts',
@@ -82,6 +82,7 @@ if (!simulationOnly) {
   results.push(await runScript(['node_modules/jest/bin/jest.js', ...services]));
   results.push(await runScript(['bench/run.mjs', '--smoke']));
   results.push(await runScript(['test/network/run.sh'], { NETWORK_TEST_LONG: 'true' }, 'bash'));
+  results.push(await runScript(['test/install/run.sh'], {}, 'bash'));
 }
 if (results.includes(false)) {
   console.error(`The soak test failed. To repeat it: ${repeat}`);
