@@ -4,7 +4,6 @@ import type { Server } from 'node:net';
 import path from 'node:path';
 import { Client } from 'pg';
 import { parseAllDocuments } from 'yaml';
-import { checkGatewayPorts } from '../../../src/embedded/database/check-gateway-ports';
 import { createTestDatabase, type TestDatabase } from '../../support/database';
 import { exposePostgres } from '../../support/expose-postgres';
 import { until } from '../../support/simulated-cloud';
@@ -34,6 +33,12 @@ const token = (prefix: string): string => `${prefix}_${randomBytes(24).toString(
 const OPERATOR_TOKEN = token('qt');
 const SECRETS_KEY = randomBytes(32).toString('base64');
 const METRICS_TOKEN = token('metrics');
+
+/** As the hook runs it. Before Node 24, Jest cannot load the migration engine that this command imports. */
+async function checkGatewayPorts(url: string, first: number, count: number): Promise<void> {
+  const env = { PATH: process.env['PATH'], DATABASE_URL: url };
+  await run('node', ['tools/db.mjs', 'ports', String(first), String(count)], { cwd: ROOT, env });
+}
 
 function secretsFor({ files }: HostCluster, database: TestDatabase): Secrets {
   const socket = `?host=${files.dir}`;
