@@ -76,6 +76,31 @@ test('an event with a NUL and the key __proto__ is kept, so that no request can 
   expect(textsOf(await read('acme'))).toEqual([text]);
 });
 
+test('an event whose request is nested 9,000 levels deep loses that request, and its batch is kept', async () => {
+  const deep = '['.repeat(9000) + ']'.repeat(9000);
+  const { status } = await api.send('POST', `kubernetes-audit/${clusters.acme.id}`, {
+    token: clusters.acme.token,
+    headers: { 'content-type': 'application/json' },
+    body: `{"items":[{"auditID":"a","requestObject":${deep}},{"auditID":"b"}]}`,
+  });
+  expect([status, ...textsOf(await read('acme'))]).toEqual([
+    200,
+    expect.stringMatching(/^\{"auditID":"a"/),
+    '{"auditID":"b"}',
+  ]);
+});
+
+test('staff read the events only in a support session that is elevated on the cluster', async () => {
+  const staff = await api.token('platform', 'platform-admin');
+  const statusFor = async (token: string) =>
+    (await api.send('GET', 'tenants/acme/clusters/shop/logs?component=audit', { token })).status;
+  const sent = { token: staff, body: { reason: 'to find out who deleted a pod', clusters: ['shop'] } };
+  const { id, token } = (await api.send('POST', 'tenants/acme/support-sessions', sent)).body;
+  expect([await statusFor(staff), await statusFor(token)]).toEqual([403, 403]);
+  await api.send('POST', `tenants/acme/support-sessions/${id}:elevate`, sent);
+  expect(await statusFor(token)).toBe(200);
+});
+
 test("a bucket that hangs delays no other tenant's delivery, and its events are counted when they expire", async () => {
   const delivered: string[] = [];
   let fail = (_why: string): void => undefined;

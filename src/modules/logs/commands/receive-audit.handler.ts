@@ -19,7 +19,15 @@ function tokenIn(authorization: string): string {
 }
 
 /** The source addresses are those of the gateway and of platform machines, never of the client. */
-const toLine = (event: object): string => `${JSON.stringify({ ...event, sourceIPs: undefined })}\n`;
+function toLine(event: object): string {
+  const kept = { ...event, sourceIPs: undefined };
+  try {
+    return `${JSON.stringify(kept)}\n`;
+  } catch {
+    // A deeply nested request overflows the stack. Failing here would let its sender drop the whole batch.
+    return `${JSON.stringify({ ...kept, requestObject: undefined })}\n`;
+  }
+}
 
 @CommandHandler(ReceiveAudit)
 export class ReceiveAuditHandler implements ICommandHandler<ReceiveAudit> {

@@ -25,7 +25,8 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
 
   async execute({ call }: ReadClusterLogs): Promise<ResponseOf<typeof readClusterLogs>> {
     const { component, tail, cursor } = call.query;
-    if (component === 'audit' && call.principal.isPlatform && call.principal.role !== 'support-operator') {
+    // A support session acts inside the tenant, so it is not a platform principal.
+    if (component === 'audit' && (call.principal.isPlatform || call.principal.role === 'support-viewer')) {
       throw new DomainError(
         'forbidden',
         'FORBIDDEN',
