@@ -5,6 +5,9 @@ import { rowsOf } from '../../src/infrastructure/prisma/clusters/read-cluster-st
 import { PrismaManagedMachineNames } from '../../src/infrastructure/prisma/access/prisma-talos-cluster.repository';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
+import { until } from '../support/simulated-cloud';
+import { OfferedClassRepository } from '../../src/modules/offered-classes/offered-class.repository';
+import { TenantUnitOfWork } from '../../src/modules/tenancy/tenant-unit-of-work';
 import { PrismaGatewayPortRepository } from '../../src/infrastructure/prisma/templates/prisma-gateway-port.repository';
 
 const PROVIDER = 'secret-worker-fleet';
@@ -211,4 +214,22 @@ test("an emptied pool that changes its class gets its next machines from that cl
     [await requestMachines('shop')],
   );
   expect(rows).toEqual([{ name: 'own-rack', tenant_id: api.tenantIds.acme, offered_class: null, cpus: 8 }]);
+});
+
+test("deleting a class waits for a sync that checked it, so that the sync's sets cannot fall to an offered class", async () => {
+  await acme('POST', 'machine-classes', { name: 'mine', selector: { rack: 'a' } });
+  const waiting = `SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted
+    AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`;
+  let deleted: Answered | undefined;
+  const [deletion] = await api.app.get(TenantUnitOfWork).run(api.tenantIds.acme, async (tx) => {
+    await api.app.get(OfferedClassRepository).hold(tx);
+    const sent = acme('DELETE', 'machine-classes/mine').then((answer) => (deleted = answer));
+    await until(
+      'the deletion waits or ends',
+      async () => deleted !== undefined || (await api.sql.query(waiting)).rowCount === 1,
+    );
+    expect(deleted?.status).toBeUndefined();
+    return [sent] as const;
+  });
+  expect((await deletion).status).toBe(204);
 });

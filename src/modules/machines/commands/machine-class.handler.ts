@@ -47,12 +47,15 @@ export class DeleteMachineClassHandler implements ICommandHandler<DeleteMachineC
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly classes: MachineClassRepository,
+    private readonly offered: OfferedClassRepository,
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
   ) {}
 
   async execute({ invocation, name }: DeleteMachineClass): Promise<void> {
     await this.work.run(invocation.tenantId, async (tx) => {
+      // Otherwise a concurrent sync's sets would fall to an offered class of this name, without its quota check.
+      await this.offered.hold(tx);
       const id = await this.classes.remove(tx, name);
       await this.outbox.append(tx, { kind: 'MachineClass', objectId: id, change: 'deleted' });
       await this.audit.append(tx, {
