@@ -1,6 +1,6 @@
 /**
  * One replica of the link role is active: the holder of a lease in the database. Every replica measures time with its own
- * monotonic clock, so clocks need not agree. See ADR 30.
+ * monotonic clock, so clocks need not agree. See ADR 33.
  */
 
 /** How long the holder may serve after it began a renewal. */

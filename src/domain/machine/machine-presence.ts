@@ -24,6 +24,9 @@ export function confirmedPower({ history, power }: Presence): PowerState | undef
 /** A provider can be wrong, so its word counts only once the machine's silence is confirmed. */
 export function isGone(machine: Presence): boolean {
   const { destroyed, unlisted, power, history } = machine;
-  const isMissing = power === undefined ? unlisted === true && history.contradictsProvider !== true : confirmedPower(machine) === 'absent';
+  const isMissing =
+    power === undefined
+      ? unlisted === true && history.contradictsProvider !== true
+      : confirmedPower(machine) === 'absent';
   return destroyed ?? (isMissing && hasOutage(machine, 'silence'));
 }

@@ -75,7 +75,9 @@ export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boo
  */
 function mayStillInstall(now: Date, machine: MachineView, requestedAt: Date): boolean {
   const { configSent, configAppliedAt: sentAt = configSent && requestedAt, resetSentAt } = machine;
-  return resetSentAt === undefined && sentAt !== undefined && now.getTime() - sentAt.getTime() < CONFIG_SETTLE_MS;
+  return (
+    resetSentAt === undefined && sentAt !== undefined && now.getTime() - sentAt.getTime() < CONFIG_SETTLE_MS
+  );
 }
 
 /** Plans a machine's next teardown step. `requestedAt` is when its removal or the cluster's teardown began. */
