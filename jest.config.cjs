@@ -28,6 +28,8 @@ const database = {
   globalSetup: '<rootDir>/test/support/global-setup.mjs',
   globalTeardown: '<rootDir>/test/support/global-teardown.mjs',
 };
+/** Too long for CI. `npm run test:soak` sets the variable. */
+const soakOnly = process.env.QUORATE_SOAK === '1' ? [] : ['e2e/survives-kills', 'e2e/security-review'];
 module.exports = {
   // More workers than cores, because many suites spend most of their time waiting.
   maxWorkers: availableParallelism() + 1,
@@ -68,7 +70,12 @@ module.exports = {
     // PgBouncer, TLS-only PostgreSQL, Redis Sentinel and SeaweedFS. Part of `npm run test:soak`.
     { ...base, ...database, displayName: 'services', testMatch: ['<rootDir>/test/services/**/*.spec.ts'] },
     // Whole processes, killed at will; slow.
-    { ...base, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.spec.ts'] },
+    {
+      ...base,
+      displayName: 'e2e',
+      testMatch: ['<rootDir>/test/e2e/**/*.spec.ts'],
+      testPathIgnorePatterns: soakOnly,
+    },
     // Machines behind NAT, with real WireGuard and kubelets. Only through `npm run test:network`.
     { ...base, displayName: 'network', testMatch: ['<rootDir>/test/network/**/*.spec.ts'] },
     // The image and the Helm chart on a real kubelet. Only through `npm run test:install`.

@@ -14,10 +14,11 @@ const USAGE = `npm run test:soak -- [--seed N] [--runs N] [--simulation-only]
 The service tests need pgbouncer, redis-server, haproxy, kubectl, git, openssl and SeaweedFS's weed on PATH.
 The network and install tests need root and the programs in test/network/README.md and test/install/README.md.`;
 
-const KILL_TESTS = [
+const LONG_TESTS = [
   'test/e2e/survives-kills.spec.ts',
   'test/e2e/keeps-every-key.spec.ts',
   'test/e2e/monitoring.spec.ts',
+  'test/e2e/security-review.spec.ts',
   'test/e2e/outlives-its-machine.spec.ts',
   'test/contract/etcd-upkeep.spec.ts',
   'test/contract/component-flags.spec.ts',
@@ -75,7 +76,7 @@ if (!simulationOnly) {
   ];
   const inputs = { FUZZ_SEED: String(seed), FUZZ_RUNS: String(5 * runs) };
   results.push(await runScript(['node_modules/jest/bin/jest.js', ...fuzz], inputs));
-  const jest = ['node_modules/jest/bin/jest.js', ...KILL_TESTS, '--selectProjects', 'e2e', 'contract'];
+  const jest = ['node_modules/jest/bin/jest.js', ...LONG_TESTS, '--selectProjects', 'e2e', 'contract'];
   results.push(await runScript(jest, { QUORATE_SOAK: '1', E2E_SEED: String(seed) }));
   // Timers of the in-process servers outlive these tests, and would keep jest running.
   const services = ['--runInBand', '--forceExit', '--selectProjects', 'services'];

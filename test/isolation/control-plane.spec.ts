@@ -113,3 +113,11 @@ test('repeating a repair returns its operation, and another is refused while it 
   await api.sql.query("UPDATE operations SET state = 'Failed' WHERE kind = 'repair'");
   expect((await post('managed/machines/cp-1:power-cycle')).body.code).toBe('CLUSTER_PAUSED');
 });
+
+test("an operator ends an operator's pause, but neither ends nor replaces the tenant's", async () => {
+  const send = async (token: string, verb: string, body: object = {}) =>
+    (await api.send('POST', `tenants/acme/clusters/managed:${verb}`, { token, body })).status;
+  expect([await send(staff, 'pause', { reason }), await send(staff, 'resume')]).toEqual([200, 200]);
+  await send(admin, 'pause', { reason: 'a migration' });
+  expect([await send(staff, 'pause', { reason }), await send(staff, 'resume')]).toEqual([403, 403]);
+});

@@ -361,7 +361,11 @@ describe('isolation over REST', () => {
     const isForAdmins = (o: Operation): boolean =>
       o.isPublic || findAccessRow(o.access)?.reach.admin !== undefined;
     const takesCode = ({ path }: Operation): boolean => /(auth\/(login|callback)|\{code\})$/.test(path);
-    const reads = operations.filter((o) => o.method === 'GET' && !isWatch(o) && !takesCode(o));
+    // kubernetes-audit.spec.ts covers the issuers, which need a cluster with secrets.
+    const isIssuer = ({ path }: Operation): boolean => path.includes('issuers/{clusterId}');
+    const reads = operations.filter(
+      (o) => o.method === 'GET' && !isWatch(o) && !takesCode(o) && !isIssuer(o),
+    );
     for (const operation of reads.filter(isForAdmins)) {
       answers.push(
         await api.send(

@@ -30,6 +30,18 @@ export function admitToCluster(caller: Caller, access: AccessKey, { managed, nam
   }
 }
 
+/** The author of a platform operator's pause. The audit log names the operator. */
+export const PLATFORM_OPERATOR = 'a platform operator';
+
+/** A tenant's pause may hold back a deletion or a change, so an operator cannot end or replace it. Throws FORBIDDEN. */
+export function admitToPause({ role }: Caller, { name, pause }: ClusterOverview): void {
+  if (isPlatformRole(role) && pause !== null && pause.by !== PLATFORM_OPERATOR) {
+    throw new DomainError('forbidden', 'FORBIDDEN', `cluster ${name} was paused by its tenant`, {
+      help: 'Ask the tenant to resume it, or open an elevated support session.',
+    });
+  }
+}
+
 /** Checks the caller's access to a machine. Throws MANAGED_RESOURCE or FORBIDDEN. */
 export function admitToMachine(
   { role, ownTenant }: Caller,

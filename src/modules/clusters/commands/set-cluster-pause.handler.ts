@@ -1,7 +1,8 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { isPlatformRole } from '../../../domain/access/roles';
 import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
-import { admitToCluster } from '../admit-to-machine';
+import { admitToCluster, admitToPause, PLATFORM_OPERATOR } from '../admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository, type ClusterRow } from '../cluster.repository';
 import { existing } from '../existing-cluster';
@@ -26,11 +27,13 @@ export class SetClusterPauseHandler implements ICommandHandler<SetClusterPause> 
         { resource: 'cluster', verb: reason === undefined ? 'resume' : 'pause' },
         cluster,
       );
+      admitToPause(caller, cluster);
       if (cluster.pause?.reason === reason) {
         return cluster;
       }
       const at = new Date().toISOString();
-      const pause = reason === undefined ? null : { by: invocation.actor, at, reason };
+      const by = isPlatformRole(caller.role) ? PLATFORM_OPERATOR : invocation.actor;
+      const pause = reason === undefined ? null : { by, at, reason };
       const row = await this.clusters.setPause(tx, cluster.id, pause);
       await this.operations.announce(tx, cluster.id);
       await this.notices.post(
