@@ -120,7 +120,9 @@ export function describeValues(cluster: HostCluster): void {
     const file = path.join(cluster.files.dir, 'production.yaml');
     writeFileSync(file, /# production.yaml[^`]+/.exec(guide)?.[0] ?? '');
     const objects = await render('--values', file);
-    expect(portCounts(objects.filter(({ spec }) => spec?.type === 'LoadBalancer'))).toEqual([1, 4]);
+    expect(
+      portCounts(objects.filter(({ kind, spec }) => kind === 'Service' && spec.type === 'LoadBalancer')),
+    ).toEqual([1, 4]);
     expect(objects.filter(({ kind }) => kind === 'Certificate' || kind === 'Ingress')).toMatchObject([
       { spec: { tls: [{ hosts: ['quorate.example.com'], secretName: 'quorate-api-tls' }] } },
       { spec: { dnsNames: ['quorate.example.com'], secretName: 'quorate-api-tls' } },
