@@ -347,7 +347,8 @@ describe('fleet upgrades in a worker without the api role', () => {
           message: '',
           lastTransitionTime: new Date(),
         }));
-        await api.sql.query('UPDATE fleet_upgrades SET ended_at = now()');
+        // With a new state, a tick that is still running cannot reopen the earlier upgrade.
+        await api.sql.query(`UPDATE fleet_upgrades SET ended_at = now(), state = 'Aborted'`);
         await api.sql.query(
           `UPDATE clusters SET bootstrapped_at = now(), observed_generation = generation, state = 'Ready', conditions = $1`,
           [JSON.stringify(conditions)],
