@@ -141,5 +141,9 @@ test('serves every metric that alerts and dashboards read, given the token', asy
   const asked = `${read('alerts.yaml')}${read('dashboard.json')}`.match(/\bquorate_[a-z0-9_]+/g) ?? [];
   const names = [...new Set(asked.map((name) => name.replace(/_bucket$/, '')))];
   expect(names.length).toBeGreaterThan(5);
-  expect(names.filter((name) => !there.has(name))).toEqual([]);
+  // This installation has no link role. The chart's contract test reads its metrics.
+  expect(names.filter((name) => !there.has(name))).toEqual([
+    'quorate_link_peers',
+    'quorate_link_certificate_expiry_timestamp_seconds',
+  ]);
 });

@@ -91,7 +91,10 @@ export function describeValues(cluster: HostCluster): void {
 
   it.each([
     ['domain=https://example.com', /domain/],
-    ['domain=example.com,settings.LINK_URL=null', /set certManager.issuerRef or roles.link.tlsSecret/],
+    [
+      'domain=example.com,settings.LINK_URL=null,roles.link.tlsSecret=',
+      /set certManager.issuerRef or roles.link.tlsSecret/,
+    ],
     ['domain=example.com,machinesService.spec.externalTrafficPolicy=Local', /cannot be Local/],
     ['roles.api.replica=2', /replica.* not allowed/],
     ['settings.HTTP_PORT=80', /HTTP_PORT is set by the chart/],
@@ -265,6 +268,11 @@ export function describeRelease(cluster: HostCluster): void {
         expect(await pod.exec('ss', '-ln', `--${protocol.toLowerCase()}`)).toContain(
           `0.0.0.0:${targetPort} `,
         );
+      }
+      if (role === 'link') {
+        const metrics = await get('/metrics', METRICS_TOKEN);
+        expect(metrics).toMatch(/^quorate_link_peers\{state="Connected"\} 0$/m);
+        expect(metrics).toMatch(/^quorate_link_certificate_expiry_timestamp_seconds \d{10}$/m);
       }
       if (role === 'api') {
         expect(await get('/api/v1/tenants', OPERATOR_TOKEN)).toContain('"demo"');

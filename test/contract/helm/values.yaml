@@ -11,6 +11,7 @@ extraVolumes: [{ name: ca, secret: { secretName: tls } }]
 extraVolumeMounts: [{ name: ca, mountPath: /etc/database }]
 roles:
   discovery: { tlsSecret: tls }
+  link: { tlsSecret: tls }
   kube-gateway:
     service: { spec: { type: LoadBalancer } }
     allowFrom: [{ ipBlock: { cidr: 192.0.2.0/24 } }]
