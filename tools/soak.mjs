@@ -20,6 +20,7 @@ const LONG_TESTS = [
   'test/e2e/monitoring.spec.ts',
   'test/e2e/security-review.spec.ts',
   'test/e2e/outlives-its-machine.spec.ts',
+  'test/browser/console.spec.ts',
   'test/contract/etcd-upkeep.spec.ts',
   'test/contract/component-flags.spec.ts',
 ];
@@ -76,7 +77,14 @@ if (!simulationOnly) {
   ];
   const inputs = { FUZZ_SEED: String(seed), FUZZ_RUNS: String(5 * runs) };
   results.push(await runScript(['node_modules/jest/bin/jest.js', ...fuzz], inputs));
-  const jest = ['node_modules/jest/bin/jest.js', ...LONG_TESTS, '--selectProjects', 'e2e', 'contract'];
+  const jest = [
+    'node_modules/jest/bin/jest.js',
+    ...LONG_TESTS,
+    '--selectProjects',
+    'e2e',
+    'contract',
+    'browser',
+  ];
   results.push(await runScript(jest, { QUORATE_SOAK: '1', E2E_SEED: String(seed) }));
   // Timers of the in-process servers outlive these tests, and would keep jest running.
   const services = ['--runInBand', '--forceExit', '--selectProjects', 'services'];

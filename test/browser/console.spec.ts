@@ -513,7 +513,7 @@ describe('the console', () => {
     await order('private');
     const page = await enter(installation.quickstart.operatorToken, /status of 401/);
     await page.getByRole('link', { name: 'Tenants' }).click();
-    await page.getByRole('link', { name: 'demo' }).click();
+    await page.getByRole('link', { name: 'demo', exact: true }).click();
     // Its quota has a field for clusters, too.
     const entrance = page.getByRole('region', { name: 'New support session' });
     await entrance.getByRole('textbox', { name: 'Reason' }).fill('etcd answers slowly');
@@ -850,42 +850,45 @@ describe('the console', () => {
     await page.context().close();
   });
 
-  test.each([
-    { area: 'a tenant', isPlatform: false },
-    { area: 'the platform', isPlatform: true },
-  ])(
-    'every page of $area passes axe and has no colliding text: light, dark and at phone width',
-    async ({ isPlatform }) => {
-      const [machine = ''] = await threeMachines();
-      const { token, operatorToken } = installation.quickstart;
-      const [upgrade] = await installation.sql<{ id: string }>('SELECT id FROM fleet_upgrades');
-      const examples = {
-        tenant: 'demo',
-        account: 'demo',
-        cluster: 'older',
-        machine,
-        upgrade: upgrade?.id ?? 'none',
-      };
-      // A tenant's own machines go by ID.
-      const [own] = ((await installation.api('/tenants/demo/machines')).body as { items: { id: string }[] })
-        .items;
-      const patterns = routePatterns()
-        .filter((pattern) => pattern.startsWith('/platform') === isPlatform)
-        .map((pattern) =>
-          pattern.replace(':tenant/machines/:machine', `:tenant/machines/${own?.id ?? 'none'}`),
+  // Minutes long, so only `npm run test:soak` visits every page. Other tests check the pages that they use.
+  if (process.env['QUORATE_SOAK'] === '1') {
+    test.each([
+      { area: 'a tenant', isPlatform: false },
+      { area: 'the platform', isPlatform: true },
+    ])(
+      'every page of $area passes axe and has no colliding text: light, dark and at phone width',
+      async ({ isPlatform }) => {
+        const [machine = ''] = await threeMachines();
+        const { token, operatorToken } = installation.quickstart;
+        const [upgrade] = await installation.sql<{ id: string }>('SELECT id FROM fleet_upgrades');
+        const examples = {
+          tenant: 'demo',
+          account: 'demo',
+          cluster: 'older',
+          machine,
+          upgrade: upgrade?.id ?? 'none',
+        };
+        // A tenant's own machines go by ID.
+        const [own] = ((await installation.api('/tenants/demo/machines')).body as { items: { id: string }[] })
+          .items;
+        const patterns = routePatterns()
+          .filter((pattern) => pattern.startsWith('/platform') === isPlatform)
+          .map((pattern) =>
+            pattern.replace(':tenant/machines/:machine', `:tenant/machines/${own?.id ?? 'none'}`),
+          );
+        expect(patterns).toContain(
+          isPlatform ? '/platform/clusters/:account/:cluster/logs' : '/t/:tenant/clusters/:cluster',
         );
-      expect(patterns).toContain(
-        isPlatform ? '/platform/clusters/:account/:cluster/logs' : '/t/:tenant/clusters/:cluster',
-      );
-      // Without the earlier tests there is no fleet upgrade to show.
-      const page = await enter(isPlatform ? operatorToken : token, /status of 404/);
-      const found: string[] = [];
-      for (const pattern of patterns) {
-        found.push(...(await faultsOf(page, fillIn(pattern, examples))));
-      }
-      expect(found).toEqual([]);
-    },
-  );
+        // Without the earlier tests there is no fleet upgrade to show.
+        const page = await enter(isPlatform ? operatorToken : token, /status of 404/);
+        const found: string[] = [];
+        for (const pattern of patterns) {
+          found.push(...(await faultsOf(page, fillIn(pattern, examples))));
+        }
+        expect(found).toEqual([]);
+      },
+    );
+  }
 
   test('a menu shows the reason for a disabled item below its label', async () => {
     const [name = ''] = await threeMachines();

@@ -23,7 +23,7 @@ export function AllBackupsPage() {
       <Section title="etcd backups">
         {list.isPending && <Loading />}
         {list.isSuccess && backups.length === 0 && (
-          <Empty title="No backups yet">Managed control planes are backed up every hour.</Empty>
+          <Empty title="No backups yet">Managed control planes are backed up automatically.</Empty>
         )}
         {backups.length > 0 && (
           <BackupTable
