@@ -91,10 +91,6 @@ export function describeValues(cluster: HostCluster): void {
 
   it.each([
     ['domain=https://example.com', /domain/],
-    [
-      'domain=example.com,settings.LINK_URL=null,roles.link.tlsSecret=',
-      /set certManager.issuerRef or roles.link.tlsSecret/,
-    ],
     ['domain=example.com,machinesService.spec.externalTrafficPolicy=Local', /cannot be Local/],
     ['roles.api.replica=2', /replica.* not allowed/],
     ['settings.HTTP_PORT=80', /HTTP_PORT is set by the chart/],
@@ -112,6 +108,12 @@ export function describeValues(cluster: HostCluster): void {
     );
   const portCounts = (objects: Service[]): number[] =>
     objects.filter(({ kind }) => kind === 'Service').map(({ spec }) => spec.ports.length);
+
+  it('with a domain and no certificate are rejected, so that the link never falls back to plaintext', async () => {
+    await expect(render('--set=domain=example.com')).rejects.toThrow(
+      'set certManager.issuerRef or roles.link.tlsSecret',
+    );
+  });
 
   it('by default give no Service more than 41 ports, and keep 101 in an upgrade that cannot read the release', async () => {
     expect(Math.max(...portCounts(await render()))).toBe(41);
