@@ -139,10 +139,10 @@ test(
     });
     await want([]);
     await eventually('nothing is kept of them', async () => {
-      const { rows } = await world.sql.query('SELECT 1 FROM clusters WHERE id = $1 AND manifests = $2', [
-        id,
-        {},
-      ]);
+      const { rows } = await world.sql.query(
+        `SELECT 1 FROM clusters WHERE id = $1 AND manifests - 'quorate:access' = $2`,
+        [id, {}],
+      );
       return rows.length === 1;
     });
   },

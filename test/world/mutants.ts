@@ -24,6 +24,7 @@ import * as counting from '../../src/domain/quorum/etcd-membership';
 import type { EtcdMember, Membership } from '../../src/domain/quorum/etcd-membership';
 import * as lastWord from '../../src/domain/version/check-upgrade-call';
 import * as departure from '../../src/reconcile/cluster/membership/execute-departure';
+import * as history from '../../src/domain/machine/machine-history';
 import * as presence from '../../src/domain/machine/machine-presence';
 import * as lastCopy from '../../src/domain/planner/observe/last-copy';
 import * as backups from '../../src/domain/planner/observe/observe-backups';
@@ -112,8 +113,18 @@ const confirmsAtOnce = (hasty: outages.OutageKind): readonly Change[] => [
   },
 ];
 
+const { remember } = history;
+/** Believes a provider whose machine still answered. Two rules matter only once this one has failed too. */
+const TRUSTS_PROVIDER = {
+  module: history,
+  by: {
+    remember: (...[{ unlisted: _, ...known }, ...rest]: Parameters<typeof remember>) =>
+      remember(known, ...rest),
+  },
+};
+
 export const MUTANTS = {
-  oneProbeIsSilence: confirmsAtOnce('silence'),
+  oneProbeIsSilence: [...confirmsAtOnce('silence'), TRUSTS_PROVIDER],
   slowApiIsDown: confirmsAtOnce('kubernetes'),
   missingNodeIsFault: [
     { module: health, by: { hasMachineFault: () => true } },
@@ -141,7 +152,7 @@ export const MUTANTS = {
     },
     { module: departures, by: { awaitsReplacement: () => false } },
   ],
-  anyEtcdIsRestored: [{ module: restore, by: { isRestoredEtcd: () => true } }],
+  anyEtcdIsRestored: [{ module: restore, by: { isRestoredEtcd: () => true } }, TRUSTS_PROVIDER],
   restoreAlwaysAdvised: [{ module: availability, by: { mayServe: () => false } }],
   hungApiIsLoss: rebuildsWhen(({ facts }) => facts?.contact === 'unreachable'),
   inventoryIsProof: [

@@ -155,6 +155,17 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
       return clusters.change({ id }, { schematics: { ...before, ...(JSON.parse(added) as object) } }).length;
     },
   ],
+  [
+    'UPDATE clusters SET manifests = (manifests - ?::text) || ?::jsonb WHERE id',
+    (session, name: string, added: string, id: string) => {
+      const clusters = session.table('cluster');
+      const { [name]: _, ...others } = (clusters.find({ where: { id } })[0]?.['manifests'] ?? {}) as Record<
+        string,
+        object
+      >;
+      return clusters.change({ id }, { manifests: { ...others, ...(JSON.parse(added) as object) } }).length;
+    },
+  ],
   ['WITH ? SELECT', recordEvent],
   [
     'SELECT json_agg(gateway_port) AS ports FROM clusters',
