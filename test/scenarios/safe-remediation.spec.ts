@@ -60,7 +60,9 @@ test('an unlisted machine with a hung Talos API is not replaced while its Kubern
 });
 
 test('a rebuild is cancelled when the machine returns before its provider removes it', async () => {
-  // The provider wrongly reports the machine absent, and is then slow to act.
+  // A provider that denies a machine which answers is not believed, so it first lists the machine again.
+  await world.sql.query('UPDATE machines SET gone_at = NULL');
+  // It then wrongly reports the machine absent, and is slow to act.
   world.reportsAbsent = true;
   world.destroys = false;
   await world.cloud.setFault(machine, { kind: 'unreachable' });
