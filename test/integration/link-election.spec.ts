@@ -69,7 +69,7 @@ beforeEach(async () => {
 afterAll(() => api.close());
 
 test('of five replicas that start together, one is active', async () => {
-  await Promise.all([...'abcde'].map((name) => new Replica(name).election.tick()));
+  await Promise.all(['a', 'b', 'c', 'd', 'e'].map((name) => new Replica(name).election.tick()));
   expect(await pass(2 * TAKEOVER_MS)).toHaveLength(1);
   expect(await stored.countRunning()).toEqual({ active: 1, standby: 4 });
 });

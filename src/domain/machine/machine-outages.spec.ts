@@ -45,14 +45,17 @@ test.each([
   ['never answered', DOWN, 3, true],
   ['answered once more', { contact: 'configured' }, 14, false],
   ['answered once more', { contact: 'configured' }, 16, true],
-] as const)('an unlisted machine that %s (%j), then is silent for %i minutes, is gone: %s', (_, first, minutes, gone) => {
-  const known = [first, ...Array<MachineFacts>(minutes).fill(DOWN)].reduce<Known>(
-    (earlier, facts, minute) => {
-      const factsAt = new Date(Date.UTC(2026, 0, 1, 0, minute));
-      return { unlisted: true, facts, factsAt, history: remember(earlier, facts, 'worker', factsAt) };
-    },
-    { unlisted: true, history: {} },
-  );
-  const power = { report: { state: 'absent', at: known.factsAt as Date } } as const;
-  expect([isGone(known), isGone({ ...known, power })]).toEqual([gone, gone]);
-});
+] as const)(
+  'an unlisted machine that %s (%j), then is silent for %i minutes, is gone: %s',
+  (_, first, minutes, gone) => {
+    const known = [first, ...Array<MachineFacts>(minutes).fill(DOWN)].reduce<Known>(
+      (earlier, facts, minute) => {
+        const factsAt = new Date(Date.UTC(2026, 0, 1, 0, minute));
+        return { unlisted: true, facts, factsAt, history: remember(earlier, facts, 'worker', factsAt) };
+      },
+      { unlisted: true, history: {} },
+    );
+    const power = { report: { state: 'absent', at: known.factsAt as Date } } as const;
+    expect([isGone(known), isGone({ ...known, power })]).toEqual([gone, gone]);
+  },
+);

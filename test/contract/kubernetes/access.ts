@@ -53,8 +53,10 @@ function describeRoles(cluster: TestCluster): void {
   const can = (groups: readonly string[], question: string): Promise<boolean> =>
     kubectl(cluster, groups, `auth can-i ${question}`).then(
       () => true,
-      (error: { stdout: string }) =>
-        error.stdout.startsWith('no') ? false : Promise.reject(new Error(JSON.stringify(error))),
+      (error: unknown) =>
+        (error as { stdout: string }).stdout.startsWith('no')
+          ? false
+          : Promise.reject(new Error(JSON.stringify(error))),
     );
 
   beforeAll(async () => {

@@ -52,7 +52,7 @@ function rewrite(text: string, found: Document, change: (document: Document) => 
 
 export function readList(text: string, place: Place): string[] {
   const list = find(text, place)?.getIn(place.path);
-  return isSeq(list) ? (list.toJSON() as unknown[]).map(String) : [];
+  return isSeq(list) ? list.toJSON().map(String) : [];
 }
 
 /** An empty list removes the field. */

@@ -1,11 +1,11 @@
 import path from 'node:path';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
-import type * as merging from './merge-kubeconfig';
 import { quickstartPath } from '../../config/quickstart';
 import type { Terminal } from '../../terminal/terminal';
 import { clusterPath } from '../clusters/cluster-path';
 import { execKubeconfig } from './exec-kubeconfig';
+import { mergeKubeconfig } from './merge-kubeconfig';
 import { writeCredentialFile, type HandedOut } from './write-credential-file';
 import type { IssuedKubeconfig } from './kubernetes-credential';
 import { openSession, secondsFlag, type SessionFlags } from '../session';
@@ -62,7 +62,6 @@ export async function kubeconfig(
     ? await execKubeconfig(issued.kubeconfig, { cluster: name, target, dataDir })
     : issued.kubeconfig;
   if (merge) {
-    const { mergeKubeconfig } = require('./merge-kubeconfig') as typeof merging;
     mergeKubeconfig(terminal, text, {
       file: flags.file,
       name: `quorate-${target.tenant}-${name}`,

@@ -76,7 +76,7 @@ function read(file: string, { name, endpoint }: MergeTarget): Document {
     throw refuse('it is not a kubeconfig');
   }
   const args = entryOf(document, 'users', name)?.getIn(['user', 'exec', 'args']);
-  const isOurs = isSeq(args) && (args.toJSON() as unknown[]).includes(endpoint);
+  const isOurs = isSeq(args) && args.toJSON().includes(endpoint);
   if (!isOurs && LISTS.some((list) => entryOf(document, list, name) !== undefined)) {
     throw refuse(`it has an entry named ${name} that does not come from ${endpoint}`);
   }
