@@ -17,6 +17,7 @@ import { IdempotencyInterceptor } from '../modules/idempotency/idempotency.inter
 import { IdentityModule } from '../modules/identity/identity.module';
 import { InstallationModule } from '../modules/installation/installation.module';
 import { MachinesModule } from '../modules/machines/machines.module';
+import { NotificationsModule } from '../modules/notifications/notifications.module';
 import { OperationsModule } from '../modules/operations/operations.module';
 import { OptionsModule } from '../modules/options/options.module';
 import { ProvidersModule } from '../modules/providers/providers.module';
@@ -39,6 +40,7 @@ import { LogsModule } from '../modules/logs/logs.module';
 import { MonitoringModule } from '../modules/monitoring/monitoring.module';
 import { UsageModule } from '../modules/usage/usage.module';
 import { MonitoringPortsModule } from './monitoring-ports.module';
+import { NotificationPortsModule } from './notification-ports.module';
 import { OfferedClassesModule } from '../modules/offered-classes/offered-classes.module';
 import { InvitationsModule } from '../modules/invitations/invitations.module';
 
@@ -64,6 +66,8 @@ import { InvitationsModule } from '../modules/invitations/invitations.module';
     MonitoringPortsModule,
     MonitoringModule,
     LogsModule,
+    NotificationPortsModule,
+    NotificationsModule,
     WorkloadIdentityModule,
     ChecksModule,
     UsageModule,

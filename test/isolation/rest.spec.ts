@@ -14,6 +14,7 @@ const FOREIGN = {
   event: 'globex-event-text',
   invitation: 'globex-invited',
   machine: 'globex-cp-1',
+  webhook: 'globex-pager',
 } as const;
 
 const CHECK_ID = newId();
@@ -66,6 +67,8 @@ const BODIES: Readonly<Record<string, object>> = {
     accessKeyId: 'made-by-the-walk',
     secretAccessKey: 'made-by-the-walk',
   },
+  webhooks: { name: 'made-by-the-walk', url: 'https://receiver.invalid/' },
+  '{webhook}:test': {},
   '{cluster}:rotate-ca': { reason: 'made-by-the-walk' },
   '{cluster}:restore': { backup: 'made-by-the-walk', reason: 'made-by-the-walk' },
   'remediation-breakers:release': { reason: 'made-by-the-walk' },
@@ -133,6 +136,7 @@ describe('isolation over REST', () => {
       .replace('{invitation}', foreignIds.at(-3) ?? '')
       .replace('{agent}', 'globex-agent')
       .replace('{tier}', 'xs')
+      .replace('{webhook}', FOREIGN.webhook)
       .replace(
         '{name}',
         path.includes('machine-classes')
@@ -188,6 +192,7 @@ describe('isolation over REST', () => {
         'tokens',
         'invitations',
         'events',
+        'webhooks',
         `clusters/${FOREIGN.cluster}/machines`,
       ].map((path) => api.send('GET', `tenants/globex/${path}`, { token: admin })),
     );
@@ -352,6 +357,10 @@ describe('isolation over REST', () => {
     });
     expect(sync.status).toBe(202);
     await api.send('POST', 'tenants/acme/providers', { token, body: { name: 'own-metal' } });
+    await api.send('POST', 'tenants/acme/webhooks', {
+      token,
+      body: { ...BODIES.webhooks, name: 'own-pager' },
+    });
     const machine = newId();
     await api.sql.query(
       `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint) VALUES ($1, $2, '', '', '')`,
@@ -375,6 +384,7 @@ describe('isolation over REST', () => {
             .replace('{cluster}', 'own-cluster')
             .replace('{machine}', machine)
             .replace('{name}', 'own-metal')
+            .replace('{webhook}', 'own-pager')
             .replace('{operation}', sync.body.id as string),
           { token },
         ),
@@ -494,6 +504,10 @@ async function fillGlobex(api: TestApi): Promise<string[]> {
   const invitation = await api.send('POST', 'tenants/globex/invitations', {
     token: admin,
     body: { name: FOREIGN.invitation, role: 'viewer' },
+  });
+  await api.send('POST', 'tenants/globex/webhooks', {
+    token: admin,
+    body: { ...BODIES.webhooks, name: FOREIGN.webhook },
   });
   const backup = newId();
   await api.sql.query(

@@ -158,6 +158,14 @@ export const ACCESS_MATRIX = [
   { resource: 'backup-bucket', verb: 'set', reach: admins },
   { resource: 'backup-bucket', verb: 'remove', reach: admins },
 
+  // A webhook's URL can hold a credential, so only admins read webhooks.
+  { resource: 'webhook', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'webhook', verb: 'get', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'webhook', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'webhook', verb: 'update', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'webhook', verb: 'delete', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'webhook', verb: 'test', reach: { ...admins, 'platform-admin': 'own' } },
+
   { resource: 'machine', verb: 'list', reach: everyone },
   { resource: 'machine', verb: 'label', reach: operators },
   { resource: 'machine', verb: 'delete', reach: operators },

@@ -23,6 +23,7 @@ const GOES_ON: ReadonlySet<string> = new Set([
   'token.rotate',
   'invitation.revoke',
   'role-binding.delete',
+  'webhook.delete',
   'provider-agent.revoke',
   'join-token.revoke',
   'machine-join-token.revoke',

@@ -16,6 +16,7 @@ const WHILE_SUSPENDED: ReadonlySet<string> = new Set([
   'token.delete',
   'invitation.revoke',
   'role-binding.delete',
+  'webhook.delete',
   'provider-agent.revoke',
   'join-token.revoke',
   'machine-join-token.revoke',

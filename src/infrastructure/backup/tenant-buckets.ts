@@ -1,14 +1,13 @@
-import { isIP } from 'node:net';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupBuckets, type BucketPlace } from '../../modules/backups/backup-buckets';
 import type { AuditBuckets } from '../../modules/logs/audit-delivery';
 import { newId } from '../../platform/ids';
+import { guardedAgents } from '../../platform/network/guarded-agents';
 import type { OpenNetworks } from '../../platform/network/open-networks';
 import { within } from '../../platform/within';
 import type { BackupStore } from '../../reconcile/ports/backup-store';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import type { SystemPrisma } from '../prisma/prisma-clients';
-import { guardedAgents, refusedAddress } from './guarded-agents';
 import { S3BackupStore } from './s3-backup-store';
 
 /** Idle timeout, because a hanging backup holds a slot. */
@@ -16,6 +15,9 @@ const IDLE_MS = 15_000;
 const PROBE_MS = 15_000;
 /** Shorter than the claim on the audit events that are being uploaded. */
 const DELIVERY_MS = 50_000;
+
+const refuse = (host: string): DomainError =>
+  new DomainError('refused', 'BUCKET_REFUSED', `${host} is outside the networks allowed for tenant buckets`);
 
 const secretOf = (bucketId: string): string => `backup-bucket:${bucketId}`;
 
@@ -113,15 +115,11 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
     await this.forgetLeft();
   }
 
-  /** IP addresses are checked here, hostnames when they are dialed. */
   private open({ endpoint, region, bucket, accessKeyId }: BucketPlace, secretAccessKey: string): BackupStore {
-    const host = new URL(endpoint).hostname.replace(/^\[|\]$/g, '');
-    if (isIP(host) !== 0 && !this.networks.holds(host)) {
-      throw refusedAddress(host);
-    }
+    const agents = guardedAgents(new URL(endpoint), { networks: this.networks, refuse });
     return new S3BackupStore(
       { endpoint, region, bucket, accessKeyId, secretAccessKey },
-      { agents: guardedAgents(this.networks), maxAttempts: 2, idleMs: this.idleMs },
+      { agents, maxAttempts: 2, idleMs: this.idleMs },
     );
   }
 }

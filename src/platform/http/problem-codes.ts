@@ -6,6 +6,7 @@ import { CLUSTER_CODES } from './codes/cluster-codes';
 import { BACKUP_CODES } from './codes/backup-codes';
 import { RELEASE_CODES } from './codes/release-codes';
 import { PROVIDER_CODES } from './codes/provider-codes';
+import { NOTIFICATION_CODES } from './codes/notification-codes';
 import { OPERATION_CODES } from './codes/operation-codes';
 
 /**
@@ -21,4 +22,5 @@ export const PROBLEM_CODES: Readonly<Record<string, ProblemCode>> = {
   ...RELEASE_CODES,
   ...PROVIDER_CODES,
   ...OPERATION_CODES,
+  ...NOTIFICATION_CODES,
 };

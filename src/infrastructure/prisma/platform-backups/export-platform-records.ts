@@ -26,6 +26,8 @@ export const NOT_KEPT: readonly string[] = [
   'link_replicas',
   'kubernetes_audit_batches',
   'kubernetes_audit_losses',
+  'webhook_deliveries',
+  'notification_cursor',
   'journal_state',
   'cluster_monitors',
   'cluster_samples',

@@ -87,6 +87,7 @@ export class PrismaTenantRepository extends TenantRepository {
     });
     await client.supportConsent.deleteMany();
     await client.roleBinding.deleteMany();
+    await client.webhook.deleteMany();
     await client.browserSession.deleteMany();
     await client.machineLink.deleteMany();
     await client.machine.deleteMany();

@@ -1,0 +1,41 @@
+export const TENANT_NOTIFICATION_TYPES = [
+  'cluster.down',
+  'cluster.recovered',
+  'cluster.restored',
+  'machine.replaced',
+  'backup.overdue',
+  'upgrade.planned',
+  'upgrade.finished',
+  'upgrade.halted',
+  'version.support_ending',
+  'maintenance_window.overridden',
+  'support_session.opened',
+] as const;
+
+/** Only the platform's own webhooks receive these. */
+export const PLATFORM_NOTIFICATION_TYPES = ['fleet_upgrade.finished', 'fleet_upgrade.halted'] as const;
+
+/** The types that a webhook can subscribe to. */
+export const NOTIFICATION_TYPES = [...TENANT_NOTIFICATION_TYPES, ...PLATFORM_NOTIFICATION_TYPES] as const;
+export type NotificationType = (typeof NOTIFICATION_TYPES)[number];
+
+export const TEST_TYPE = 'webhook.test';
+
+/** The payload of a webhook in the standard format. */
+export interface Notification {
+  readonly type: NotificationType | typeof TEST_TYPE;
+  /** When it happened, in ISO 8601. */
+  readonly timestamp: string;
+  readonly data: {
+    readonly tenant: string;
+    readonly cluster: string | null;
+    readonly summary: string;
+    readonly detail: string | null;
+  };
+}
+
+export const testNotification = (tenant: string, webhook: string, at: Date): Notification => ({
+  type: TEST_TYPE,
+  timestamp: at.toISOString(),
+  data: { tenant, cluster: null, summary: `Test notification for webhook ${webhook}`, detail: null },
+});

@@ -1,0 +1,144 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { randomBytes } from 'node:crypto';
+import { testNotification } from '../../../domain/notifications/notification';
+import { admitAnotherWebhook, admitSubscription } from '../../../domain/notifications/webhook';
+import { AuditLog, type AuditEntry } from '../../tenancy/audit-log';
+import type { Invocation } from '../../tenancy/invocation';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantRepository } from '../../tenancy/tenant.repository';
+import { WebhookNetworks } from '../webhook-networks';
+import { WebhookSecrets } from '../webhook-secrets';
+import {
+  WebhookRepository,
+  type DeliveryRow,
+  type WebhookChange,
+  type WebhookRow,
+} from '../webhook.repository';
+import {
+  CreateWebhook,
+  DeleteWebhook,
+  TestWebhook,
+  UpdateWebhook,
+  type CreatedWebhook,
+} from './webhooks.command';
+
+/** The audit log gets only the host, because the rest of a URL can hold a credential. */
+const auditEntry = (
+  invocation: Invocation,
+  verb: string,
+  { name, format, host, events, enabled }: WebhookRow,
+): AuditEntry => ({
+  ...invocation,
+  action: `webhook.${verb}`,
+  object: `webhook/${name}`,
+  outcome: 'allowed',
+  detail: { format, host, events, enabled },
+});
+
+@CommandHandler(CreateWebhook)
+export class CreateWebhookHandler implements ICommandHandler<CreateWebhook> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly tenants: TenantRepository,
+    private readonly webhooks: WebhookRepository,
+    private readonly secrets: WebhookSecrets,
+    private readonly networks: WebhookNetworks,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, inPlatform, request }: CreateWebhook): Promise<CreatedWebhook> {
+    const url = new URL(request.url);
+    admitSubscription(request.events, inPlatform);
+    this.networks.admit(url, inPlatform);
+    const isSlack = request.format === 'slack';
+    const signingSecret = isSlack ? null : `whsec_${randomBytes(32).toString('base64')}`;
+    // Store the secret before the row that refers to it.
+    const secretId = await this.secrets.seal(signingSecret ?? request.url);
+    return this.work.run(invocation.tenantId, async (tx) => {
+      await this.tenants.lock(tx);
+      admitAnotherWebhook((await this.webhooks.list(tx)).length);
+      const webhook = await this.webhooks.create(tx, {
+        ...request,
+        url: isSlack ? null : request.url,
+        host: url.host,
+        secretId,
+        createdBy: invocation.actor,
+      });
+      await this.audit.append(tx, auditEntry(invocation, 'create', webhook));
+      return { webhook, signingSecret };
+    });
+  }
+}
+
+@CommandHandler(UpdateWebhook)
+export class UpdateWebhookHandler implements ICommandHandler<UpdateWebhook> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly webhooks: WebhookRepository,
+    private readonly secrets: WebhookSecrets,
+    private readonly networks: WebhookNetworks,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, inPlatform, name, request }: UpdateWebhook): Promise<WebhookRow> {
+    const { url, events, enabled } = request;
+    admitSubscription(events ?? [], inPlatform);
+    const found = await this.work.run(invocation.tenantId, (tx) => this.webhooks.get(tx, name));
+    const change = {
+      ...(url !== undefined && (await this.changeUrl(found, url, inPlatform))),
+      ...(events !== undefined && { events }),
+      ...(enabled !== undefined && { enabled }),
+    };
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const updated = await this.webhooks.update(tx, found, change);
+      await this.audit.append(tx, auditEntry(invocation, 'update', updated));
+      return updated;
+    });
+  }
+
+  private async changeUrl({ format }: WebhookRow, url: string, inPlatform: boolean): Promise<WebhookChange> {
+    const parsed = new URL(url);
+    this.networks.admit(parsed, inPlatform);
+    return {
+      host: parsed.host,
+      ...(format === 'slack' ? { secretId: await this.secrets.seal(url) } : { url }),
+    };
+  }
+}
+
+@CommandHandler(DeleteWebhook)
+export class DeleteWebhookHandler implements ICommandHandler<DeleteWebhook> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly webhooks: WebhookRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, name }: DeleteWebhook): Promise<void> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const webhook = await this.webhooks.get(tx, name);
+      await this.webhooks.remove(tx, webhook.id);
+      await this.audit.append(tx, auditEntry(invocation, 'delete', webhook));
+    });
+  }
+}
+
+@CommandHandler(TestWebhook)
+export class TestWebhookHandler implements ICommandHandler<TestWebhook> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly tenants: TenantRepository,
+    private readonly webhooks: WebhookRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, name }: TestWebhook): Promise<DeliveryRow> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      // The lock keeps concurrent requests from queuing a test each.
+      const tenant = await this.tenants.lock(tx);
+      const webhook = await this.webhooks.get(tx, name);
+      await this.audit.append(tx, auditEntry(invocation, 'test', webhook));
+      return this.webhooks.queueTest(tx, webhook.id, testNotification(tenant.name, name, new Date()));
+    });
+  }
+}

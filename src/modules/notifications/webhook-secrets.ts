@@ -1,0 +1,6 @@
+/** Encrypted signing secrets and Slack URLs. The cleanup job deletes those that no webhook refers to. */
+export abstract class WebhookSecrets {
+  /** Returns the new secret's ID. */
+  abstract seal(secret: string): Promise<string>;
+  abstract open(secretId: string): Promise<string | undefined>;
+}
