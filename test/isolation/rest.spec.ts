@@ -366,6 +366,20 @@ describe('isolation over REST', () => {
       `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint) VALUES ($1, $2, '', '', '')`,
       [machine, api.tenantIds.acme],
     );
+    await api.send('POST', 'tenants/acme/tokens', { token, body: { name: 'own-metal', role: 'viewer' } });
+    await api.send('POST', 'tenants/acme/machine-classes', {
+      token,
+      body: { name: 'own-metal', selector: { rack: 'a' } },
+    });
+    const [joinToken, binding] = [newId(), newId()];
+    await api.sql.query(
+      `INSERT INTO machine_join_tokens (id, tenant_id, labels, created_by, created_at, expires_at) VALUES ($1, $2, '{}', 'own', now(), now())`,
+      [joinToken, api.tenantIds.acme],
+    );
+    await api.sql.query(
+      `INSERT INTO role_bindings (id, tenant_id, issuer, "group", role, created_by, created_at) VALUES ($1, $2, 'corp', 'own', 'viewer', 'own', now())`,
+      [binding, api.tenantIds.acme],
+    );
     const answers = [sync];
     const isForAdmins = (o: Operation): boolean =>
       o.isPublic || findAccessRow(o.access)?.reach.admin !== undefined;
@@ -385,6 +399,8 @@ describe('isolation over REST', () => {
             .replace('{machine}', machine)
             .replace('{name}', 'own-metal')
             .replace('{webhook}', 'own-pager')
+            .replace('{joinToken}', joinToken)
+            .replace('{binding}', binding)
             .replace('{operation}', sync.body.id as string),
           { token },
         ),

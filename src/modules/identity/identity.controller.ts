@@ -15,13 +15,14 @@ import {
   deleteRoleBinding,
   finishDeviceLogin,
   finishLogin,
+  getRoleBinding,
   listIssuers,
   listRoleBindings,
   presentBinding,
   redeemLogin,
 } from './identity.schemas';
 import { CreateRoleBinding, DeleteRoleBinding } from './commands/role-bindings.command';
-import { ListRoleBindings } from './queries/role-bindings.query';
+import { GetRoleBinding, ListRoleBindings } from './queries/role-bindings.query';
 import { SignIn, type Granted } from './sign-in';
 
 const to = (url: URL): HttpResponse<undefined> =>
@@ -79,6 +80,13 @@ export class IdentityController {
   async list(@Checked() call: Call<typeof listRoleBindings>): Promise<ResponseOf<typeof listRoleBindings>> {
     const rows = await this.queries.execute(new ListRoleBindings(call.tenant.id));
     return { items: rows.map(presentBinding) };
+  }
+
+  @Route(getRoleBinding)
+  async get(@Checked() call: Call<typeof getRoleBinding>): Promise<ResponseOf<typeof getRoleBinding>> {
+    return presentBinding(
+      await this.queries.execute(new GetRoleBinding(call.tenant.id, call.params.binding)),
+    );
   }
 
   @Route(createRoleBinding)

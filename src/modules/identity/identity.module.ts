@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { CreateLoginHandler } from './commands/create-login.handler';
 import { IdentityController } from './identity.controller';
 import { CreateRoleBindingHandler, DeleteRoleBindingHandler } from './commands/role-bindings.handler';
-import { ListRoleBindingsHandler } from './queries/role-bindings.handler';
+import { GetRoleBindingHandler, ListRoleBindingsHandler } from './queries/role-bindings.handler';
 import { SignIn } from './sign-in';
 
 @Module({
@@ -11,6 +11,7 @@ import { SignIn } from './sign-in';
     SignIn,
     CreateLoginHandler,
     ListRoleBindingsHandler,
+    GetRoleBindingHandler,
     CreateRoleBindingHandler,
     DeleteRoleBindingHandler,
   ],

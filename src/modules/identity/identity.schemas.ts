@@ -196,6 +196,20 @@ export const createRoleBinding = declareRoute({
   response: RoleBindingView,
 });
 
+const BindingParams = z.strictObject({ tenant: PathName, binding: PathName });
+
+export const getRoleBinding = declareRoute({
+  id: 'getRoleBinding',
+  method: 'GET',
+  path: 'tenants/{tenant}/role-bindings/{binding}',
+  tag: 'Identity',
+  summary: 'Reads one role binding',
+  access: { resource: 'role-binding', verb: 'list' },
+  params: BindingParams,
+  status: 200,
+  response: RoleBindingView,
+});
+
 export const deleteRoleBinding = declareRoute({
   id: 'deleteRoleBinding',
   method: 'DELETE',
@@ -203,6 +217,6 @@ export const deleteRoleBinding = declareRoute({
   tag: 'Identity',
   summary: 'Revokes a role binding and ends the logins that depend on it',
   access: { resource: 'role-binding', verb: 'delete' },
-  params: z.strictObject({ tenant: PathName, binding: PathName }),
+  params: BindingParams,
   status: 204,
 });

@@ -14,6 +14,8 @@ export interface JoinTokenRow {
 export abstract class JoinTokenRepository {
   /** Lists join tokens, newest first. */
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<JoinTokenRow>>;
+  /** Throws JOIN_TOKEN_NOT_FOUND. */
+  abstract get(tx: TenantTx, id: string): Promise<JoinTokenRow>;
   /** Stores a token and deletes long-ended ones. Returns the number of active tokens. */
   abstract create(tx: TenantTx, token: JoinTokenRow): Promise<number>;
   /** Returns false if the token was already revoked. Throws JOIN_TOKEN_NOT_FOUND. */

@@ -8,9 +8,10 @@ import {
   RevokeMachineJoinToken,
   type MachineJoin,
 } from './commands/join-tokens.command';
-import { ListMachineJoinTokens } from './queries/join-tokens.query';
+import { GetMachineJoinToken, ListMachineJoinTokens } from './queries/join-tokens.query';
 import {
   createMachineJoinToken,
+  getMachineJoinToken,
   listMachineJoinTokens,
   presentJoinToken,
   revokeMachineJoinToken,
@@ -38,6 +39,15 @@ export class JoinTokensController {
       new ListMachineJoinTokens(call.tenant.id, this.pages.read(scope, call.query)),
     );
     return this.pages.write(scope, { ...page, items: page.items.map(presentJoinToken) });
+  }
+
+  @Route(getMachineJoinToken)
+  async get(
+    @Checked() call: Call<typeof getMachineJoinToken>,
+  ): Promise<ResponseOf<typeof getMachineJoinToken>> {
+    return presentJoinToken(
+      await this.queries.execute(new GetMachineJoinToken(call.tenant.id, call.params.joinToken)),
+    );
   }
 
   @Route(revokeMachineJoinToken)

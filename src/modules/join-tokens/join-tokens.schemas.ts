@@ -76,6 +76,21 @@ export const listMachineJoinTokens = declareRoute({
   response: pageOf(JoinTokenView),
 });
 
+const JoinTokenParams = z.strictObject({ tenant: PathName, joinToken: PathName });
+
+export const getMachineJoinToken = declareRoute({
+  id: 'getMachineJoinToken',
+  method: 'GET',
+  path: 'tenants/{tenant}/machine-join-tokens/{joinToken}',
+  tag: 'Machines',
+  summary: 'Reads one join token for machines, without its secret',
+  description: 'Takes the ID of the token.',
+  access: { resource: 'machine-join-token', verb: 'list' },
+  params: JoinTokenParams,
+  status: 200,
+  response: JoinTokenView,
+});
+
 export const revokeMachineJoinToken = declareRoute({
   id: 'revokeMachineJoinToken',
   method: 'DELETE',
@@ -84,6 +99,6 @@ export const revokeMachineJoinToken = declareRoute({
   summary: 'Revokes a join token for machines',
   description: 'Takes the ID of the token. Machines that have joined stay connected.',
   access: { resource: 'machine-join-token', verb: 'revoke' },
-  params: z.strictObject({ tenant: PathName, joinToken: PathName }),
+  params: JoinTokenParams,
   status: 204,
 });

@@ -65,6 +65,8 @@ export abstract class MachineRepository {
 export abstract class MachineClassRepository {
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<MachineClassRow>>;
   abstract findById(tx: TenantTx, id: string): Promise<MachineClassRow | undefined>;
+  /** Throws MACHINE_CLASS_NOT_FOUND. */
+  abstract get(tx: TenantTx, name: string): Promise<MachineClassRow>;
   /** Throws PROVIDER_NOT_FOUND or MACHINE_CLASS_NAME_TAKEN. */
   abstract create(tx: TenantTx, name: string, source: ClassSource): Promise<MachineClassRow>;
   /** Returns the removed class's ID. Throws MACHINE_CLASS_NOT_FOUND or MACHINE_CLASS_IN_USE. */

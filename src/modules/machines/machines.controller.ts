@@ -7,6 +7,7 @@ import { CreateMachineClass, DeleteMachineClass } from './commands/machine-class
 import {
   createMachineClass,
   deleteMachineClass,
+  getMachineClass,
   labelMachine,
   readKernelLog,
   removeMachine,
@@ -15,7 +16,7 @@ import {
   presentMachine,
   presentMachineClass,
 } from './machines.schemas';
-import { ListMachineClasses, ListMachines, ReadKernelLog } from './queries/machines.query';
+import { GetMachineClass, ListMachineClasses, ListMachines, ReadKernelLog } from './queries/machines.query';
 import { LabelMachine, RemoveMachine } from './commands/machine.command';
 
 @Controller()
@@ -76,6 +77,15 @@ export class MachinesController {
       selector === undefined ? { provider, shape: { cpus, memoryBytes, diskBytes } } : { selector };
     return presentMachineClass(
       await this.commands.execute(new CreateMachineClass(invocationOf(call), name, source)),
+    );
+  }
+
+  @Route(getMachineClass)
+  async machineClass(
+    @Checked() call: Call<typeof getMachineClass>,
+  ): Promise<ResponseOf<typeof getMachineClass>> {
+    return presentMachineClass(
+      await this.queries.execute(new GetMachineClass(call.tenant.id, call.params.name)),
     );
   }
 

@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { CreateMachineClassHandler, DeleteMachineClassHandler } from './commands/machine-class.handler';
 import { MachinesController } from './machines.controller';
 import {
+  GetMachineClassHandler,
   ListMachineClassesHandler,
   ListMachinesHandler,
   ReadKernelLogHandler,
@@ -18,6 +19,7 @@ import { LabelMachineHandler, RemoveMachineHandler } from './commands/machine.ha
     ReadKernelLogHandler,
     ListMachinesHandler,
     ListMachineClassesHandler,
+    GetMachineClassHandler,
   ],
 })
 export class MachinesModule {}

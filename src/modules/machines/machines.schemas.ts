@@ -170,6 +170,20 @@ export const createMachineClass = declareRoute({
   response: MachineClassView,
 });
 
+const ClassParams = z.strictObject({ tenant: PathName, name: PathName });
+
+export const getMachineClass = declareRoute({
+  id: 'getMachineClass',
+  method: 'GET',
+  path: 'tenants/{tenant}/machine-classes/{name}',
+  tag: 'Machines',
+  summary: "Reads one of the tenant's own machine classes",
+  access: { resource: 'machine-class', verb: 'list' },
+  params: ClassParams,
+  status: 200,
+  response: MachineClassView,
+});
+
 export const deleteMachineClass = declareRoute({
   id: 'deleteMachineClass',
   method: 'DELETE',
@@ -177,7 +191,7 @@ export const deleteMachineClass = declareRoute({
   tag: 'Machines',
   summary: 'Deletes a machine class that no cluster uses',
   access: { resource: 'machine-class', verb: 'delete' },
-  params: z.strictObject({ tenant: PathName, name: PathName }),
+  params: ClassParams,
   status: 204,
 });
 

@@ -4,9 +4,9 @@ import { etagOf, HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
 import { PutSize, SetSizeRetired } from './commands/sizes.command';
-import { CountSizeUses, ListSizes } from './queries/sizes.query';
+import { CountSizeUses, GetSize, ListSizes } from './queries/sizes.query';
 import type { SizeRow } from './size.repository';
-import { listSizes, presentSize, putSize, restoreSize, retireSize } from './sizes.schemas';
+import { getSize, listSizes, presentSize, putSize, restoreSize, retireSize } from './sizes.schemas';
 
 type Size = ResponseOf<typeof putSize>;
 
@@ -21,6 +21,11 @@ export class SizesController {
   async list(): Promise<ResponseOf<typeof listSizes>> {
     const uses = await this.queries.execute(new CountSizeUses());
     return { items: (await this.queries.execute(new ListSizes())).map((size) => presentSize(size, uses)) };
+  }
+
+  @Route(getSize)
+  async get(@Checked() call: Call<typeof getSize>): Promise<Size> {
+    return this.present(await this.queries.execute(new GetSize(call.params.tier)));
   }
 
   @Route(putSize)

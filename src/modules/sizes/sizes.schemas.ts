@@ -77,6 +77,18 @@ export const listSizes = declareRoute({
   response: z.strictObject({ items: z.array(SizeView) }),
 });
 
+export const getSize = declareRoute({
+  id: 'getSize',
+  method: 'GET',
+  path: 'sizes/{tier}',
+  tag: 'Options',
+  summary: 'Operators only: reads one control-plane size, even if it is retired',
+  access: { resource: 'size', verb: 'list' },
+  params: z.strictObject({ tier: PathName }),
+  status: 200,
+  response: SizeView,
+});
+
 const write = {
   tag: 'Options',
   access: { resource: 'size', verb: 'write' },

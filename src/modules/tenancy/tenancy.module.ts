@@ -4,6 +4,7 @@ import { CreateTenantHandler } from './commands/create-tenant.handler';
 import { CreateTokenHandler } from './commands/create-token.handler';
 import { RevokeTokenHandler } from './commands/revoke-token.handler';
 import { RotateTokenHandler } from './commands/rotate-token.handler';
+import { GetTokenHandler } from './queries/get-token.handler';
 import { ListTokensHandler } from './queries/list-tokens.handler';
 import { GetTenantHandler, ListTenantsHandler } from './queries/tenants.handler';
 import { TenantsController } from './tenants.controller';
@@ -22,6 +23,7 @@ import { ChangeTenantHandler } from './commands/tenant-lifecycle.handler';
     ListTenantsHandler,
     GetTenantHandler,
     ListTokensHandler,
+    GetTokenHandler,
   ],
 })
 export class TenancyModule {}

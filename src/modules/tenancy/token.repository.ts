@@ -42,7 +42,7 @@ export abstract class TokenRepository {
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<TokenRow>>;
   abstract findById(tx: TenantTx, id: string): Promise<TokenRow | undefined>;
   /** A revoked token keeps its name. */
-  abstract exists(tx: TenantTx, name: string): Promise<boolean>;
+  abstract find(tx: TenantTx, name: string): Promise<TokenRow | undefined>;
   /** Whether a valid admin token or an admin role binding exists. */
   abstract hasAdmin(tx: TenantTx): Promise<boolean>;
   /** Stores a token. Throws TOKEN_NAME_TAKEN, or LOGIN_FAILED for a reused login code. */

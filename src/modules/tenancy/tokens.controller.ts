@@ -6,10 +6,12 @@ import { CreateToken } from './commands/create-token.command';
 import { RevokeToken } from './commands/revoke-token.command';
 import { RotateToken } from './commands/rotate-token.command';
 import { invocationOf } from './invocation-of';
+import { GetToken } from './queries/get-token.query';
 import { ListTokens } from './queries/list-tokens.query';
 import {
   createToken,
   deleteToken,
+  getToken,
   listTokens,
   presentCaller,
   presentToken,
@@ -38,6 +40,11 @@ export class TokensController {
       new ListTokens(call.tenant.id, this.pages.read(scope, call.query)),
     );
     return this.pages.write(scope, { ...page, items: page.items.map(presentToken) });
+  }
+
+  @Route(getToken)
+  async get(@Checked() call: Call<typeof getToken>): Promise<ResponseOf<typeof getToken>> {
+    return presentToken(await this.queries.execute(new GetToken(call.tenant.id, call.params.name)));
   }
 
   @Route(createToken)

@@ -96,6 +96,21 @@ export const listTokens = declareRoute({
   response: pageOf(TokenView),
 });
 
+const TokenParams = z.strictObject({ tenant: PathName, name: PathName });
+
+export const getToken = declareRoute({
+  id: 'getToken',
+  method: 'GET',
+  path: 'tenants/{tenant}/tokens/{name}',
+  tag: 'Tenancy',
+  summary: 'Reads one token, without its secret',
+  description: 'Revoked and expired tokens are also returned.',
+  access: { resource: 'token', verb: 'list' },
+  params: TokenParams,
+  status: 200,
+  response: TokenView,
+});
+
 export const createToken = declareRoute({
   id: 'createToken',
   method: 'POST',
@@ -137,7 +152,7 @@ export const rotateToken = declareRoute({
   tag: 'Tenancy',
   summary: "Rotates a token's secret; the new secret is shown once",
   access: { resource: 'token', verb: 'rotate' },
-  params: z.strictObject({ tenant: PathName, name: PathName }),
+  params: TokenParams,
   body: z.strictObject({
     keepFormerSeconds: z
       .int()
@@ -158,6 +173,6 @@ export const deleteToken = declareRoute({
   tag: 'Tenancy',
   summary: 'Revokes a token immediately and closes its watches',
   access: { resource: 'token', verb: 'delete' },
-  params: z.strictObject({ tenant: PathName, name: PathName }),
+  params: TokenParams,
   status: 204,
 });

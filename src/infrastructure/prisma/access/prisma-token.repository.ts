@@ -27,8 +27,9 @@ export class PrismaTokenRepository extends TokenRepository {
     );
   }
 
-  async exists(tx: TenantTx, name: string): Promise<boolean> {
-    return (await clientOf(tx).apiToken.count({ where: { name } })) > 0;
+  async find(tx: TenantTx, name: string): Promise<TokenRow | undefined> {
+    const row = await clientOf(tx).apiToken.findFirst({ where: { name } });
+    return (row as unknown as TokenRow | null) ?? undefined;
   }
 
   async hasAdmin(tx: TenantTx): Promise<boolean> {

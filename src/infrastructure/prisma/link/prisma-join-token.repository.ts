@@ -25,16 +25,21 @@ export class PrismaJoinTokenRepository extends JoinTokenRepository {
     return tokens.count({ where: { revokedAt: null, expiresAt: { gt: token.createdAt } } });
   }
 
-  async revoke(tx: TenantTx, id: string): Promise<boolean> {
-    const { machineJoinToken: tokens } = clientOf(tx);
-    if (!isUuid(id) || (await tokens.count({ where: { id } })) === 0) {
+  async get(tx: TenantTx, id: string): Promise<JoinTokenRow> {
+    const row = isUuid(id) ? await clientOf(tx).machineJoinToken.findUnique({ where: { id } }) : null;
+    if (row === null) {
       throw new DomainError(
         'not-found',
         'JOIN_TOKEN_NOT_FOUND',
         `there is no join token ${isUuid(id) ? id : 'with that ID'}`,
       );
     }
-    const { count } = await tokens.updateMany({
+    return row as JoinTokenRow;
+  }
+
+  async revoke(tx: TenantTx, id: string): Promise<boolean> {
+    await this.get(tx, id);
+    const { count } = await clientOf(tx).machineJoinToken.updateMany({
       where: { id, revokedAt: null },
       data: { revokedAt: new Date() },
     });

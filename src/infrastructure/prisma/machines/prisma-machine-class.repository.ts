@@ -27,6 +27,14 @@ export class PrismaMachineClassRepository extends MachineClassRepository {
     return row === null ? undefined : (await this.named(tx, [row]))[0];
   }
 
+  async get(tx: TenantTx, name: string): Promise<MachineClassRow> {
+    const [found] = await this.named(tx, await clientOf(tx).machineClass.findMany({ where: { name } }));
+    if (found === undefined) {
+      throw new DomainError('not-found', 'MACHINE_CLASS_NOT_FOUND', `there is no machine class ${name}`);
+    }
+    return found;
+  }
+
   async create(tx: TenantTx, name: string, source: ClassSource): Promise<MachineClassRow> {
     const fields =
       'selector' in source
@@ -43,10 +51,7 @@ export class PrismaMachineClassRepository extends MachineClassRepository {
 
   async remove(tx: TenantTx, name: string): Promise<string> {
     const client = clientOf(tx);
-    const found = await client.machineClass.findFirst({ where: { name }, select: { id: true } });
-    if (found === null) {
-      throw new DomainError('not-found', 'MACHINE_CLASS_NOT_FOUND', `there is no machine class ${name}`);
-    }
+    const found = await this.get(tx, name);
     const where = { sourceKind: 'class', source: { path: ['className'], equals: name } };
     if ((await client.machineSet.findFirst({ where, select: { id: true } })) !== null) {
       throw new DomainError('refused', 'MACHINE_CLASS_IN_USE', `machine class ${name} is used by a cluster`);

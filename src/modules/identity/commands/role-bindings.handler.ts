@@ -1,12 +1,12 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { admitTokenRole } from '../../../domain/access/admit-token';
 import { DomainError } from '../../../domain/shared/errors';
-import { isUuid } from '../../../platform/http/names';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { findNamed } from '../../clusters/existing-cluster';
 import { AuditLog } from '../../tenancy/audit-log';
 import { Outbox } from '../../tenancy/outbox';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { existingRoleBinding } from '../existing-role-binding';
 import { IdentityProviders } from '../identity-providers';
 import { RoleBindingRepository, type RoleBindingRow } from '../role-binding.repository';
 import { CreateRoleBinding, DeleteRoleBinding } from './role-bindings.command';
@@ -66,10 +66,7 @@ export class DeleteRoleBindingHandler implements ICommandHandler<DeleteRoleBindi
 
   async execute({ invocation, id }: DeleteRoleBinding): Promise<void> {
     await this.work.run(invocation.tenantId, async (tx) => {
-      const found = isUuid(id) ? await this.bindings.find(tx, id) : undefined;
-      if (found === undefined) {
-        throw new DomainError('not-found', 'ROLE_BINDING_NOT_FOUND', `there is no role binding ${id}`);
-      }
+      const found = await existingRoleBinding(this.bindings, tx, id);
       const ended = await this.bindings.remove(tx, id, new Date());
       for (const objectId of ended) {
         await this.outbox.append(tx, { kind: 'Token', objectId, change: 'updated' });

@@ -6,3 +6,12 @@ export class ListRoleBindings extends Query<readonly RoleBindingRow[]> {
     super();
   }
 }
+
+export class GetRoleBinding extends Query<RoleBindingRow> {
+  constructor(
+    readonly tenantId: string,
+    readonly id: string,
+  ) {
+    super();
+  }
+}

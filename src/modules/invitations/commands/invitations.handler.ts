@@ -45,7 +45,7 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     });
     const row = await this.work.run(invocation.tenantId, async (tx) => {
       admitInviter(maker, role, firstAdmin && (await this.tokens.hasAdmin(tx)));
-      if (method === 'token' && (await this.tokens.exists(tx, name))) {
+      if (method === 'token' && (await this.tokens.find(tx, name)) !== undefined) {
         throw new DomainError('already-exists', 'TOKEN_NAME_TAKEN', `a token named ${name} already exists`);
       }
       if ((await this.invitations.countOpen(tx, now)) >= MOST_OPEN) {

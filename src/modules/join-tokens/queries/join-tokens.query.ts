@@ -10,3 +10,12 @@ export class ListMachineJoinTokens extends Query<Page<JoinTokenRow>> {
     super();
   }
 }
+
+export class GetMachineJoinToken extends Query<JoinTokenRow> {
+  constructor(
+    readonly tenantId: string,
+    readonly id: string,
+  ) {
+    super();
+  }
+}

@@ -7,7 +7,7 @@ import {
   type MachineClassRow,
   type MachineRow,
 } from '../machine.repository';
-import { ListMachineClasses, ListMachines, ReadKernelLog } from './machines.query';
+import { GetMachineClass, ListMachineClasses, ListMachines, ReadKernelLog } from './machines.query';
 import { OfferedClassRepository } from '../../offered-classes/offered-class.repository';
 import { visibleOffers } from '../../offered-classes/visible-offers';
 
@@ -58,5 +58,17 @@ export class ReadKernelLogHandler implements IQueryHandler<ReadKernelLog> {
 
   execute({ tenantId, machineId }: ReadKernelLog): Promise<string> {
     return this.work.run(tenantId, (tx) => this.machines.kernelLog(tx, machineId));
+  }
+}
+
+@QueryHandler(GetMachineClass)
+export class GetMachineClassHandler implements IQueryHandler<GetMachineClass> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly classes: MachineClassRepository,
+  ) {}
+
+  execute({ tenantId, name }: GetMachineClass): Promise<MachineClassRow> {
+    return this.work.run(tenantId, (tx) => this.classes.get(tx, name));
   }
 }

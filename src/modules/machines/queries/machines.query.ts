@@ -29,3 +29,12 @@ export class ReadKernelLog extends Query<string> {
     super();
   }
 }
+
+export class GetMachineClass extends Query<MachineClassRow> {
+  constructor(
+    readonly tenantId: string,
+    readonly name: string,
+  ) {
+    super();
+  }
+}

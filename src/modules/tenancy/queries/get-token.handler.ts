@@ -1,0 +1,21 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { DomainError } from '../../../domain/shared/errors';
+import { TenantUnitOfWork } from '../tenant-unit-of-work';
+import { TokenRepository, type TokenRow } from '../token.repository';
+import { GetToken } from './get-token.query';
+
+@QueryHandler(GetToken)
+export class GetTokenHandler implements IQueryHandler<GetToken> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly tokens: TokenRepository,
+  ) {}
+
+  async execute({ tenantId, name }: GetToken): Promise<TokenRow> {
+    const token = await this.work.run(tenantId, (tx) => this.tokens.find(tx, name));
+    if (token === undefined) {
+      throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);
+    }
+    return token;
+  }
+}
