@@ -113,6 +113,8 @@ import { PrismaOfferedClassRepository } from '../infrastructure/prisma/machines/
 import { OfferedClassRepository } from '../modules/offered-classes/offered-class.repository';
 import { PrismaInvitationRepository } from '../infrastructure/prisma/access/prisma-invitation.repository';
 import { InvitationRepository } from '../modules/invitations/invitation.repository';
+import { PrismaStandbyRepository } from '../infrastructure/prisma/standbys/prisma-standby.repository';
+import { StandbyRepository } from '../modules/standbys/standby.repository';
 
 /** Adapters that run in the caller's tenant transaction. */
 const inTenant: Provider[] = [
@@ -164,6 +166,7 @@ const acrossTenants: Provider[] = [
   system(TokenLookupRepository, (prisma) => new PrismaTokenLookupRepository(prisma)),
   system(GatewayPortRepository, (prisma) => new PrismaGatewayPortRepository(prisma)),
   system(OfferedClassRepository, (prisma) => new PrismaOfferedClassRepository(prisma)),
+  system(StandbyRepository, (prisma) => new PrismaStandbyRepository(prisma)),
   system(SizeRepository, (prisma) => new PrismaSizeRepository(prisma)),
   provide(
     IssuerRepository,

@@ -23,6 +23,7 @@ import { OptionsModule } from '../modules/options/options.module';
 import { ProvidersModule } from '../modules/providers/providers.module';
 import { QuotaModule } from '../modules/quota/quota.module';
 import { SizesModule } from '../modules/sizes/sizes.module';
+import { StandbysModule } from '../modules/standbys/standbys.module';
 import { ReleasesModule } from '../modules/releases/releases.module';
 import { StuckModule } from '../modules/stuck/stuck.module';
 import { SupportModule } from '../modules/support/support.module';
@@ -84,6 +85,7 @@ import { InvitationsModule } from '../modules/invitations/invitations.module';
     OptionsModule,
     ReleasesModule,
     SizesModule,
+    StandbysModule,
     WatchModule,
   ],
   providers: [{ provide: APP_INTERCEPTOR, useClass: IdempotencyInterceptor }],

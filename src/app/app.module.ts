@@ -11,11 +11,12 @@ import { TalosProxyModule } from './talos-proxy.module';
 import { WorkerModule } from './worker.module';
 import { LinkModule } from './link.module';
 import { DiscoveryModule } from './discovery.module';
+import { StandbyWorkerModule } from './standby-worker.module';
 
 const ROLE_MODULES = {
   api: ApiModule,
   providers: ProvidersRoleModule,
-  worker: [WorkerModule, FleetUpgradeWorkerModule],
+  worker: [WorkerModule, FleetUpgradeWorkerModule, StandbyWorkerModule],
   'kube-gateway': KubeGatewayModule,
   'talos-proxy': TalosProxyModule,
   link: LinkModule,

@@ -214,6 +214,8 @@ export const ACCESS_MATRIX = [
   { resource: 'options', verb: 'get', reach: { ...readers, ...operatorsOwn } },
   { resource: 'size', verb: 'list', reach: operatorsOwn },
   { resource: 'size', verb: 'write', reach: { 'platform-admin': 'own' } },
+  { resource: 'standby-pool', verb: 'list', reach: operatorsOwn },
+  { resource: 'standby-pool', verb: 'write', reach: { 'platform-admin': 'own' } },
   { resource: 'release', verb: 'list', reach: { ...readers, ...operatorsOwn } },
   { resource: 'release', verb: 'withdraw', reach: { 'platform-admin': 'own' } },
   { resource: 'release', verb: 'restore', reach: { 'platform-admin': 'own' } },

@@ -21,7 +21,8 @@ export type LogPositions = ReadonlyMap<string, string>;
 /** The CRI format: time, stream, F for a full or P for a partial line, text. Talos runs in UTC. */
 const CRI_LINE = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?Z std(?:out|err) ([FP]) ([^\n]*)\n/gm;
 
-export function parseContainerLog(machine: string, log: string): LogLine[] {
+/** Leaves out the lines before `since`. */
+export function parseContainerLog(machine: string, log: string, since?: Date | null): LogLine[] {
   const lines: LogLine[] = [];
   let text = '';
   for (const [, seconds = '', fraction = '', tag, part = ''] of log.matchAll(CRI_LINE)) {
@@ -31,7 +32,8 @@ export function parseContainerLog(machine: string, log: string): LogLine[] {
       text = '';
     }
   }
-  return lines;
+  const first = since?.toISOString().slice(0, -1) ?? '';
+  return lines.filter(({ at }) => at >= first);
 }
 
 export interface MergedLogs {

@@ -19,6 +19,7 @@ export class JobIntervals {
   journal = 2_000;
   releases = 60_000;
   fleetUpgrades = 5_000;
+  standbys = 10_000;
   auditDelivery = 15_000;
   auditCleanup = 60_000;
   /** How often each worker checks that the schedulers still exist. */

@@ -16,6 +16,8 @@ export interface ControlPlane {
   readonly tenantId: string;
   readonly managed: boolean;
   readonly secretsRevision: number;
+  /** When the tenant claimed it from a standby pool. Earlier logs are not the tenant's. */
+  readonly claimedAt?: Date | null;
   /** The configured machines, sorted by hostname. */
   readonly machines: readonly ControlPlaneMachine[];
 }

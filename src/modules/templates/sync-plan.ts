@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { SpecChange } from '../../domain/cluster/diff-cluster-spec';
 import type { Violation } from '../../domain/shared/errors';
+import type { StandbyOffer } from '../../domain/standbys/offer-standby';
 import type { BackupRow } from '../backups/backup.repository';
 import type { ClusterRow } from '../clusters/cluster.repository';
 
@@ -13,6 +14,8 @@ export interface SyncPlan {
   readonly embeddedDiscovery: boolean;
   /** The backup that a new cluster is restored from. */
   readonly source?: BackupRow;
+  /** In the preview of a creation: the standbys that the sync could claim. */
+  readonly standby?: StandbyOffer;
   /** The preview token, which limits a sync to exactly the previewed changes. */
   readonly token: string;
 }

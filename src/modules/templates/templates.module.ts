@@ -19,13 +19,16 @@ import { ScaleClusterController } from './scale-cluster.controller';
 import { ClassAdmission } from './class-admission';
 import { CreateClusterController } from './create-cluster.controller';
 import { DraftTemplateHandler } from './queries/draft-template.handler';
+import { StandbysModule } from '../standbys/standbys.module';
+import { CreationDefaults } from './creation-defaults';
 
 @Module({
-  imports: [ClustersModule],
+  imports: [ClustersModule, StandbysModule],
   controllers: [TemplatesController, ScaleClusterController, CreateClusterController],
   providers: [
     SyncPlanner,
     ClassAdmission,
+    CreationDefaults,
     DraftTemplateHandler,
     GatewayPortCheck,
     StoredTemplate,

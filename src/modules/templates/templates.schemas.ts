@@ -84,6 +84,13 @@ export const PreviewView = Check.extend({
   violations: z.array(ViolationView).describe('Why a sync would be rejected; further checks are skipped.'),
   groups: z.array(Group),
   consequences: Consequences.describe('What happens to machines, in this order.'),
+  standby: z
+    .strictObject({
+      claim: z.boolean().describe('A sync would claim a standby control plane now. None is reserved.'),
+      blockedBy: z.array(z.string()).describe('The fields of the template that prevent a claim.'),
+    })
+    .optional()
+    .describe('Only for a new managed cluster, in an installation with standby pools.'),
   token: z.string().nullable().describe('Pass as previewToken to sync; null if the sync would be rejected.'),
 }).meta({ id: 'SyncPreview' });
 
@@ -103,6 +110,9 @@ export function presentPreview(preview: SyncPreview): z.output<typeof PreviewVie
       reboot: [...reboot],
     })),
     consequences: consequences.map((consequence) => ({ ...consequence })),
+    ...(plan?.standby && {
+      standby: { claim: plan.standby.candidates.length > 0, blockedBy: [...plan.standby.blockedBy] },
+    }),
     token: plan?.token ?? null,
   };
 }

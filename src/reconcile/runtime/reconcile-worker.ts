@@ -1,4 +1,5 @@
 /** Reconciles keys from the queue, sharing the worker's slots fairly between tenants. */
+import { STANDBY_TENANT_ID } from '../../domain/standbys/standby';
 import { FairShare } from './fair-share';
 import type { LeaseRepository } from './lease.repository';
 import { reasonOf } from './reason-of';
@@ -14,7 +15,7 @@ interface Parts {
   readonly bursts?: BurstLimit;
 }
 
-/** A key's tenant never changes, so cached entries need no invalidation. */
+/** Only a standby changes its tenant, and that one is not cached, so entries need no invalidation. */
 const TENANT_CACHE_SIZE = 50_000;
 
 export class ReconcileWorker {
@@ -63,7 +64,7 @@ export class ReconcileWorker {
       return known;
     }
     const tenantId = await this.parts.leases.tenantOf(key);
-    if (tenantId !== undefined) {
+    if (tenantId !== undefined && tenantId !== STANDBY_TENANT_ID) {
       if (this.tenants.size >= TENANT_CACHE_SIZE) {
         this.tenants.clear();
       }

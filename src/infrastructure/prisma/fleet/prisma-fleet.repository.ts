@@ -49,7 +49,7 @@ const FLEET = Prisma.sql`
            'due', CASE WHEN k.due_at <= now() AND (k.owner IS NULL OR k.lease_expires_at < now()) THEN k.due_at END,
            'in-pass', CASE WHEN k.lease_expires_at >= now() THEN k.started_at END)) AS signals
   FROM clusters c
-  JOIN tenants t ON t.id = c.tenant_id
+  JOIN tenants t ON t.id = c.tenant_id AND t.kind <> 'standby'
   LEFT JOIN reconcile_keys k ON k.key = 'cluster:' || c.id
   LEFT JOIN (
     SELECT hint_key, min(created_at) AS since FROM outbox WHERE seq IS NULL AND hint_key IS NOT NULL GROUP BY 1
@@ -67,7 +67,8 @@ const KEYS: Readonly<Record<string, Prisma.Sql>> = {
   createdAt: Prisma.sql`"createdAt"`,
 };
 
-const LAST_DAY = Prisma.sql`finished_at > now() - interval '1 day' AND state IN ('Succeeded', 'Failed')`;
+const LAST_DAY = Prisma.sql`finished_at > now() - interval '1 day' AND state IN ('Succeeded', 'Failed')
+  AND tenant_id <> standby_tenant_id()`;
 const SECONDS = Prisma.sql`extract(epoch FROM o.finished_at - o.created_at)::float8`;
 
 type Keyed<T> = T & { readonly key: string };

@@ -18,7 +18,7 @@ export class PrismaStuckRepository extends StuckRepository {
     const rows = await this.prisma.$queryRaw<Listed[]>`
       SELECT c.id, t.name AS "tenantName", c.name AS "clusterName", c.managed, c.stuck,
              ARRAY(SELECT name FROM cluster_machines m WHERE m.tenant_id = c.tenant_id AND m.cluster_id = c.id AND NOT m.managed) AS "tenantMachines"
-      FROM clusters c JOIN tenants t ON t.id = c.tenant_id
+      FROM clusters c JOIN tenants t ON t.id = c.tenant_id AND t.kind <> 'standby'
       WHERE c.stuck <> '[]'::jsonb AND (${after?.[0] ?? null}::uuid IS NULL OR c.id > ${after?.[0] ?? null}::uuid)
       ORDER BY c.id LIMIT ${size + 1}`;
     return cutPage(rows, size, (row) => [row.id]);

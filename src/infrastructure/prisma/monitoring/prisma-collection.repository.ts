@@ -22,6 +22,7 @@ export class PrismaCollectionRepository extends CollectionRepository {
       INSERT INTO cluster_monitors AS m (cluster_id, tenant_id, since, claimed_slot)
       SELECT c.id, c.tenant_id, ${at}::timestamptz, ${at}::timestamptz FROM clusters c
       WHERE c.state = ANY (${MONITORED_STATES}) AND get_byte(uuid_send(c.id), 15) <= ${Math.floor(share * 256)}::int
+        AND c.tenant_id <> standby_tenant_id()
         AND NOT EXISTS (SELECT FROM cluster_monitors WHERE cluster_id = c.id AND claimed_slot >= ${at})
       ORDER BY c.id
       ON CONFLICT (cluster_id) DO UPDATE SET claimed_slot = excluded.claimed_slot

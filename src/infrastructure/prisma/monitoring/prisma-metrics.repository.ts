@@ -80,6 +80,6 @@ export class PrismaFleetMetricsRepository extends FleetMetricsRepository {
     return this.prisma.$queryRaw`
       SELECT ${COLUMNS}, t.name AS tenant, u.* FROM ${CLUSTERS} JOIN tenants t ON t.id = c.tenant_id,
         LATERAL (SELECT ${UPTIME} FROM cluster_samples WHERE cluster_id = c.id AND hourly AND at >= ${new Date(from)}) u
-      WHERE c.managed AND c.state = ANY (${MONITORED_STATES}) ORDER BY t.name, c.name`;
+      WHERE c.managed AND t.kind <> 'standby' AND c.state = ANY (${MONITORED_STATES}) ORDER BY t.name, c.name`;
   }
 }

@@ -41,6 +41,10 @@ const NEW_EPOCH: readonly string[] = [
   // The backup may be of a cluster that was on hold after an earlier restore.
   `UPDATE clusters SET conditions = jsonb_path_query_array(conditions, '$[*] ? (@.type != "${RECOVERED}")')`,
   `UPDATE clusters SET restore = restore || '{"mayHaveEnded": true}' WHERE restore IS NOT NULL`,
+  // A claim may be missing from the records, so no restored standby stays in its pool.
+  `UPDATE clusters SET standby_timeline = NULL WHERE standby_timeline IS NOT NULL`,
+  // The journal has no reconcile keys, so those of claimed clusters may still name the standby tenant.
+  `UPDATE reconcile_keys k SET tenant_id = c.tenant_id FROM clusters c WHERE k.key = 'cluster:' || c.id AND k.tenant_id <> c.tenant_id`,
   `DELETE FROM journal_outbox`,
   NEW_TIMELINE,
 ];

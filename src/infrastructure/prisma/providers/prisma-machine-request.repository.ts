@@ -61,10 +61,12 @@ export class PrismaMachineRequestRepository extends MachineRequestRepository {
   ): Promise<readonly PendingWork[]> {
     return clientOf(tx).$queryRaw<PendingWork[]>`
       SELECT id::text AS "requestId", action FROM (
-        SELECT id, ${ACTION} AS action, ${CLAIMABLE} AS claimable, ${FAIR_ORDER} AS turn FROM machine_requests
+        SELECT id, ${ACTION} AS action, ${CLAIMABLE} AS claimable, ${FAIR_ORDER} AS turn,
+               ordered_by IS NOT DISTINCT FROM standby_tenant_id() AND deprovision_requested_at IS NULL AS is_refill
+        FROM machine_requests
         WHERE provider_id = ${providerId}::uuid AND ${OPEN} AND (${CLAIMABLE} OR ${HELD})
           AND ${fitsAgent(supportsPower)}) line
-      WHERE claimable ORDER BY turn, id LIMIT ${limit}`;
+      WHERE claimable ORDER BY is_refill, turn, id LIMIT ${limit}`;
   }
 
   async claim(

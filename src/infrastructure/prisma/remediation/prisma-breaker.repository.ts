@@ -74,6 +74,7 @@ async function countMachines(tx: Tx): Promise<readonly MachineGroup[]> {
              m.config_applied_at, m.repair ->> 'at' AS repaired_at
       FROM machines m JOIN machine_requests r ON r.id = m.request_id LEFT JOIN clusters c ON c.id = m.cluster_id
       WHERE m.history ->> 'healthyAt' IS NOT NULL AND m.reset_sent_at IS NULL AND r.deprovision_requested_at IS NULL
+        AND r.ordered_by IS DISTINCT FROM standby_tenant_id()
     )
     SELECT p.id::text AS "providerId", failure_domain AS "failureDomain", t.name || '/' || p.name AS "providerName",
            t.kind = 'platform' AND p.id NOT IN (SELECT provider_id FROM machine_classes WHERE default_quota IS NOT NULL) AS "ofPlatform",

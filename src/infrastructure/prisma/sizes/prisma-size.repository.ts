@@ -28,7 +28,7 @@ export class PrismaSizeRepository extends SizeRepository {
   countUses(): Promise<readonly SizeUse[]> {
     return this.prisma.$queryRaw<SizeUse[]>`
       SELECT source - 'provider' AS chosen, count(*)::int AS clusters
-      FROM machine_sets WHERE source_kind = 'managed' GROUP BY 1`;
+      FROM machine_sets WHERE source_kind = 'managed' AND tenant_id <> standby_tenant_id() GROUP BY 1`;
   }
 
   async lock(tx: TenantTx, name: string): Promise<SizeRow | undefined> {

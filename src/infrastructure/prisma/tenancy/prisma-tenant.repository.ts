@@ -16,7 +16,9 @@ export class PrismaTenantRepository extends TenantRepository {
   }
 
   async find(name: string): Promise<TenantRow | undefined> {
-    return ((await this.prisma.tenant.findUnique({ where: { name } })) as TenantRow | null) ?? undefined;
+    // No request may name the standby tenant, or an operator could get credentials for a tenant's future cluster.
+    const where = { name, kind: { not: 'standby' } };
+    return ((await this.prisma.tenant.findUnique({ where })) as TenantRow | null) ?? undefined;
   }
 
   async list({ size, after }: PageRequest, deleted: boolean): Promise<Page<TenantRow>> {

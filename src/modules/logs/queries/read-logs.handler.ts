@@ -57,6 +57,7 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
           parseContainerLog(
             hostname,
             await this.logs.tail(plane, machine, component, cursor === '' ? tail : MAX_LOG_LINES),
+            plane.claimedAt,
           ),
         ];
       } catch {

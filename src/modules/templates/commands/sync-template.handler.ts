@@ -1,15 +1,14 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { isManaged, type ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import { isManaged } from '../../../domain/cluster/cluster-spec';
 import { protectionAfterSync } from '../../../domain/cluster/deletion-protection';
-import { managedDefaults, type ManagedDefaults } from '../../../domain/cluster/installation-profile';
 import { listMachineSets } from '../../../domain/cluster/list-machine-sets';
 import { listTenantPatches } from '../../../domain/cluster/list-tenant-patches';
 import { Config } from '../../../platform/config/config';
 import type { BackupRow } from '../../backups/backup.repository';
 import type { OperationKind, OperationRow } from '../../operations/operation.repository';
 import { AuditLog } from '../../tenancy/audit-log';
-import { PLATFORM_TENANT } from '../../tenancy/commands/bootstrap-installation.handler';
-import { TenantRepository } from '../../tenancy/tenant.repository';
+import { StandbyClaims } from '../../standbys/standby-claims';
+import { CreationDefaults } from '../creation-defaults';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';
 import { ClusterRevisionRepository } from '../cluster-revision.repository';
@@ -33,7 +32,8 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     private readonly revisions: ClusterRevisionRepository,
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
-    private readonly tenants: TenantRepository,
+    private readonly defaults: CreationDefaults,
+    private readonly standbys: StandbyClaims,
   ) {}
 
   async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
@@ -80,12 +80,13 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     }
     const cluster =
       existing === undefined
-        ? await this.clusters.create(tx, {
+        ? ((await this.standbys.claim(tx, write)) ??
+          (await this.clusters.create(tx, {
             ...write,
             endpointHost: newEndpointHost(this.config.values.CLUSTER_DOMAIN),
-            ...(await this.defaultsFor(spec)),
+            ...(await this.defaults.read(isManaged(spec))),
             ...(plan.source && { restore: beginFrom(plan.source, invocation) }),
-          })
+          })))
         : await this.clusters.update(tx, existing.id, {
             ...write,
             unprotectedUpgrade: isUnprotected(plan, existing, terms),
@@ -106,15 +107,6 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       },
     });
     return operation;
-  }
-
-  private async defaultsFor(spec: ClusterSpec): Promise<ManagedDefaults> {
-    if (!isManaged(spec)) {
-      return { hiddenNodes: false, konnectivityDefault: false };
-    }
-    const { CONTROL_PLANE_NODES: controlPlaneNodes, LINK_URL } = this.config.values;
-    const profile = (await this.tenants.find(PLATFORM_TENANT))?.profile;
-    return managedDefaults({ profile, controlPlaneNodes, hasLink: LINK_URL !== undefined });
   }
 }
 

@@ -4,6 +4,7 @@ import { withActualProtection } from '../../../domain/cluster/deletion-protectio
 import { diffClusterSpec } from '../../../domain/cluster/diff-cluster-spec';
 import { warnOfLockout } from '../../../domain/network/authorized-networks';
 import { OperationRepository } from '../../operations/operation.repository';
+import { StandbyClaims } from '../../standbys/standby-claims';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { previewSync, type SyncPreview } from '../preview-sync';
@@ -38,6 +39,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     private readonly work: TenantUnitOfWork,
     private readonly planner: SyncPlanner,
     private readonly clusters: ClusterRepository,
+    private readonly standbys: StandbyClaims,
   ) {}
 
   async execute({ tenantId, source, terms, caller }: PreviewTemplate): Promise<SyncPreview> {
@@ -55,7 +57,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
         compiled.existing &&
         (await this.clusters.listMachines(tx, compiled.existing.id, { size: 10_000, after: undefined }));
       const outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).then(warned, refusal);
-      return previewSync(compiled, outcome, machines?.items ?? []);
+      return this.standbys.explain(previewSync(compiled, outcome, machines?.items ?? []));
     });
   }
 }

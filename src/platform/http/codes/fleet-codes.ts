@@ -7,6 +7,16 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Clusters keep running. Retry after an operator lifts the freeze: quorate platform status.',
   },
+  STANDBY_POOL_INVALID: {
+    status: 422,
+    title: 'A new cluster cannot have this size, provider and versions',
+    help: 'List the choices: quorate size list and quorate release list.',
+  },
+  STANDBY_POOL_NOT_FOUND: {
+    status: 404,
+    title: 'Standby pool not found',
+    help: 'List them: quorate platform standby list. Name a version only if the pool pins it.',
+  },
   FLEET_UPGRADE_NOT_FOUND: {
     status: 404,
     title: 'Fleet upgrade not found',

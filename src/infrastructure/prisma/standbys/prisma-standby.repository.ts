@@ -1,0 +1,103 @@
+import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import type { PoolTarget, ProviderLoad } from '../../../domain/standbys/plan-pools';
+import { STANDBY_TENANT_ID, type Standby } from '../../../domain/standbys/standby';
+import { StandbyRepository, type PoolKey, type PoolRow } from '../../../modules/standbys/standby.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { newId } from '../../../platform/ids';
+import { json } from '../clusters/json-columns';
+import type { SystemPrisma } from '../prisma-clients';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+import { OPEN } from '../providers/machine-request-statements';
+
+/** The pools' counts limit the standbys, so their tenant's quota must not. */
+const NO_LIMIT = 2 ** 31 - 1;
+
+export class PrismaStandbyRepository extends StandbyRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async listPools(): Promise<readonly PoolRow[]> {
+    return (await this.prisma.standbyPool.findMany({ orderBy: { id: 'asc' } })) as unknown as PoolRow[];
+  }
+
+  async putPool(tx: TenantTx, key: PoolKey, count: number, spec: ClusterSpec): Promise<void> {
+    const unique = { ...key, tenantId: tx.tenantId };
+    const values = { count, spec: json(spec), problem: null };
+    await clientOf(tx).standbyPool.upsert({
+      where: { key: unique },
+      create: { id: newId(), ...unique, ...values },
+      update: values,
+    });
+  }
+
+  async removePool(tx: TenantTx, key: PoolKey): Promise<boolean> {
+    return (await clientOf(tx).standbyPool.deleteMany({ where: key })).count > 0;
+  }
+
+  async updateTarget(id: string, { spec, problem }: Pick<PoolTarget, 'spec' | 'problem'>): Promise<void> {
+    await this.prisma.standbyPool.updateMany({ where: { id }, data: { spec: json(spec), problem } });
+  }
+
+  async countSync(id: string, outcome: 'hits' | 'misses'): Promise<void> {
+    await this.prisma.standbyPool.updateMany({ where: { id }, data: { [outcome]: { increment: 1 } } });
+  }
+
+  async ensureTenant(): Promise<void> {
+    // The underscore keeps the name from clashing with that of any other tenant.
+    const tenant = { id: STANDBY_TENANT_ID, name: '_standby', displayName: 'Standbys', kind: 'standby' };
+    await this.prisma.tenant.createMany({ data: tenant, skipDuplicates: true });
+    const quota = { tenantId: STANDBY_TENANT_ID, clusters: NO_LIMIT };
+    await this.prisma.tenantQuota.createMany({ data: quota, skipDuplicates: true });
+  }
+
+  listStandbys(): Promise<readonly Standby[]> {
+    return this.prisma.$queryRaw<Standby[]>`
+      SELECT id::text, name, spec, endpoint_host AS "endpointHost", state, conditions, created_at AS "createdAt",
+             hidden_nodes AS "hiddenNodes", konnectivity_default AS "konnectivityDefault",
+             embedded_discovery AS "embeddedDiscovery",
+             delete_requested_at IS NOT NULL AS "isDeleting", recovery IS NOT NULL AS "isHeld",
+             CASE standby_timeline = (SELECT timeline FROM journal_state)
+               WHEN true THEN 'current' WHEN false THEN 'earlier' END AS timeline,
+             EXISTS (SELECT FROM operations o WHERE o.tenant_id = c.tenant_id AND o.cluster_id = c.id
+                     AND o.state IN ('Pending', 'Running')) AS "hasOpenOperation"
+      FROM clusters c WHERE tenant_id = standby_tenant_id() ORDER BY id`;
+  }
+
+  listLoads(): Promise<readonly ProviderLoad[]> {
+    return this.prisma.$queryRaw<ProviderLoad[]>`
+      SELECT p.alias AS provider, bool_or(of_tenant OR phase = 'Failed') AS "isBusy",
+             bool_or(of_tenant AND failure IS NOT DISTINCT FROM 'CAPACITY_DEPLETED') AS "isFull"
+      FROM (
+        SELECT provider_id, phase, last_error ->> 'code' AS failure,
+               ordered_by IS DISTINCT FROM standby_tenant_id() AS of_tenant
+        FROM machine_requests
+        WHERE ${OPEN} AND deprovision_requested_at IS NULL
+          AND (phase = 'Pending' OR phase = 'Failed' AND next_attempt_at IS NOT NULL)
+      ) waiting JOIN providers p ON p.id = provider_id
+      WHERE p.alias IS NOT NULL GROUP BY 1`;
+  }
+
+  async admit(name: string): Promise<void> {
+    await this.prisma.$executeRaw`
+      UPDATE clusters SET standby_timeline = (SELECT timeline FROM journal_state)
+      WHERE tenant_id = standby_tenant_id() AND name = ${name}`;
+  }
+
+  async hold(id: string): Promise<void> {
+    await this.prisma.$executeRaw`
+      WITH held AS (
+        UPDATE clusters
+        SET standby_timeline = NULL, recovery = coalesce(recovery, jsonb_build_object('at', now(), 'backupAt', now()))
+        WHERE tenant_id = standby_tenant_id() AND id = ${id}::uuid RETURNING tenant_id, id
+      )
+      INSERT INTO outbox (tenant_id, kind, object_id, change, hint_key)
+      SELECT tenant_id, 'Cluster', id, 'updated', 'cluster:' || id FROM held`;
+  }
+
+  async claim(tx: TenantTx, candidates: readonly string[], name: string): Promise<string | undefined> {
+    const [row] = await clientOf(tx).$queryRaw<{ id: string | null }[]>`
+      SELECT claim_standby(${[...candidates]}::uuid[], ${name})::text AS id`;
+    return row?.id ?? undefined;
+  }
+}

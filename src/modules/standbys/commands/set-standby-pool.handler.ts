@@ -1,0 +1,46 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import { DomainError } from '../../../domain/shared/errors';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { StandbyTemplates } from '../standby-templates';
+import { StandbyRepository, type PoolKey } from '../standby.repository';
+import { SetStandbyPool } from './set-standby-pool.command';
+
+@CommandHandler(SetStandbyPool)
+export class SetStandbyPoolHandler implements ICommandHandler<SetStandbyPool> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly repository: StandbyRepository,
+    private readonly templates: StandbyTemplates,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, key, count }: SetStandbyPool): Promise<void> {
+    const spec = count === 0 ? undefined : await this.specOf(key);
+    await this.work.run(invocation.tenantId, async (tx) => {
+      if (spec !== undefined) {
+        await this.repository.putPool(tx, key, count, spec);
+      } else if (!(await this.repository.removePool(tx, key))) {
+        const message = 'no standby pool has this size, provider and versions';
+        throw new DomainError('not-found', 'STANDBY_POOL_NOT_FOUND', message);
+      }
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'standby-pool.set',
+        object: `standby-pool/${key.size}`,
+        outcome: 'allowed',
+        detail: { ...key, count },
+      });
+    });
+  }
+
+  private async specOf(key: PoolKey): Promise<ClusterSpec> {
+    await this.repository.ensureTenant();
+    const checked = await this.templates.check(key);
+    if ('problem' in checked) {
+      throw new DomainError('invalid', 'STANDBY_POOL_INVALID', checked.problem);
+    }
+    return checked.spec;
+  }
+}

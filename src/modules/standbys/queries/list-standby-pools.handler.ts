@@ -1,0 +1,17 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import type { Inventory } from '../../../domain/standbys/plan-pools';
+import { StandbyInventory } from '../standby-inventory';
+import { StandbyRepository, type PoolRow } from '../standby.repository';
+import { ListStandbyPools } from './list-standby-pools.query';
+
+@QueryHandler(ListStandbyPools)
+export class ListStandbyPoolsHandler implements IQueryHandler<ListStandbyPools> {
+  constructor(
+    private readonly repository: StandbyRepository,
+    private readonly inventory: StandbyInventory,
+  ) {}
+
+  async execute(): Promise<Inventory<PoolRow>> {
+    return this.inventory.take(await this.repository.listPools());
+  }
+}

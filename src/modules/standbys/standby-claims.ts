@@ -1,0 +1,56 @@
+import { Injectable, Logger } from '@nestjs/common';
+import { isManaged, type ClusterSpec } from '../../domain/cluster/cluster-spec';
+import { describeOffer, offerStandby, type StandbyOffer } from '../../domain/standbys/offer-standby';
+import { STANDBY_TENANT_ID } from '../../domain/standbys/standby';
+import { ClusterRepository, type ClusterRow, type SpecWrite } from '../clusters/cluster.repository';
+import type { SyncPreview } from '../templates/preview-sync';
+import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { StandbyInventory } from './standby-inventory';
+import { StandbyRepository } from './standby.repository';
+
+/** Gives a new cluster a standby control plane, if one fits its template. */
+@Injectable()
+export class StandbyClaims {
+  private readonly logger = new Logger(StandbyClaims.name);
+
+  constructor(
+    private readonly repository: StandbyRepository,
+    private readonly inventory: StandbyInventory,
+    private readonly clusters: ClusterRepository,
+  ) {}
+
+  /** Call it after all checks of the sync. Undefined if the cluster must be created in the ordinary way. */
+  async claim(tx: TenantTx, write: SpecWrite): Promise<ClusterRow | undefined> {
+    const offer = tx.tenantId === STANDBY_TENANT_ID ? undefined : await this.offer(write.spec);
+    if (offer?.poolId === undefined) {
+      return undefined;
+    }
+    const id = await this.repository.claim(tx, offer.candidates, write.spec.name);
+    // Not awaited: the count needs another connection, and a reconciler may hold that while it waits for this claim.
+    this.repository.countSync(offer.poolId, id === undefined ? 'misses' : 'hits').catch((error: unknown) => {
+      this.logger.warn(`cannot count a sync for its standby pool: ${String(error)}`);
+    });
+    return id === undefined
+      ? undefined
+      : this.clusters.update(tx, id, { ...write, unprotectedUpgrade: false, upgradeHold: null });
+  }
+
+  /** Adds to the preview of a creation whether the sync would claim a standby. */
+  async explain(preview: SyncPreview): Promise<SyncPreview> {
+    const {
+      plan,
+      consequences: [controlPlane, ...workers],
+    } = preview;
+    const standby = plan?.action === 'create' ? await this.offer(plan.spec) : undefined;
+    if (plan === undefined || standby === undefined || controlPlane === undefined) {
+      return preview;
+    }
+    const what = describeOffer(standby, controlPlane.what);
+    return { ...preview, plan: { ...plan, standby }, consequences: [{ ...controlPlane, what }, ...workers] };
+  }
+
+  private async offer(spec: ClusterSpec): Promise<StandbyOffer | undefined> {
+    const pools = isManaged(spec) ? await this.repository.listPools() : [];
+    return pools.length === 0 ? undefined : offerStandby(await this.inventory.take(pools), spec);
+  }
+}

@@ -1,0 +1,22 @@
+import { Module } from '@nestjs/common';
+import { CreationDefaults } from '../templates/creation-defaults';
+import { SetStandbyPoolHandler } from './commands/set-standby-pool.handler';
+import { PoolKeeper } from './pool-keeper';
+import { ListStandbyPoolsHandler } from './queries/list-standby-pools.handler';
+import { StandbyClaims } from './standby-claims';
+import { StandbyInventory } from './standby-inventory';
+import { StandbyTemplates } from './standby-templates';
+
+@Module({
+  providers: [
+    CreationDefaults,
+    StandbyInventory,
+    StandbyClaims,
+    StandbyTemplates,
+    PoolKeeper,
+    SetStandbyPoolHandler,
+    ListStandbyPoolsHandler,
+  ],
+  exports: [StandbyClaims, PoolKeeper],
+})
+export class StandbysModule {}
