@@ -12,14 +12,14 @@ module.exports = {
     {
       name: 'domain-is-pure',
       comment:
-        'Domain code is pure: it imports only domain code and semver, yaml, diff, zod or @bufbuild/cel. Do the I/O in an adapter and pass the result (and the time) in.',
+        'Domain code is pure: it imports only domain code and semver, luxon, yaml, diff, zod or @bufbuild/cel. Do the I/O in an adapter and pass the result (and the time) in.',
       severity: 'error',
       from: { path: '^src/domain/', pathNot: TEST },
       to: {
         pathNot: [
           '^src/domain/',
-          '^node_modules/(semver|yaml|diff|zod|@bufbuild/cel)/',
-          '^node_modules/@types/(semver)/',
+          '^node_modules/(semver|luxon|yaml|diff|zod|@bufbuild/cel)/',
+          '^node_modules/@types/(semver|luxon)/',
         ],
       },
     },

@@ -75,10 +75,13 @@ const features = {
 const described = {
   ...metadata,
   name: { type: 'string', pattern: '^[A-Za-z0-9_-]{1,63}$' },
-  talos: object({ version: typed('string', 'Such as v1.13.9.') }, ['version']),
+  talos: object(
+    { version: typed('string', 'Such as v1.13.9, or v1.13 to get patch releases automatically.') },
+    ['version'],
+  ),
   kubernetes: object(
     {
-      version: typed('string', 'Such as v1.36.2.'),
+      version: typed('string', 'Such as v1.36.2, or v1.36 to get patch releases automatically.'),
       manifests: list(
         object({ name: text, mode: { enum: ['full', 'one-time'] }, file, inline: content }, ['mode']),
       ),
@@ -90,6 +93,20 @@ const described = {
     ['version'],
   ),
   features: fromTable(fields.FEATURE_FIELDS, features),
+  maintenanceWindow: fromTable(
+    fields.WINDOW_FIELDS,
+    {
+      days: list(
+        { ...text, examples: ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] },
+        'Every day by default.',
+      ),
+      start: typed(['string', 'integer'], 'The local time, such as "02:00".'),
+      timeZone: typed('string', 'An IANA time zone, such as Europe/Berlin.'),
+      duration: typed('string', '1h to 24h; 4h by default.'),
+      excludedDates: list(text, 'Local dates without maintenance, such as 2027-12-24.'),
+    },
+    ['start', 'timeZone'],
+  ),
   patches: list(ref('patch'), 'Talos config patches, applied in order.'),
   systemExtensions: list(text, 'Such as siderolabs/iscsi-tools.'),
   kernelArgs: list(text),

@@ -17,6 +17,7 @@ import { PrismaEventRepository } from '../infrastructure/prisma/events/prisma-ev
 import { PrismaTimelineRepository } from '../infrastructure/prisma/events/prisma-timeline.repository';
 import { PrismaFleetRepository } from '../infrastructure/prisma/fleet/prisma-fleet.repository';
 import { PrismaFleetUpgradeRunRepository } from '../infrastructure/prisma/upgrades/prisma-fleet-upgrade-run.repository';
+import { PrismaMaintenanceRepository } from '../infrastructure/prisma/upgrades/prisma-maintenance.repository';
 import { PrismaFleetUpgradeRepository } from '../infrastructure/prisma/upgrades/prisma-fleet-upgrade.repository';
 import { PrismaBreakerRepository } from '../infrastructure/prisma/remediation/prisma-breaker.repository';
 import { PrismaFreezeRepository } from '../infrastructure/prisma/fleet/prisma-freeze.repository';
@@ -83,6 +84,7 @@ import { MachineClassRepository, MachineRepository } from '../modules/machines/m
 import { OperationRepository } from '../modules/operations/operation.repository';
 import { TenantProviderRepository } from '../modules/providers/tenant-provider.repository';
 import { QuotaRepository } from '../modules/quota/quota.repository';
+import { MaintenanceRepository } from '../modules/maintenance/maintenance.repository';
 import { ReleaseCatalogRepository } from '../modules/releases/release-catalog.repository';
 import { ReleaseRepository } from '../modules/releases/release.repository';
 import { VersionPolicyRepository } from '../modules/releases/version-policy.repository';
@@ -153,6 +155,7 @@ const acrossTenants: Provider[] = [
   system(BreakerRepository, (prisma) => new PrismaBreakerRepository(prisma)),
   system(FreezeRepository, (prisma) => new PrismaFreezeRepository(prisma)),
   system(FleetRepository, (prisma) => new PrismaFleetRepository(prisma)),
+  system(MaintenanceRepository, (prisma) => new PrismaMaintenanceRepository(prisma)),
   system(FleetUpgradeRunRepository, (prisma) => new PrismaFleetUpgradeRunRepository(prisma)),
   {
     provide: ClusterInspector,

@@ -10,6 +10,7 @@ import { ChecksModule } from '../modules/checks/checks.module';
 import { ClustersModule } from '../modules/clusters/clusters.module';
 import { EventsModule } from '../modules/events/events.module';
 import { FleetModule } from '../modules/fleet/fleet.module';
+import { MaintenanceModule } from '../modules/maintenance/maintenance.module';
 import { FleetUpgradesModule } from '../modules/fleet-upgrades/fleet-upgrades.module';
 import { RemediationModule } from '../modules/remediation/remediation.module';
 import { FreezeModule } from '../modules/freeze/freeze.module';
@@ -75,6 +76,7 @@ import { InvitationsModule } from '../modules/invitations/invitations.module';
     StuckModule,
     FleetModule,
     FleetUpgradesModule,
+    MaintenanceModule,
     FreezeModule,
     RemediationModule,
     InstallationModule,

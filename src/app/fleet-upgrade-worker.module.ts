@@ -1,14 +1,44 @@
 /** Fleet upgrades use the same commands as tenants do, so a worker loads those handlers. It serves none of their routes. */
 import { Module } from '@nestjs/common';
 import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
+import { HttpKubernetesFeed } from '../infrastructure/image-factory/http-kubernetes-feed';
+import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { KUBERNETES_FEED, PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
 import { FleetUpgradeRunner } from '../modules/fleet-upgrades/run-fleet-upgrades';
+import { MaintenanceModule } from '../modules/maintenance/maintenance.module';
+import { PatchUpgrades } from '../modules/maintenance/patch-upgrades';
+import { RefreshReleases } from '../modules/releases/refresh-releases';
 import { UpgradesModule } from '../modules/upgrades/upgrades.module';
+import { Config } from '../platform/config/config';
 import { ApiPortsModule } from './api-ports.module';
 import { JobsModule } from './jobs.module';
 
-@Module({ imports: [JobsModule, ApiPortsModule, UpgradesModule], providers: [FleetUpgradeRunner] })
+@Module({
+  imports: [JobsModule, ApiPortsModule, UpgradesModule, MaintenanceModule],
+  providers: [FleetUpgradeRunner],
+})
 export class FleetUpgradeWorkerModule {
-  constructor(jobs: PeriodicJobs, runner: FleetUpgradeRunner) {
+  constructor(
+    jobs: PeriodicJobs,
+    runner: FleetUpgradeRunner,
+    patches: PatchUpgrades,
+    config: Config,
+    prisma: SystemPrisma,
+  ) {
     jobs.register('fleetUpgrades', (signal) => runner.poll(new Date(), signal));
+    jobs.register('patchUpgrades', () => patches.plan(new Date()));
+    jobs.register('supportWarnings', () => patches.warnOfSupport(new Date()));
+    const url = config.values.KUBERNETES_RELEASES_URL;
+    if (url !== undefined) {
+      const refresh = new RefreshReleases({
+        url: KUBERNETES_FEED + url,
+        factory: new HttpKubernetesFeed({ url }),
+        select: (versions) => versions,
+        feed: new PrismaReleaseFeed(prisma),
+        now: () => new Date(),
+        jitter: Math.random,
+      });
+      jobs.register('kubernetesReleases', (signal) => refresh.runIfDue(signal));
+    }
   }
 }

@@ -32,6 +32,9 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
         EMBEDDED_DISCOVERY_URL: `http://${host}:${ports.discovery}/`,
         DISCOVERY_PORT: String(ports.discovery),
         IMAGE_FACTORY_URL: `http://${host}:${ports.simulator}/image-factory/`,
+        // The newest releases whose servers conda-forge has.
+        PREFERRED_KUBERNETES_RELEASES:
+          process.env.PREFERRED_KUBERNETES_RELEASES || '1.30.3,1.31.4,1.32.3,1.33.4,1.34.3',
         // Allow the demo tenant's simulated machines.
         TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
         // A restore drill needs a snapshot of a real etcd.

@@ -226,11 +226,13 @@ describe('upgrade targets of an existing cluster', () => {
     expect(of('1.13.1')).toMatchObject({ allowed: false, code: 'TALOS_WITHDRAWN', remedy: 'Use v1.13.2.' });
     expect(of('1.13.9')).toEqual({ version: '1.13.9', allowed: true, warnings: [] });
     expect(body.kubernetes.targets.map((target: { version: string }) => target.version)).toEqual([
-      '1.37.0',
+      '1.37.4',
+      '1.36.8',
       '1.36.3',
       '1.36.2',
       '1.36.1',
       '1.36.0',
+      '1.35.12',
       '1.35.4',
       '1.35.2',
     ]);

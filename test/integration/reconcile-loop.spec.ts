@@ -397,7 +397,7 @@ describe('reconcile loop', () => {
     );
     const { state, explain } = plan();
     await store.writeStatus(lease, {
-      ...{ state, explain, conditions: [], stuck: [], observedGeneration: 1, events: [] },
+      ...{ state, explain, conditions: [], stuck: [], observedGeneration: 1, settledChanges: 0, events: [] },
       machines: { put: [], remove: [] },
       operations: [{ ...operation, state: 'Running', message: 'the control plane is ready' }],
     });

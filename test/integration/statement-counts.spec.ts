@@ -65,6 +65,7 @@ describe('statements of a reconcile pass', () => {
     explain,
     stuck: [],
     observedGeneration: 1,
+    settledChanges: 0,
     operations: [],
   };
   const events = [{ type: 'Normal', reason: 'Ready', message: 'it is' }] as const;

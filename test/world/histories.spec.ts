@@ -16,6 +16,7 @@ const CAUGHT_BY = {
   silenceSkipsFinalBackup: 'backsUpBeforeDeletion',
   repairInterruptsBackup: 'waitsForRunningBackup',
   voterLeavesFirst: 'keepsVoterUntilReplaced',
+  windowIgnored: 'keepsToWindow',
   anyEtcdIsRestored: 'reportsRestoresTruly',
   restoreAlwaysAdvised: 'advisesNoRestoreWhileServing',
 };

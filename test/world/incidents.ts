@@ -8,6 +8,7 @@ import { patched, sized, withWorkers } from './universe/orders';
 import type { LivingCluster, IncidentTarget } from './incident-target';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
+import { platformMaintenance } from './platform-maintenance';
 import { restoreOldThenLose } from './restore-history';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
@@ -105,6 +106,7 @@ export const INCIDENTS = {
     ),
   ),
   defragment: toCluster(({ orders }, { tenant, name }) => orders.defragment(tenant, name)),
+  platformMaintenance: toCluster(platformMaintenance),
   badConfig: toCluster(({ orders }, { tenant, name }) =>
     orders.change(tenant, name, (spec) => ({
       ...spec,
@@ -227,5 +229,6 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'badConfig',
       'repair',
       'defragment',
+      'platformMaintenance',
     ].includes(kind),
 );

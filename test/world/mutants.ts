@@ -33,6 +33,7 @@ import type { MachineFacts } from '../../src/domain/machine/machine-facts';
 import * as outages from '../../src/domain/machine/machine-outages';
 import * as awaitBackup from '../../src/domain/planner/disruption/await-backup';
 import * as availability from '../../src/domain/planner/observe/is-available';
+import * as window from '../../src/domain/planner/observe/observe-window';
 import * as repair from '../../src/domain/planner/remediation/plan-repair';
 import * as undoBackup from '../../src/domain/planner/backups/await-undo-backup';
 import * as backupStatus from '../../src/infrastructure/prisma/backups/backup-status';
@@ -228,6 +229,7 @@ export const MUTANTS = {
   restoreWithoutWipe: [{ module: restore, by: { unwipedMachines: () => [] } }],
   restoreWithoutBackup: [{ module: undoBackup, by: { awaitUndoBackup: () => undefined } }],
   restoreKeepsHistory: [{ module: backupStatus, by: { abandonHistory: async () => undefined } }],
+  windowIgnored: [{ module: window, by: { awaitedWindow: () => undefined } }],
   secondBootstrap: [
     {
       module: bootstrap,

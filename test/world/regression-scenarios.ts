@@ -33,6 +33,16 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
     clusters: [{ size, workers: 0 }],
     incidents: [{ at: 960_000, kind, luck }],
   })),
+  // The window closes during a platform patch with and without a reboot, a Talos upgrade and a Kubernetes upgrade.
+  ...[0.1, 0.3, 0.6, 0.9].map((luck) => ({
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: 1 }],
+    incidents: [
+      { at: 600_000, kind: 'platformMaintenance' as const, luck: luck / 997 },
+      { at: 1_300_000, kind: 'destroyMachine' as const, luck: 0 },
+    ],
+  })),
   // An operator's repairs and defragmentations end, also when they overlap each other and a hung machine.
   ...(['xs', 'm'] as const).map((size) => ({
     seed: 1,

@@ -102,6 +102,7 @@ const MAX_MUTANT_RUNS = 60;
 
 /** The incident or seed that is known to expose a mutant. It only saves time: the other scenarios are tried after it. */
 const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number>> = {
+  windowIgnored: 'platformMaintenance',
   oneProbeIsSilence: 'providerDeniesMachine',
   slowApiIsDown: 'slowMachine',
   missingNodeIsFault: 'blockNode',

@@ -37,7 +37,7 @@ const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
 const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
 
-/** Adds an operator's requests to some scenarios. It is separate from `drawScenario`, whose seeds regression scenarios name. */
+/** Adds an operator's requests and the platform's maintenance to some scenarios. It is separate from `drawScenario`, whose seeds regression scenarios name. */
 export function withOperatorRequests(scenario: Scenario): Scenario {
   const random = new SeededRandom(scenario.seed + 1_000_003);
   const requests = Array.from({ length: random.chance(0.25) ? random.between(1, 6) : 0 }, () => ({
@@ -45,7 +45,15 @@ export function withOperatorRequests(scenario: Scenario): Scenario {
     kind: random.chance(0.75) ? ('repair' as const) : ('defragment' as const),
     luck: random.roll(),
   }));
-  return { ...scenario, incidents: [...scenario.incidents, ...requests].sort((a, b) => a.at - b.at) };
+  const maintenance = Array.from({ length: random.chance(0.3) ? 1 : 0 }, () => ({
+    at: random.between(4 * MINUTE, 12 * MINUTE),
+    kind: 'platformMaintenance' as const,
+    luck: random.roll(),
+  }));
+  return {
+    ...scenario,
+    incidents: [...scenario.incidents, ...requests, ...maintenance].sort((a, b) => a.at - b.at),
+  };
 }
 
 export function drawScenario(seed: number): Scenario {
@@ -119,7 +127,7 @@ export class Simulation {
   private constructor(private readonly scenario: Scenario) {
     this.world = new World(scenario.seed, watchAction, scenario.oldAgents);
     this.world.lagMs = scenario.lagMs;
-    this.orders = new Orders(this.world.database);
+    this.orders = new Orders(this.world.database, (name) => this.world.windows.delete(name));
   }
 
   static async run(scenario: Scenario): Promise<Simulation> {
@@ -139,7 +147,7 @@ export class Simulation {
     const { clock } = world;
     // Only a cluster with scheduled backups is ever rebuilt while its machine exists.
     const backupIntervalSeconds = scenario.incidents.some(
-      ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS,
+      ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS || kind === 'platformMaintenance',
     )
       ? 3600
       : 0;

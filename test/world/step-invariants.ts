@@ -5,6 +5,7 @@
 import type { ClusterPlan } from '../../src/domain/planner/model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
+import { keepsToWindow } from './platform-maintenance';
 import type { Machine } from './universe/machine';
 import type { Surroundings } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';
@@ -57,6 +58,8 @@ const hasServedFor = ({ clock }: Surroundings, { servingSince }: Machine, ms: nu
   clock.now - servingSince >= ms;
 
 const STEP_INVARIANTS = {
+  keepsToWindow,
+
   actsOnlyOnLastingFaults: (world, step, snapshot) => {
     const machine = victimOf(world, step, snapshot);
     return machine !== undefined && !machine.lacksNode && !hasLastingFault(world, machine)

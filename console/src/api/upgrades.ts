@@ -32,3 +32,12 @@ export const upgradePlanQuery = ({ tenant, cluster }: ClusterRef, request: Upgra
         api.POST(`${PATH}/upgrade:plan`, { params: { path: { tenant, cluster } }, body: request, signal }),
       ),
   });
+
+export const maintenanceQuery = ({ tenant, cluster }: ClusterRef) =>
+  queryOptions({
+    queryKey: [tenant, 'OfCluster', cluster, 'maintenance'],
+    queryFn: ({ signal }) =>
+      unwrap(api.GET(`${PATH}/maintenance`, { params: { path: { tenant, cluster } }, signal })),
+    // Neither the opening of the window nor a new plan changes the cluster.
+    refetchInterval: 30_000,
+  });

@@ -9,6 +9,12 @@ const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 const holdOf = ({ pause, conditions }: api.Cluster): string =>
   pause ? ',Paused' : conditions.some(({ reason }) => reason === 'Paused') ? ',UpgradePaused' : '';
 
+/** A version, and the minor version that the template follows. A server of an older release does not send that. */
+export function versionText(cluster: api.Cluster, part: 'talos' | 'kubernetes'): string {
+  const follows = (cluster as Partial<api.Cluster>).follows?.[part];
+  return `${cluster[`${part}Version`]}${follows ? ` (follows v${follows})` : ''}`;
+}
+
 export const clusterShape = (now: number): ListShape<api.Cluster> => ({
   noun: 'cluster',
   name: (c) => c.name,
@@ -17,8 +23,8 @@ export const clusterShape = (now: number): ListShape<api.Cluster> => ({
     { title: 'NAME', cell: (c) => c.name },
     { title: 'STATE', cell: (c) => `${c.state}${holdOf(c)}` },
     { title: 'CONTROL PLANE', cell: (c) => (c.managed ? `managed ${c.size ?? ''}` : 'own machines') },
-    { title: 'TALOS', cell: (c) => c.talosVersion },
-    { title: 'KUBERNETES', cell: (c) => c.kubernetesVersion },
+    { title: 'TALOS', cell: (c) => versionText(c, 'talos') },
+    { title: 'KUBERNETES', cell: (c) => versionText(c, 'kubernetes') },
     { title: 'AGE', cell: (c) => relativeAge(c.createdAt, now) },
     { title: 'LAST BACKUP', cell: (c) => relativeAge(backupStateOf(c)?.newestAt ?? null, now), wide: true },
     { title: 'ENDPOINT', cell: (c) => c.endpoint, wide: true },

@@ -28,6 +28,10 @@ export function declareFleetUpgradeCommands(fleet: Command, { terminal }: Progra
       option('--at-once <count>', 'number of clusters to upgrade concurrently', '5'),
       option('--stop-after <count>', 'number of failures that halts the upgrade', '1'),
       required('--reason <text>', 'reason, recorded in the audit log'),
+      option(
+        '--override-windows',
+        'for a security fix: ignore maintenance windows, and show tenants the reason',
+      ),
       option('--dry-run', 'only show which clusters would be upgraded, and when'),
     ],
     run: (_, flags: actions.StartFlags) => load().start(terminal, flags),

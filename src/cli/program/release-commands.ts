@@ -5,7 +5,7 @@ import { group, leaf, option, required, type ProgramContext } from './declare-le
 
 export function declareReleaseCommands(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/fleet/release-actions') as typeof actions;
-  const release = group(program, 'release', 'Manage Talos releases and version policies');
+  const release = group(program, 'release', 'Manage Talos and Kubernetes releases, and version policies');
   leaf(release, {
     usage: 'list',
     about: 'List known releases, newest first',
@@ -28,6 +28,27 @@ export function declareReleaseCommands(program: Command, { terminal }: ProgramCo
     about: 'Restore a withdrawn release',
     examples: ['quorate release restore 1.13.8 --tenant platform'],
     run: ([version = ''], flags: SessionFlags) => load().restore(terminal, version, flags),
+  });
+  leaf(release, {
+    usage: 'list-kubernetes',
+    about: 'List the Kubernetes release that each minor version resolves to',
+    examples: ['quorate release list-kubernetes'],
+    run: (_, flags: SessionFlags) => load().listKubernetes(terminal, flags),
+  });
+  leaf(release, {
+    usage: 'add-kubernetes <version>',
+    about: 'Add or restore a Kubernetes patch release; clusters that follow its minor version get it',
+    examples: ['quorate release add-kubernetes 1.36.9 --tenant platform'],
+    run: ([version = ''], flags: SessionFlags) => load().putKubernetes(terminal, version, flags),
+  });
+  leaf(release, {
+    usage: 'withdraw-kubernetes <version>',
+    about: 'Stop upgrading clusters to a Kubernetes patch release automatically',
+    examples: [
+      'quorate release withdraw-kubernetes 1.36.9 --reason "the kubelet leaks memory" --tenant platform',
+    ],
+    options: [required('--reason <text>', 'reason, visible to tenants')],
+    run: ([version = ''], flags: SessionFlags) => load().putKubernetes(terminal, version, flags),
   });
   leaf(release, {
     usage: 'policy [scope]',

@@ -1,6 +1,7 @@
 import type { Command, Option } from 'commander';
 import type * as actions from '../commands/upgrades/upgrade-actions';
-import { leaf, option, type ProgramContext } from './declare-leaf';
+import type * as maintenance from '../commands/upgrades/maintenance-actions';
+import { leaf, option, required, type ProgramContext } from './declare-leaf';
 import { WAIT } from './template-commands';
 
 const VERSIONS = (): Option[] => [
@@ -28,5 +29,39 @@ export function declareUpgradeCommands(cluster: Command, { terminal }: ProgramCo
     options: [...VERSIONS(), ...WAIT()],
     run: ([name = ''], flags: Parameters<typeof actions.startUpgrade>[2]) =>
       load().startUpgrade(terminal, name, flags),
+  });
+  const run =
+    (action?: Parameters<typeof maintenance.maintenance>[2]) =>
+    ([name = '']: readonly string[], flags: maintenance.MaintenanceFlags): Promise<void> =>
+      (require('../commands/upgrades/maintenance-actions') as typeof maintenance).maintenance(
+        terminal,
+        name,
+        action,
+        flags,
+      );
+  leaf(cluster, {
+    usage: 'maintenance <name>',
+    about: 'Show the maintenance window, and the upgrades that the platform plans',
+    examples: ['quorate cluster maintenance shop'],
+    run: run(),
+  });
+  leaf(cluster, {
+    usage: 'start-maintenance <name>',
+    about: 'Start the planned maintenance now, without waiting for the window',
+    examples: ['quorate cluster start-maintenance shop'],
+    run: run('start'),
+  });
+  leaf(cluster, {
+    usage: 'postpone-maintenance <name>',
+    about: 'Postpone the planned automatic upgrade by a week, once',
+    examples: ['quorate cluster postpone-maintenance shop'],
+    run: run('postpone'),
+  });
+  leaf(cluster, {
+    usage: 'override-window <name>',
+    about: 'Operators only: start the planned maintenance now, for a security fix',
+    examples: ['quorate cluster override-window shop --reason "CVE-2026-1234" --tenant acme'],
+    options: [required('--reason <text>', 'reason, audited and shown to the tenant')],
+    run: run('override'),
   });
 }

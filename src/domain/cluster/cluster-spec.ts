@@ -1,5 +1,6 @@
 /** The desired state of a cluster: its parsed template. Stored as `clusters.spec`. */
 import type { AuditPolicyName } from '../kubernetes-audit/audit-policies';
+import type { MaintenanceWindow } from '../maintenance/maintenance-window';
 import type { ChosenSize } from '../tiers/size-tiers';
 
 export interface PatchSpec {
@@ -89,6 +90,9 @@ export interface ClusterSpec {
   /** Both versions have no `v` prefix. */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
+  /** The versions of which the template names only the minor version. The platform keeps them patched. */
+  readonly follows?: readonly ('talosVersion' | 'kubernetesVersion')[];
+  readonly maintenanceWindow?: MaintenanceWindow;
   readonly features: ClusterFeatures;
   /** A managed cluster's template names 1h, so no size's default applies. Older releases would export it if it were a feature. */
   readonly explicitBackupInterval?: true;

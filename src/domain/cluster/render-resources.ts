@@ -43,7 +43,7 @@ function findSet({ controlPlane, workers }: ClusterSpec, name: string): MachineS
 
 function clusterResource(spec: ClusterSpec): RenderedResource {
   const { name, labels, annotations, talosVersion, kubernetesVersion, features } = spec;
-  const { systemExtensions, kernelArgs } = spec;
+  const { systemExtensions, kernelArgs, follows, maintenanceWindow } = spec;
   return {
     kind: 'Cluster',
     name,
@@ -51,6 +51,8 @@ function clusterResource(spec: ClusterSpec): RenderedResource {
       managed: isManaged(spec),
       talosVersion,
       kubernetesVersion,
+      follows,
+      maintenanceWindow,
       labels,
       annotations,
       features,

@@ -262,3 +262,81 @@ test.each([
 ])('the target %j applies to a cluster with 1.13.5 and 1.36.3: %s', (versions, expected) => {
   expect(isBehind(versions, { talosVersion: '1.13.5', kubernetesVersion: '1.36.3' })).toBe(expected);
 });
+
+describe('maintenance windows and automatic upgrades', () => {
+  const window = {
+    days: ['sat'],
+    start: '02:00',
+    timeZone: 'UTC',
+    durationSeconds: 3600,
+    excludedDates: [],
+  } as const;
+  const TOMORROW = ago(-24 * HOUR).toISOString();
+  const planOf = (
+    members: FleetMember[],
+    more: Partial<FleetUpgradeView> = {},
+  ): ReturnType<typeof planFleetUpgrade> =>
+    planFleetUpgrade(
+      {
+        talosVersion: '1.13.6',
+        stages: ['1'],
+        soakMs: 0,
+        atOnce: 1,
+        stopAfter: 1,
+        state: 'Running',
+        forgiven: 0,
+        members,
+        ...more,
+      },
+      NOW,
+    );
+  const automatic = { automatic: true };
+
+  test.each<[string, MemberCluster['timing'], Partial<FleetUpgradeView>, string]>([
+    ['a closed window lets the next cluster go first', { window }, {}, 'b'],
+    ['an override ignores a closed window', { window }, { overridesWindow: true }, 'a'],
+    ['a postponement holds an automatic upgrade', { postponedUntil: TOMORROW }, automatic, 'b'],
+    ["a postponement does not hold an operator's upgrade", { postponedUntil: TOMORROW }, {}, 'a'],
+    ['a cluster without a window gets its notice', { noticeUntil: TOMORROW }, automatic, 'b'],
+    [
+      'an open window needs no notice',
+      { noticeUntil: TOMORROW, window: { ...window, days: ['mon'], start: '12:00' } },
+      automatic,
+      'a',
+    ],
+  ])('%s', (_, timing = {}, more, first) => {
+    expect(
+      planOf([member('a', 'Waiting', { cluster: { ...old, timing } }), member('b', 'Waiting')], more).begin,
+    ).toEqual([first]);
+  });
+
+  const stalled = { ...asked, conditions: [condition('TalosUpToDate', 'Upgrading', ago(7 * HOUR))] };
+
+  test.each<[string, MemberCluster, Partial<FleetUpgradeView>, string[]]>([
+    ['whose window has closed makes room', lacking('OutsideWindow'), {}, ['b']],
+    ['with a locked machine makes room in an automatic upgrade', lacking('Locked'), automatic, ['b']],
+    ['that has stalled for hours makes room in an automatic upgrade', stalled, automatic, ['b']],
+    ["that has stalled holds an operator's upgrade", stalled, {}, []],
+    ['that is still upgrading holds an automatic upgrade', lacking('Upgrading'), automatic, []],
+  ])('a canary %s', (_, cluster, more, begin) => {
+    expect(planOf([member('a', 'Upgrading', { cluster }), member('b', 'Waiting')], more).begin).toEqual(
+      begin,
+    );
+  });
+
+  test('a cluster whose earlier upgrade halted is not given an automatic one', () => {
+    const cluster = { ...old, conditions: [condition('KubernetesUpToDate', 'ComponentTimedOut')] };
+    expect(planOf([member('a', 'Waiting', { cluster })], automatic)).toMatchObject({
+      state: 'Running',
+      begin: [],
+    });
+  });
+
+  test.each([
+    [2, 'Halted'],
+    [25, 'Running'],
+  ])('a cluster that degrades %d hours after an automatic upgrade leaves it %s', (hours, state) => {
+    const done = member('a', 'Done', { cluster: degraded(HOUR), endedAt: ago(hours * HOUR) });
+    expect(planOf([done, member('b', 'Waiting')], automatic).state).toBe(state);
+  });
+});

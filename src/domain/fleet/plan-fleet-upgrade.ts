@@ -2,6 +2,7 @@
  * Plans a staged upgrade of all tenants' managed clusters: a few first, the rest if those stay healthy (ADR 25). Progress is
  * derived from the clusters' state.
  */
+import { earliestStart, type PlannedUpgrade, type UpgradeTiming } from '../maintenance/upgrade-start';
 import { HALTS } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 import { counted } from '../shared/counted';
@@ -31,7 +32,7 @@ export interface AskedVersions {
   readonly kubernetesVersion?: string;
 }
 
-export interface FleetUpgradeTerms extends AskedVersions {
+export interface FleetUpgradeTerms extends PlannedUpgrade {
   /** Cumulative cluster limit of each stage, `3` or `10%`. The rest follow the last stage. */
   readonly stages: readonly string[];
   /** The wait between rollout stages. */
@@ -69,6 +70,9 @@ export interface MemberCluster extends Required<AskedVersions> {
   /** Why the tenant or the platform has put the cluster on hold. */
   readonly held?: string;
   readonly conditions: readonly Condition[];
+  readonly timing?: UpgradeTiming;
+  /** The cluster no longer follows the minor version, or another release is due. */
+  readonly isNotDue?: boolean;
 }
 
 export interface MemberChange {
@@ -89,6 +93,13 @@ export interface FleetUpgradePlan {
 
 /** An upgraded cluster that is degraded this long has failed. A reboot takes less. */
 export const DEGRADED_LIMIT_MS = 5 * 60_000;
+
+/** An automatic upgrade can stay open for weeks. Later trouble is not blamed on it. */
+const BLAMED_FOR_MS = 24 * 3_600_000;
+/** An automatic upgrade that takes this long, as behind a failing health check, makes room for other clusters. */
+const STALLED_MS = 6 * 3_600_000;
+
+export const NOT_DUE = 'the cluster no longer needs this release';
 
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const members = run.members.map((member): FleetMember => {
@@ -122,14 +133,17 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     return { ...stands, state: 'Succeeded', isOver };
   }
   const { number, limit, until } = stageOf(run, members, now);
+  const parked = upgrading.filter(
+    ({ cluster }) => cluster !== undefined && isParked(run, cluster, now),
+  ).length;
   const begun = members.length - of('Skipped').length - waiting.length;
-  const room = Math.max(0, Math.min(run.atOnce - upgrading.length, limit - begun));
+  const room = Math.max(0, Math.min(run.atOnce - upgrading.length, limit - begun) + parked);
   const pause = until === undefined ? '' : `; the next stage starts at ${formatTime(until)}`;
   return {
     ...stands,
     message: `stage ${number} of ${run.stages.length + 1}: ${progress}${pause}`,
     begin: waiting
-      .filter(({ cluster }) => whyNotNow(cluster) === undefined)
+      .filter(({ message }) => message === '')
       .slice(0, room)
       .map(({ clusterId }) => clusterId),
   };
@@ -179,7 +193,10 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
     case 'Skipped':
       return stays;
     case 'Done':
-      return !isGone && hasVersions(run, cluster) && isLongDegraded(cluster, now)
+      return !isGone &&
+        hasVersions(run, cluster) &&
+        isLongDegraded(cluster, now) &&
+        isBlamed(run, member, now)
         ? unhealthy(cluster)
         : stays;
     default:
@@ -196,15 +213,32 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
   if (state === 'Upgrading') {
     return { state: 'Skipped', message: 'the tenant has since requested other versions' };
   }
+  if (cluster.isNotDue === true) {
+    return { state: 'Skipped', message: NOT_DUE };
+  }
   return run.state === 'Aborted'
     ? { state: 'Skipped', message: 'the upgrade had not started' }
-    : { state, message: whyNotNow(cluster) ?? '' };
+    : { state, message: whyNotNow(run, cluster, now) ?? '' };
 }
+
+const isBlamed = ({ automatic }: FleetUpgradeView, { endedAt }: FleetMember, now: Date): boolean =>
+  automatic !== true || now.getTime() - (endedAt ?? now).getTime() < BLAMED_FOR_MS;
+
+const unfinished = ({ conditions }: MemberCluster): Condition[] =>
+  conditions.filter(({ type, status }) => UPGRADED.includes(type) && status !== 'True');
+
+/** Whether a begun upgrade waits for something that its tenant controls, and so must not keep other tenants waiting. */
+const isParked = ({ automatic }: FleetUpgradeView, cluster: MemberCluster, now: Date): boolean =>
+  unfinished(cluster).some(({ reason, lastTransitionTime }) => {
+    const isStalled = now.getTime() - Date.parse(lastTransitionTime) >= STALLED_MS;
+    const isHeld = cluster.held !== undefined || reason === 'Locked' || isStalled;
+    return reason === 'OutsideWindow' || (automatic === true && isHeld);
+  });
 
 /** Evaluates a cluster whose spec has the target versions. */
 function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
-  const { isObserved, held, conditions } = cluster;
-  const missing = conditions.filter(({ type, status }) => UPGRADED.includes(type) && status !== 'True');
+  const { isObserved, held } = cluster;
+  const missing = unfinished(cluster);
   const failure = missing.find(({ reason }) => HALTS.includes(reason));
   const aborted = missing.find(({ reason }) => reason === 'Aborted');
   if (!isObserved) {
@@ -242,12 +276,20 @@ const hasVersions = ({ talosVersion, kubernetesVersion }: AskedVersions, cluster
   (talosVersion ?? cluster.talosVersion) === cluster.talosVersion &&
   (kubernetesVersion ?? cluster.kubernetesVersion) === cluster.kubernetesVersion;
 
-const wordsFor = (state = 'gone'): string => `it is ${state}`;
+const wordsFor = (state: string): string => `it is ${state}`;
 const DEGRADED = wordsFor('Degraded'); // This text is compared with stored messages: do not reword it.
 
-/** Only Ready clusters without a hold are upgraded. */
-function whyNotNow(cluster: MemberCluster | undefined): string | undefined {
-  return cluster?.held ?? (cluster?.state === 'Ready' ? undefined : wordsFor(cluster?.state));
+/** Only Ready clusters without a hold are upgraded, in their maintenance window. */
+function whyNotNow(run: FleetUpgradeView, cluster: MemberCluster, now: Date): string | undefined {
+  if (cluster.held !== undefined || cluster.state !== 'Ready') {
+    return cluster.held ?? wordsFor(cluster.state);
+  }
+  const isBusy = !cluster.isObserved || unfinished(cluster).some(({ reason }) => reason !== 'Locked');
+  if (run.automatic === true && isBusy) {
+    return 'another change has not finished';
+  }
+  const start = earliestStart(run, cluster.timing ?? {}, now);
+  return start > now ? `not before ${formatTime(start)}` : undefined;
 }
 
 /** Whether a cluster is eligible: behind by at most one minor, with no version ahead of the target. */

@@ -4,6 +4,7 @@
  */
 import { planConfigReboots } from './config/plan-config-reboots';
 import { planConfigRollout } from './config/plan-config-rollout';
+import { afterPatchBackup } from './disruption/await-backup';
 import type { DisruptionRow } from './disruption/choose-disruption';
 import { afterHealthChecks } from './upgrades/gate-on-health-checks';
 import { unlessHeld } from './upgrades/hold-upgrades';
@@ -33,8 +34,14 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   // A voter that waits for its replacement must not block the planners that supply one.
   { name: 'Replacement', decide: holdForReplacement },
   { name: 'ConfigRollout', decide: planConfigRollout },
-  { name: 'TalosUpgrade', decide: afterHealthChecks('Talos', unlessHeld(planTalosUpgrade)) },
+  {
+    name: 'TalosUpgrade',
+    decide: afterHealthChecks('Talos', unlessHeld(afterPatchBackup(planTalosUpgrade))),
+  },
   { name: 'ConfigReboot', decide: afterHealthChecks('reboot', unlessHeld(planConfigReboots)) },
-  { name: 'KubernetesUpgrade', decide: afterHealthChecks('Kubernetes', unlessHeld(planKubernetesUpgrade)) },
+  {
+    name: 'KubernetesUpgrade',
+    decide: afterHealthChecks('Kubernetes', unlessHeld(afterPatchBackup(planKubernetesUpgrade))),
+  },
   { name: 'EtcdDefragmentation', decide: planDefragmentation },
 ];

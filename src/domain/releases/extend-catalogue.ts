@@ -3,6 +3,7 @@
  * factory stops listing them.
  */
 import { compareVersions, minorOf, readVersion } from '../version/parse-version';
+import type { KubernetesNews } from './kubernetes-releases';
 import { findRelease, latestOfMinor, type ReleaseCatalogue, type TalosRelease } from './release';
 
 export interface Withdrawal {
@@ -16,11 +17,12 @@ export interface Withdrawal {
 export interface CatalogueNews {
   readonly discovered: readonly string[];
   readonly withdrawals: readonly Withdrawal[];
+  readonly kubernetes?: KubernetesNews;
 }
 
 export function extendCatalogue(
   shipped: ReleaseCatalogue,
-  { discovered, withdrawals }: CatalogueNews,
+  { discovered, withdrawals, kubernetes }: CatalogueNews,
 ): ReleaseCatalogue {
   const found = selectNews(shipped, discovered).map((version) => describe(shipped, version));
   const withdrawnByOperator = ({ version }: TalosRelease): Withdrawal | undefined =>
@@ -31,7 +33,11 @@ export function extendCatalogue(
       ? release
       : { ...release, withdrawn: { reason: withdrawal.reason, use: withdrawal.use } };
   });
-  return { ...shipped, releases: releases.sort((a, b) => compareVersions(a.version, b.version)) };
+  return {
+    ...shipped,
+    ...(kubernetes && { kubernetes }),
+    releases: releases.sort((a, b) => compareVersions(a.version, b.version)),
+  };
 }
 
 /**

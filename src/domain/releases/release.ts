@@ -1,5 +1,6 @@
 /** Talos releases and minor versions, and catalog queries. */
 import { canonicalVersion, compareVersions, isPrerelease, minorOf } from '../version/parse-version';
+import type { KubernetesNews } from './kubernetes-releases';
 
 export interface TalosRelease {
   /** The three-part version, without `v`. */
@@ -34,6 +35,7 @@ export interface KubernetesRange {
 export interface ReleaseCatalogue {
   readonly releases: readonly TalosRelease[];
   readonly minors: readonly TalosMinor[];
+  readonly kubernetes?: KubernetesNews;
 }
 
 export function findRelease(catalogue: ReleaseCatalogue, version: string): TalosRelease | undefined {

@@ -1,6 +1,6 @@
 /**
- * The catalog of Talos releases shipped with Quorate. Kubernetes patch releases are not listed: any in a Talos minor's
- * range is accepted. Source: tags, changelogs and the compatibility package of siderolabs/talos.
+ * The catalog of Talos releases shipped with Quorate. Any Kubernetes patch release in a Talos minor's range
+ * is accepted. Source: tags, changelogs and the compatibility package of siderolabs/talos.
  */
 import type { ReleaseCatalogue, TalosMinor, TalosRelease } from './release';
 

@@ -118,6 +118,7 @@ type UpgradeReason =
   | 'Locked'
   | 'Paused'
   | 'Aborted'
+  | 'OutsideWindow'
   | 'RolledBack'
   | 'UpgradeTimedOut'
   | 'ComponentTimedOut'

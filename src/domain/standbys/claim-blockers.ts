@@ -6,6 +6,8 @@ import { diffClusterSpec } from '../cluster/diff-cluster-spec';
 const MAY_DIFFER: readonly string[] = [
   'name',
   'labels',
+  'follows',
+  'maintenanceWindow',
   'annotations',
   'controlPlane.labels',
   'controlPlane.annotations',

@@ -15,7 +15,9 @@ import type {
   RollingStrategy,
 } from '../cluster/cluster-spec';
 import { isManaged } from '../cluster/cluster-spec';
+import type { MaintenanceWindow } from '../maintenance/maintenance-window';
 import { assertNever } from '../shared/assert-never';
+import { namedVersion } from '../version/resolve-versions';
 import { defaultBackupSeconds } from './read-features';
 import { printInterval, printSeconds } from './read-seconds';
 import { ContentFiles } from './content-files';
@@ -69,16 +71,26 @@ function clusterDocument(spec: ClusterSpec, files: ContentFiles): Fields {
     name: spec.name,
     ...metadata(spec),
     kubernetes: withoutAbsent({
-      version: `v${spec.kubernetesVersion}`,
+      version: `v${namedVersion(spec, 'kubernetesVersion')}`,
       manifests: unlessEmpty(spec.manifests.map((manifest) => printManifest(manifest, files))),
       healthchecks: unlessEmpty((spec.healthChecks ?? []).map((check) => printHealthCheck(check, files))),
     }),
-    talos: { version: `v${spec.talosVersion}` },
+    talos: { version: `v${namedVersion(spec, 'talosVersion')}` },
     features: printFeatures(spec),
+    maintenanceWindow: spec.maintenanceWindow && printWindow(spec.maintenanceWindow),
     patches: printPatches(spec.patches, files),
     ...overrides(spec),
   };
 }
+
+const printWindow = ({ days, start, timeZone, durationSeconds, excludedDates }: MaintenanceWindow): Fields =>
+  withoutAbsent({
+    days,
+    start,
+    timeZone,
+    duration: printSeconds(durationSeconds),
+    excludedDates: unlessEmpty(excludedDates),
+  });
 
 function setDocument(set: MachineSetSpec, files: ContentFiles): Fields {
   const isControlPlane = set.role === 'control-plane';

@@ -1,9 +1,11 @@
 /** The Cluster document: name, versions, features, manifests and health checks. */
 import type { ClusterFeatures, HealthCheckSpec, ManifestSpec, PatchSpec } from '../cluster/cluster-spec';
+import type { MaintenanceWindow } from '../maintenance/maintenance-window';
 import { readVersion } from '../version/parse-version';
 import { openFields, type Fields, type Spot } from '../yaml/fields';
 import { readFeatures } from './read-features';
 import { readContent, type Content } from './read-content';
+import { readMaintenanceWindow } from './read-maintenance-window';
 import { readMetadata, type Metadata } from './read-metadata';
 import { readPatches } from './read-patches';
 import { readOverrides, type Overrides } from './read-overrides';
@@ -17,6 +19,7 @@ export interface ClusterDocument extends Metadata, Overrides {
   readonly kubernetesVersion: string;
   readonly features: ClusterFeatures;
   readonly explicitBackupInterval?: true;
+  readonly maintenanceWindow?: MaintenanceWindow;
   readonly patches: readonly PatchSpec[];
   readonly manifests: readonly ManifestSpec[];
   readonly healthChecks: readonly HealthCheckSpec[];
@@ -44,6 +47,7 @@ export function readCluster(spot: Spot, context: TemplateContext): ClusterDocume
     ...readMetadata(fields),
     ...readOverrides(fields),
     ...readFeatures(fields, talosVersion, context),
+    ...readMaintenanceWindow(fields),
     patches: readPatches(fields, 'any', context),
     manifests: kubernetes === undefined ? [] : readManifests(kubernetes, context),
     healthChecks: kubernetes === undefined ? [] : readHealthChecks(kubernetes, context),

@@ -14,7 +14,7 @@ const KUBERNETES_HINTS = { apiVersion: KUBERNETES_HINT, metadata: KUBERNETES_HIN
 const LOCK_HINT = 'Set locked in the Machine document of a worker.';
 
 export const CLUSTER_FIELDS: Known = {
-  keys: ['kind', 'name', ...METADATA, 'kubernetes', 'talos', 'features', ...CONTENT],
+  keys: ['kind', 'name', ...METADATA, 'kubernetes', 'talos', 'features', 'maintenanceWindow', ...CONTENT],
   hints: {
     ...KUBERNETES_HINTS,
     locked: LOCK_HINT,
@@ -84,5 +84,7 @@ export const FEATURE_FIELDS: Known = {
     ...['enableNodeAuditSkip', 'backupConfiguration', 'managedControlPlanes'],
   ],
 };
+
+export const WINDOW_FIELDS: Known = { keys: ['days', 'start', 'timeZone', 'duration', 'excludedDates'] };
 
 export const PATCH_FIELDS: Known = { keys: ['name', 'idOverride', ...METADATA, 'file', 'inline'] };

@@ -1,4 +1,5 @@
 /** Checks that a Talos version supports a Kubernetes version, by their minors. */
+import { IMPLAUSIBLE_PATCH, KUBERNETES_MINORS } from '../releases/kubernetes-releases';
 import type { KubernetesRange } from '../releases/release';
 import { kubernetesRange } from './kubernetes-range';
 import { listRemedies, runs } from './offer-talos';
@@ -9,9 +10,6 @@ import {
   type VersionFindings,
   type VersionPair,
 } from './version-verdict';
-
-/** No Kubernetes minor has had this many patch releases. Catches placeholders such as x.y.99. */
-const IMPLAUSIBLE_PATCH = 40;
 
 export interface KubernetesTarget extends VersionPair {
   /** The cluster's current Talos; absent for a new cluster. */
@@ -50,7 +48,7 @@ function readRelease(written: string, findings: VersionFindings): ReadVersion | 
     const reason = `Unknown Kubernetes release ${read.text}.`;
     const remedy = read.full
       ? 'Use a published patch release.'
-      : `Add the patch version, such as ${read.text}.0.`;
+      : `Use a minor version from v${KUBERNETES_MINORS[0]} to v${KUBERNETES_MINORS.at(-1)}, or a published patch release.`;
     findings.refuse(KUBERNETES_PATH, 'KUBERNETES_UNKNOWN', reason, remedy);
     return undefined;
   }

@@ -23,7 +23,7 @@ export function findTalosFault(target: TalosTarget, context: VersionContext): Ta
   }
   const version = read.text;
   if (!read.full) {
-    return { code: 'TALOS_UNKNOWN', reason: `${version} is not a full major.minor.patch version.` };
+    return { code: 'TALOS_UNKNOWN', reason: `The release catalog has no release of Talos ${version}.` };
   }
   const minimum = context.managed ? context.policy.managedMinimum : context.policy.generalMinimum;
   const isWayUp = isStepUp(target);

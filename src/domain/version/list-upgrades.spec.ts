@@ -28,11 +28,13 @@ test('lists newer patches and the next minor as allowed, and later minors with t
     '1.11.5 allowed',
   ]);
   expect(said(kubernetes)).toEqual([
-    '1.37.0 MINOR_SKIPPED 1.34.1',
-    '1.36.3 MINOR_SKIPPED 1.34.1',
-    '1.35.4 MINOR_SKIPPED 1.34.1',
+    '1.37.4 MINOR_SKIPPED 1.34.13',
+    '1.36.8 MINOR_SKIPPED 1.34.13',
+    '1.35.12 MINOR_SKIPPED 1.34.13',
+    '1.34.13 allowed',
     '1.34.1 allowed',
     '1.34.0 allowed',
+    '1.33.13 allowed',
     '1.33.6 allowed',
     '1.33.4 allowed',
     '1.33.3 allowed',
@@ -44,21 +46,21 @@ test.each([
   {
     at: ['1.12.11', '1.30.1'],
     talos: '1.14.0 MINOR_SKIPPED 1.13.9',
-    kubernetes: '1.37.0 MINOR_SKIPPED 1.31.4',
+    kubernetes: '1.37.4 MINOR_SKIPPED 1.31.14',
     code: 'KUBERNETES_UNSUPPORTED',
     remedy: 'Upgrade Kubernetes first (1.31 or newer), then Talos.',
   },
   {
     at: ['1.13.8', '1.36.2'],
     talos: '1.14.0 allowed',
-    kubernetes: '1.37.0 KUBERNETES_UNSUPPORTED',
+    kubernetes: '1.37.4 KUBERNETES_UNSUPPORTED',
     code: 'KUBERNETES_UNSUPPORTED',
     remedy: 'Choose a version from 1.31 to 1.36, or Talos v1.14.0.',
   },
   {
     at: ['1.13.0', '1.36.0'],
     talos: '1.14.0 allowed',
-    kubernetes: '1.37.0 KUBERNETES_UNSUPPORTED',
+    kubernetes: '1.37.4 KUBERNETES_UNSUPPORTED',
     code: 'TALOS_WITHDRAWN',
     remedy: 'Use v1.13.2.',
   },
@@ -74,16 +76,16 @@ test.each([
   },
 );
 
-test("a Kubernetes minor that is no Talos release's default is offered as its .0 release", () => {
+test("a Kubernetes minor that is no Talos release's default is offered as its latest release", () => {
   const { kubernetes } = listUpgrades(
     { talosVersion: '1.11.6', kubernetesVersion: '1.29.3' },
     context(false),
   );
-  expect(said(kubernetes).at(-1)).toBe('1.30.0 allowed');
+  expect(said(kubernetes)).toContain('1.30.14 allowed');
 });
 
 test('the newest versions have no targets, and pre-releases are listed only if allowed', () => {
-  const newest = { talosVersion: '1.14.0', kubernetesVersion: '1.37.0' };
+  const newest = { talosVersion: '1.14.0', kubernetesVersion: '1.37.4' };
   expect(listUpgrades(newest, context(true))).toEqual({ talos: [], kubernetes: [] });
   const before = { talosVersion: '1.13.9', kubernetesVersion: '1.36.3' };
   const named = (allowPrereleases: boolean): string[] =>

@@ -1,8 +1,9 @@
 /**
  * Lists a running cluster's upgrade targets and refusals, by calling `checkClusterVersionChange` for each component. The Kubernetes
- * targets are the defaults of Talos releases.
+ * targets are the defaults of Talos releases, and the latest patch of each minor version.
  */
 import type { VersionSpan } from '../kubernetes/components';
+import { latestKubernetes } from '../releases/kubernetes-releases';
 import { checkClusterVersionChange } from './check-version-change';
 import { nextStop } from './offer-talos';
 import { compareVersions, isPrerelease, minorOf, minorsUp } from './parse-version';
@@ -100,18 +101,18 @@ function knownTalos({ catalogue, policy }: VersionContext): string[] {
   );
 }
 
-/** A Kubernetes minor that no Talos release defaults to is listed by its first release. */
 function knownKubernetes(current: string, { catalogue, policy }: VersionContext): string[] {
   const defaults = catalogue.releases.flatMap(({ defaultKubernetes: version }) =>
     version !== undefined && (policy.allowPrereleases || !isPrerelease(version)) ? [version] : [],
   );
-  const known = new Set(defaults.map(minorOf));
   const newest = catalogue.minors
     .map(({ kubernetes }) => kubernetes.max)
     .sort(compareVersions)
     .at(-1);
-  const others = minorsAbove(current, newest ?? current).filter((minor) => !known.has(minor));
-  return inOrder([...new Set([...defaults, ...others.map((minor) => `${minor}.0`)])]);
+  const latest = [minorOf(current), ...minorsAbove(current, newest ?? current)].map(
+    (minor) => latestKubernetes(minor, catalogue.kubernetes) ?? `${minor}.0`,
+  );
+  return inOrder([...new Set([...defaults, ...latest])]);
 }
 
 function minorsAbove(version: string, newest: string): string[] {

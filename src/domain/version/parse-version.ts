@@ -63,6 +63,9 @@ export function isPrerelease(version: string): boolean {
   return mustRead(version).semver.prerelease.length > 0;
 }
 
+/** Whether the text names only a minor version, such as `1.13`. */
+export const isMinorVersion = (text: string): boolean => /^v?\d+\.\d+$/.test(text);
+
 /** The minor version: `1.13` for 1.13.4. */
 export function minorOf(version: string): string {
   const { major, minor } = mustRead(version).semver;

@@ -18,7 +18,10 @@ export class JobIntervals {
   platformBackups = 300_000;
   journal = 2_000;
   releases = 60_000;
+  kubernetesReleases = 60_000;
   fleetUpgrades = 5_000;
+  patchUpgrades = 20_000;
+  supportWarnings = 3_600_000;
   standbys = 10_000;
   auditDelivery = 15_000;
   auditCleanup = 60_000;

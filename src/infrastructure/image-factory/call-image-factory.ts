@@ -21,10 +21,14 @@ const MAX_BYTES = 1024 * 1024;
  * Returns the factory's JSON response.
  * @throws DomainError `unavailable` IMAGE_FACTORY_UNAVAILABLE if there is no valid response.
  */
-export async function callImageFactory(
+export const callImageFactory = async (options: ImageFactoryOptions, call: FactoryCall): Promise<unknown> =>
+  parseJson(await fetchText(options, call));
+
+/** Returns a response of limited size. Throws as `callImageFactory` does. */
+export async function fetchText(
   { url, timeoutMs = TIMEOUT_MS }: ImageFactoryOptions,
   { path, body, signal }: FactoryCall,
-): Promise<unknown> {
+): Promise<string> {
   const limit = AbortSignal.timeout(timeoutMs);
   try {
     const response = await fetch(new URL(path, url.endsWith('/') ? url : `${url}/`), {
@@ -38,7 +42,7 @@ export async function callImageFactory(
       await response.body?.cancel();
       throw unavailable(`it returned HTTP ${response.status}`);
     }
-    return parseJson(await readText(response));
+    return await readText(response);
   } catch (error) {
     throw error instanceof DomainError ? error : unavailable(reasonOf(error), error);
   }

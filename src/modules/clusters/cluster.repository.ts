@@ -3,8 +3,9 @@ import type { ClusterSpec, MachineSetSpec } from '../../domain/cluster/cluster-s
 import type { MachineSetDraft } from '../../domain/cluster/list-machine-sets';
 import type { VersionSpan } from '../../domain/kubernetes/components';
 import type { TenantPatchDraft } from '../../domain/cluster/list-tenant-patches';
+import type { MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
 import type { MachineMark, MarkKind } from '../../domain/machine/machine-marks';
-import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
+import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
 import type { RemediationOutcome } from '../../domain/planner/model/cluster-step';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Explain } from '../../domain/planner/model/plan';
@@ -17,7 +18,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 export interface ClusterOverview {
   readonly id: string;
   readonly name: string;
-  readonly spec: Pick<ClusterSpec, 'talosVersion' | 'kubernetesVersion' | 'labels'> &
+  readonly spec: Pick<ClusterSpec, 'talosVersion' | 'kubernetesVersion' | 'follows' | 'labels'> &
     BackupSpec & { readonly workers: readonly Pick<MachineSetSpec, 'name' | 'source'>[] };
   readonly managed: boolean;
   readonly hiddenNodes: boolean;
@@ -31,6 +32,7 @@ export interface ClusterOverview {
   readonly deletionProtection: boolean;
   readonly pause: StoredHold | null;
   readonly upgradeHold: StoredUpgradeHold | null;
+  readonly maintenance: MaintenanceRecord;
   /** The range of Kubernetes versions that the cluster's machines run; null before their first config. */
   readonly kubernetesSpan: VersionSpan | null;
   readonly bootstrappedAt: Date | null;
@@ -126,6 +128,7 @@ export type NewCluster = SpecWrite & {
 export type SpecUpdate = SpecWrite & {
   readonly unprotectedUpgrade: boolean;
   readonly upgradeHold: StoredUpgradeHold | null;
+  readonly maintenance?: MaintenanceRecord;
 };
 
 export const CLUSTER_ORDERS = ['name', '-name', 'createdAt', '-createdAt'] as const;
@@ -200,6 +203,9 @@ export abstract class ClusterRepository {
   abstract requestDefragmentation(tx: TenantTx, id: string, request: StoredHold): Promise<ClusterRow>;
   abstract setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow>;
   abstract setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow>;
+  abstract setMaintenance(tx: TenantTx, id: string, record: MaintenanceRecord): Promise<void>;
+  /** Lets the pending upgrades and config changes run to their end, whatever the maintenance window. */
+  abstract requestChanges(tx: TenantTx, id: string): Promise<void>;
   /** Lets a halted upgrade continue, by clearing its earlier failures and any abort. */
   abstract retryUpgrade(tx: TenantTx, clusterId: string, at: Date): Promise<void>;
   /** The names of the cluster's machine sets that currently have machines. */

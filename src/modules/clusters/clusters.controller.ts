@@ -78,6 +78,7 @@ export class ClustersController {
   async explain(@Checked() call: Call<typeof explainCluster>): Promise<ResponseOf<typeof explainCluster>> {
     return presentExplain(
       await this.queries.execute(new ExplainCluster(call.tenant.id, call.params.cluster)),
+      call,
     );
   }
 

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { effectiveBackupSeconds, wantedBackupSeconds } from '../../domain/backup/backup-interval';
 import { MARK_KINDS } from '../../domain/machine/machine-marks';
 import type { Condition } from '../../domain/shared/condition';
+import { namedVersion, type VersionPart, type Versions } from '../../domain/version/resolve-versions';
 import { Count, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -104,6 +105,11 @@ export const ClusterView = z
       .describe('Control plane machines are not Kubernetes nodes, so kubectl does not list them.'),
     talosVersion: z.string(),
     kubernetesVersion: z.string(),
+    follows: z
+      .strictObject({ talos: z.string().nullable(), kubernetes: z.string().nullable() })
+      .describe(
+        'The minor versions that the template follows, such as 1.34. Null if it names an exact version.',
+      ),
     labels: z.record(z.string(), z.string()),
     state: z
       .string()
@@ -136,6 +142,9 @@ function presentPool({
   return { name, machineClass: null, size: source.kind === 'machines' ? source.machineIds.length : null };
 }
 
+export const followed = (spec: Versions, part: VersionPart): string | null =>
+  spec.follows?.includes(part) === true ? namedVersion(spec, part) : null;
+
 export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterView {
   const { spec, conditions } = row;
   const source = spec.controlPlane.source.kind === 'managed' ? spec.controlPlane.source : undefined;
@@ -149,6 +158,7 @@ export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterVie
     hiddenNodes: row.hiddenNodes,
     talosVersion: spec.talosVersion,
     kubernetesVersion: spec.kubernetesVersion,
+    follows: { talos: followed(spec, 'talosVersion'), kubernetes: followed(spec, 'kubernetesVersion') },
     labels: { ...spec.labels },
     state: stateOf(row),
     conditions: conditions.map(presentCondition),

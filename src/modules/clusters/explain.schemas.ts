@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import { Count, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
+import { MaintenanceView, presentMaintenance } from '../maintenance/maintenance.schemas';
 import type { ReplacementRow } from './cluster.repository';
 import { ClusterParams, ConditionView, presentCondition, stateOf } from './clusters.schemas';
+import type { Viewer } from './evaluate-cluster-actions';
 import type { ExplainedCluster } from './queries/clusters.query';
 
 const Replacement = z
@@ -37,10 +39,14 @@ export const Explain = z
     ),
     replacements: z.array(Replacement).describe('Newest first; the last 20.'),
     conditions: z.array(ConditionView),
+    maintenance: MaintenanceView,
   })
   .meta({ id: 'Explain' });
 
-export function presentExplain({ row, replacements }: ExplainedCluster): z.output<typeof Explain> {
+export function presentExplain(
+  { row, replacements, maintenance }: ExplainedCluster,
+  viewer: Viewer,
+): z.output<typeof Explain> {
   const { summary = 'not reconciled yet', next = [], waiting = [], refused = [] } = row.explain;
   const conditions = row.conditions.map(presentCondition);
   return {
@@ -57,6 +63,7 @@ export function presentExplain({ row, replacements }: ExplainedCluster): z.outpu
     })),
     replacements: replacements.map(presentReplacement),
     conditions,
+    maintenance: presentMaintenance(maintenance, viewer),
   };
 }
 

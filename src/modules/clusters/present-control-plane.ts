@@ -47,7 +47,7 @@ export function presentControlPlane(state: ControlPlaneState, viewer: Viewer): C
     cluster: presentCluster(row, viewer),
     machines: machines.map((machine) => presentMachine(state, machine, viewer)),
     etcd: presentEtcd(snapshot),
-    explain: presentExplain(state),
+    explain: presentExplain(state, viewer),
     operations: operations.map(presentOperation),
     backups: backups.map(presentBackup),
     ...judged(

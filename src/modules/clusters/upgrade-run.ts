@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
-import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
+import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterOverview } from './cluster.repository';

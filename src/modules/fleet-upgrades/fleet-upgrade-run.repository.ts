@@ -15,16 +15,28 @@ export interface ClaimedFleetUpgrade extends FleetUpgradeView {
   readonly id: string;
   readonly by: string;
   readonly reason: string;
+  /** The clusters whose tenants have not been told of the upgrade. */
+  readonly unannounced: readonly string[];
 }
 
 export abstract class FleetUpgradeRunRepository {
   /** Lists running managed clusters, in an order independent of their tenant. */
   abstract candidates(tenants: readonly string[]): Promise<Candidate[]>;
-  /** Claims a fleet upgrade until `until`. Only one of several concurrent replicas succeeds. */
-  abstract claim(now: Date, until: Date): Promise<ClaimedFleetUpgrade | undefined>;
+  /** Claims an open fleet upgrade, other than those in `except`, until `until`. Only one of several replicas succeeds. */
+  abstract claim(
+    now: Date,
+    until: Date,
+    except?: readonly string[],
+  ): Promise<ClaimedFleetUpgrade | undefined>;
   abstract locate(
     clusterIds: readonly string[],
   ): Promise<Pick<Candidate, 'clusterId' | 'tenantId' | 'cluster'>[]>;
-  /** Stores the progress and releases the claim, without overwriting a concurrent pause. */
-  abstract record(run: ClaimedFleetUpgrade, plan: FleetUpgradePlan, now: Date): Promise<void>;
+  abstract markAnnounced(id: string, clusterIds: readonly string[]): Promise<void>;
+  /** Stores the progress, without overwriting a concurrent pause. The claim ends now, or at `restUntil`. */
+  abstract record(
+    run: ClaimedFleetUpgrade,
+    plan: FleetUpgradePlan,
+    now: Date,
+    restUntil?: Date,
+  ): Promise<void>;
 }

@@ -13,11 +13,13 @@ export interface FleetUpgradeRequest {
   readonly atOnce: number;
   readonly stopAfter: number;
   readonly reason: string;
+  readonly overridesWindow: boolean;
 }
 
 export interface FleetUpgradeRow extends FleetUpgradeRequest {
   readonly id: string;
   readonly by: string;
+  readonly automatic: boolean;
   readonly state: FleetUpgradeState;
   readonly message: string;
   readonly startedAt: Date;
@@ -49,7 +51,7 @@ export abstract class FleetUpgradeRepository {
     page: PageRequest,
     state: MemberState | undefined,
   ): Promise<Page<FleetUpgradeClusterRow>>;
-  /** Throws FLEET_UPGRADE_OPEN if another fleet upgrade is in progress. */
+  /** Throws FLEET_UPGRADE_OPEN if another fleet upgrade that an operator started is in progress. */
   abstract create(
     tx: TenantTx,
     input: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },

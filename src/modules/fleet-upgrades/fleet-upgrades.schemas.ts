@@ -45,6 +45,12 @@ const StartBody = z
     atOnce: z.int().min(1).max(1000).default(5).describe('Number of clusters to upgrade concurrently.'),
     stopAfter: z.int().min(1).max(1000).default(1).describe('Number of failures that halts the upgrade.'),
     reason: z.string().trim().min(1).max(300).describe('Recorded in the platform audit log.'),
+    overridesWindow: z
+      .boolean()
+      .default(false)
+      .describe(
+        'For a security fix: ignores maintenance windows, and shows the reason to the tenants who have one.',
+      ),
   })
   .refine((body) => body.talosVersion !== undefined || body.kubernetesVersion !== undefined, {
     path: ['talosVersion'],
@@ -69,6 +75,10 @@ export const FleetUpgradeModel = z
     stopAfter: Count,
     reason: z.string(),
     by: z.string(),
+    automatic: z
+      .boolean()
+      .describe('It patches the clusters that follow a minor version. Several can be open at once.'),
+    overridesWindow: z.boolean(),
     state: z
       .enum(FLEET_UPGRADE_STATES)
       .describe('Halted: too many clusters failed; no more start until the upgrade is resumed.'),
@@ -135,7 +145,7 @@ export const startFleetUpgrade = declareRoute({
   ...{ id: 'startFleetUpgrade', method: 'POST', path: 'fleet/upgrades', tag },
   summary: 'Upgrades the managed clusters of all tenants in stages',
   description:
-    "Includes clusters at most one minor version behind. Each is upgraded under its tenant's rules, when it is Ready and not paused. Use dryRun to preview the clusters and their order.",
+    "Includes clusters at most one minor version behind. Each is upgraded under its tenant's rules, when it is Ready, not paused and in its maintenance window. Use dryRun to preview the clusters and their order.",
   access: { resource: 'fleet-upgrade', verb: 'start' },
   query: DryRun,
   body: StartBody,

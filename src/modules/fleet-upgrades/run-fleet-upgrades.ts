@@ -1,14 +1,26 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
-import { planFleetUpgrade, type MemberChange } from '../../domain/fleet/plan-fleet-upgrade';
+import {
+  planFleetUpgrade,
+  type FleetUpgradePlan,
+  type MemberChange,
+} from '../../domain/fleet/plan-fleet-upgrade';
+import { describePlan, earliestStart } from '../../domain/maintenance/upgrade-start';
 import { DomainError } from '../../domain/shared/errors';
 import { StartUpgrade } from '../upgrades/commands/start-upgrade.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
+import { MaintenanceNotices } from '../maintenance/maintenance-notices';
+import { PatchUpgrades } from '../maintenance/patch-upgrades';
 import { NO_TERMS, whyRefused } from './choose-clusters';
 import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
 
 /** When a claim expires, another replica takes over from the one that crashed. */
 const CLAIM_MS = 60_000;
+
+/** An automatic upgrade is open for days, so it is looked at less often while nothing happens. */
+const REST_MS = 15_000;
+/** Few enough to finish well within the claim. */
+const ANNOUNCED_AT_ONCE = 200;
 
 const TRANSIENT: readonly string[] = ['stale', 'limited', 'unavailable'];
 const FAULT = 'could not start the upgrade; see the worker log';
@@ -25,18 +37,58 @@ export class FleetUpgradeRunner {
     private readonly commands: CommandBus,
     private readonly repository: FleetUpgradeRunRepository,
     private readonly freezes: FreezeRepository,
+    private readonly patches: PatchUpgrades,
+    private readonly notices: MaintenanceNotices,
   ) {}
 
   async poll(now: Date, signal?: AbortSignal): Promise<void> {
-    const run = await this.repository.claim(now, new Date(now.getTime() + CLAIM_MS));
-    if (run === undefined) {
-      return;
+    const done: string[] = [];
+    while (signal?.aborted !== true) {
+      const run = await this.repository.claim(now, new Date(now.getTime() + CLAIM_MS), done);
+      if (run === undefined) {
+        return;
+      }
+      done.push(run.id);
+      await this.advance(run.automatic === true ? await this.patches.markNotDue(run) : run, now, signal);
     }
+  }
+
+  private async advance(run: ClaimedFleetUpgrade, now: Date, signal?: AbortSignal): Promise<void> {
     const plan = planFleetUpgrade(run, now);
+    await this.announce(run, plan, now);
     const isFrozen = plan.begin.length > 0 && (await this.freezes.current()) !== undefined;
     const begun = isFrozen ? [] : await this.begin(run, plan.begin, signal);
     const others = plan.changes.filter((c) => !begun.some(({ clusterId }) => clusterId === c.clusterId));
-    await this.repository.record(run, { ...plan, changes: [...others, ...begun] }, now);
+    const changes = [...others, ...begun];
+    const isIdle = run.automatic === true && changes.length === 0;
+    await this.repository.record(
+      run,
+      { ...plan, changes },
+      now,
+      isIdle ? new Date(now.getTime() + REST_MS) : undefined,
+    );
+  }
+
+  /** Tells the tenants of waiting clusters what is planned. After a crash, one may be told twice. */
+  private async announce(
+    run: ClaimedFleetUpgrade,
+    { state, changes, begin }: FleetUpgradePlan,
+    now: Date,
+  ): Promise<void> {
+    const left = new Set(changes.filter((one) => one.state !== 'Waiting').map(({ clusterId }) => clusterId));
+    const waiting = new Map(
+      run.members.filter((m) => m.state === 'Waiting').map((m) => [m.clusterId, m.cluster]),
+    );
+    const ids = run.unannounced
+      .filter((id) => state === 'Running' && waiting.has(id) && !left.has(id))
+      .filter((id, index) => index < ANNOUNCED_AT_ONCE || begin.includes(id));
+    if (ids.length > 0) {
+      for (const { tenantId, clusterId } of await this.repository.locate(ids)) {
+        const start = earliestStart(run, waiting.get(clusterId)?.timing ?? {}, now);
+        await this.notices.post(tenantId, clusterId, 'UpgradePlanned', describePlan(run, start, now));
+      }
+      await this.repository.markAnnounced(run.id, ids);
+    }
   }
 
   private async begin(
@@ -52,12 +104,20 @@ export class FleetUpgradeRunner {
       // The tenant's audit log shows the operator.
       const invocation = { tenantId, actor: `platform:${run.by.replace(/^token:/, '')}`, requestId: run.id };
       try {
-        await this.commands.execute(new StartUpgrade(invocation, cluster, run, NO_TERMS));
+        const platform = { isPatch: run.automatic === true, isImmediate: run.overridesWindow === true };
+        if (platform.isImmediate) {
+          await this.notices.override(invocation, cluster, run.reason);
+        }
+        await this.commands.execute(new StartUpgrade(invocation, cluster, run, { ...NO_TERMS, platform }));
         changes.push({ clusterId, state: 'Upgrading', message: '' });
       } catch (error) {
         if (error instanceof DomainError) {
           const state = TRANSIENT.includes(error.kind) ? 'Waiting' : 'Skipped';
           changes.push({ clusterId, state, message: whyRefused(error) });
+          if (state === 'Skipped') {
+            const message = `the planned upgrade did not start: ${whyRefused(error)}`;
+            await this.notices.post(tenantId, clusterId, 'UpgradeSkipped', message);
+          }
         } else {
           // Skip this cluster: throwing would block all others on every run.
           this.logger.error(`cannot upgrade cluster ${cluster} (${clusterId}): ${String(error)}`);

@@ -1,4 +1,5 @@
 import type { CatalogueNews } from '../../domain/releases/extend-catalogue';
+import type { KubernetesRelease } from '../../domain/releases/kubernetes-releases';
 import type { WrittenPolicies } from '../../domain/version/version-policy';
 
 export interface PolicySubject {
@@ -9,6 +10,7 @@ export interface PolicySubject {
 /** The installation's releases and version policies. The platform owns the rows, and they apply to all tenants. */
 export abstract class ReleaseCatalogRepository {
   abstract news(): Promise<CatalogueNews>;
+  abstract kubernetesReleases(): Promise<KubernetesRelease[]>;
   /** When an Image Factory last answered. */
   abstract refreshedAt(): Promise<Date | undefined>;
   abstract policies(subject: PolicySubject): Promise<WrittenPolicies>;

@@ -1,4 +1,5 @@
 import type { Withdrawal } from '../../domain/releases/extend-catalogue';
+import type { KubernetesRelease } from '../../domain/releases/kubernetes-releases';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export interface WithdrawalWrite extends Withdrawal {
@@ -11,4 +12,5 @@ export interface WithdrawalWrite extends Withdrawal {
 export abstract class ReleaseRepository {
   abstract withdraw(tx: TenantTx, withdrawal: WithdrawalWrite): Promise<void>;
   abstract restore(tx: TenantTx, version: string): Promise<void>;
+  abstract putKubernetes(tx: TenantTx, release: KubernetesRelease): Promise<void>;
 }

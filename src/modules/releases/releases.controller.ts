@@ -2,8 +2,10 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
+import { PutKubernetesRelease } from './commands/put-kubernetes-release.command';
 import { RestoreRelease, WithdrawRelease } from './commands/withdraw-release.command';
-import { ListReleases, ListUpgrades } from './queries/releases.query';
+import { listKubernetesReleases, putKubernetesRelease } from './kubernetes-releases.schemas';
+import { ListKubernetesReleases, ListReleases, ListUpgrades } from './queries/releases.query';
 import { listReleases, restoreRelease, withdrawRelease } from './releases.schemas';
 import { listUpgrades, presentUpgrades } from './upgrades.schemas';
 
@@ -28,6 +30,22 @@ export class ReleasesController {
   @Route(restoreRelease)
   restore(@Checked() call: Call<typeof restoreRelease>): Promise<ResponseOf<typeof restoreRelease>> {
     return this.commands.execute(new RestoreRelease(invocationOf(call), call.params.version));
+  }
+
+  @Route(listKubernetesReleases)
+  async kubernetes(
+    @Checked() _call: Call<typeof listKubernetesReleases>,
+  ): Promise<ResponseOf<typeof listKubernetesReleases>> {
+    return { items: await this.queries.execute(new ListKubernetesReleases()) };
+  }
+
+  @Route(putKubernetesRelease)
+  putKubernetes(
+    @Checked() call: Call<typeof putKubernetesRelease>,
+  ): Promise<ResponseOf<typeof putKubernetesRelease>> {
+    return this.commands.execute(
+      new PutKubernetesRelease(invocationOf(call), call.params.version, call.body.withdrawn),
+    );
   }
 
   @Route(listUpgrades)

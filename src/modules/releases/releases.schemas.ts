@@ -80,7 +80,7 @@ export const listReleases = declareRoute({
 });
 
 const ReleaseParams = z.strictObject({ version: PathName });
-const Reason = z
+export const Reason = z
   .string()
   .min(1)
   .max(300)

@@ -36,7 +36,12 @@ export class VersionRules {
   }
 
   async catalogue(): Promise<ReleaseCatalogue> {
-    return extendCatalogue(SHIPPED_RELEASES, await this.repository.news());
+    const [news, releases] = await Promise.all([
+      this.repository.news(),
+      this.repository.kubernetesReleases(),
+    ]);
+    const preferred = this.config.values.PREFERRED_KUBERNETES_RELEASES;
+    return extendCatalogue(SHIPPED_RELEASES, { ...news, kubernetes: { releases, preferred } });
   }
 
   async policyFor(subject: PolicySubject): Promise<VersionPolicy> {

@@ -3,12 +3,14 @@ import { DomainError, type Violation } from '../../domain/shared/errors';
 import { sortKeys } from '../../domain/shared/sort-keys';
 import { offerSizes } from '../../domain/template/read-managed';
 import { chooseSize } from '../../domain/tiers/choose-size';
-import type { ChosenSize } from '../../domain/tiers/size-tiers';
+import type { SizeTier } from '../../domain/tiers/size-tiers';
 import { nearestPlace } from '../../domain/template/nearest-place';
 import { checkClusterVersionChange } from '../../domain/version/check-version-change';
 import { checkCreate } from '../../domain/version/check-versions';
+import { isMinorVersion } from '../../domain/version/parse-version';
+import { resolveVersions } from '../../domain/version/resolve-versions';
 import { Config } from '../../platform/config/config';
-import { ClusterRepository } from '../clusters/cluster.repository';
+import { ClusterRepository, type ClusterOverview } from '../clusters/cluster.repository';
 import { VersionRules } from '../releases/version-rules';
 import { SizeRepository } from '../sizes/size.repository';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
@@ -20,6 +22,7 @@ import {
   type TemplateReview,
   type TemplateSource,
   type TemplateVerdict,
+  type VersionedCluster,
 } from './ports/template-compiler';
 import { ManagedCatalogue } from './ports/managed-catalogue';
 import { TemplateRunner } from './ports/template-runner';
@@ -49,11 +52,26 @@ export class DomainTemplateCompiler extends TemplateCompiler {
       throw invalid(violations);
     }
     const locate: CompiledTemplate['locate'] = (path) => nearestPlace((at) => places.get(at), path);
+    const written = { talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
+    const cluster = await this.work.run(tenantId, (tx) =>
+      this.clusters.findOverview(tx, { name: spec.name }),
+    );
+    const sized = await this.withSize({ source, digest, warnings, spec, written, locate }, cluster, sizes);
+    return this.resolve(tenantId, sized, cluster);
+  }
+
+  private async withSize(
+    compiled: CompiledTemplate,
+    cluster: ClusterOverview | undefined,
+    sizes: readonly SizeTier[],
+  ): Promise<CompiledTemplate> {
+    const { source, spec, digest, locate } = compiled;
     const { source: wanted } = spec.controlPlane;
     if (wanted.kind !== 'managed') {
-      return { source, digest, warnings, spec, locate };
+      return compiled;
     }
-    const current = await this.currentSize(tenantId, spec.name);
+    const stored = cluster?.spec.controlPlane.source;
+    const current = stored?.kind === 'managed' ? stored : undefined;
     const chosen = chooseSize({ size: wanted.size, current, isResize: source.isResize }, sizes);
     if (chosen === undefined) {
       const path = 'ControlPlane.managed.size';
@@ -62,19 +80,35 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     }
     const resolved = { ...wanted, provider: await this.resolveProvider(wanted.provider), ...chosen };
     return {
-      source,
+      ...compiled,
       // An edit of the size after a preview makes that preview stale.
       digest: digest + (chosen.tier === undefined ? '' : JSON.stringify(sortKeys(chosen.tier))),
-      warnings,
       spec: { ...spec, controlPlane: { ...spec.controlPlane, source: resolved } },
-      locate,
     };
   }
 
-  private async currentSize(tenantId: string, name: string): Promise<ChosenSize | undefined> {
-    const cluster = await this.work.run(tenantId, (tx) => this.clusters.findOverview(tx, { name }));
-    const source = cluster?.spec.controlPlane.source;
-    return source?.kind === 'managed' ? source : undefined;
+  async resolve(
+    tenantId: string,
+    compiled: CompiledTemplate,
+    cluster: VersionedCluster | undefined,
+  ): Promise<CompiledTemplate> {
+    const { written, source, spec, locate } = compiled;
+    const upgradedFrom = cluster?.maintenance.upgradedFrom;
+    if (upgradedFrom === undefined && !Object.values(written).some(isMinorVersion)) {
+      return compiled;
+    }
+    const { versions, warnings } = resolveVersions(
+      { written, exact: source.versions, current: cluster?.spec, upgradedFrom },
+      await this.rules.contextForSpec(tenantId, spec),
+    );
+    return {
+      ...compiled,
+      spec: { ...spec, ...versions },
+      warnings: [
+        ...compiled.warnings.filter(({ code }) => code !== 'UPGRADED_BY_PLATFORM'),
+        ...warnings.map((one) => ({ ...locate(one.path), ...one })),
+      ],
+    };
   }
 
   async checkCreate(tenantId: string, { spec, locate }: CompiledTemplate): Promise<TemplateVerdict> {

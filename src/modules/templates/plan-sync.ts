@@ -14,7 +14,7 @@ import { BackupRepository, type BackupRow } from '../backups/backup.repository';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../tenancy/cluster-reach';
 import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
-import { warnOfHolds } from './warn-of-holds';
+import { warnOfHolds, warnOfMaintenance } from './warn-of-holds';
 import { namedMachines, warnOfAwaited } from './awaited-machines';
 import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
 import { checkSource } from '../clusters/restore-source';
@@ -64,8 +64,9 @@ export class SyncPlanner {
 
   /** Runs the slow template checks without holding a database connection. */
   async review(tenantId: string, source: TemplateSource, withDiffs = false): Promise<ReviewedTemplate> {
-    const compiled = await this.compile(tenantId, source);
-    const existing = await this.work.run(tenantId, (tx) => this.clusters.find(tx, compiled.spec.name));
+    const text = await this.compile(tenantId, source);
+    const existing = await this.work.run(tenantId, (tx) => this.clusters.find(tx, text.spec.name));
+    const compiled = await this.compiler.resolve(tenantId, text, existing);
     const review = await this.compiler.review(tenantId, compiled, existing, withDiffs);
     refuse(review.contents, templateInvalid);
     return { ...compiled, existing, review };
@@ -76,10 +77,14 @@ export class SyncPlanner {
     const existing = await this.clusters.lock(tx, reviewed.spec.name);
     const isSame =
       existing?.id === reviewed.existing?.id && existing?.generation === reviewed.existing?.generation;
+    if (isSame) {
+      return { ...reviewed, existing };
+    }
+    const compiled = await this.compiler.resolve(tx.tenantId, reviewed, existing);
     return {
-      ...reviewed,
+      ...compiled,
       existing,
-      review: isSame ? reviewed.review : await this.compiler.review(tx.tenantId, reviewed, existing, false),
+      review: await this.compiler.review(tx.tenantId, compiled, existing, false),
     };
   }
 
@@ -128,6 +133,7 @@ export class SyncPlanner {
       ...discovery.warnings,
       ...review.warnings,
       ...warnOfHolds(existing),
+      ...warnOfMaintenance(existing, compiled),
       ...(await this.findAwaited(tx, compiled, existing?.id)),
     ];
     const token = previewToken(compiled, existing, options);

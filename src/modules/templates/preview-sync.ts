@@ -57,12 +57,21 @@ export function unlessRefused(preview: SyncPreview): SyncPreview {
  * carries the token fails if any of them has changed.
  */
 export function previewToken(
-  { digest }: CompiledTemplate,
+  { digest, spec }: CompiledTemplate,
   existing: ClusterRow | undefined,
   { allowDowngrade, allowUnprotected }: ChangeTerms,
 ): string {
   const base = existing === undefined ? null : [existing.id, existing.generation];
   return createHash('sha256')
-    .update(JSON.stringify([base, digest, allowDowngrade, allowUnprotected]))
+    .update(
+      JSON.stringify([
+        base,
+        digest,
+        spec.talosVersion,
+        spec.kubernetesVersion,
+        allowDowngrade,
+        allowUnprotected,
+      ]),
+    )
     .digest('base64url');
 }

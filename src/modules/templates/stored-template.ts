@@ -6,7 +6,7 @@ import { SizeRepository } from '../sizes/size.repository';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
-import { SyncTemplate, type SyncedTemplate } from './commands/sync-template.command';
+import { SyncTemplate, type SyncedTemplate, type SyncTerms } from './commands/sync-template.command';
 import { existing } from '../clusters/existing-cluster';
 import { TemplateCompiler, type ChangeTerms, type TemplateSource } from './ports/template-compiler';
 import { previewToken, type SyncPreview } from './preview-sync';
@@ -20,7 +20,7 @@ export interface Revision {
   readonly isResize?: boolean;
 }
 
-export interface RevisionTerms extends ChangeTerms {
+export interface RevisionTerms extends SyncTerms {
   /** The token of the preview that the user confirmed, which limits the change to what was shown. */
   readonly previewToken?: string | undefined;
 }
@@ -64,14 +64,18 @@ export class StoredTemplate {
     const cluster = await this.work.run(tenantId, async (tx) =>
       existing(await this.clusters.find(tx, name), name),
     );
-    const { template, files } = await this.runner.run(
-      tenantId,
-      'print',
-      revise(cluster.spec, await this.sizes.list()),
-    );
+    const spec = revise(cluster.spec, await this.sizes.list());
+    const { template, files } = await this.runner.run(tenantId, 'print', spec);
+    const versions = { talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
     return {
       cluster,
-      source: { template, files, fileName: `template of ${name}`, isResize: revise.isResize === true },
+      source: {
+        template,
+        files,
+        fileName: `template of ${name}`,
+        isResize: revise.isResize === true,
+        versions,
+      },
     };
   }
 }

@@ -1,6 +1,8 @@
+import { changesMachines } from '../../domain/maintenance/maintenance-record';
 import type { Violation } from '../../domain/shared/errors';
 import type { ClusterRow } from '../clusters/cluster.repository';
 import { upgradeHoldOf } from '../clusters/upgrade-run';
+import type { CompiledTemplate } from './ports/template-compiler';
 
 /** Says that a sync is accepted, but that the cluster or its rollouts wait for a user. */
 export function warnOfHolds(cluster: ClusterRow | undefined): Violation[] {
@@ -20,4 +22,19 @@ export function warnOfHolds(cluster: ClusterRow | undefined): Violation[] {
       remedy: `They wait for: quorate cluster ${command} ${cluster.name}`,
     },
   ];
+}
+
+/** Says that a change also starts the platform's work that was waiting for the maintenance window. */
+export function warnOfMaintenance(cluster: ClusterRow | undefined, { spec }: CompiledTemplate): Violation[] {
+  const isWaiting = cluster?.conditions.some(({ reason }) => reason === 'OutsideWindow') === true;
+  return isWaiting && changesMachines(cluster.spec, spec)
+    ? [
+        {
+          path: '',
+          code: 'MAINTENANCE_STARTS',
+          reason: 'This change also starts the maintenance that is waiting for the window.',
+          remedy: `See what is waiting: quorate cluster explain ${cluster.name}`,
+        },
+      ]
+    : [];
 }

@@ -1,3 +1,11 @@
+import { DomainError } from '../../domain/shared/errors';
+import { compareVersions, minorOf, readVersion } from '../../domain/version/parse-version';
+import {
+  namedVersion,
+  VERSION_PARTS,
+  type VersionPart,
+  type Versions,
+} from '../../domain/version/resolve-versions';
 import type { Revision } from '../templates/stored-template';
 
 /** The target versions of an upgrade, with or without the `v` prefix. An omitted version stays unchanged. */
@@ -6,11 +14,30 @@ export interface UpgradeRequest {
   readonly kubernetesVersion?: string | undefined;
 }
 
-export function withVersions(input: UpgradeRequest): Revision {
-  const bare = (version: string): string => version.replace(/^v/, '');
-  return (spec) => ({
-    ...spec,
-    talosVersion: bare(input.talosVersion ?? spec.talosVersion),
-    kubernetesVersion: bare(input.kubernetesVersion ?? spec.kubernetesVersion),
-  });
+/** With `isPatch`, throws NOTHING_PLANNED if the tenant has since pinned or changed the version. */
+export function withVersions(input: UpgradeRequest, isPatch = false): Revision {
+  return (spec) => {
+    const target = (part: VersionPart): string => (input[part] ?? spec[part]).replace(/^v/, '');
+    if (
+      isPatch &&
+      VERSION_PARTS.some((part) => input[part] !== undefined && !isPatchOf(spec, part, target(part)))
+    ) {
+      throw new DomainError(
+        'refused',
+        'NOTHING_PLANNED',
+        `cluster ${spec.name} no longer needs this patch release`,
+      );
+    }
+    // An invalid version is printed as it is, so that the template checks report it.
+    const follows = spec.follows?.filter((part) => readVersion(target(part)) !== undefined) ?? [];
+    return {
+      ...spec,
+      talosVersion: target('talosVersion'),
+      kubernetesVersion: target('kubernetesVersion'),
+      follows,
+    };
+  };
 }
+
+const isPatchOf = (spec: Versions, part: VersionPart, version: string): boolean =>
+  namedVersion(spec, part) === minorOf(version) && compareVersions(version, spec[part]) >= 0;

@@ -9,7 +9,8 @@ import { OidcIssuers } from './oidc-issuers';
 import { isSafeUrl } from './safe-url';
 import { NO_PORTS } from '../../domain/cluster/gateway-ports';
 import { LINK_SETTINGS } from './link-settings';
-import { port, text } from './setting-types';
+import { RELEASE_SETTINGS } from './release-settings';
+import { list, port, text } from './setting-types';
 import { DISCOVERY_SETTINGS } from './discovery-settings';
 
 export const ROLES = [
@@ -23,10 +24,6 @@ export const ROLES = [
 ] as const;
 export type Role = (typeof ROLES)[number];
 
-const list = z
-  .string()
-  .default('')
-  .transform((v) => v.split(',').filter((entry) => entry !== ''));
 const networks = list.refine((v) => v.every(isNetwork), 'must be comma-separated CIDRs, such as 10.9.0.0/16');
 const tenantNetworks = list.refine(
   (v) => v.every((entry) => entry === 'public' || isNetwork(entry)),
@@ -277,6 +274,7 @@ export const ConfigSchema = z.object({
     .describe(
       'Image Factory, such as `https://factory.talos.dev`; HTTP only on loopback. If empty, only plain public images and built-in releases are available.',
     ),
+  ...RELEASE_SETTINGS,
   OIDC_ISSUERS: OidcIssuers.describe(
     'JSON list of [identity providers](../how-to/login.md). If empty, only tokens work.',
   ),

@@ -7,3 +7,8 @@ export const text = z
   .string()
   .optional()
   .transform((v) => (v === '' ? undefined : v));
+
+export const list = z
+  .string()
+  .default('')
+  .transform((v) => v.split(',').filter((entry) => entry !== ''));

@@ -70,6 +70,10 @@ const SHOWN: Shown = {
   KUBE_GATEWAY_TRUSTED_PROXIES: list,
   ALLOW_PRERELEASES: plain,
   IMAGE_FACTORY_URL: address,
+  KUBERNETES_RELEASES_URL: address,
+  PREFERRED_KUBERNETES_RELEASES: list,
+  PATCH_UPGRADE_NOTICE_SECONDS: plain,
+  PATCH_UPGRADE_SOAK_SECONDS: plain,
   OIDC_ISSUERS: (issuers) => list(issuers.map(({ name }) => name)),
   LOG_LEVEL: plain,
 };

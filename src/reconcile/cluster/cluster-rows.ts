@@ -21,8 +21,8 @@ import type {
   RestoreView,
   SentUpgrade,
   StrayMember,
-  UpgradeHold,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
 import type { Drain } from '../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
 import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view';
@@ -35,6 +35,7 @@ import type { ObjectRef } from '../../domain/manifest/read-manifest';
 import type { ManifestView } from '../../domain/planner/model/manifest-view';
 import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
 import type { RecoveryView } from '../../domain/planner/model/recovery-view';
+import type { MaintenanceView } from '../../domain/planner/model/maintenance-view';
 import type { NodeCleanup } from '../../domain/planner/model/node-cleanup';
 import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 
@@ -54,6 +55,7 @@ export interface ClusterRow {
   readonly pause?: Hold;
   readonly freeze?: Hold;
   readonly upgradeHold?: UpgradeHold;
+  readonly maintenance?: MaintenanceView;
   readonly generation: number;
   readonly observedGeneration: number;
   readonly spec: ClusterSpec;

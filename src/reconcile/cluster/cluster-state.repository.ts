@@ -60,6 +60,8 @@ export interface StatusWrite {
   readonly explain: Explain;
   readonly stuck: readonly StuckObject[];
   readonly observedGeneration: number;
+  /** See `MaintenanceView.settled`. */
+  readonly settledChanges: number;
   readonly machines: { readonly put: readonly ProjectionRow[]; readonly remove: readonly string[] };
   readonly operations: readonly (OperationRow & {
     readonly error?: { readonly code: string; readonly message: string };

@@ -2,6 +2,11 @@
 import type { ClusterSpec } from '../../../src/domain/cluster/cluster-spec';
 import { listMachineSets } from '../../../src/domain/cluster/list-machine-sets';
 import { listTenantPatches } from '../../../src/domain/cluster/list-tenant-patches';
+import {
+  changesMachines,
+  recordChange,
+  type PlatformUpgrade,
+} from '../../../src/domain/maintenance/maintenance-record';
 import type { RequestedRepair } from '../../../src/domain/machine/repair';
 import { PrismaClusterRepository } from '../../../src/infrastructure/prisma/clusters/prisma-cluster.repository';
 import { PrismaOperationRepository } from '../../../src/infrastructure/prisma/events/prisma-operation.repository';
@@ -23,7 +28,11 @@ export class Orders {
   private readonly running = new PrismaOperationRepository();
   private readonly operations = new ClusterOperations(this.running, new PrismaOutbox());
 
-  constructor(database: MemoryDatabase) {
+  constructor(
+    database: MemoryDatabase,
+    /** Is told when a tenant asks for a cluster's machines to be upgraded or reconfigured. */
+    private readonly asked: (name: string) => unknown = () => undefined,
+  ) {
     this.work = new PrismaTenantUnitOfWork(database.app);
   }
 
@@ -53,11 +62,22 @@ export class Orders {
   }
 
   /** Nothing when the cluster is being deleted. */
-  change(tenant: Tenant, name: string, revise: (spec: ClusterSpec) => ClusterSpec): Promise<void> {
+  change(
+    tenant: Tenant,
+    name: string,
+    revise: (spec: ClusterSpec) => ClusterSpec,
+    platform?: PlatformUpgrade,
+  ): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
+      const spec = revise(cluster.spec);
+      if (platform === undefined && changesMachines(cluster.spec, spec)) {
+        this.asked(name);
+        await this.clusters.requestChanges(tx, cluster.id);
+      }
       const terms = { unprotectedUpgrade: true, upgradeHold: null };
       const changed = await this.clusters.update(tx, cluster.id, {
-        ...writeOf(revise(cluster.spec)),
+        ...writeOf(spec),
+        maintenance: recordChange(cluster.maintenance, [cluster.spec, spec], platform, new Date()),
         ...terms,
       });
       await this.operations.start(tx, changed, 'update', 'tenant');
@@ -73,6 +93,7 @@ export class Orders {
 
   retryUpgrade(tenant: Tenant, name: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
+      this.asked(name);
       await this.clusters.retryUpgrade(tx, cluster.id, new Date());
       await this.operations.start(tx, cluster, 'update', 'tenant');
     });
@@ -95,6 +116,7 @@ export class Orders {
     return this.on(tenant, name, async (tx, cluster) => {
       if (cluster.caRotation === null && cluster.bootstrappedAt !== null) {
         const word = { by: 'tenant', at: new Date().toISOString(), reason: 'leaked' };
+        this.asked(name);
         await this.clusters.rotateCa(tx, cluster.id, word);
         await this.operations.start(tx, cluster, 'rotate-ca', 'tenant');
       }

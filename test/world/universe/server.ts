@@ -111,6 +111,9 @@ export class Server {
         gatewayPort: 8443,
         clusterPorts: { first: 20_000, last: 20_099 },
         discoveryUrl: 'https://discovery.test',
+        get operatorPatch() {
+          return world.operatorPatch;
+        },
       },
       now,
     });

@@ -1,4 +1,5 @@
 /** The simulated Talos API as one server sees it, with latency, lost calls and Talos's refusals. */
+import type { WeightedPatch } from '../../../src/domain/machine-config/machine-config-input';
 import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
 import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
@@ -54,6 +55,9 @@ export interface Surroundings {
   /** Randomness for everything outside the scenario. */
   readonly random: SeededRandom;
   readonly faultRates: FaultRates;
+  /** The maintenance windows that bind the platform, by cluster name. */
+  readonly windows: Map<string, { readonly opensAt: number; readonly closesAt: number }>;
+  operatorPatch: WeightedPatch | undefined;
   /** Adds a line to the run's log. */
   note(...words: readonly string[]): void;
   /** Reports an invariant violation. */

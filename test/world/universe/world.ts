@@ -56,6 +56,8 @@ export class World implements Surroundings {
   /** How late a wake-up may come. */
   lagMs = 5_000;
   /** Names of the clusters in which someone has asked for a control-plane machine to be replaced. */
+  readonly windows: Surroundings['windows'] = new Map();
+  operatorPatch: Surroundings['operatorPatch'];
   readonly replacedOnRequest = new Set<string>();
   readonly log: string[] = [];
   private readonly leases = new MemoryLeases(this.database);

@@ -7,7 +7,7 @@ import { displayLabel } from '../../ui/format';
 import classes from './cluster.module.css';
 
 export function Explanation({ explain }: { explain: Schemas['Explain'] }) {
-  const { summary, next, waiting, refused, replacements } = explain;
+  const { summary, next, waiting, refused, replacements, maintenance } = explain;
   const lines: readonly { tone: Tone; kind: string; title: string; text: string; numbers?: object }[] = [
     ...refused.map(({ action, target, reason, arithmetic }) => ({
       tone: 'warn' as const,
@@ -20,6 +20,12 @@ export function Explanation({ explain }: { explain: Schemas['Explain'] }) {
       tone: 'idle' as const,
       kind: 'waiting',
       title: displayLabel(on),
+      text: message,
+    })),
+    ...maintenance.planned.map(({ message }) => ({
+      tone: 'idle' as const,
+      kind: 'planned',
+      title: 'Upgrade',
       text: message,
     })),
     ...next.map(({ type, target, because }) => ({

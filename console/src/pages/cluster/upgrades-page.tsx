@@ -9,6 +9,7 @@ import { State, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { nameOfOperation } from '../../ui/format';
 import { useCluster } from './cluster-context';
+import { Maintenance } from './maintenance';
 import { Rollout } from './rollout';
 import { HoldUpgrade, UpgradeActions, type Hold } from './upgrade-actions';
 import { UpgradeChoice } from './upgrade-choice';
@@ -62,6 +63,7 @@ export function UpgradesPage() {
         </Section>
       )}
       <UpgradeChoice isUnderWay={state !== 'Idle'} />
+      <Maintenance />
       {asked !== undefined && (
         <HoldUpgrade verb={asked} isOver={state === 'Idle'} close={() => ask(undefined)} />
       )}

@@ -49,10 +49,10 @@ export function FleetUpgradesPage() {
                 <Link to={`/platform/upgrades/${upgrade.id}`}>{versionsOf(upgrade)}</Link>
               ),
               State: ({ state }) => <State state={state} />,
-              Progress: ({ message, reason }) => (
+              Progress: ({ message, reason, automatic }) => (
                 <>
                   {message}
-                  <Note>{reason}</Note>
+                  <Note>{automatic ? `Automatic: ${reason}` : reason}</Note>
                 </>
               ),
               Started: ({ startedAt }) => <Age at={startedAt} ago />,

@@ -1,4 +1,4 @@
-import { TextInput } from '@mantine/core';
+import { Checkbox, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
@@ -57,6 +57,7 @@ export function NewFleetUpgrade({ close }: { close: () => void }) {
     ...{ talos: '', kubernetes: '', tenants: '' },
     ...{ stages: '1, 10%', hours: '1' },
   });
+  const [overridesWindow, setOverride] = useState(false);
   const navigate = useNavigate();
   const start = useTenantMutation(PLATFORM, startFleetUpgrade);
   const [settled] = useDebouncedValue(texts, 400);
@@ -69,7 +70,9 @@ export function NewFleetUpgrade({ close }: { close: () => void }) {
       label="Start"
       needsReason
       act={async (reason) => {
-        await navigate(`/platform/upgrades/${await start.mutateAsync({ ...toRequest(texts), reason })}`);
+        await navigate(
+          `/platform/upgrades/${await start.mutateAsync({ ...toRequest(texts), reason, overridesWindow })}`,
+        );
       }}
       close={close}
     >
@@ -81,6 +84,12 @@ export function NewFleetUpgrade({ close }: { close: () => void }) {
           onChange={({ currentTarget: { value } }) => setTexts({ ...texts, [field]: value })}
         />
       ))}
+      <Checkbox
+        label="Ignore maintenance windows"
+        description="For a security fix. Tenants who have a window see your reason."
+        checked={overridesWindow}
+        onChange={({ currentTarget }) => setOverride(currentTarget.checked)}
+      />
       {isCurrent && preview.error !== null && <ProblemNotice error={preview.error} />}
       {isCurrent && preview.error === null && preview.data && <Consequences consequences={preview.data} />}
     </ConfirmDialog>

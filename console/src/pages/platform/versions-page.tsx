@@ -14,6 +14,7 @@ import { Note, PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
+import { KubernetesReleases } from './kubernetes-releases';
 import classes from './platform.module.css';
 import { VersionPolicy } from './version-policy';
 
@@ -48,6 +49,7 @@ export function VersionsPage() {
         support has ended.
       </p>
       {releases.data !== undefined && <Patches all={releases.data.items} minor={shown} show={setShown} />}
+      <KubernetesReleases />
     </Page>
   );
 }

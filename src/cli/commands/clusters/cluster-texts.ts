@@ -14,7 +14,8 @@ import type {
   Replacement,
 } from '../../api/api-types';
 import { duration, relativeAge } from '../../output/relative-age';
-import { backupStateOf } from '../../output/shapes';
+import { backupStateOf, versionText } from '../../output/shapes';
+import { maintenanceLines } from '../upgrades/maintenance-lines';
 
 export interface ClusterStatus extends Cluster {
   readonly machines: readonly ClusterMachine[];
@@ -78,9 +79,9 @@ export function backupLines(cluster: Cluster, now: number): string[] {
 }
 
 export function clusterStatusText(status: ClusterStatus, now: number): string {
-  const { name, state, managed, size, talosVersion, kubernetesVersion, operation, pause } = status;
+  const { name, state, managed, size, operation, pause } = status;
   const lines = [
-    `${name}: ${state}  (${managed ? `managed ${size ?? ''}` : 'own machines'}, Talos ${talosVersion}, Kubernetes ${kubernetesVersion})`,
+    `${name}: ${state}  (${managed ? `managed ${size ?? ''}` : 'own machines'}, Talos ${versionText(status, 'talos')}, Kubernetes ${versionText(status, 'kubernetes')})`,
     ...(status.deletionProtection ? ['Protected from deletion'] : []),
     ...(pause === null ? [] : [`Paused ${holdText(pause, now)}`]),
     ...backupLines(status, now),
@@ -116,6 +117,8 @@ function replacementLine(done: Replacement, now: number): string {
 }
 
 export function explainText(explain: Explain, now: number): string {
+  // A server of an older release does not send it.
+  const { maintenance }: Partial<Explain> = explain;
   const lines = [
     `${explain.cluster}: ${explain.state}, ${explain.summary}`,
     ...section(
@@ -132,6 +135,7 @@ export function explainText(explain: Explain, now: number): string {
         (r) => `${displayLabel(r.action)} ${r.target}: ${displayLabel(r.reason)}${arithmetic(r.arithmetic)}`,
       ),
     ),
+    ...section('Maintenance', maintenance === undefined ? [] : maintenanceLines(maintenance)),
     ...section(
       'Replaced machines',
       explain.replacements.map((done) => replacementLine(done, now)),

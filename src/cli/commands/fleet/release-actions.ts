@@ -1,3 +1,4 @@
+import type { components } from '../../../generated/api';
 import { usageError } from '../../cli-error';
 import { printList, printOne, type ListShape, type Shape } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
@@ -64,6 +65,43 @@ export async function list(terminal: Terminal, flags: SessionFlags): Promise<voi
   const { api, format } = await openSession(terminal, flags);
   const { items } = await api.get<{ items: KnownRelease[] }>('releases');
   await printList(terminal, format, items, knownShape);
+}
+
+type KubernetesMinor = components['schemas']['KubernetesMinor'];
+
+const minorShape: ListShape<KubernetesMinor> = {
+  noun: 'release',
+  name: ({ minor }) => minor,
+  none: 'No releases.',
+  columns: [
+    { title: 'KUBERNETES', cell: ({ minor }) => minor },
+    { title: 'LATEST', cell: ({ latest }) => latest },
+    { title: 'SUPPORT ENDS', cell: ({ supportEndsOn }) => supportEndsOn },
+    {
+      title: 'WITHDRAWN',
+      cell: ({ releases }) =>
+        releases
+          .flatMap((one) => (one.withdrawn === null ? [] : `${one.version}: ${one.withdrawn}`))
+          .join('; '),
+    },
+  ],
+};
+
+export async function listKubernetes(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api, format } = await openSession(terminal, flags);
+  const { items } = await api.get<{ items: KubernetesMinor[] }>('kubernetes-releases');
+  await printList(terminal, format, items, minorShape);
+}
+
+/** Withdraws the release if there is a reason, and otherwise offers it. */
+export async function putKubernetes(
+  terminal: Terminal,
+  version: string,
+  flags: SessionFlags & { readonly reason?: string },
+): Promise<void> {
+  const { api, format } = await openSession(terminal, flags);
+  const minor = await api.put<KubernetesMinor>(`kubernetes-${pathOf(version)}`, { withdrawn: flags.reason });
+  await printOne(terminal, format, minor, minorShape);
 }
 
 type Rules = Readonly<Record<string, unknown>>;

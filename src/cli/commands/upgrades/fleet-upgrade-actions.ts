@@ -46,6 +46,7 @@ export interface StartFlags extends DryRunFlags {
   readonly soak: string;
   readonly atOnce: string;
   readonly stopAfter: string;
+  readonly overrideWindows?: boolean;
   readonly reason: string;
 }
 
@@ -76,6 +77,7 @@ export async function start(
     atOnce: numberFlag('--at-once', atOnce),
     stopAfter: numberFlag('--stop-after', stopAfter),
     reason,
+    ...(flags.overrideWindows === true && { overridesWindow: true }),
   };
   const session = await openSession(terminal, flags);
   if (dryRun === true) {

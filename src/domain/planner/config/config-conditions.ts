@@ -3,6 +3,7 @@ import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import {
+  configAwaitsWindow,
   currentRejection,
   describeRejection,
   haltedRollouts,
@@ -10,8 +11,9 @@ import {
   waitsForReboot,
 } from '../observe/config-status';
 import { awaitsUpgrade, observeRollout } from '../observe/observe-talos-versions';
+import { awaitedWindow, describeWindow } from '../observe/observe-window';
 import type { ConditionReason } from '../../shared/condition-names';
-import { heldReason, describeHold, upgradeHoldOf } from '../observe/upgrade-hold';
+import { heldReason, describeHold, rolloutHoldOf } from '../observe/upgrade-hold';
 
 /** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
 export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];
@@ -61,7 +63,7 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
   if (count === 0) {
     return undefined;
   }
-  const hold = upgradeHoldOf(snapshot);
+  const hold = rolloutHoldOf(snapshot);
   if (hold !== undefined && inFlight.length === 0) {
     const message = `${counted(count, 'machine keeps', 'machines keep')} an older config: ${describeHold(hold)}`;
     return { reason: heldReason(hold), message };
@@ -83,13 +85,18 @@ function applying(snapshot: ClusterSnapshot): Cause | undefined {
     m.configHash !== m.desiredConfigHash &&
     mayProceed(snapshot, m) &&
     !awaitsUpgrade(snapshot, m);
-  const count = activeMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m)).length;
-  return count === 0
-    ? undefined
-    : {
-        reason: 'Applying',
-        message: `applying and verifying a changed config on ${counted(count, 'machine')}`,
-      };
+  const open = activeMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m));
+  if (open.length === 0) {
+    return undefined;
+  }
+  const machines = counted(open.length, 'machine');
+  const window = awaitedWindow(snapshot);
+  return window !== undefined && open.every((m) => configAwaitsWindow(snapshot, m))
+    ? {
+        reason: 'OutsideWindow',
+        message: `the platform's config change on ${machines} is ${describeWindow(window)}`,
+      }
+    : { reason: 'Applying', message: `applying and verifying a changed config on ${machines}` };
 }
 
 function halted(snapshot: ClusterSnapshot): Cause | undefined {

@@ -19,7 +19,13 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { describeRejection, haltedRollouts, needsLiveConfig } from '../observe/config-status';
+import {
+  configAwaitsWindow,
+  describeRejection,
+  haltedRollouts,
+  needsLiveConfig,
+} from '../observe/config-status';
+import { awaitedWindow, describeWindow } from '../observe/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
 import { isMachineReady } from '../observe/machine-health';
 import { isChangeInFlight, observeConfigChange, unreadyApiServer } from '../observe/observe-config-change';
@@ -29,9 +35,11 @@ export const SUPERSEDE_AFTER_MS = 2 * 60_000;
 
 export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
   const living = activeMachines(snapshot);
-  const outdated = isInService(snapshot) ? living.filter((m) => needsLiveConfig(snapshot, m)) : [];
+  const due = isInService(snapshot) ? living.filter((m) => needsLiveConfig(snapshot, m)) : [];
+  const outdated = due.filter((m) => !configAwaitsWindow(snapshot, m));
   const free = joinContributions([
     ...living.map((machine) => followUp(snapshot, machine)),
+    awaitWindow(snapshot, due),
     ...snapshot.sets
       .filter(({ role }) => role === 'worker')
       .map((set) => planWorkers(snapshot, set, outdated)),
@@ -48,6 +56,17 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
     waiting: [...free.waiting, ...controlPlane.waiting],
     ...(changing && { inFlight: `${changing.hostname}: verifying the new config` }),
   };
+}
+
+function awaitWindow(snapshot: ClusterSnapshot, due: readonly MachineView[]): Contribution {
+  const window = awaitedWindow(snapshot);
+  return joinContributions(
+    due.map((m) =>
+      window && configAwaitsWindow(snapshot, m)
+        ? waitingFor(m.hostname, `the platform's config change is ${describeWindow(window)}`)
+        : NOTHING,
+    ),
+  );
 }
 
 /** Reverts a machine set to its last good patches after a rollback, if only the patches caused the config change. */

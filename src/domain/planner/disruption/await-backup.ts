@@ -2,7 +2,7 @@
 import { hasOutageFor } from '../../machine/machine-outages';
 import { counted } from '../../shared/counted';
 import { formatTime } from '../../shared/format-time';
-import { waitingFor, type Contribution } from '../model/cluster-plan';
+import { waitingFor, type Contribution, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type WithoutBackup } from '../model/cluster-step';
 import { hasConfig } from '../observe/machine-health';
@@ -27,6 +27,15 @@ export const awaitFreshBackup = (snapshot: ClusterSnapshot): Contribution | unde
   hasFreshBackup(snapshot) || snapshot.cluster.unprotectedUpgrade
     ? undefined
     : awaitBackup(snapshot, 'upgrade', new Date(snapshot.now.getTime() - ASK_AGAIN_MS));
+
+/** Wraps an upgrade planner, so that a patch upgrade begins with a backup. */
+export const afterPatchBackup =
+  (decide: (snapshot: ClusterSnapshot) => Decision) =>
+  (snapshot: ClusterSnapshot): Decision => {
+    const decision = decide(snapshot);
+    const since = decision.steps.length === 0 ? undefined : snapshot.cluster.maintenance?.patchedAt;
+    return { ...decision, ...(since && awaitBackup(snapshot, 'upgrade', since)) };
+  };
 
 /** The state of an optional backup. Both fields are absent if the backup exists, or backups are off. */
 export interface BackupAttempt extends WithoutBackup {

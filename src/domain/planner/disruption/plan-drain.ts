@@ -9,7 +9,7 @@ import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/find-api-server';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/observe-talos-versions';
 import { haltedRollouts, waitsForReboot } from '../observe/config-status';
-import { upgradeHoldOf } from '../observe/upgrade-hold';
+import { rolloutHoldOf } from '../observe/upgrade-hold';
 
 /** How long a drain may take. After that the machine goes down with its remaining pods. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -96,7 +96,7 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
     ((waitsForReboot(machine) && !haltedRollouts(snapshot).has(machine.setId)) ||
       isNextToUpgrade(snapshot, machine)) &&
     !machine.locked &&
-    upgradeHoldOf(snapshot) === undefined;
+    rolloutHoldOf(snapshot) === undefined;
   return (
     request?.deprovisionRequestedAt !== undefined ||
     machine.removal?.requestedAt !== undefined ||

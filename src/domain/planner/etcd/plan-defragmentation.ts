@@ -1,4 +1,4 @@
-/** Defragments a healthy managed etcd when that frees enough space: after a backup, one member at a time. */
+/** Defragments a healthy managed etcd when that frees enough space: in the maintenance window, after a backup, one member at a time. */
 import { DEFAULT_ETCD_QUOTA_BYTES } from '../../tiers/size-tiers';
 import { awaitBackup } from '../disruption/await-backup';
 import { whyNotHealthy, whyNotInterrupt } from '../disruption/disruption-safety';
@@ -6,6 +6,7 @@ import { type Decision, NOTHING } from '../model/cluster-plan';
 import { type ClusterSnapshot, isInService } from '../model/cluster-snapshot';
 import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
 import { type ServingMember, servingMembers } from '../observe/observe-etcd-space';
+import { closedWindow } from '../observe/observe-window';
 import { planRequestedDefragmentation } from './plan-requested-defragmentation';
 import { ageMs, awaitResult, beginRound, defragment, endRound, nextMember, openRound } from './upkeep-round';
 
@@ -33,7 +34,9 @@ export function planDefragmentation(snapshot: ClusterSnapshot): Decision {
   const isDue =
     fragmented.length > 0 &&
     (cluster.etcdUpkeep === undefined || ageMs(cluster.etcdUpkeep, now) >= COOLDOWN_MS);
-  return isDue && whyNotHealthy(snapshot) === undefined ? beginRound('fragmentation', BECAUSE) : NOTHING;
+  return isDue && closedWindow(snapshot) === undefined && whyNotHealthy(snapshot) === undefined
+    ? beginRound('fragmentation', BECAUSE)
+    : NOTHING;
 }
 
 function continueRound(
@@ -43,6 +46,9 @@ function continueRound(
 ): Decision {
   if (next === undefined) {
     return endRound('done', 'no member is left to defragment');
+  }
+  if (closedWindow(snapshot) !== undefined) {
+    return endRound('done', 'the maintenance window has closed');
   }
   return (
     awaitBackup(snapshot, 'request', round.startedAt) ??

@@ -10,7 +10,7 @@ import { step } from '../model/cluster-step';
 import { isMachineReady } from '../observe/machine-health';
 import { talosVersionState } from '../observe/observe-talos-versions';
 import type { ConditionReason } from '../../shared/condition-names';
-import { heldReason, describeHold, upgradeHoldOf } from '../observe/upgrade-hold';
+import { heldReason, describeHold, rolloutHoldOf } from '../observe/upgrade-hold';
 
 /** Bounds of the delay before bootstrap manifests are applied again. The delay equals the time since the first failure. */
 export const SOONEST_AGAIN_MS = 10_000;
@@ -38,16 +38,21 @@ function isDnsOutdated(snapshot: ClusterSnapshot): boolean {
         activeMachines(snapshot).some((m) => m.role === 'worker' && m.facts?.nodeReady === true);
 }
 
-/** Bootstrap manifests are not updated while the upgrade is paused or aborted. */
+/** Whether the update would restart system pods. After a restore the versions are unknown, and the update is part of it. */
+const isUpgraded = (snapshot: ClusterSnapshot): boolean =>
+  areOld(snapshot) && snapshot.cluster.bootstrapManifests !== undefined;
+
+/** Bootstrap manifests are not updated while the upgrade is paused, aborted or outside the maintenance window. */
 export const awaitsManifests = (snapshot: ClusterSnapshot): boolean =>
-  areOld(snapshot) && upgradeHoldOf(snapshot) === undefined;
+  areOld(snapshot) && rolloutHoldOf(snapshot) === undefined;
 
 export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution {
   const { now, cluster } = snapshot;
   const { failure, at = now } = cluster.bootstrapManifests ?? {};
   const isOld = areOld(snapshot);
   const isDue = isOld || failure !== undefined || isDnsOutdated(snapshot);
-  if (!isDue || upgradeHoldOf(snapshot)?.kind === 'paused') {
+  const hold = rolloutHoldOf(snapshot)?.kind;
+  if (!isDue || hold === 'paused' || (hold === 'window' && isUpgraded(snapshot))) {
     return NOTHING;
   }
   const failedFor = failure === undefined ? 0 : at.getTime() - failure.since.getTime();
@@ -96,7 +101,7 @@ export function bootstrapManifestConditions(snapshot: ClusterSnapshot): Conditio
   const versions = `Talos ${spec.talosVersion} and Kubernetes ${spec.kubernetesVersion}`;
   if (areOld(snapshot)) {
     const message = `${WHAT} are not yet updated for ${versions}`;
-    const hold = upgradeHoldOf(snapshot);
+    const hold = rolloutHoldOf(snapshot);
     return hold === undefined
       ? draft('False', 'Outdated', message)
       : draft('False', heldReason(hold), `${message}: ${describeHold(hold)}`);

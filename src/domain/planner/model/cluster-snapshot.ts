@@ -14,6 +14,8 @@ import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { DiscoveryCheck } from './discovery-check';
 import type { Drain } from './drain';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
+import type { MaintenanceView } from './maintenance-view';
+import type { UpgradeHold } from './upgrade-hold-view';
 import type { NodeCleanup } from './node-cleanup';
 import type { RecoveryView } from './recovery-view';
 import type { HealthCheckRound } from './health-check-round';
@@ -47,6 +49,7 @@ export interface ClusterView {
   /** An operator froze the whole installation. */
   readonly freeze?: Hold;
   readonly upgradeHold?: UpgradeHold;
+  readonly maintenance?: MaintenanceView | undefined;
   /** The create operation succeeded, so later problems make the cluster Degraded. */
   readonly wasReady: boolean;
   /** Since when the cluster has been available without a break; absent if it is unavailable or its state is unknown. */
@@ -114,15 +117,6 @@ export interface BootstrapManifests {
   readonly nodeLocalDns?: true;
   /** The error of the first bootstrap manifest object that failed to apply. */
   readonly failure?: { readonly since: Date; readonly message: string };
-}
-
-/** A paused or aborted upgrade: the current machine finishes, and no other is upgraded or rebooted. */
-export interface UpgradeHold extends Hold {
-  /** A pause applies to any target version. An abort applies only to the target versions at the time of the abort. */
-  readonly kind: 'paused' | 'aborted';
-  /** The upgrade's target versions at the time it was paused or aborted. */
-  readonly talosVersion: string;
-  readonly kubernetesVersion: string;
 }
 
 export interface MembershipChange {

@@ -7,7 +7,9 @@ import {
   type ConfigRejection,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { isMachineReady } from './machine-health';
 import { awaitsUpgrade } from './observe-talos-versions';
+import { awaitedWindow } from './observe-window';
 
 /** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
 export const CONFIG_SETTLE_MS = 30_000;
@@ -87,6 +89,13 @@ export const isSettling = (
   (resetSentAt === undefined &&
     configAppliedAt !== undefined &&
     now.getTime() - configAppliedAt.getTime() < CONFIG_SETTLE_MS);
+
+/** Whether the machine's new config waits for the maintenance window. An unhealthy machine may need it as a repair. */
+export const configAwaitsWindow = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  awaitedWindow(snapshot) !== undefined &&
+  isMachineReady(machine) &&
+  machine.configChange === undefined &&
+  machine.kubernetes.sent === undefined;
 
 /** Whether a configured machine needs a new config. It may be booting: a bad config can keep a boot from finishing. */
 export const needsLiveConfig = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>

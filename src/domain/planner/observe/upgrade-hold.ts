@@ -1,7 +1,11 @@
-/** The pause or abort of upgrades that is in effect. */
+/** What keeps upgrades and reboots from beginning: a pause, an abort or a closed maintenance window. */
 import type { Hold } from '../../shared/hold';
 import { formatTime } from '../../shared/format-time';
-import type { ClusterView, UpgradeHold } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, ClusterView } from '../model/cluster-snapshot';
+import type { UpgradeHold } from '../model/upgrade-hold-view';
+import { awaitedWindow, describeWindow, type ClosedWindow } from './observe-window';
+
+export type RolloutHold = UpgradeHold | ClosedWindow;
 
 /** Returns the upgrade pause or abort that is in effect. An abort ends when the target versions change. */
 export function upgradeHoldOf({
@@ -16,8 +20,14 @@ export function upgradeHoldOf({
   return hold?.kind === 'paused' || isSame ? hold : undefined;
 }
 
-export const heldReason = ({ kind }: UpgradeHold): 'Paused' | 'Aborted' =>
-  kind === 'paused' ? 'Paused' : 'Aborted';
+export const rolloutHoldOf = (snapshot: ClusterSnapshot): RolloutHold | undefined =>
+  upgradeHoldOf(snapshot) ?? awaitedWindow(snapshot);
 
-export const describeHold = ({ kind, by, at, reason }: Hold & Pick<UpgradeHold, 'kind'>): string =>
-  `${kind} by ${by} at ${formatTime(at)}: ${reason}`;
+const REASONS = { paused: 'Paused', aborted: 'Aborted', window: 'OutsideWindow' } as const;
+
+export const heldReason = ({ kind }: RolloutHold): (typeof REASONS)[RolloutHold['kind']] => REASONS[kind];
+
+export const describeHold = (hold: (Hold & Pick<UpgradeHold, 'kind'>) | ClosedWindow): string =>
+  hold.kind === 'window'
+    ? describeWindow(hold)
+    : `${hold.kind} by ${hold.by} at ${formatTime(hold.at)}: ${hold.reason}`;

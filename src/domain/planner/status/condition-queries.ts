@@ -17,9 +17,14 @@ export const HALTS: readonly ConditionReason[] = [
 export const hasHalted = (conditions: readonly ConditionDraft[]): boolean =>
   conditions.some(({ reason }) => HALTS.includes(reason));
 
-/** Condition reasons that mean the remaining work needs a user action. */
-const HELD: readonly ConditionReason[] = ['Aborted', 'Paused', 'Locked', ...CONFIG_HALTS];
+/** Condition reasons that mean the remaining work needs a user action, or is the platform's and waits for the window. */
+const HELD: readonly ConditionReason[] = ['Aborted', 'Paused', 'Locked', 'OutsideWindow', ...CONFIG_HALTS];
 export const isDone = (conditions: readonly ConditionDraft[], type: ConditionType): boolean =>
   conditions.some((c) => c.type === type && (c.status === 'True' || HELD.includes(c.reason)));
 
 export const UPGRADES: readonly ConditionType[] = ['TalosUpToDate', 'KubernetesUpToDate'];
+
+/** Whether no requested upgrade or config change is left. A paused one is, because it continues on resume. */
+export const isSettled = (conditions: readonly ConditionDraft[]): boolean =>
+  !conditions.some(({ reason }) => reason === 'Paused' || reason === 'Outdated') &&
+  [...UPGRADES, 'ConfigUpToDate' as const].every((type) => isDone(conditions, type));

@@ -1,17 +1,17 @@
 /**
  * Pauses or aborts upgrades and reboots: the current machine finishes, and no other starts. A pause ends on resume;
- * an abort ends on retry or when the target version changes.
+ * an abort ends on retry or when the target version changes. A closed maintenance window holds the platform's upgrades.
  */
 import type { Decision } from '../model/cluster-plan';
-import type { ClusterSnapshot, UpgradeHold } from '../model/cluster-snapshot';
-import { upgradeHoldOf, heldReason, describeHold } from '../observe/upgrade-hold';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { rolloutHoldOf, heldReason, describeHold, type RolloutHold } from '../observe/upgrade-hold';
 
-/** Wraps an upgrade planner so that it starts nothing while paused or aborted. Work in progress is still tracked. */
+/** Wraps an upgrade planner so that it starts nothing while it is held. Work in progress is still tracked. */
 export function unlessHeld(
   decide: (snapshot: ClusterSnapshot) => Decision,
 ): (snapshot: ClusterSnapshot) => Decision {
   return (snapshot) => {
-    const hold = upgradeHoldOf(snapshot);
+    const hold = rolloutHoldOf(snapshot);
     const decision = decide(snapshot);
     return hold === undefined ? decision : withoutBeginning(snapshot, decision, hold);
   };
@@ -20,14 +20,17 @@ export function unlessHeld(
 function withoutBeginning(
   { machines }: ClusterSnapshot,
   { holds: _holds, ...decision }: Decision,
-  hold: UpgradeHold,
+  hold: RolloutHold,
 ): Decision {
-  const { by, at, reason: why } = hold;
+  const arithmetic =
+    hold.kind === 'window'
+      ? { opensAt: hold.opensAt.toISOString() }
+      : { by: hold.by, at: hold.at.toISOString(), why: hold.reason };
   const refused = decision.steps.map(({ type, target }) => ({
     action: type,
     target,
     reason: `Upgrade${heldReason(hold)}`,
-    arithmetic: { by, at: at.toISOString(), why },
+    arithmetic,
   }));
   // Keep the status messages of locked or upgrading machines. The other machines report the pause or abort.
   const staysTrue = ({ on }: { readonly on: string }): boolean =>

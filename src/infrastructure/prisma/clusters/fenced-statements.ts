@@ -113,7 +113,7 @@ export function writeClusterStatus(database: Database, lease: Lease, status: Sta
       UPDATE clusters c
       SET state = it ->> 'state', observed_generation = (it -> 'observedGeneration')::int,
           conditions = it -> 'conditions', explain = it -> 'explain', stuck = it -> 'stuck',
-          updated_at = now(), version = version + 1
+          settled_changes = (it -> 'settledChanges')::int, updated_at = now(), version = version + 1
       FROM given WHERE c.id = ${lease.id}::uuid
       RETURNING c.tenant_id, c.id, it
     ),

@@ -10,8 +10,10 @@ import type {
   ResetAttempts,
   RestoreView,
   StrayMember,
-  UpgradeHold,
 } from '../../../domain/planner/model/cluster-snapshot';
+import type { UpgradeHold } from '../../../domain/planner/model/upgrade-hold-view';
+import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
+import type { MaintenanceView } from '../../../domain/planner/model/maintenance-view';
 import type { Drain } from '../../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../../domain/planner/model/discovery-check';
 import type { CaRotationView } from '../../../domain/planner/model/ca-rotation-view';
@@ -48,6 +50,16 @@ export function historyFrom(stored: unknown): MachineHistory {
     ...dated('unhealthySince', unhealthySince),
   };
 }
+
+export const maintenanceFrom = (row: {
+  readonly maintenance: unknown;
+  readonly requestedChanges: number;
+  readonly settledChanges: number;
+}): MaintenanceView => ({
+  requested: row.requestedChanges,
+  settled: row.settledChanges,
+  ...dated('patchedAt', (row.maintenance as MaintenanceRecord).patchedAt),
+});
 
 export function removalFrom(stored: unknown): Removal {
   const { requestedAt, leaveAskedAt, leftAt } = stored as Record<string, string | undefined>;

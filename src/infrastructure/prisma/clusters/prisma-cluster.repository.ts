@@ -1,4 +1,5 @@
 import type { MarkKind } from '../../../domain/machine/machine-marks';
+import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
 import type { Hold } from '../../../domain/shared/hold';
 import { Prisma } from '../../../generated/prisma/client';
 import type { ClusterSpec, ManifestSpec } from '../../../domain/cluster/cluster-spec';
@@ -30,7 +31,7 @@ import { findOverview, listOverviews } from './read-cluster-overviews';
 const REPLACEMENTS_SHOWN = 20;
 
 const rowOf = (row: unknown): ClusterRow | undefined => (row as ClusterRow | null) ?? undefined;
-const json = (spec: ClusterSpec): object => spec;
+const json = (value: ClusterSpec | MaintenanceRecord): object => value;
 
 export class PrismaClusterRepository extends ClusterRepository {
   async lock(tx: TenantTx, name: string): Promise<ClusterRow | undefined> {
@@ -114,6 +115,7 @@ export class PrismaClusterRepository extends ClusterRepository {
       ...(write.deletionProtection !== undefined && { deletionProtection: write.deletionProtection }),
       unprotectedUpgrade: write.unprotectedUpgrade,
       upgradeHold: stored(write.upgradeHold),
+      ...(write.maintenance && { maintenance: json(write.maintenance) }),
       generation: { increment: 1 },
     });
     await this.writeParts(tx, id, write);
@@ -223,6 +225,15 @@ export class PrismaClusterRepository extends ClusterRepository {
     const isAborted = (hold?.upgradeHold as { kind?: string } | null)?.kind === 'aborted';
     const data = { upgradeRetriedAt, ...(isAborted && { upgradeHold: Prisma.DbNull }) };
     await clientOf(tx).cluster.update({ where: { id }, data });
+    await this.requestChanges(tx, id);
+  }
+
+  async setMaintenance(tx: TenantTx, id: string, record: MaintenanceRecord): Promise<void> {
+    await change(tx, id, { maintenance: json(record) });
+  }
+
+  async requestChanges(tx: TenantTx, id: string): Promise<void> {
+    await clientOf(tx).cluster.updateMany({ where: { id }, data: { requestedChanges: { increment: 1 } } });
   }
 
   rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {

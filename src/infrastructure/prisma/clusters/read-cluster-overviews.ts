@@ -13,16 +13,17 @@ const OVERVIEW = sql`
     SELECT id, name, managed, hidden_nodes AS "hiddenNodes", generation, observed_generation AS "observedGeneration",
            version, state, conditions, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
            upgrade_hold AS "upgradeHold", kubernetes_span AS "kubernetesSpan", bootstrapped_at AS "bootstrappedAt", backup, restore,
-           ca_rotation AS "caRotation", deletion_protection AS "deletionProtection",
+           ca_rotation AS "caRotation", deletion_protection AS "deletionProtection", maintenance,
            created_at AS "createdAt", updated_at AS "updatedAt",
            (SELECT json_build_object('talosVersion', "talosVersion", 'kubernetesVersion', "kubernetesVersion",
-                     'labels', labels, 'controlPlane', json_build_object('source', "controlPlane" -> 'source'),
+                     'follows', coalesce(follows, '[]'), 'labels', labels,
+                     'controlPlane', json_build_object('source', "controlPlane" -> 'source'),
                      'features', json_build_object('backupIntervalSeconds', features -> 'backupIntervalSeconds'),
                      'explicitBackupInterval', "explicitBackupInterval",
                      'workers', ARRAY(SELECT json_build_object('name', w -> 'name', 'source', w -> 'source')
                                       FROM jsonb_array_elements(workers) w))
             FROM jsonb_to_record(spec) AS s("talosVersion" text, "kubernetesVersion" text, labels jsonb, "controlPlane" jsonb,
-                                            features jsonb, workers jsonb, "explicitBackupInterval" boolean)
+                                            features jsonb, workers jsonb, follows jsonb, "explicitBackupInterval" boolean)
            ) AS spec`;
 
 /** Fetches each row as one JSON text, because Prisma would walk and copy every value of a JSON column. */

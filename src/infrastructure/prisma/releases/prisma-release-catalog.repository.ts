@@ -1,10 +1,12 @@
 import type { CatalogueNews, Withdrawal } from '../../../domain/releases/extend-catalogue';
+import type { KubernetesRelease } from '../../../domain/releases/kubernetes-releases';
 import type { PolicyPart, WrittenPolicies } from '../../../domain/version/version-policy';
 import {
   ReleaseCatalogRepository,
   type PolicySubject,
 } from '../../../modules/releases/release-catalog.repository';
 import { SystemPrisma } from '../prisma-clients';
+import { KUBERNETES_FEED } from './prisma-release-feed';
 
 export class PrismaReleaseCatalogRepository extends ReleaseCatalogRepository {
   constructor(private readonly prisma: SystemPrisma) {
@@ -22,8 +24,19 @@ export class PrismaReleaseCatalogRepository extends ReleaseCatalogRepository {
     };
   }
 
+  async kubernetesReleases(): Promise<KubernetesRelease[]> {
+    return (await this.prisma.kubernetesRelease.findMany()).map(({ version, source, withdrawn }) => ({
+      version,
+      source: source as KubernetesRelease['source'],
+      ...(withdrawn !== null && { withdrawn }),
+    }));
+  }
+
   async refreshedAt(): Promise<Date | undefined> {
-    const { _max } = await this.prisma.releaseFeed.aggregate({ _max: { refreshedAt: true } });
+    const { _max } = await this.prisma.releaseFeed.aggregate({
+      _max: { refreshedAt: true },
+      where: { NOT: { url: { startsWith: KUBERNETES_FEED } } },
+    });
     return _max.refreshedAt ?? undefined;
   }
 

@@ -1,6 +1,9 @@
 import { ReleaseFeed, type FeedResult } from '../../../modules/releases/ports/release-feed';
 import { SystemPrisma } from '../prisma-clients';
 
+/** The prefix of a feed's URL that says that it lists Kubernetes releases. */
+export const KUBERNETES_FEED = 'kubernetes:';
+
 export class PrismaReleaseFeed extends ReleaseFeed {
   constructor(private readonly prisma: SystemPrisma) {
     super();
@@ -18,7 +21,12 @@ export class PrismaReleaseFeed extends ReleaseFeed {
 
   async succeeded(url: string, { versions, at, dueAt }: FeedResult): Promise<void> {
     await this.prisma.$transaction([
-      this.prisma.$executeRaw`
+      url.startsWith(KUBERNETES_FEED)
+        ? this.prisma.$executeRaw`
+        INSERT INTO kubernetes_releases (tenant_id, version, source)
+        SELECT t.id, v, 'feed' FROM tenants t, unnest(${[...versions]}::text[]) v WHERE t.kind = 'platform'
+        ON CONFLICT DO NOTHING`
+        : this.prisma.$executeRaw`
         INSERT INTO talos_releases AS r (tenant_id, version, discovered_at)
         SELECT t.id, v, ${at} FROM tenants t, unnest(${[...versions]}::text[]) v WHERE t.kind = 'platform'
         ON CONFLICT (tenant_id, version) DO UPDATE SET discovered_at = coalesce(r.discovered_at, EXCLUDED.discovered_at)`,

@@ -1,3 +1,4 @@
+import type { KubernetesRelease } from '../../../domain/releases/kubernetes-releases';
 import { Prisma } from '../../../generated/prisma/client';
 import { ReleaseRepository, type WithdrawalWrite } from '../../../modules/releases/release.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
@@ -11,6 +12,16 @@ export class PrismaReleaseRepository extends ReleaseRepository {
       where: { tenantId_version: { tenantId, version } },
       create: { tenantId, version, withdrawal },
       update: { withdrawal },
+    });
+  }
+
+  async putKubernetes(tx: TenantTx, { version, source, withdrawn }: KubernetesRelease): Promise<void> {
+    const key = { tenantId: tx.tenantId, version };
+    const fields = { source, withdrawn: withdrawn ?? null };
+    await clientOf(tx).kubernetesRelease.upsert({
+      where: { tenantId_version: key },
+      create: { ...key, ...fields },
+      update: fields,
     });
   }
 

@@ -21,6 +21,7 @@ interface ClusterRow extends Omit<MemberCluster, 'held'> {
 
 interface MemberRow extends Omit<FleetMember, 'cluster' | 'endedAt'> {
   readonly endedAt: Date | null;
+  readonly announced: boolean;
   readonly cluster: ClusterRow | null;
 }
 
@@ -45,16 +46,30 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
       SELECT c.id::text AS "clusterId", c.tenant_id::text AS "tenantId", c.name AS cluster, t.name || '/' || c.name AS name,
              c.spec ->> 'talosVersion' AS "talosVersion", c.spec ->> 'kubernetesVersion' AS "kubernetesVersion"
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id
-      WHERE c.managed AND c.delete_requested_at IS NULL AND c.bootstrapped_at IS NOT NULL
+      WHERE t.kind <> 'standby' AND c.managed AND c.delete_requested_at IS NULL AND c.bootstrapped_at IS NOT NULL
         AND (${tenants.length === 0} OR t.name = ANY (${[...tenants]}::text[]))
       ORDER BY md5(c.id::text)`;
   }
 
-  async claim(now: Date, until: Date): Promise<ClaimedFleetUpgrade | undefined> {
-    const [run] = await this.prisma.fleetUpgrade.updateManyAndReturn({
-      where: { endedAt: null, OR: [{ claimedUntil: null }, { claimedUntil: { lt: now } }] },
-      data: { claimedUntil: until },
+  async claim(
+    now: Date,
+    until: Date,
+    except: readonly string[] = [],
+  ): Promise<ClaimedFleetUpgrade | undefined> {
+    const { fleetUpgrade } = this.prisma;
+    const free = { endedAt: null, OR: [{ claimedUntil: null }, { claimedUntil: { lt: now } }] };
+    const next = await fleetUpgrade.findFirst({
+      select: { id: true },
+      where: { ...free, id: { notIn: [...except] } },
+      orderBy: [{ automatic: 'asc' }, { startedAt: 'asc' }],
     });
+    const [run] =
+      next === null
+        ? []
+        : await fleetUpgrade.updateManyAndReturn({
+            where: { ...free, ...next },
+            data: { claimedUntil: until },
+          });
     if (run === undefined) {
       return undefined;
     }
@@ -65,27 +80,39 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
       ...(kubernetesVersion !== null && { kubernetesVersion }),
       soakMs: soakSeconds * 1000,
       state: state as FleetUpgradeState,
-      members: await this.members(run.id),
+      ...(await this.members(run.id)),
     };
   }
 
-  private async members(id: string): Promise<FleetMember[]> {
+  private async members(id: string): Promise<Pick<ClaimedFleetUpgrade, 'members' | 'unannounced'>> {
     const rows = await this.prisma.$queryRaw<MemberRow[]>`
-      SELECT m.cluster_id::text AS "clusterId", m.name, m.state, m.message, m.ended_at AS "endedAt",
+      SELECT m.cluster_id::text AS "clusterId", m.name, m.state, m.message, m.ended_at AS "endedAt", m.announced,
              CASE WHEN c.id IS NOT NULL THEN jsonb_build_object(
                'talosVersion', c.spec -> 'talosVersion', 'kubernetesVersion', c.spec -> 'kubernetesVersion',
                'state', c.state, 'isDeleting', c.delete_requested_at IS NOT NULL,
                'isObserved', c.observed_generation = c.generation, 'pause', c.pause, 'upgradeHold', c.upgrade_hold,
                'isRecovering', c.recovery IS NOT NULL,
+               'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
+                 'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
                'conditions', jsonb_path_query_array(c.conditions,
                  '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate")')) END AS cluster
       FROM fleet_upgrade_clusters m LEFT JOIN clusters c ON c.id = m.cluster_id
       WHERE m.fleet_upgrade_id = ${id}::uuid ORDER BY m.position`;
-    return rows.map(({ endedAt, cluster, ...member }) => ({
-      ...member,
-      ...(endedAt && { endedAt }),
-      ...(cluster && { cluster: memberCluster(cluster) }),
-    }));
+    return {
+      members: rows.map(({ endedAt, cluster, announced: _, ...member }) => ({
+        ...member,
+        ...(endedAt && { endedAt }),
+        ...(cluster && { cluster: memberCluster(cluster) }),
+      })),
+      unannounced: rows.filter(({ announced }) => !announced).map(({ clusterId }) => clusterId),
+    };
+  }
+
+  async markAnnounced(fleetUpgradeId: string, clusterIds: readonly string[]): Promise<void> {
+    await this.prisma.fleetUpgradeCluster.updateMany({
+      where: { fleetUpgradeId, clusterId: { in: [...clusterIds] } },
+      data: { announced: true },
+    });
   }
 
   locate(clusterIds: readonly string[]): ReturnType<FleetUpgradeRunRepository['locate']> {
@@ -98,6 +125,7 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
     { id, state: before }: ClaimedFleetUpgrade,
     { state, message, isOver, changes }: FleetUpgradePlan,
     now: Date,
+    restUntil?: Date,
   ): Promise<void> {
     await this.prisma.$transaction([
       this.prisma.$executeRaw`
@@ -111,7 +139,7 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
         where: { id, state: before },
         data: { state, message, endedAt: isOver ? now : null },
       }),
-      this.prisma.fleetUpgrade.updateMany({ where: { id }, data: { claimedUntil: null } }),
+      this.prisma.fleetUpgrade.updateMany({ where: { id }, data: { claimedUntil: restUntil ?? null } }),
     ]);
   }
 }

@@ -18,7 +18,7 @@ import { translateUnique } from '../translate-unique';
 const SHOWN = {
   ...{ id: true, talosVersion: true, kubernetesVersion: true, tenants: true, stages: true },
   ...{ soakSeconds: true, atOnce: true, stopAfter: true, reason: true, by: true },
-  ...{ state: true, message: true, startedAt: true, endedAt: true },
+  ...{ state: true, message: true, startedAt: true, endedAt: true, automatic: true, overridesWindow: true },
 } as const satisfies Prisma.FleetUpgradeSelect;
 
 export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {

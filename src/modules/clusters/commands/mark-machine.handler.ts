@@ -33,6 +33,9 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
       }
       const mark = reason === undefined ? null : { by: invocation.actor, at: new Date(), reason };
       const marked = await this.clusters.mark(tx, machine, kind, mark);
+      if (verb === 'unlock') {
+        await this.clusters.requestChanges(tx, cluster.id);
+      }
       await this.operations.announce(tx, cluster.id, machine.id);
       await this.audit.append(tx, {
         ...invocation,

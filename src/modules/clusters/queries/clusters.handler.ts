@@ -1,5 +1,6 @@
-import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page } from '../../../platform/http/paging';
+import { GetMaintenance } from '../../maintenance/queries/get-maintenance.query';
 import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';
 import {
   ClusterRepository,
@@ -64,13 +65,14 @@ export class ExplainClusterHandler implements IQueryHandler<ExplainCluster> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+    private readonly queries: QueryBus,
   ) {}
 
-  execute({ tenantId, name }: ExplainCluster): Promise<ExplainedCluster> {
-    return this.work.run(tenantId, async (tx) => {
-      const row = existing(await this.clusters.find(tx, name), name);
-      return { row, replacements: await this.clusters.lastReplacements(tx, row.id) };
-    });
+  async execute({ tenantId, name }: ExplainCluster): Promise<ExplainedCluster> {
+    const maintenance = await this.queries.execute(new GetMaintenance(tenantId, name));
+    const row = maintenance.cluster;
+    const replacements = await this.work.run(tenantId, (tx) => this.clusters.lastReplacements(tx, row.id));
+    return { row, replacements, maintenance };
   }
 }
 

@@ -8,6 +8,7 @@ import type {
   ClusterFilter,
   ReplacementRow,
 } from '../cluster.repository';
+import type { ClusterMaintenance } from '../../maintenance/queries/get-maintenance.query';
 
 export class ListClusters extends Query<Page<ClusterOverview>> {
   constructor(
@@ -38,6 +39,7 @@ export interface ExplainedCluster {
   readonly row: ClusterRow;
   /** Machine replacements, newest first. */
   readonly replacements: readonly ReplacementRow[];
+  readonly maintenance: ClusterMaintenance;
 }
 
 export class ExplainCluster extends Query<ExplainedCluster> {

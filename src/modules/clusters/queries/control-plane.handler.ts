@@ -1,7 +1,8 @@
-import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { PageRequest } from '../../../platform/http/paging';
 import { BackupRepository } from '../../backups/backup.repository';
 import { MAINTENANCE_KINDS, OperationRepository } from '../../operations/operation.repository';
+import { GetMaintenance } from '../../maintenance/queries/get-maintenance.query';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { admitToCluster } from '../admit-to-machine';
 import { ClusterRepository } from '../cluster.repository';
@@ -19,6 +20,7 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
     private readonly operations: OperationRepository,
     private readonly backups: BackupRepository,
     private readonly inspector: ClusterInspector,
+    private readonly queries: QueryBus,
   ) {}
 
   async execute({ tenantId, caller, name }: GetControlPlane): Promise<ControlPlaneState> {
@@ -41,6 +43,7 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
         backups: backups.items.filter(({ clusterId }) => clusterId === row.id),
       };
     });
-    return { ...stored, ...existing(await this.inspector.inspect(stored.row.id), name) };
+    const maintenance = await this.queries.execute(new GetMaintenance(tenantId, name));
+    return { ...stored, maintenance, ...existing(await this.inspector.inspect(stored.row.id), name) };
   }
 }

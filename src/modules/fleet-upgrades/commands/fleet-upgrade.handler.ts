@@ -20,13 +20,19 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
     return this.work.run(invocation.tenantId, async (tx) => {
       const run = { ...input, by: invocation.actor, startedAt: new Date() };
       const id = await this.upgrades.create(tx, run, members);
-      const { reason, talosVersion, kubernetesVersion } = input;
+      const { reason, talosVersion, kubernetesVersion, overridesWindow } = input;
       await this.audit.append(tx, {
         ...invocation,
         action: 'fleet-upgrade.start',
         object: `fleet-upgrade/${id}`,
         outcome: 'allowed',
-        detail: { reason, talosVersion, kubernetesVersion, clusters: members.length },
+        detail: {
+          reason,
+          talosVersion,
+          kubernetesVersion,
+          clusters: members.length,
+          ...(overridesWindow && { overridesWindow }),
+        },
       });
       return this.upgrades.get(tx, id);
     });

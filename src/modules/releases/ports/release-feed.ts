@@ -1,11 +1,11 @@
 export interface FeedResult {
-  /** Talos versions without the `v` prefix. */
+  /** Versions without the `v` prefix. */
   readonly versions: readonly string[];
   readonly at: Date;
   readonly dueAt: Date;
 }
 
-/** Coordinates the installation's Image Factory refreshes, and stores their results. */
+/** Coordinates the installation's refreshes of a list of releases, and stores their results. */
 export abstract class ReleaseFeed {
   /** If a refresh is due, one caller gets the claim and the count of consecutive failures. The claim expires at `until`. */
   abstract claim(url: string, now: Date, until: Date): Promise<{ readonly failures: number } | undefined>;

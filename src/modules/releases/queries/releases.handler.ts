@@ -1,10 +1,11 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { optionalTimeOf } from '../../../platform/http/names';
 import type { ResponseOf } from '../../../platform/http/route';
+import { presentKubernetesMinors, type KubernetesMinorView } from '../kubernetes-releases.schemas';
 import { ReleaseCatalogRepository } from '../release-catalog.repository';
 import { presentRelease, type listReleases } from '../releases.schemas';
 import { VersionRules } from '../version-rules';
-import { ListReleases } from './releases.query';
+import { ListKubernetesReleases, ListReleases } from './releases.query';
 
 @QueryHandler(ListReleases)
 export class ListReleasesHandler implements IQueryHandler<ListReleases> {
@@ -20,5 +21,14 @@ export class ListReleasesHandler implements IQueryHandler<ListReleases> {
       items: newestFirst.map((release) => presentRelease(catalogue, release)),
       refreshedAt: optionalTimeOf((await this.repository.refreshedAt()) ?? null),
     };
+  }
+}
+
+@QueryHandler(ListKubernetesReleases)
+export class ListKubernetesReleasesHandler implements IQueryHandler<ListKubernetesReleases> {
+  constructor(private readonly rules: VersionRules) {}
+
+  async execute(): Promise<KubernetesMinorView[]> {
+    return presentKubernetesMinors((await this.rules.catalogue()).kubernetes);
   }
 }

@@ -2,6 +2,7 @@ import { Query } from '@nestjs/cqrs';
 import type { Upgrades } from '../../../domain/version/list-upgrades';
 import type { ResponseOf } from '../../../platform/http/route';
 import type { listReleases } from '../releases.schemas';
+import type { KubernetesMinorView } from '../kubernetes-releases.schemas';
 
 export class ListReleases extends Query<ResponseOf<typeof listReleases>> {}
 
@@ -18,3 +19,5 @@ export class ListUpgrades extends Query<ClusterUpgrades> {
     super();
   }
 }
+
+export class ListKubernetesReleases extends Query<KubernetesMinorView[]> {}

@@ -3,6 +3,7 @@ import { isManaged } from '../../../domain/cluster/cluster-spec';
 import { protectionAfterSync } from '../../../domain/cluster/deletion-protection';
 import { listMachineSets } from '../../../domain/cluster/list-machine-sets';
 import { listTenantPatches } from '../../../domain/cluster/list-tenant-patches';
+import { changesMachines, recordChange } from '../../../domain/maintenance/maintenance-record';
 import { Config } from '../../../platform/config/config';
 import type { BackupRow } from '../../backups/backup.repository';
 import type { OperationKind, OperationRow } from '../../operations/operation.repository';
@@ -20,7 +21,7 @@ import { SyncPlanner } from '../plan-sync';
 import type { SyncPlan } from '../sync-plan';
 import type { ChangeTerms } from '../ports/template-compiler';
 import { upgradeHoldOf, upgradeKinds } from '../../clusters/upgrade-run';
-import { SyncTemplate, type SyncedTemplate } from './sync-template.command';
+import { SyncTemplate, type SyncedTemplate, type SyncTerms } from './sync-template.command';
 
 @CommandHandler(SyncTemplate)
 export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
@@ -64,7 +65,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     tx: TenantTx,
     invocation: Invocation,
     plan: SyncPlan,
-    { templateText, terms }: { templateText: string; terms: ChangeTerms },
+    { templateText, terms }: { templateText: string; terms: SyncTerms },
   ): Promise<OperationRow> {
     const { spec, existing, embeddedDiscovery } = plan;
     const write = {
@@ -77,6 +78,9 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     };
     if (existing !== undefined) {
       await this.revisions.keep(tx, existing, invocation.actor);
+      if (terms.platform?.isImmediate ?? changesMachines(existing.spec, spec)) {
+        await this.clusters.requestChanges(tx, existing.id);
+      }
     }
     const cluster =
       existing === undefined
@@ -90,6 +94,12 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
         : await this.clusters.update(tx, existing.id, {
             ...write,
             unprotectedUpgrade: isUnprotected(plan, existing, terms),
+            maintenance: recordChange(
+              existing.maintenance,
+              [existing.spec, spec],
+              terms.platform,
+              new Date(),
+            ),
             // A new target version ends the abort of an earlier upgrade.
             upgradeHold: upgradeHoldOf({ ...existing, spec }) === undefined ? null : existing.upgradeHold,
           });

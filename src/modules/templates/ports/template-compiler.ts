@@ -1,5 +1,7 @@
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { VersionSpan } from '../../../domain/kubernetes/components';
+import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
+import type { VersionPair } from '../../../domain/version/version-verdict';
 import type { Violation } from '../../../domain/shared/errors';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
@@ -14,6 +16,8 @@ export interface TemplateSource {
   readonly depth?: number | undefined;
   /** The user asked for the template's size explicitly; see `chooseSize`. */
   readonly isResize?: boolean;
+  /** The exact versions of the spec that the template was printed from. */
+  readonly versions?: VersionPair;
 }
 
 export interface Place {
@@ -27,7 +31,9 @@ export interface Place {
 export interface CompiledTemplate {
   readonly source: TemplateSource;
   readonly spec: ClusterSpec;
-  /** A hash of the cluster spec that the template compiles to. */
+  /** The versions as the template names them. The spec has the releases that they resolve to. */
+  readonly written: VersionPair;
+  /** A hash of the cluster spec that the template compiles to, apart from those releases. */
   readonly digest: string;
   /** Problems that do not make the template invalid, such as deprecated fields. */
   readonly warnings: readonly Violation[];
@@ -45,6 +51,11 @@ export interface StoredCluster {
   readonly createdWithTalos: string;
   readonly konnectivityDefault: boolean;
   readonly bootstrappedAt: Date | null;
+}
+
+export interface VersionedCluster {
+  readonly spec: VersionPair;
+  readonly maintenance: MaintenanceRecord;
 }
 
 export interface TemplateReview {
@@ -81,6 +92,12 @@ export interface SpecChangeRequest extends Pick<ChangeTerms, 'allowDowngrade'> {
 export abstract class TemplateCompiler {
   /** Compiles a template. Throws TEMPLATE_INVALID with all of its errors. */
   abstract compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate>;
+  /** Resolves the template's versions again, for the cluster as it is now. */
+  abstract resolve(
+    tenantId: string,
+    compiled: CompiledTemplate,
+    cluster: VersionedCluster | undefined,
+  ): Promise<CompiledTemplate>;
   /** Checks a new cluster against the tenant's current version policy. */
   abstract checkCreate(tenantId: string, compiled: CompiledTemplate): Promise<TemplateVerdict>;
   abstract checkChange(tenantId: string, change: SpecChangeRequest): Promise<TemplateVerdict>;

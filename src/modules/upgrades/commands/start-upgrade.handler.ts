@@ -9,6 +9,6 @@ export class StartUpgradeHandler implements ICommandHandler<StartUpgrade> {
   constructor(private readonly own: StoredTemplate) {}
 
   execute({ invocation, cluster, input, terms }: StartUpgrade): Promise<SyncedTemplate> {
-    return this.own.sync(invocation, cluster, withVersions(input), terms);
+    return this.own.sync(invocation, cluster, withVersions(input, terms.platform?.isPatch), terms);
   }
 }

@@ -21,6 +21,16 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The cluster needs a gateway port, and none is free',
     help: 'Use machines that connect by SideroLink, or ask the operator to widen KUBE_GATEWAY_CLUSTER_PORTS.',
   },
+  NOTHING_PLANNED: {
+    status: 409,
+    title: 'No maintenance is planned',
+    help: 'See what is planned: quorate cluster maintenance NAME.',
+  },
+  ALREADY_POSTPONED: {
+    status: 409,
+    title: 'The upgrade was already postponed',
+    help: 'Exclude dates from the maintenance window, or name an exact version in the template.',
+  },
   NOTHING_TO_RETRY: {
     status: 409,
     title: 'No halted or aborted rollout to retry',

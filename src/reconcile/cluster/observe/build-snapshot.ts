@@ -36,6 +36,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       spec: cluster.spec,
       healthChecks: cluster.healthChecks,
       nodeCleanup: cluster.nodeCleanup,
+      maintenance: cluster.maintenance,
       hasSecrets: cluster.hasSecrets,
       wasReady: wasReady(cluster),
       ...(usesKonnectivity(cluster) && { konnectivity: true }),

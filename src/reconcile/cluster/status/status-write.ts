@@ -4,7 +4,7 @@ import type { ClusterPlan, MachineProjection } from '../../../domain/planner/mod
 import { FAILING } from '../../../domain/planner/status/failing-condition';
 import { BOOTSTRAP_MANIFESTS } from '../../../domain/planner/manifests/plan-bootstrap-manifests';
 import { CA_STAGE, KUBERNETES_STAGE, REMOVAL_STAGE } from '../../../domain/planner/status/progress';
-import { HALTS, isDone } from '../../../domain/planner/status/condition-queries';
+import { HALTS, isDone, isSettled } from '../../../domain/planner/status/condition-queries';
 import { stagesOf } from '../../../domain/planner/status/operation-stages';
 import { mergeProgress } from '../../../domain/planner/status/merge-progress';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
@@ -30,7 +30,10 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
         ),
   );
   const machines = difference(rows.projections, plan.machines, now);
+  const { requested = 0, settled = 0 } = cluster.maintenance ?? {};
+  const settledChanges = isSettled(plan.conditions) ? requested : settled;
   const isUnchanged =
+    settledChanges === settled &&
     cluster.state === plan.state &&
     cluster.observedGeneration === cluster.generation &&
     isDeepStrictEqual(conditions, cluster.conditions) &&
@@ -46,6 +49,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
     explain: plan.explain,
     stuck: plan.stuck,
     observedGeneration: cluster.generation,
+    settledChanges,
     machines,
     operations,
     events: events(cluster, plan, conditions),
@@ -81,7 +85,10 @@ function progressOfOperation(
     const progress = isOver ? [...plan.progress, over] : plan.progress;
     return { ...plan, progress, complete: plan.complete && isOver, begun: true };
   }
-  const isPaused = plan.conditions.some(({ reason }) => reason === 'Paused');
+  // Only an upgrade waits for the maintenance window. A tenant's other changes end without the platform's.
+  const isPaused = plan.conditions.some(
+    ({ reason }) => reason === 'Paused' || (reason === 'OutsideWindow' && UPGRADES.includes(kind)),
+  );
   const isReady = plan.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
   const hasTalos = isReady && isDone(plan.conditions, 'TalosUpToDate') && !isPaused;
   const progress = plan.progress.filter(({ name }) => name !== CA_STAGE);

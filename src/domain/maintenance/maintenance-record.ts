@@ -1,0 +1,81 @@
+/** What commands remember about the platform's work on a cluster. Stored as `clusters.maintenance`; times are ISO 8601. */
+import type { ClusterSpec } from '../cluster/cluster-spec';
+import { sortKeys } from '../shared/sort-keys';
+import { etcdQuotaOf } from '../tiers/size-tiers';
+import { namedVersion, VERSION_PARTS, type UpgradedFrom } from '../version/resolve-versions';
+
+export interface MaintenanceRecord {
+  readonly upgradedFrom?: UpgradedFrom;
+  /** When the latest patch upgrade began. No machine is touched before there is a newer backup. */
+  readonly patchedAt?: string;
+  /** The tenant postponed the planned patch upgrades. */
+  readonly postponedUntil?: string;
+  /** The latest time that an operator ignored the window. */
+  readonly override?: { readonly at: string; readonly reason: string };
+  /** The minor versions whose end of support the tenant was told of, such as `Talos 1.12`. */
+  readonly warnedOf?: readonly string[];
+}
+
+/** Marks an upgrade that the platform chose. */
+export interface PlatformUpgrade {
+  /** It is a patch release of a minor version that the cluster follows. */
+  readonly isPatch: boolean;
+  /** The tenant or an operator asked for it now, whatever the window. */
+  readonly isImmediate: boolean;
+}
+
+/** More upgrades than this without a commit to Git would take years. */
+const MOST_REMEMBERED = 50;
+
+/** The record after a change of the spec, by the platform or else by the tenant. */
+export function recordChange(
+  record: MaintenanceRecord,
+  [before, after]: readonly [ClusterSpec, ClusterSpec],
+  platform: PlatformUpgrade | undefined,
+  now: Date,
+): MaintenanceRecord {
+  const changed = VERSION_PARTS.filter((part) => before[part] !== after[part]);
+  if (changed.length === 0) {
+    return record;
+  }
+  const { patchedAt: _patchedAt, postponedUntil: _postponedUntil, ...rest } = record;
+  const upgradedFrom = { ...record.upgradedFrom };
+  for (const part of changed) {
+    const named = new Set([...(upgradedFrom[part] ?? []), namedVersion(before, part)]);
+    upgradedFrom[part] = platform === undefined ? [] : [...named].slice(-MOST_REMEMBERED);
+  }
+  return { ...rest, upgradedFrom, ...(platform?.isPatch === true && { patchedAt: now.toISOString() }) };
+}
+
+/** The parts of a spec that decide what runs on the machines that exist. */
+function machineInputs(spec: ClusterSpec, other: ClusterSpec): string {
+  const {
+    backupIntervalSeconds: _b,
+    deletionProtection: _d,
+    authorizedNetworks: _a,
+    ...features
+  } = spec.features;
+  const ofSet = ({ name, patches, systemExtensions, kernelArgs }: ClusterSpec['controlPlane']): object => ({
+    name,
+    patches,
+    systemExtensions,
+    kernelArgs,
+  });
+  const { talosVersion, kubernetesVersion, patches, systemExtensions, kernelArgs, controlPlane, workers } =
+    spec;
+  return JSON.stringify(
+    sortKeys({
+      ...{ talosVersion, kubernetesVersion, features, patches, systemExtensions, kernelArgs },
+      controlPlane: { ...ofSet(controlPlane), etcdQuota: etcdQuotaOf(controlPlane.source) },
+      workers: workers.filter(({ name }) => other.workers.some((set) => set.name === name)).map(ofSet),
+      machines: spec.machines.map(({ labels: _labels, annotations: _annotations, ...machine }) => machine),
+    }),
+  );
+}
+
+/**
+ * Whether a change of the spec upgrades or reconfigures machines. They then get the platform's pending changes too,
+ * because a machine has only one config.
+ */
+export const changesMachines = (before: ClusterSpec, after: ClusterSpec): boolean =>
+  machineInputs(before, after) !== machineInputs(after, before);

@@ -1,0 +1,41 @@
+/** When the support of a cluster's minor versions ends. */
+import { kubernetesSupportEndsOn } from '../releases/kubernetes-releases';
+import { supportEndedOn } from '../releases/release';
+import { minorOf } from '../version/parse-version';
+import { PART_NAMES, VERSION_PARTS, type VersionPart } from '../version/resolve-versions';
+import type { VersionContext, VersionPair } from '../version/version-verdict';
+
+const DAY_MS = 86_400_000;
+const WARNING_DAYS = 60;
+
+/** As YYYY-MM-DD. A Talos minor version has a date once the next one is released, and then the policy's grace period. */
+export function supportEndsOn(
+  part: VersionPart,
+  version: string,
+  { catalogue, policy }: VersionContext,
+): string | undefined {
+  if (part === 'kubernetesVersion') {
+    return kubernetesSupportEndsOn(version);
+  }
+  const succeededOn = supportEndedOn(catalogue, version);
+  return (
+    succeededOn &&
+    new Date(Date.parse(succeededOn) + policy.supportGraceDays * DAY_MS).toISOString().slice(0, 10)
+  );
+}
+
+export interface SupportWarning {
+  /** Such as `Talos 1.12`. */
+  readonly minor: string;
+  readonly message: string;
+}
+
+export function warnOfSupport(versions: VersionPair, context: VersionContext): SupportWarning[] {
+  return VERSION_PARTS.flatMap((part) => {
+    const endsOn = supportEndsOn(part, versions[part], context);
+    const leftMs = endsOn === undefined ? Infinity : Date.parse(endsOn) - context.now.getTime();
+    const minor = `${PART_NAMES[part]} ${minorOf(versions[part])}`;
+    const message = `support for ${minor} ${leftMs > 0 ? 'ends' : 'ended'} on ${endsOn}; upgrade to the next minor version`;
+    return leftMs <= WARNING_DAYS * DAY_MS ? [{ minor, message }] : [];
+  });
+}

@@ -1,0 +1,104 @@
+import { CommandBus, CommandHandler, QueryBus, type ICommandHandler } from '@nestjs/cqrs';
+import { nextOpening, weekLater } from '../../../domain/maintenance/maintenance-window';
+import { compareVersions } from '../../../domain/version/parse-version';
+import type { VersionPart } from '../../../domain/version/resolve-versions';
+import { admitToCluster } from '../../clusters/admit-to-machine';
+import { ClusterOperations } from '../../clusters/cluster-operations';
+import { ClusterRepository } from '../../clusters/cluster.repository';
+import { refuse } from '../../clusters/evaluate-cluster-actions';
+import { existing } from '../../clusters/existing-cluster';
+import { NO_TERMS } from '../../fleet-upgrades/choose-clusters';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { StartUpgrade } from '../../upgrades/commands/start-upgrade.command';
+import { refusePostponement, refuseStart } from '../maintenance-actions';
+import { MaintenanceNotices } from '../maintenance-notices';
+import { GetMaintenance } from '../queries/get-maintenance.query';
+import { PostponeMaintenance, StartMaintenance } from './maintenance.command';
+
+@CommandHandler(StartMaintenance)
+export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance> {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly operations: ClusterOperations,
+    private readonly notices: MaintenanceNotices,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, cluster: name, override }: StartMaintenance): Promise<void> {
+    const maintenance = await this.queries.execute(new GetMaintenance(invocation.tenantId, name));
+    const { cluster } = maintenance;
+    if (override !== undefined) {
+      admitToCluster(override.caller, { resource: 'control-plane', verb: 'override-window' }, cluster);
+    }
+    refuse(refuseStart(maintenance));
+    if (override !== undefined) {
+      await this.notices.override(invocation, name, override.reason);
+    }
+    const planned = maintenance.planned.filter(({ onHold }) => !onHold);
+    if (planned.length > 0) {
+      const newest = (part: VersionPart): string | undefined =>
+        planned
+          .flatMap((one) => one[part] ?? [])
+          .sort(compareVersions)
+          .at(-1);
+      const versions = {
+        talosVersion: newest('talosVersion'),
+        kubernetesVersion: newest('kubernetesVersion'),
+      };
+      const platform = { isPatch: planned.every(({ automatic }) => automatic), isImmediate: true };
+      await this.commands.execute(new StartUpgrade(invocation, name, versions, { ...NO_TERMS, platform }));
+    }
+    await this.work.run(invocation.tenantId, async (tx) => {
+      await this.clusters.requestChanges(tx, cluster.id);
+      await this.operations.announce(tx, cluster.id);
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'cluster.start-maintenance',
+        object: `cluster/${name}`,
+        outcome: 'allowed',
+        detail: { ...(override && { reason: override.reason }) },
+      });
+    });
+  }
+}
+
+@CommandHandler(PostponeMaintenance)
+export class PostponeMaintenanceHandler implements ICommandHandler<PostponeMaintenance> {
+  constructor(
+    private readonly queries: QueryBus,
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly operations: ClusterOperations,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, cluster: name }: PostponeMaintenance): Promise<void> {
+    const maintenance = await this.queries.execute(new GetMaintenance(invocation.tenantId, name));
+    await this.work.run(invocation.tenantId, async (tx) => {
+      const cluster = existing(await this.clusters.lock(tx, name), name);
+      // An upgrade that began meanwhile is no longer planned.
+      const isSame = cluster.maintenance.patchedAt === maintenance.cluster.maintenance.patchedAt;
+      const planned = maintenance.planned.filter(({ automatic }) => isSame && automatic);
+      refuse(refusePostponement({ ...maintenance, cluster, planned }));
+      const window = cluster.spec.maintenanceWindow;
+      const start = new Date(Math.min(...planned.map(({ notBefore }) => notBefore.getTime())));
+      const postponedUntil = weekLater(
+        window ? nextOpening(window, start).opensAt : start,
+        window,
+      ).toISOString();
+      await this.clusters.setMaintenance(tx, cluster.id, { ...cluster.maintenance, postponedUntil });
+      await this.operations.announce(tx, cluster.id);
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'cluster.postpone-maintenance',
+        object: `cluster/${name}`,
+        outcome: 'allowed',
+        detail: { postponedUntil },
+      });
+    });
+  }
+}

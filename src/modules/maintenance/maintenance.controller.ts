@@ -1,0 +1,56 @@
+import { Controller } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { Checked, Route, type Call } from '../../platform/http/route';
+import { callerOf } from '../clusters/admit-to-machine';
+import { invocationOf } from '../tenancy/invocation-of';
+import { PostponeMaintenance, StartMaintenance } from './commands/maintenance.command';
+import {
+  getMaintenance,
+  overrideMaintenanceWindow,
+  postponeMaintenance,
+  presentMaintenance,
+  startMaintenance,
+  type MaintenanceView,
+} from './maintenance.schemas';
+import { GetMaintenance } from './queries/get-maintenance.query';
+
+@Controller()
+export class MaintenanceController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+  ) {}
+
+  @Route(getMaintenance)
+  get(@Checked() call: Call<typeof getMaintenance>): Promise<MaintenanceView> {
+    return this.show(call);
+  }
+
+  @Route(startMaintenance)
+  async start(@Checked() call: Call<typeof startMaintenance>): Promise<MaintenanceView> {
+    await this.commands.execute(new StartMaintenance(invocationOf(call), call.params.cluster));
+    return this.show(call);
+  }
+
+  @Route(postponeMaintenance)
+  async postpone(@Checked() call: Call<typeof postponeMaintenance>): Promise<MaintenanceView> {
+    await this.commands.execute(new PostponeMaintenance(invocationOf(call), call.params.cluster));
+    return this.show(call);
+  }
+
+  @Route(overrideMaintenanceWindow)
+  async override(@Checked() call: Call<typeof overrideMaintenanceWindow>): Promise<MaintenanceView> {
+    const override = { caller: callerOf(call), reason: call.body.reason };
+    await this.commands.execute(new StartMaintenance(invocationOf(call), call.params.cluster, override));
+    return this.show(call);
+  }
+
+  private async show(
+    call: Pick<Call<typeof getMaintenance>, 'tenant' | 'principal' | 'params'>,
+  ): Promise<MaintenanceView> {
+    return presentMaintenance(
+      await this.queries.execute(new GetMaintenance(call.tenant.id, call.params.cluster)),
+      call,
+    );
+  }
+}

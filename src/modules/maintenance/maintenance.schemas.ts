@@ -1,0 +1,160 @@
+import { z } from 'zod';
+import { roleOn } from '../../domain/access/principal';
+import { nextOpening, WEEKDAYS } from '../../domain/maintenance/maintenance-window';
+import { supportEndsOn, warnOfSupport } from '../../domain/maintenance/support-ends';
+import { describePlan } from '../../domain/maintenance/upgrade-start';
+import type { VersionPart } from '../../domain/version/resolve-versions';
+import { Count, Time, timeOf } from '../../platform/http/names';
+import { declareRoute } from '../../platform/http/route';
+import { WithReason } from '../clusters/cluster-control.schemas';
+import { actionsOf, ClusterParams, followed } from '../clusters/clusters.schemas';
+import { judged, refuseRole, type Viewer } from '../clusters/evaluate-cluster-actions';
+import { refusePostponement, refuseStart } from './maintenance-actions';
+import type { ClusterMaintenance } from './queries/get-maintenance.query';
+
+const ACTIONS = ['start-upgrade', 'postpone-upgrade'] as const;
+
+const VersionView = z
+  .strictObject({
+    version: z.string(),
+    follows: z
+      .string()
+      .nullable()
+      .describe('The minor version that the template names; null if it names this release.'),
+    supportEndsOn: z
+      .string()
+      .nullable()
+      .describe('The date on which support for the minor version ends, if it is known.'),
+  })
+  .meta({ id: 'MaintainedVersion' });
+
+export const MaintenanceView = z
+  .strictObject({
+    cluster: z.string(),
+    talos: VersionView,
+    kubernetes: VersionView,
+    window: z
+      .strictObject({
+        days: z.array(z.enum(WEEKDAYS)),
+        start: z.string(),
+        timeZone: z.string(),
+        durationSeconds: Count,
+        excludedDates: z.array(z.string()),
+        isOpen: z.boolean(),
+        opensAt: Time.describe('The start of the current period, or else of the next.'),
+        closesAt: Time,
+      })
+      .nullable()
+      .describe('Null if the platform may disrupt the cluster at any time.'),
+    planned: z.array(
+      z.strictObject({
+        talosVersion: z.string().nullable(),
+        kubernetesVersion: z.string().nullable(),
+        automatic: z.boolean().describe('It is a patch release of a minor version that the cluster follows.'),
+        notBefore: Time.describe('It starts later if other clusters must be upgraded first.'),
+        onHold: z.boolean().describe('The platform has paused or halted this upgrade for all clusters.'),
+        message: z.string(),
+      }),
+    ),
+    waiting: z.array(z.string()).describe('Unfinished upgrades and config changes that wait for the window.'),
+    warnings: z.array(z.string()).describe('Minor versions whose support ends within 60 days, or has ended.'),
+    postponedUntil: Time.nullable(),
+    override: z
+      .strictObject({ at: Time, reason: z.string() })
+      .nullable()
+      .describe('The latest time that an operator ignored the window.'),
+    ...actionsOf(ACTIONS),
+  })
+  .meta({ id: 'Maintenance' });
+export type MaintenanceView = z.output<typeof MaintenanceView>;
+
+function presentWindow({ cluster, context: { now } }: ClusterMaintenance): MaintenanceView['window'] {
+  const window = cluster.spec.maintenanceWindow;
+  if (window === undefined) {
+    return null;
+  }
+  const { opensAt, closesAt } = nextOpening(window, now);
+  return {
+    ...window,
+    days: [...window.days],
+    excludedDates: [...window.excludedDates],
+    isOpen: opensAt <= now,
+    opensAt: timeOf(opensAt),
+    closesAt: timeOf(closesAt),
+  };
+}
+
+export function presentMaintenance(maintenance: ClusterMaintenance, viewer: Viewer): MaintenanceView {
+  const { cluster, context, planned, waiting } = maintenance;
+  const { spec } = cluster;
+  const versionOf = (part: VersionPart): z.output<typeof VersionView> => ({
+    version: spec[part],
+    follows: followed(spec, part),
+    supportEndsOn: supportEndsOn(part, spec[part], context) ?? null,
+  });
+  return {
+    cluster: cluster.name,
+    talos: versionOf('talosVersion'),
+    kubernetes: versionOf('kubernetesVersion'),
+    window: presentWindow(maintenance),
+    planned: planned.map((one) => ({
+      talosVersion: one.talosVersion ?? null,
+      kubernetesVersion: one.kubernetesVersion ?? null,
+      automatic: one.automatic === true,
+      notBefore: timeOf(one.notBefore),
+      onHold: one.onHold,
+      message: describePlan(one, one.notBefore, context.now) + (one.onHold ? '; it is on hold' : ''),
+    })),
+    waiting: [...waiting],
+    warnings: warnOfSupport(spec, context).map(({ message }) => message),
+    postponedUntil: cluster.maintenance.postponedUntil ?? null,
+    override: cluster.maintenance.override ?? null,
+    ...judged(
+      ACTIONS,
+      (verb) =>
+        refuseRole(viewer, roleOn(viewer.principal, cluster), { resource: 'cluster', verb }) ??
+        (verb === 'start-upgrade' ? refuseStart : refusePostponement)(maintenance),
+    ),
+  };
+}
+
+const shared = { tag: 'Clusters', params: ClusterParams, status: 200, response: MaintenanceView } as const;
+
+export const getMaintenance = declareRoute({
+  ...shared,
+  id: 'getMaintenance',
+  method: 'GET',
+  path: 'tenants/{tenant}/clusters/{cluster}/maintenance',
+  summary: 'Shows the maintenance window, and what the platform plans to do in it',
+  access: { resource: 'cluster', verb: 'get-upgrade' },
+});
+
+export const startMaintenance = declareRoute({
+  ...shared,
+  id: 'startMaintenance',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}/maintenance:start',
+  summary: 'Starts the planned maintenance now',
+  access: { resource: 'cluster', verb: 'start-upgrade' },
+});
+
+export const postponeMaintenance = declareRoute({
+  ...shared,
+  id: 'postponeMaintenance',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}/maintenance:postpone',
+  summary: 'Postpones the planned automatic upgrade by a week, once',
+  access: { resource: 'cluster', verb: 'postpone-upgrade' },
+});
+
+export const overrideMaintenanceWindow = declareRoute({
+  ...shared,
+  id: 'overrideMaintenanceWindow',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}/maintenance:override',
+  tag: 'Fleet',
+  summary: "Operators only: starts a managed cluster's planned maintenance now, for a security fix",
+  description: 'The reason is audited and shown to the tenant.',
+  access: { resource: 'control-plane', verb: 'override-window' },
+  body: WithReason,
+});

@@ -1,0 +1,47 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { isBehind } from '../../../domain/fleet/plan-fleet-upgrade';
+import { earliestStart } from '../../../domain/maintenance/upgrade-start';
+import { duePatch, VERSION_PARTS } from '../../../domain/version/resolve-versions';
+import { ClusterRepository } from '../../clusters/cluster.repository';
+import { existing } from '../../clusters/existing-cluster';
+import { runConditions } from '../../clusters/upgrade-run';
+import { VersionRules } from '../../releases/version-rules';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { MaintenanceRepository, type QueuedUpgrade } from '../maintenance.repository';
+import { GetMaintenance, type ClusterMaintenance } from './get-maintenance.query';
+
+@QueryHandler(GetMaintenance)
+export class GetMaintenanceHandler implements IQueryHandler<GetMaintenance> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly repository: MaintenanceRepository,
+    private readonly rules: VersionRules,
+  ) {}
+
+  async execute({ tenantId, cluster: name }: GetMaintenance): Promise<ClusterMaintenance> {
+    const cluster = existing(await this.work.run(tenantId, (tx) => this.clusters.find(tx, name)), name);
+    const { id, spec, maintenance } = cluster;
+    const [queued, context] = await Promise.all([
+      this.repository.queued(id),
+      this.rules.contextForSpec(tenantId, spec),
+    ]);
+    // A fleet upgrade notices only a little later that a cluster no longer needs it.
+    const isDue = (one: QueuedUpgrade): boolean =>
+      one.automatic === true
+        ? VERSION_PARTS.some((part) => one[part] !== undefined && one[part] === duePatch(spec, part, context))
+        : isBehind(one, spec);
+    const timing = { window: spec.maintenanceWindow, postponedUntil: maintenance.postponedUntil };
+    return {
+      cluster,
+      context,
+      planned: queued.filter(isDue).map((one) => ({
+        ...one,
+        notBefore: earliestStart(one, { ...timing, noticeUntil: one.noticeUntil }, context.now),
+      })),
+      waiting: runConditions(cluster).flatMap(({ reason, message }) =>
+        reason === 'OutsideWindow' ? message : [],
+      ),
+    };
+  }
+}

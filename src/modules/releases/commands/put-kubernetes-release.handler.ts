@@ -1,0 +1,47 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { isKubernetesRelease, KUBERNETES_MINORS } from '../../../domain/releases/kubernetes-releases';
+import { DomainError } from '../../../domain/shared/errors';
+import { canonicalVersion, minorOf } from '../../../domain/version/parse-version';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { presentKubernetesMinor, type KubernetesMinorView } from '../kubernetes-releases.schemas';
+import { ReleaseRepository } from '../release.repository';
+import { VersionRules } from '../version-rules';
+import { PutKubernetesRelease } from './put-kubernetes-release.command';
+
+@CommandHandler(PutKubernetesRelease)
+export class PutKubernetesReleaseHandler implements ICommandHandler<PutKubernetesRelease> {
+  constructor(
+    private readonly rules: VersionRules,
+    private readonly releases: ReleaseRepository,
+    private readonly work: TenantUnitOfWork,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({
+    invocation,
+    version: named,
+    withdrawn,
+  }: PutKubernetesRelease): Promise<KubernetesMinorView> {
+    if (!isKubernetesRelease(named)) {
+      const range = `${KUBERNETES_MINORS[0]} to ${KUBERNETES_MINORS.at(-1)}`;
+      throw new DomainError(
+        'not-found',
+        'RELEASE_NOT_FOUND',
+        `${named} is not a patch release of Kubernetes ${range}`,
+      );
+    }
+    const version = canonicalVersion(named);
+    await this.work.run(invocation.tenantId, async (tx) => {
+      await this.releases.putKubernetes(tx, { version, source: 'operator', ...(withdrawn && { withdrawn }) });
+      await this.audit.append(tx, {
+        ...invocation,
+        action: withdrawn === undefined ? 'release.add' : 'release.withdraw',
+        object: `kubernetes-release/${version}`,
+        outcome: 'allowed',
+        detail: { ...(withdrawn && { reason: withdrawn }) },
+      });
+    });
+    return presentKubernetesMinor(minorOf(version), (await this.rules.catalogue()).kubernetes);
+  }
+}

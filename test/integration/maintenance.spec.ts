@@ -1,0 +1,356 @@
+/** Tests followed minor versions, automatic patch upgrades and maintenance windows through the API. */
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { ModuleRef } from '@nestjs/core';
+import { HttpKubernetesFeed } from '../../src/infrastructure/image-factory/http-kubernetes-feed';
+import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import {
+  KUBERNETES_FEED,
+  PrismaReleaseFeed,
+} from '../../src/infrastructure/prisma/releases/prisma-release-feed';
+import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
+import { MaintenanceModule } from '../../src/modules/maintenance/maintenance.module';
+import { PatchUpgrades } from '../../src/modules/maintenance/patch-upgrades';
+import { RefreshReleases } from '../../src/modules/releases/refresh-releases';
+import { createTestApi, type Answered, type TestApi } from '../support/api';
+
+const HOUR = 3_600_000;
+const windowIn = (hours: number): string =>
+  `maintenanceWindow: {start: "${new Date(Date.now() + hours * HOUR).toISOString().slice(11, 16)}", timeZone: UTC, duration: 2h}`;
+const [OPEN, CLOSED] = [windowIn(-1), windowIn(6)];
+
+let api: TestApi;
+let runner: FleetUpgradeRunner;
+let patches: PatchUpgrades;
+let staff: string;
+let token: string;
+
+const template = (name: string, kubernetes: string, more = '', talos = 'v1.13.9'): string =>
+  `kind: Cluster\nname: ${name}\nkubernetes: {version: ${kubernetes}}\ntalos: {version: ${talos}}\n${more}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: m}\n`;
+const call = (method: 'GET' | 'POST', path: string, body?: object): Promise<Answered> =>
+  api.send(method, `tenants/acme/${path}`, { token, ...(method === 'POST' && { body: body ?? {} }) });
+const sync = async (...parts: Parameters<typeof template>): Promise<Answered['body']> =>
+  (await call('POST', 'templates:sync', { template: template(...parts) })).body;
+const versionOf = async (name: string): Promise<string> =>
+  (await call('GET', `clusters/${name}`)).body.kubernetesVersion;
+const maintenanceOf = async (name: string): Promise<Answered['body']> =>
+  (await call('GET', `clusters/${name}/maintenance`)).body;
+const release = (version: string, body = {}): Promise<Answered> =>
+  api.send('PUT', `kubernetes-releases/${version}`, { token: staff, body });
+const codesOf = (list: readonly { code: string }[]): string[] => list.map(({ code }) => code);
+
+async function eventsOf(name: string, reason: string): Promise<string[]> {
+  const { items } = (await call('GET', `events?cluster=${name}`)).body as { items: Record<string, string>[] };
+  return items.flatMap((one) => (one['reason'] === reason ? `${one['message']} (${one['count']})` : []));
+}
+
+/** Whether the planner would ignore the window for the cluster's pending changes. */
+async function isRequested(name: string): Promise<boolean> {
+  const { rows } = await api.sql.query(
+    'SELECT FROM clusters WHERE name = $1 AND requested_changes > settled_changes',
+    [name],
+  );
+  return rows.length > 0;
+}
+
+/** Writes what the reconciler would, once every cluster has what it was asked for or has failed. */
+async function settle(reason = 'AllAtVersion'): Promise<void> {
+  const status = reason === 'AllAtVersion' ? 'True' : 'False';
+  const conditions = [
+    { type: 'KubernetesUpToDate', status, reason, message: reason, lastTransitionTime: new Date() },
+  ];
+  await api.sql.query(
+    `UPDATE clusters SET bootstrapped_at = now(), observed_generation = generation, settled_changes = requested_changes,
+       state = 'Ready', conditions = $1 WHERE observed_generation < generation OR $2`,
+    [JSON.stringify(conditions), reason === 'OutsideWindow'],
+  );
+}
+
+/** Runs both jobs once, `hours` from now. */
+async function tick(hours = 0): Promise<void> {
+  await api.sql.query('UPDATE fleet_upgrades SET claimed_until = NULL');
+  await patches.plan(new Date(Date.now() + hours * HOUR));
+  await runner.poll(new Date(Date.now() + hours * HOUR));
+}
+
+async function follower(name: string, window: string, from = 'v1.35.1'): Promise<void> {
+  await sync(name, from, window);
+  await sync(name, from.replace(/\.\d+$/, ''), window);
+  await settle();
+}
+
+beforeAll(async () => {
+  api = await createTestApi();
+  runner = await api.app
+    .select(MaintenanceModule)
+    .get(ModuleRef, { strict: true })
+    .create(FleetUpgradeRunner);
+  patches = api.app.get(PatchUpgrades);
+  [staff, token] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'operator')];
+});
+afterEach(() =>
+  api.sql.query(`UPDATE clusters SET delete_requested_at = now(); DELETE FROM fleet_upgrade_clusters;
+                 DELETE FROM fleet_upgrades; DELETE FROM kubernetes_releases; DELETE FROM version_policies`),
+);
+afterAll(() => api.close());
+
+describe('a template that names minor versions', () => {
+  test('gets the newest releases that the policy allows, shows both, and exports the minor versions', async () => {
+    await api.send('PUT', 'version-policies/tenants/acme', {
+      token: staff,
+      body: { talosVersions: ['1.13.7', '1.14.0'] },
+    });
+    await release('1.35.12', { withdrawn: 'it leaks' });
+    await sync('newest', 'v1.35', '', 'v1.13');
+    expect((await call('GET', 'clusters/newest')).body).toMatchObject({
+      talosVersion: '1.13.7',
+      kubernetesVersion: '1.35.11',
+      follows: { talos: '1.13', kubernetes: '1.35' },
+    });
+    expect((await call('GET', 'clusters/newest/template')).body.template).toMatch(
+      /version: v1\.35\n.*version: v1\.13\n/s,
+    );
+  });
+
+  test('keeps its release when a newer one appears, when its own is withdrawn, and when it is resized', async () => {
+    await sync('kept', 'v1.35');
+    await release('1.35.13');
+    expect((await sync('kept', 'v1.35')).unchanged).toBe(true);
+    await Promise.all(['1.35.13', '1.35.12'].map((version) => release(version, { withdrawn: 'it leaks' })));
+    expect((await call('POST', 'clusters/kept:scale', { size: 'l' })).status).toBe(202);
+    await settle();
+    await tick(48);
+    expect((await maintenanceOf('kept')).kubernetes).toMatchObject({ version: '1.35.12', follows: '1.35' });
+  });
+
+  test('moves to the newest release of the next minor version, and is refused the previous one', async () => {
+    await follower('moving', '');
+    await sync('moving', 'v1.36');
+    expect(await versionOf('moving')).toBe('1.36.8');
+    expect(codesOf((await sync('moving', 'v1.35')).errors)).toEqual(['DOWNGRADE_REFUSED']);
+  });
+
+  test.each([
+    ['v1.99', 'v1.13', 'KUBERNETES_UNKNOWN', 3],
+    ['v1.35', 'v1.99', 'TALOS_UNKNOWN', 4],
+    ['v1', 'v1.13', 'KUBERNETES_UNKNOWN', 3],
+  ])('is refused with Kubernetes %s and Talos %s as %s', async (kubernetes, talos, code, line) => {
+    expect((await sync('unknown', kubernetes, '', talos)).errors).toMatchObject([{ code, line }]);
+  });
+
+  test('makes a preview stale when a newer release appears before the sync', async () => {
+    const body = { template: template('previewed', 'v1.35') };
+    const { token: previewToken } = (await call('POST', 'templates:preview', body)).body;
+    await release('1.35.13');
+    expect((await call('POST', `templates:sync?previewToken=${previewToken}`, body)).body.code).toBe(
+      'PREVIEW_STALE',
+    );
+  });
+});
+
+test('after two fleet upgrades, the old template syncs with a warning, and other downgrades are refused', async () => {
+  await sync('git', 'v1.35.1');
+  for (const kubernetesVersion of ['1.35.2', '1.36.1']) {
+    await settle();
+    await api.send('POST', 'fleet/upgrades', {
+      token: staff,
+      body: { kubernetesVersion, reason: 'fix', stages: [] },
+    });
+    await tick();
+    await settle();
+    await tick();
+  }
+  const again = await sync('git', 'v1.35.1');
+  expect([again.unchanged, again.warnings]).toMatchObject([
+    true,
+    [{ code: 'UPGRADED_BY_PLATFORM', line: 3 }],
+  ]);
+  expect((await sync('git', 'v1.35.1', 'labels: {team: a}')).unchanged).toBe(false);
+  expect(await versionOf('git')).toBe('1.36.1');
+  expect(codesOf((await sync('git', 'v1.35.0')).errors)).toEqual(['DOWNGRADE_REFUSED']);
+  expect((await call('POST', 'clusters/git/upgrade:start', { kubernetesVersion: '1.35.1' })).status).toBe(
+    409,
+  );
+  await sync('git', 'v1.36.2');
+  expect(codesOf((await sync('git', 'v1.35.1')).errors)).toEqual(['DOWNGRADE_REFUSED']);
+});
+
+describe('an automatic patch upgrade', () => {
+  test('is announced once, shows in explain, waits for the window, and leaves the template without a diff', async () => {
+    await follower('nightly', CLOSED);
+    await tick();
+    await tick();
+    const { planned, window } = (await call('GET', 'clusters/nightly/explain')).body.maintenance;
+    expect(planned).toMatchObject([
+      { kubernetesVersion: '1.35.12', automatic: true, notBefore: window.opensAt },
+    ]);
+    expect(await eventsOf('nightly', 'UpgradePlanned')).toEqual([`${planned[0].message} (1)`]);
+    expect(await versionOf('nightly')).toBe('1.35.1');
+    await tick(7);
+    expect([await versionOf('nightly'), await isRequested('nightly')]).toEqual(['1.35.12', false]);
+    expect(await sync('nightly', 'v1.35', CLOSED)).toMatchObject({ unchanged: true, warnings: [] });
+  });
+
+  test('begins a day after its notice on a cluster without a window', async () => {
+    await follower('anytime', '');
+    await tick();
+    await tick(23);
+    expect(await versionOf('anytime')).toBe('1.35.1');
+    await tick(25);
+    expect(await versionOf('anytime')).toBe('1.35.12');
+  });
+
+  test('can be postponed by a week once, also across a newer release, and can still be started', async () => {
+    await follower('busy', CLOSED);
+    await tick();
+    const { planned, window } = (await call('POST', 'clusters/busy/maintenance:postpone')).body;
+    expect(Date.parse(planned[0].notBefore) - Date.parse(window.opensAt)).toBe(7 * 24 * HOUR);
+    await release('1.35.13');
+    await tick(7);
+    expect((await maintenanceOf('busy')).planned).toMatchObject([
+      { kubernetesVersion: '1.35.13', notBefore: planned[0].notBefore },
+    ]);
+    expect((await call('POST', 'clusters/busy/maintenance:postpone')).body.code).toBe('ALREADY_POSTPONED');
+    expect((await call('POST', 'clusters/busy/maintenance:start')).body).toMatchObject({
+      kubernetes: { version: '1.35.13', follows: '1.35' },
+      planned: [],
+      postponedUntil: null,
+    });
+    expect(await isRequested('busy')).toBe(true);
+    expect((await call('POST', 'clusters/busy/maintenance:start')).body.code).toBe('NOTHING_PLANNED');
+  });
+
+  test('is dropped when the tenant pins the version, and planned again when it follows again', async () => {
+    await follower('pinned', CLOSED);
+    await tick();
+    await sync('pinned', 'v1.35.1', CLOSED);
+    await settle();
+    await tick(7);
+    expect([await versionOf('pinned'), (await maintenanceOf('pinned')).planned]).toEqual(['1.35.1', []]);
+    await follower('pinned', CLOSED);
+    await tick();
+    expect((await maintenanceOf('pinned')).planned).toHaveLength(1);
+  });
+
+  test("halts after its first cluster fails, blocks no operator's upgrade, and stays aborted", async () => {
+    await follower('first', OPEN);
+    await follower('second', OPEN);
+    const versions = async (): Promise<string[]> =>
+      [await versionOf('first'), await versionOf('second')].sort();
+    await tick();
+    await settle('ComponentTimedOut');
+    await tick(0.5);
+    const [run] = (await api.send('GET', 'fleet/upgrades', { token: staff })).body.items;
+    expect([run.state, run.automatic, await versions()]).toEqual(['Halted', true, ['1.35.1', '1.35.12']]);
+    const spared = (await versionOf('first')) === '1.35.1' ? 'first' : 'second';
+    expect((await call('POST', `clusters/${spared}/maintenance:start`)).body.detail).toContain('on hold');
+    await api.send('POST', `fleet/upgrades/${run.id}:abort`, { token: staff, body: {} });
+    await tick();
+    await tick(48);
+    expect(await versions()).toEqual(['1.35.1', '1.35.12']);
+    await release('1.35.13');
+    await tick(6);
+    const body = { talosVersion: '1.14.0', reason: 'fix' };
+    expect((await api.send('POST', 'fleet/upgrades', { token: staff, body })).status).toBe(201);
+  });
+});
+
+describe('outside the window', () => {
+  test.each([
+    { overridesWindow: false, version: '1.35.1', told: [] },
+    {
+      overridesWindow: true,
+      version: '1.35.2',
+      told: ['a platform operator overrode the maintenance window: CVE-1 (1)'],
+    },
+  ])(
+    'a fleet upgrade with overridesWindow $overridesWindow leaves the cluster at $version',
+    async ({ overridesWindow, version, told }) => {
+      const name = `fleet-${overridesWindow}`;
+      await sync(name, 'v1.35.1', CLOSED);
+      await settle();
+      await api.send('POST', 'fleet/upgrades', {
+        token: staff,
+        body: { kubernetesVersion: '1.35.2', reason: 'CVE-1', overridesWindow },
+      });
+      await tick();
+      expect([
+        await versionOf(name),
+        await isRequested(name),
+        await eventsOf(name, 'MaintenanceWindowOverridden'),
+      ]).toEqual([version, overridesWindow, told]);
+    },
+  );
+
+  test('an operator starts waiting work with a reason that is audited and shown, and a tenant cannot use that route', async () => {
+    await sync('urgent', 'v1.35.1', CLOSED);
+    await settle('OutsideWindow');
+    const [path, body] = ['clusters/urgent/maintenance:override', { reason: 'CVE-2' }];
+    expect((await call('POST', path, body)).status).toBe(403);
+    expect((await api.send('POST', `tenants/acme/${path}`, { token: staff, body })).status).toBe(200);
+    expect([await isRequested('urgent'), (await maintenanceOf('urgent')).override.reason]).toEqual([
+      true,
+      'CVE-2',
+    ]);
+    const { rows } = await api.sql.query(
+      "SELECT detail FROM audit_events WHERE action = 'cluster.override-window' AND object = 'cluster/urgent'",
+    );
+    expect(rows).toEqual([{ detail: { reason: 'CVE-2' } }]);
+  });
+
+  test.each([
+    ['a label', `${CLOSED}\nlabels: {team: a}`, false],
+    ['the window', windowIn(9), false],
+    ['a patch', `${CLOSED}\npatches: [{name: note, inline: {cluster: {proxy: {disabled: true}}}}]`, true],
+  ])('a change of %s starts waiting work only if it reconfigures machines', async (what, more, starts) => {
+    const name = what.replace(' ', '-');
+    await sync(name, 'v1.35.1', CLOSED);
+    await settle('OutsideWindow');
+    const { warnings } = await sync(name, 'v1.35.1', more);
+    expect([await isRequested(name), codesOf(warnings).includes('MAINTENANCE_STARTS')]).toEqual([
+      starts,
+      starts,
+    ]);
+  });
+});
+
+test('a cluster is warned once, 60 days before the support of its minor version ends', async () => {
+  await sync('aging', 'v1.36.1', '', 'v1.14.0');
+  await settle();
+  await api.sql.query("UPDATE clusters SET created_at = '2026-01-01'");
+  await patches.warnOfSupport(new Date('2027-04-28'));
+  expect(await eventsOf('aging', 'VersionSupportEnding')).toEqual([]);
+  await patches.warnOfSupport(new Date('2027-04-30'));
+  await patches.warnOfSupport(new Date('2027-05-30'));
+  expect(await eventsOf('aging', 'VersionSupportEnding')).toEqual([
+    'support for Kubernetes 1.36 ends on 2027-06-28; upgrade to the next minor version (1)',
+  ]);
+});
+
+test('the feed adds its releases, ignores other answers, and does not restore a withdrawn release', async () => {
+  const files: Record<string, string> = {
+    '/release/stable-1.35.txt': 'v1.35.14\n',
+    '/release/stable-1.36.txt': 'v1.36.9',
+    '/release/stable-1.37.txt': '<html>',
+  };
+  const server = createServer(({ url = '' }, response) =>
+    response.writeHead(url in files ? 200 : 404).end(files[url]),
+  );
+  await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/release`;
+  await release('1.36.9', { withdrawn: 'it leaks' });
+  await new RefreshReleases({
+    url: KUBERNETES_FEED + url,
+    factory: new HttpKubernetesFeed({ url }),
+    select: (versions) => versions,
+    feed: new PrismaReleaseFeed(api.app.get(SystemPrisma)),
+    now: () => new Date(),
+    jitter: () => 0,
+  }).runIfDue();
+  server.close();
+  const { items } = (await api.send('GET', 'kubernetes-releases', { token })).body as {
+    items: { latest: string }[];
+  };
+  expect(items.slice(0, 3).map(({ latest }) => latest)).toEqual(['1.37.4', '1.36.8', '1.35.14']);
+  expect((await api.send('GET', 'releases', { token })).body.refreshedAt).toBeNull();
+});

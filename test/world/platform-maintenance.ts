@@ -1,0 +1,97 @@
+/** Work that the platform starts on a cluster with a maintenance window, and the invariant that it keeps to the window. */
+import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
+import { WEEKDAYS } from '../../src/domain/maintenance/maintenance-window';
+import { operatorPatch } from '../../src/domain/patch/operator-patch';
+import type { ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
+import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
+import { isMachineReady } from '../../src/domain/planner/observe/machine-health';
+import type { Condition } from '../../src/domain/shared/condition';
+import type { IncidentTarget, LivingCluster } from './incident-target';
+import type { Surroundings } from './universe/talos-api';
+
+const MINUTE = 60_000;
+/** Tokyo has no daylight saving time. */
+const TOKYO_MS = 9 * 60 * MINUTE;
+
+function isIdle({ world: { database } }: IncidentTarget, name: string): boolean {
+  const cluster = database.table('cluster').rows.find((row) => row['name'] === name);
+  const conditions = (cluster?.['conditions'] ?? []) as readonly Condition[];
+  const isOpen = database
+    .table('operation')
+    .rows.some(
+      (row) => row['clusterName'] === name && ['Pending', 'Running'].includes(row['state'] as string),
+    );
+  return (
+    cluster?.['state'] === 'Ready' &&
+    !isOpen &&
+    conditions.every((c) => !c.type.endsWith('UpToDate') || c.status === 'True')
+  );
+}
+
+/**
+ * Gives an idle cluster a window so short that it closes in the middle of the work. The platform then upgrades the
+ * cluster or changes its own patch. The tenant removes the window in the end, so that the run converges.
+ */
+export async function platformMaintenance(
+  simulation: IncidentTarget,
+  { tenant, name }: LivingCluster,
+  luck: number,
+): Promise<void> {
+  const { world, orders } = simulation;
+  const { clock, windows } = world;
+  if (!isIdle(simulation, name) || windows.has(name)) {
+    return;
+  }
+  const opensAt = Math.ceil(clock.now / MINUTE + 6) * MINUTE;
+  const durationSeconds = 20 + Math.floor(((luck * 997) % 1) * 200);
+  const start = new Date(opensAt + TOKYO_MS).toISOString().slice(11, 16);
+  const maintenanceWindow = {
+    days: WEEKDAYS,
+    start,
+    timeZone: 'Asia/Tokyo',
+    durationSeconds,
+    excludedDates: [],
+  };
+  windows.set(name, { opensAt, closesAt: opensAt + durationSeconds * 1000 });
+  simulation.faultsUntil = Math.max(simulation.faultsUntil, clock.now + 21 * MINUTE);
+  clock.after(20 * MINUTE, () => {
+    windows.delete(name);
+    void orders.change(tenant, name, ({ maintenanceWindow: _, ...spec }) => spec);
+  });
+  clock.after(3 * MINUTE, () => {
+    if (luck < 0.4) {
+      const content = `machine:\n  nodeAnnotations:\n    platform: ${luck < 0.2 ? 'reboot-mark' : 'mark'}-${opensAt}\n`;
+      world.operatorPatch = operatorPatch(content);
+    }
+    const target: Partial<ClusterSpec> =
+      luck < 0.7 ? { talosVersion: '1.13.9' } : { kubernetesVersion: '1.36.3' };
+    void orders.change(tenant, name, (spec) => (luck < 0.4 ? spec : { ...spec, ...target }), {
+      isPatch: true,
+      isImmediate: false,
+    });
+  });
+  await orders.change(tenant, name, (spec) => ({ ...spec, maintenanceWindow }));
+}
+
+const DISRUPTIVE: readonly string[] = [
+  'UpgradeTalos',
+  'RebootIntoConfig',
+  'UpgradeComponent',
+  'UpgradeKubeProxy',
+];
+
+/** `world.windows` has a cluster only until its tenant asks for a change to its machines, which never waits. */
+export function keepsToWindow(
+  { windows }: Surroundings,
+  step: ClusterStep,
+  { cluster, machines, now }: ClusterSnapshot,
+): string | undefined {
+  const { opensAt = -Infinity, closesAt = Infinity } = windows.get(cluster.name) ?? {};
+  const machine = machines.find(({ hostname }) => hostname === step.target);
+  const isUndisturbed =
+    machine !== undefined && isMachineReady(machine) && !machine.configChange && !machine.kubernetes.sent;
+  const disrupts = DISRUPTIVE.includes(step.type) || (step.type === 'ApplyConfig' && isUndisturbed);
+  return disrupts && (now.getTime() < opensAt || now.getTime() >= closesAt)
+    ? `${step.type} on ${step.target} begins outside the maintenance window`
+    : undefined;
+}
