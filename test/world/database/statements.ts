@@ -103,7 +103,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ['SELECT ? AS at', (_session, fragment: Sql) => [{ at: fromNow(msOf(fragment)) }]],
   [
     // Tenant fairness is ignored: it affects only timing.
-    'SELECT id::text AS "requestId", action FROM ( SELECT id, ? AS action, ? AS claimable, ? AS turn FROM machine_requests',
+    'SELECT id::text AS "requestId", action FROM ( SELECT id, ? AS action, ? AS claimable, ? AS turn',
     (
       session,
       ...[, , , providerId, , , , fits, limit]: [Sql, Sql, Sql, string, Sql, Sql, Sql, Sql, number]
