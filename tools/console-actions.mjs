@@ -88,6 +88,10 @@ const COMMANDS = {
   unfreezePlatform: 'platform unfreeze',
   unkeepMachine: 'cluster unprotect-machine',
   unlockMachine: 'cluster unlock-machine',
+  createWebhook: 'webhook create',
+  updateWebhook: 'webhook update',
+  deleteWebhook: 'webhook delete',
+  testWebhook: 'webhook test',
   withdrawRelease: 'release withdraw',
   withdrawSupportConsent: 'support disallow',
 };

@@ -24,6 +24,7 @@ import { ClientIdentities } from '../infrastructure/talos/client-identities';
 import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches';
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
 import { AuditWorkerModule } from './audit-worker.module';
+import { NotificationWorkerModule } from './notification-worker.module';
 import { NetworkGaugesModule } from './network-gauges.module';
 import { exposeFleet } from '../modules/fleet/fleet-gauges';
 import { RefreshReleases } from '../modules/releases/refresh-releases';
@@ -158,7 +159,14 @@ const providers = [
 ];
 
 @Module({
-  imports: [JobsModule, BackupWorkerModule, MonitoringWorkerModule, NetworkGaugesModule, AuditWorkerModule],
+  imports: [
+    JobsModule,
+    BackupWorkerModule,
+    MonitoringWorkerModule,
+    NetworkGaugesModule,
+    AuditWorkerModule,
+    NotificationWorkerModule,
+  ],
   providers,
 })
 export class WorkerModule implements OnModuleInit {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Browser, Page, Request } from 'playwright-core';
 import S3rver from 's3rver';
 import { Installation, READY_MS, until } from '../e2e/support/installation';
+import { WebhookReceiver } from '../fakes/webhook-receiver';
 import { barriers, barriersBehind, cutOff, launch, visit, type Visitor } from './support/browser';
 import { collisions, faultsOf, fillIn, routePatterns } from './support/pages';
 import { failingMachinesSql } from '../support/failing-machines';
@@ -186,6 +187,37 @@ describe('the console', () => {
     } finally {
       await store.close();
       rmSync(directory, { recursive: true, force: true });
+    }
+  });
+
+  test('creates, tests, disables and deletes a webhook', async () => {
+    const receiver = await WebhookReceiver.start();
+    try {
+      const page = await enter();
+      const click = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
+      const dialog = page.getByRole('dialog');
+      await page.getByRole('link', { name: 'Notifications' }).click();
+      await click('New webhook');
+      await dialog.getByRole('textbox', { name: 'Name' }).fill('pager');
+      await dialog.getByRole('textbox', { name: 'URL' }).fill(receiver.url);
+      await dialog.getByLabel('Support session was opened').check();
+      expect(await barriers(page)).toEqual([]);
+      await click('Create');
+      await dialog.getByText('whsec_').waitFor();
+      await click('Done');
+      await click('Send test');
+      await page.getByRole('region', { name: 'Deliveries to pager' }).getByText('HTTP 204').waitFor();
+      expect(receiver.requests.map(({ body }) => JSON.parse(body).type)).toEqual(['webhook.test']);
+      expect(await barriers(page)).toEqual([]);
+      await click('Edit…');
+      await dialog.getByLabel('Enabled').uncheck();
+      await click('Save');
+      await page.getByRole('row', { name: /support_session\.opened.*Disabled/ }).waitFor();
+      await click('Delete…');
+      await click('Delete');
+      await page.getByText('No webhooks yet').waitFor();
+    } finally {
+      await receiver.stop();
     }
   });
 

@@ -3,6 +3,7 @@ import {
   IconAlertTriangle,
   IconArchive,
   IconStairsUp,
+  IconBell,
   IconBuilding,
   IconChartLine,
   IconClock,
@@ -53,6 +54,7 @@ export const tenantDestinations = (tenant: string): Destinations => {
     ],
     [
       { label: 'Access', to: to('/access'), icon: IconKey, also: 'members roles tokens invite' },
+      { label: 'Notifications', to: to('/notifications'), icon: IconBell, also: 'webhooks slack alerts' },
       { label: 'Audit', to: to('/audit'), icon: IconListDetails, also: 'log trail history' },
       { label: 'Support access', to: to('/support'), icon: IconLifebuoy, also: 'consent staff' },
     ],
@@ -77,6 +79,7 @@ export const platformDestinations: Destinations = [
     { label: 'Upgrades', to: '/platform/upgrades', icon: IconStairsUp, also: 'stages canary rollout' },
     { label: 'Sizes', to: '/platform/sizes', icon: IconRuler2, also: 'tiers control planes etcd quota' },
     { label: 'Versions', to: '/platform/versions', icon: IconVersions, also: 'releases policy talos' },
+    { label: 'Notifications', to: '/platform/notifications', icon: IconBell, also: 'webhooks slack alerts' },
     { label: 'Platform', to: '/platform/installation', icon: IconSettings, also: 'freeze read-only' },
     { label: 'Audit', to: '/platform/audit', icon: IconListDetails, also: 'log trail history' },
   ],

@@ -47,6 +47,14 @@ const observability: RouteObject[] = [
   { path: 'logs', lazy: page(() => import('../pages/logs/logs-page').then((m) => m.LogsPage)) },
 ];
 
+const notifications: RouteObject = {
+  path: 'notifications',
+  lazy: page(
+    () => import('../pages/notifications/notifications-page').then((m) => m.NotificationsPage),
+    ['webhook', 'list'],
+  ),
+};
+
 const ofCluster: RouteObject[] = [
   { index: true, lazy: page(() => import('../pages/cluster/overview-page').then((m) => m.OverviewPage)) },
   {
@@ -118,6 +126,7 @@ const ofTenant: RouteObject[] = [
     path: 'usage',
     lazy: page(() => import('../pages/usage/usage-page').then((m) => m.UsagePage), ['usage', 'get']),
   },
+  notifications,
   { path: 'access', lazy: page(() => import('../pages/access/access-page').then((m) => m.AccessPage)) },
   { path: 'audit', lazy: page(() => import('../pages/audit/audit-page').then((m) => m.AuditPage)) },
   {
@@ -206,6 +215,7 @@ const ofPlatform: RouteObject[] = [
     path: 'tenants/:account',
     lazy: page(() => import('../pages/platform/account-page').then((m) => m.AccountPage)),
   },
+  notifications,
   { path: 'staff', lazy: page(() => import('../pages/access/access-page').then((m) => m.AccessPage)) },
   {
     path: 'providers',

@@ -63,6 +63,10 @@ const SOURCES: Readonly<Record<string, (read: Read, owner: string) => Promise<Na
     () => 'tokens',
     (t: api.Token) => [t.name, t.role],
   ),
+  webhook: listed(
+    () => 'webhooks',
+    (w: api.Webhook) => [w.name, w.host],
+  ),
   session: listed(
     () => 'support-sessions',
     (s: api.SupportSession) => [s.id, s.reason],

@@ -19,6 +19,7 @@ import { declareTenantCommands, declareTokenCommands } from './tenant-commands';
 import { declareUsageCommand } from './monitoring-commands';
 import { declareInvitationCommands } from './invitation-commands';
 import { declareOfferedClassCommands } from './offered-class-commands';
+import { declareWebhookCommands } from './webhook-commands';
 
 const EXAMPLES = [
   'quorate cluster create demo-xs --workers 2 --wait',
@@ -91,6 +92,7 @@ export function buildProgram(context: ProgramContext): Command {
   program.commandsGroup('Activity:');
   declareOperationCommands(program, context);
   declareUsageCommand(program, context, 'tenant');
+  declareWebhookCommands(program, context);
   program.commandsGroup('Your machines:');
   declareMachineCommands(program, context);
   program.commandsGroup('Authentication:');

@@ -248,7 +248,7 @@ export const ConfigSchema = z.object({
     'Comma-separated CIDRs that managed control planes depend on. A worker with an address in them [is refused](../networking.md#kubespan).',
   ),
   TENANT_BUCKET_NETWORKS: tenantNetworks.describe(
-    'Comma-separated CIDRs allowed for tenant buckets. The entry `public`, or an empty list, allows any public address.',
+    'Comma-separated CIDRs allowed for tenant buckets and webhooks. The entry `public`, or an empty list, allows any public address.',
   ),
   ...DISCOVERY_SETTINGS,
   REQUESTS_PER_SECOND: z.coerce

@@ -58,12 +58,13 @@ export async function publishBatch(session: Client): Promise<PublishedBatch> {
 /**
  * Deletes old outbox rows. `outbox_pruned_seq` is set first and survives a rollback, so a watch that resumes from below
  * it gets HTTP 410 slightly early rather than a gap. It is a sequence, because every tenant may read it and no
- * row-level policy hides it.
+ * row-level policy hides it. Rows stay until webhooks have been notified of them.
  */
 const PRUNE = `
   WITH old AS MATERIALIZED (
     SELECT id, seq FROM outbox
     WHERE seq IS NOT NULL AND published_at < now() - $1 * interval '1 millisecond'
+      AND (seq <= (SELECT seq FROM notification_cursor) OR NOT EXISTS (SELECT FROM webhooks))
     ORDER BY seq LIMIT ${PRUNE_BATCH}
   ),
   told AS MATERIALIZED (SELECT setval('outbox_pruned_seq', max(seq)) AS seq FROM old HAVING count(*) > 0)

@@ -4,7 +4,7 @@ import type { WebhookFormat } from '../../../domain/notifications/webhook';
 import type { Invocation } from '../../tenancy/invocation';
 import type { DeliveryRow, WebhookRow } from '../webhook.repository';
 
-export interface WebhookRequest {
+export interface WebhookSettings {
   readonly name: string;
   readonly format: WebhookFormat;
   readonly url: string;
@@ -22,7 +22,7 @@ export class CreateWebhook extends Command<CreatedWebhook> {
   constructor(
     readonly invocation: Invocation,
     readonly inPlatform: boolean,
-    readonly request: WebhookRequest,
+    readonly request: WebhookSettings,
   ) {
     super();
   }
@@ -33,7 +33,7 @@ export class UpdateWebhook extends Command<WebhookRow> {
     readonly invocation: Invocation,
     readonly inPlatform: boolean,
     readonly name: string,
-    readonly request: { readonly [K in 'url' | 'events' | 'enabled']?: WebhookRequest[K] | undefined },
+    readonly request: { readonly [K in 'url' | 'events' | 'enabled']?: WebhookSettings[K] | undefined },
   ) {
     super();
   }

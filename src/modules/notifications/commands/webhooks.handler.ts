@@ -1,5 +1,4 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { randomBytes } from 'node:crypto';
 import { testNotification } from '../../../domain/notifications/notification';
 import { admitAnotherWebhook, admitSubscription } from '../../../domain/notifications/webhook';
 import { AuditLog, type AuditEntry } from '../../tenancy/audit-log';
@@ -7,6 +6,7 @@ import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { TenantRepository } from '../../tenancy/tenant.repository';
 import { WebhookNetworks } from '../webhook-networks';
+import { newSigningSecret } from '../webhook-request';
 import { WebhookSecrets } from '../webhook-secrets';
 import {
   WebhookRepository,
@@ -51,7 +51,7 @@ export class CreateWebhookHandler implements ICommandHandler<CreateWebhook> {
     admitSubscription(request.events, inPlatform);
     this.networks.admit(url, inPlatform);
     const isSlack = request.format === 'slack';
-    const signingSecret = isSlack ? null : `whsec_${randomBytes(32).toString('base64')}`;
+    const signingSecret = isSlack ? null : newSigningSecret();
     // Store the secret before the row that refers to it.
     const secretId = await this.secrets.seal(signingSecret ?? request.url);
     return this.work.run(invocation.tenantId, async (tx) => {

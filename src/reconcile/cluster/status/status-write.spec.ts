@@ -127,6 +127,17 @@ test.each([
 });
 
 test.each([
+  ['Due', ['BackupMissed']],
+  ['BackupMissed', []],
+] as const)('an overdue first backup whose reason was %s raises the events %j', (reason, raised) => {
+  const missed = { type: 'BackedUp', status: 'False', reason: 'BackupMissed', message: 'none yet' } as const;
+  const given = rows([{ ...failing, type: 'BackedUp', reason }]);
+  const living = { ...given, cluster: { ...given.cluster, state: 'Ready' } } as ClusterRows;
+  const written = statusWrite(living, plan({ state: 'Ready', conditions: [missed] }), T0);
+  expect(written?.events.map((event) => event.reason)).toEqual(raised);
+});
+
+test.each([
   ['RolledBack', 'ROLLED_BACK'],
   ['UpgradeTimedOut', 'UPGRADE_TIMED_OUT'],
   ['VersionAhead', 'VERSION_AHEAD'],

@@ -217,7 +217,9 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
   const known = new Map(cluster.conditions.map((c) => [c.type, c]));
   // A condition that is only seen for the first time, or again, is no news unless it is false.
   const isNews = (before: Condition, { status, reason }: Condition): boolean =>
-    before.status !== status && (status === 'False' || ![before.reason, reason].includes('NotSeenYet'));
+    (before.status !== status && (status === 'False' || ![before.reason, reason].includes('NotSeenYet'))) ||
+    // BackedUp is already false when a cluster's first backup becomes overdue.
+    (reason === 'BackupMissed' && before.reason !== reason);
   const turned = conditions.filter((one) => one.type !== 'Ready' && isNews(known.get(one.type) ?? one, one));
   return !IN_SERVICE_STATES.includes(cluster.state)
     ? []

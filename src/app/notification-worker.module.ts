@@ -1,0 +1,54 @@
+/** The worker's jobs for notifications: delivery to webhooks, and the limits of their logs. */
+import { Module } from '@nestjs/common';
+import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
+import { GuardedWebhookNetworks } from '../infrastructure/notifications/guarded-webhook-networks';
+import { HttpWebhookSender } from '../infrastructure/notifications/http-webhook-sender';
+import { StoredWebhookSecrets } from '../infrastructure/notifications/stored-webhook-secrets';
+import { PrismaNotificationRepository } from '../infrastructure/prisma/notifications/prisma-notification.repository';
+import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { queueNotifications } from '../modules/notifications/queue-notifications';
+import { WebhookDeliveries } from '../modules/notifications/webhook-deliveries';
+import { Config } from '../platform/config/config';
+import { Lifecycle } from '../platform/lifecycle/lifecycle';
+import { Metrics } from '../platform/metrics/metrics';
+import { SecretRepository } from '../reconcile/ports/secret.repository';
+import { reasonOf } from '../reconcile/runtime/reason-of';
+import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
+import { JobsModule } from './jobs.module';
+
+@Module({ imports: [JobsModule] })
+export class NotificationWorkerModule {
+  constructor(
+    { values }: Config,
+    prisma: SystemPrisma,
+    secrets: SecretRepository,
+    jobs: PeriodicJobs,
+    lifecycle: Lifecycle,
+    metrics: Metrics,
+    log: ReconcileLog,
+  ) {
+    const repository = new PrismaNotificationRepository(prisma);
+    const outcomes = metrics.counter(
+      'webhook_deliveries_total',
+      'Webhook deliveries by outcome: delivered, retrying, failed or dropped.',
+      ['outcome'],
+    );
+    const onError = (error: unknown): void =>
+      log.warn({ error: reasonOf(error) }, 'cannot deliver notifications');
+    const deliveries = new WebhookDeliveries({
+      repository,
+      secrets: new StoredWebhookSecrets(secrets),
+      sender: new HttpWebhookSender(new GuardedWebhookNetworks(values.TENANT_BUCKET_NETWORKS)),
+      onAttempt: (outcome) => outcomes.inc({ outcome }),
+      onError,
+    });
+    jobs.register('notifications', async () => {
+      await queueNotifications(repository).catch(onError);
+      await deliveries.startDue();
+    });
+    jobs.register('notificationCleanup', async () =>
+      outcomes.inc({ outcome: 'dropped' }, await repository.prune()),
+    );
+    lifecycle.register({ name: 'webhook deliveries', stage: 'workers', stop: () => deliveries.stop() });
+  }
+}

@@ -1,0 +1,67 @@
+import type { Command, Option } from 'commander';
+import type * as actions from '../commands/notifications/webhook-actions';
+import type { SessionFlags } from '../commands/session';
+import { group, leaf, option, type ProgramContext } from './declare-leaf';
+
+const settings = (): Option[] => [
+  option('--url <url>', 'where notifications are posted').conflicts('urlStdin'),
+  option('--url-stdin', 'read the URL from standard input; use this for Slack URLs, which are secrets'),
+  option('--events <types>', 'comma-separated types such as cluster.down, or all'),
+];
+
+export function declareWebhookCommands(program: Command, { terminal }: ProgramContext): void {
+  const load = (): typeof actions => require('../commands/notifications/webhook-actions') as typeof actions;
+  const webhook = group(program, 'webhook', 'Send notifications to webhooks and Slack');
+  leaf(webhook, {
+    usage: 'list',
+    about: 'List webhooks',
+    examples: ['quorate webhook list'],
+    run: (_, flags: SessionFlags) => load().list(terminal, flags),
+  }).alias('ls');
+  leaf(webhook, {
+    usage: 'get <webhook>',
+    about: 'Show a webhook',
+    examples: ['quorate webhook get pager -o yaml'],
+    run: ([name = ''], flags: SessionFlags) => load().get(terminal, name, flags),
+  });
+  leaf(webhook, {
+    usage: 'create <name>',
+    about: 'Create a webhook and print its signing secret once',
+    examples: [
+      'quorate webhook create pager --url https://ops.example.com/quorate --events cluster.down,cluster.recovered',
+      'quorate webhook create chat --format slack --url-stdin < slack-url.txt',
+    ],
+    options: [...settings(), option('--format <format>', 'standard (signed JSON) or slack', 'standard')],
+    run: ([name = ''], flags: actions.CreateFlags) => load().create(terminal, name, flags),
+  });
+  leaf(webhook, {
+    usage: 'update <webhook>',
+    about: "Change a webhook's URL or events, or disable it",
+    examples: ['quorate webhook update pager --events all', 'quorate webhook update pager --disable'],
+    options: [
+      ...settings(),
+      option('--enable', 'send notifications again').conflicts('disable'),
+      option('--disable', 'stop sending notifications'),
+    ],
+    run: ([name = ''], flags: actions.UpdateFlags) => load().update(terminal, name, flags),
+  });
+  leaf(webhook, {
+    usage: 'test <webhook>',
+    about: 'Send a test notification and wait for the result',
+    examples: ['quorate webhook test pager'],
+    run: ([name = ''], flags: SessionFlags) => load().test(terminal, name, flags),
+  });
+  leaf(webhook, {
+    usage: 'deliveries <webhook>',
+    about: "List a webhook's deliveries, newest first",
+    examples: ['quorate webhook deliveries pager'],
+    options: [option('--limit <rows>', 'maximum number of deliveries', '50')],
+    run: ([name = ''], flags: actions.DeliveriesFlags) => load().deliveries(terminal, name, flags),
+  });
+  leaf(webhook, {
+    usage: 'delete <webhook>',
+    about: 'Delete a webhook and its pending deliveries',
+    examples: ['quorate webhook delete pager'],
+    run: ([name = ''], flags: SessionFlags) => load().remove(terminal, name, flags),
+  });
+}

@@ -1,0 +1,40 @@
+/** Which events become notifications. Every other event notifies nobody. */
+import type { NotificationType } from './notification';
+
+/** A support session is no cluster event, so its outbox entry is given this reason. */
+export const SUPPORT_SESSION_OPENED = 'SupportSessionOpened';
+
+export interface NotificationRow {
+  readonly reason: string;
+  /** Limits the row to events of this type. The first matching row applies. */
+  readonly eventType?: 'Normal' | 'Warning';
+  /** What the event must be about. */
+  readonly subject: 'cluster' | 'tenant' | 'platform';
+  readonly type: NotificationType;
+  /** Follows the name of the cluster or tenant. Operators see only this, and not the event's message. */
+  readonly summary: string;
+}
+
+const HALTED = { subject: 'cluster', type: 'upgrade.halted', summary: 'has halted its upgrade' } as const;
+
+// prettier-ignore
+export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
+  { reason: 'NotServing', eventType: 'Warning', subject: 'cluster', type: 'cluster.down', summary: 'is down' },
+  { reason: 'NotServing', subject: 'cluster', type: 'cluster.down', summary: 'is down during a change' },
+  { reason: 'Available', subject: 'cluster', type: 'cluster.recovered', summary: 'is available again' },
+  { reason: 'Restored', subject: 'cluster', type: 'cluster.restored', summary: 'was restored from a backup' },
+  { reason: 'RemediationReplaced', subject: 'cluster', type: 'machine.replaced', summary: 'had a machine replaced' },
+  { reason: 'BackupMissed', subject: 'cluster', type: 'backup.overdue', summary: 'is overdue for a backup' },
+  { reason: 'UpgradePlanned', subject: 'cluster', type: 'upgrade.planned', summary: 'has an upgrade planned' },
+  { reason: 'TalosUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Talos upgrade' },
+  { reason: 'KubernetesUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Kubernetes upgrade' },
+  { reason: 'RolledBack', ...HALTED },
+  { reason: 'UpgradeTimedOut', ...HALTED },
+  { reason: 'ComponentTimedOut', ...HALTED },
+  { reason: 'ComponentRefused', ...HALTED },
+  { reason: 'VersionSupportEnding', subject: 'cluster', type: 'version.support_ending', summary: 'runs a version whose support is ending' },
+  { reason: 'MaintenanceWindowOverridden', subject: 'cluster', type: 'maintenance_window.overridden', summary: 'had its maintenance window overridden' },
+  { reason: SUPPORT_SESSION_OPENED, subject: 'tenant', type: 'support_session.opened', summary: 'has a new support session' },
+  { reason: 'FleetUpgradeSucceeded', subject: 'platform', type: 'fleet_upgrade.finished', summary: 'A fleet upgrade finished' },
+  { reason: 'FleetUpgradeHalted', subject: 'platform', type: 'fleet_upgrade.halted', summary: 'A fleet upgrade halted' },
+];

@@ -1,0 +1,87 @@
+import { HALTS } from '../planner/status/condition-queries';
+import { NOTIFICATION_TYPES } from './notification';
+import { NOTIFICATION_TABLE } from './notification-table';
+import { routeEvent, type PublishedEvent, type Subscriber } from './route-event';
+
+const AT = new Date('2026-12-01T10:00:00Z');
+const DOWN: PublishedEvent = {
+  tenantId: 'acme',
+  tenant: 'acme',
+  tenantKind: 'tenant',
+  cluster: 'shop',
+  type: 'Warning',
+  reason: 'NotServing',
+  message: 'no quorum',
+  at: AT,
+};
+const subscriber = (id: string, more: Partial<Subscriber> = {}): Subscriber => ({
+  id,
+  tenantId: id,
+  inPlatform: id === 'platform',
+  events: [],
+  createdAt: new Date(0),
+  ...more,
+});
+const EVERYONE = ['acme', 'globex', 'platform'].map((id) => subscriber(id));
+const route = (event: Partial<PublishedEvent>, subscribers = EVERYONE) =>
+  routeEvent({ ...DOWN, ...event }, subscribers);
+
+test("a cluster's event goes to its tenant with the message, and to operators without it", () => {
+  const data = { tenant: 'acme', cluster: 'shop', summary: 'Cluster acme/shop is down' };
+  const sent = { type: 'cluster.down', timestamp: '2026-12-01T10:00:00.000Z' };
+  expect(route({})).toEqual([
+    {
+      webhookId: 'acme',
+      tenantId: 'acme',
+      notification: { ...sent, data: { ...data, detail: 'no quorum' } },
+    },
+    {
+      webhookId: 'platform',
+      tenantId: 'platform',
+      notification: { ...sent, data: { ...data, detail: null } },
+    },
+  ]);
+});
+
+const IN_PLATFORM = { tenantId: 'platform', tenantKind: 'platform' };
+
+test.each<[string, Partial<PublishedEvent>, string[]]>([
+  ['a fleet upgrade', { ...IN_PLATFORM, cluster: null, reason: 'FleetUpgradeHalted' }, ['platform']],
+  ['a support session', { cluster: null, reason: 'SupportSessionOpened' }, ['acme', 'platform']],
+  ['a standby cluster', { tenantId: 'standby', tenantKind: 'standby' }, []],
+  ["the platform's own cluster", IN_PLATFORM, []],
+  ["a fleet upgrade's reason in a tenant", { reason: 'FleetUpgradeHalted' }, []],
+  ['an unlisted reason', { reason: 'ConfigApplied' }, []],
+])('an event about %s is routed by its subject', (_, event, webhooks) => {
+  expect(route(event).map(({ webhookId }) => webhookId)).toEqual(webhooks);
+});
+
+test('a webhook gets only the types that it lists, and nothing from before its creation', () => {
+  const subscribers = [
+    subscriber('listed', { tenantId: 'acme', events: ['cluster.down'] }),
+    subscriber('other', { tenantId: 'acme', events: ['backup.overdue'] }),
+    subscriber('new', { tenantId: 'acme', createdAt: new Date(AT.getTime() + 1) }),
+  ];
+  expect(route({}, subscribers).map(({ webhookId }) => webhookId)).toEqual(['listed']);
+});
+
+test('downtime during a change says so', () => {
+  expect(route({ type: 'Normal' })[0]?.notification.data.summary).toBe(
+    'Cluster acme/shop is down during a change',
+  );
+});
+
+test.each([
+  ['dial 10.5.0.7:50000 or fd00::7', 'dial (address) or (address)'],
+  [`a${'😀'.repeat(600)}`, `a${'😀'.repeat(499)}`],
+])('a message loses its addresses and is cut at a whole character (%#)', (message, detail) => {
+  expect(route({ message })[0]?.notification.data.detail).toBe(detail);
+});
+
+test.each(HALTS)('the reason %s, which halts an upgrade, is sent as upgrade.halted', (reason) => {
+  expect(route({ reason })[0]?.notification.type).toBe('upgrade.halted');
+});
+
+test('every type that a webhook can list has an event', () => {
+  expect(new Set(NOTIFICATION_TABLE.map(({ type }) => type))).toEqual(new Set(NOTIFICATION_TYPES));
+});
