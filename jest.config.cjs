@@ -80,6 +80,8 @@ module.exports = {
     { ...base, displayName: 'network', testMatch: ['<rootDir>/test/network/**/*.spec.ts'] },
     // The image and the Helm chart on a real kubelet. Only through `npm run test:install`.
     { ...base, displayName: 'install', testMatch: ['<rootDir>/test/install/**/*.spec.ts'] },
+    // The Terraform provider under OpenTofu. It also needs Go.
+    { ...base, displayName: 'terraform', testMatch: ['<rootDir>/test/terraform/**/*.spec.ts'] },
     // The console of a running installation, in Chromium.
     { ...base, displayName: 'browser', testMatch: ['<rootDir>/test/browser/**/*.spec.ts'] },
   ],

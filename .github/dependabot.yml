@@ -23,6 +23,13 @@ updates:
       - dependency-name: '@embedded-postgres/*'
         update-types: ['version-update:semver-major']
 
+  - package-ecosystem: gomod
+    directory: /deploy/terraform-provider
+    schedule: { interval: monthly }
+    groups:
+      terraform-provider:
+        patterns: ['*']
+
   - package-ecosystem: github-actions
     directory: /
     schedule: { interval: monthly }

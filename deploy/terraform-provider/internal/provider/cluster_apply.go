@@ -1,0 +1,140 @@
+package provider
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/resource"
+	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
+
+	"quorate/terraform-provider/internal/api"
+)
+
+const (
+	createTimeout = 30 * time.Minute
+	// An upgrade reboots the machines one at a time.
+	updateTimeout = 2 * time.Hour
+	deleteTimeout = 30 * time.Minute
+)
+
+func (c cluster) Create(ctx context.Context, req resource.CreateRequest, resp *resource.CreateResponse) {
+	const summary = "Cannot create the cluster"
+	diags := &resp.Diagnostics
+	var plan clusterModel
+	if failed(diags, req.Plan.Get(ctx, &plan)) {
+		return
+	}
+	timeout, invalid := plan.Timeouts.Create(ctx, createTimeout)
+	preview, err := c.preview(ctx, plan)
+	if err == nil && preview.Exists {
+		err = c.requireOwnCreation(ctx, preview)
+	}
+	if failed(diags, invalid) || reported(diags, summary, err) {
+		return
+	}
+	operation, err := c.start(ctx, plan, preview, &resp.State, resp.Private, diags)
+	if reported(diags, summary, err) {
+		return
+	}
+	switch err := c.wait(ctx, operation, timeout); {
+	case err == nil:
+		setPendingOperation(ctx, resp.Private, "", diags)
+	case ctx.Err() != nil:
+		// An error would taint the cluster, and the next apply would replace it.
+		warn(diags, fmt.Sprintf("Cluster %s is still being created", preview.Cluster), err.Error())
+	default:
+		reported(diags, summary, fmt.Errorf("%w\n\nThe next apply replaces the cluster. To keep it, untaint the resource first.", err))
+	}
+}
+
+// requireOwnCreation accepts an existing cluster only as the work of an apply that was killed before it saved its state.
+func (c cluster) requireOwnCreation(ctx context.Context, preview *api.SyncPreview) error {
+	operations, err := c.api.ListOperationsWithResponse(ctx, c.tenant, &api.ListOperationsParams{Cluster: &preview.Cluster, PageSize: new(1)})
+	if err != nil {
+		return err
+	}
+	for _, newest := range operations.JSON200.Items {
+		_, requester, _ := strings.Cut(newest.RequestedBy, ":")
+		if preview.Action == api.SyncPreviewActionNone && newest.Kind == "create" && requester == c.caller {
+			return nil
+		}
+	}
+	return alreadyExists(preview.Cluster)
+}
+
+func (c cluster) Update(ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse) {
+	diags := &resp.Diagnostics
+	var plan, state clusterModel
+	if failed(diags, req.Plan.Get(ctx, &plan)) || failed(diags, req.State.Get(ctx, &state)) {
+		return
+	}
+	if !plan.Generation.IsUnknown() {
+		// Only the provider's own arguments changed, such as the timeouts.
+		diags.Append(resp.State.Set(ctx, plan)...)
+		return
+	}
+	summary := "Cannot update cluster " + state.Name.ValueString()
+	timeout, invalid := plan.Timeouts.Update(ctx, updateTimeout)
+	preview, err := c.preview(ctx, plan)
+	if err == nil {
+		err = c.requireAsPlanned(ctx, state, preview)
+	}
+	if failed(diags, invalid) || reported(diags, summary, err) {
+		return
+	}
+	operation, err := c.start(ctx, plan, preview, &resp.State, resp.Private, diags)
+	if !reported(diags, summary, err) && !reported(diags, summary, c.wait(ctx, operation, timeout)) {
+		setPendingOperation(ctx, resp.Private, "", diags)
+	}
+}
+
+// requireAsPlanned refuses to overwrite a change that was made after the plan, because the plan showed other consequences.
+func (c cluster) requireAsPlanned(ctx context.Context, state clusterModel, preview *api.SyncPreview) error {
+	found, err := c.find(ctx, state)
+	if err != nil {
+		return err
+	}
+	if found == nil || (int64(found.Generation) != state.Generation.ValueInt64() && preview.Action != api.SyncPreviewActionNone) {
+		return errors.New("The cluster has changed since the plan, so nothing was applied. Create a new plan.")
+	}
+	return nil
+}
+
+// start syncs the template, and saves the cluster and its operation. An interrupt does not separate these steps.
+func (c cluster) start(ctx context.Context, m clusterModel, preview *api.SyncPreview, state *tfsdk.State, private privateState, diags *diag.Diagnostics) (string, error) {
+	ctx = context.WithoutCancel(ctx)
+	operation, err := c.sync(ctx, m, preview)
+	if err != nil {
+		return "", err
+	}
+	found, err := c.api.GetClusterWithResponse(ctx, c.tenant, preview.Cluster, nil)
+	if err != nil {
+		return "", err
+	}
+	m.observe(found.JSON200)
+	diags.Append(state.Set(ctx, m)...)
+	setPendingOperation(ctx, private, operation, diags)
+	return operation, nil
+}
+
+func (c cluster) Delete(ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse) {
+	diags := &resp.Diagnostics
+	var state clusterModel
+	if failed(diags, req.State.Get(ctx, &state)) {
+		return
+	}
+	summary := "Cannot delete cluster " + state.Name.ValueString()
+	timeout, invalid := state.Timeouts.Delete(ctx, deleteTimeout)
+	found, err := c.find(ctx, state)
+	if failed(diags, invalid) || reported(diags, summary, err) || found == nil {
+		return
+	}
+	deletion, err := c.api.DeleteClusterWithResponse(ctx, c.tenant, found.Name, nil)
+	if !api.HasCode(err, "CLUSTER_NOT_FOUND") && !reported(diags, summary, err) {
+		reported(diags, summary, c.wait(ctx, deletion.JSON202.Id, timeout))
+	}
+}

@@ -1,0 +1,87 @@
+package provider
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"quorate/terraform-provider/internal/api"
+)
+
+// The API's maximum. The configuration has read the files already, so their paths may go up any number of folders.
+const fileDepth = 100
+
+func (m clusterModel) body() api.SyncTemplateJSONRequestBody {
+	files := map[string]string{}
+	for name, content := range m.Files.Elements() {
+		files[name] = content.(types.String).ValueString()
+	}
+	return api.SyncTemplateJSONRequestBody{
+		Template: m.Template.ValueString(), Files: &files, FileName: m.FileName.ValueStringPointer(), Depth: new(fileDepth),
+	}
+}
+
+func queryFlag[T ~string](value types.Bool) *T {
+	return new(T(strconv.FormatBool(value.ValueBool())))
+}
+
+func (c cluster) preview(ctx context.Context, m clusterModel) (*api.SyncPreview, error) {
+	preview, err := c.api.PreviewTemplateWithResponse(ctx, c.tenant, &api.PreviewTemplateParams{
+		AllowDowngrade:   queryFlag[api.PreviewTemplateParamsAllowDowngrade](m.AllowDowngrade),
+		AllowUnprotected: queryFlag[api.PreviewTemplateParamsAllowUnprotected](m.AllowUnprotected),
+	}, api.PreviewTemplateJSONRequestBody(m.body()))
+	if err != nil {
+		return nil, err
+	}
+	return preview.JSON200, nil
+}
+
+// sync applies exactly the preview, and returns the ID of the operation. The server refuses it if the preview is stale.
+func (c cluster) sync(ctx context.Context, m clusterModel, preview *api.SyncPreview) (string, error) {
+	if preview.Token == nil {
+		return "", violationList(preview.Violations)
+	}
+	synced, err := c.api.SyncTemplateWithResponse(ctx, c.tenant, &api.SyncTemplateParams{
+		AllowDowngrade:   queryFlag[api.SyncTemplateParamsAllowDowngrade](m.AllowDowngrade),
+		AllowUnprotected: queryFlag[api.SyncTemplateParamsAllowUnprotected](m.AllowUnprotected),
+		PreviewToken:     preview.Token,
+		IdempotencyKey:   api.NewIdempotencyKey(),
+	}, m.body())
+	if err != nil {
+		return "", err
+	}
+	return synced.JSON202.Id, nil
+}
+
+type violationList []api.Violation
+
+func (list violationList) Error() string {
+	var texts []string
+	for _, violation := range list {
+		texts = append(texts, violation.String())
+	}
+	return strings.Join(texts, "\n\n")
+}
+
+// describe lists the changed fields, and then what happens to the machines. Terraform does not wrap indented lines.
+func describe(preview *api.SyncPreview) (text string, isDestructive bool) {
+	var lines []string
+	for _, change := range preview.Changes {
+		line := fmt.Sprintf("  %s %s", change.Path, change.Change)
+		if change.Before != nil && change.After != nil {
+			line += fmt.Sprintf(" from %s to %s", *change.Before, *change.After)
+		}
+		lines = append(lines, line)
+	}
+	if len(lines) > 0 {
+		lines = append(lines, "")
+	}
+	for index, consequence := range preview.Consequences {
+		lines = append(lines, fmt.Sprintf("%d. %s", index+1, consequence.What))
+		isDestructive = isDestructive || consequence.Destructive
+	}
+	return strings.TrimRight(strings.Join(lines, "\n"), "\n"), isDestructive
+}

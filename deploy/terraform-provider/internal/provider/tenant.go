@@ -1,0 +1,97 @@
+package provider
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/hashicorp/terraform-plugin-framework/resource"
+	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"quorate/terraform-provider/internal/api"
+)
+
+type tenantModel struct {
+	Name          string         `tfsdk:"name"`
+	DisplayName   *string        `tfsdk:"display_name"`
+	MaxClusters   *int           `tfsdk:"max_clusters"`
+	MaxMachines   *int           `tfsdk:"max_machines"`
+	MaxTokens     *int           `tfsdk:"max_tokens"`
+	ClassQuotas   map[string]int `tfsdk:"class_quotas"`
+	InvitationURL *string        `tfsdk:"invitation_url"`
+}
+
+func (s *session) tenantWithQuota() resource.Resource {
+	limit := schema.Int64Attribute{Optional: true, Computed: true, Description: "If omitted, the current limit stays."}
+	return object[tenantModel]{
+		kind:        "tenant",
+		description: "For platform admins: a tenant and its quota. Its name cannot be used again.",
+		attributes: map[string]schema.Attribute{
+			"name":           schema.StringAttribute{Required: true},
+			"display_name":   schema.StringAttribute{Optional: true, Computed: true, Description: "Cannot be changed."},
+			"max_clusters":   limit,
+			"max_machines":   limit,
+			"max_tokens":     limit,
+			"class_quotas":   schema.MapAttribute{Optional: true, Computed: true, ElementType: types.Int64Type, Description: "Machines of each offered class. Other classes get their default quota."},
+			"invitation_url": schema.StringAttribute{Computed: true, Sensitive: true, Description: "The invitation for the tenant's first admin."},
+		},
+		key:            "name",
+		updatable:      []string{"max_clusters", "max_machines", "max_tokens", "class_quotas"},
+		notFound:       []string{"TENANT_NOT_FOUND", "TENANT_DELETED"},
+		keyIsSingleUse: true,
+		create: func(ctx context.Context, m *tenantModel) error {
+			created, err := s.api.CreateTenantWithResponse(ctx,
+				&api.CreateTenantParams{IdempotencyKey: api.NewIdempotencyKey()},
+				api.CreateTenantJSONRequestBody{Name: m.Name, DisplayName: m.DisplayName})
+			if err != nil {
+				return err
+			}
+			m.DisplayName, m.InvitationURL = &created.JSON201.DisplayName, &created.JSON201.Invitation.Url
+			// A tenant that is saved with an error is tainted, and a tenant cannot be replaced.
+			if err := s.putQuota(ctx, m); err != nil {
+				return fmt.Errorf("Tenant %s was created, but its quota was not set. Import the tenant and apply again.\n\n%w", m.Name, err)
+			}
+			return nil
+		},
+		read: func(ctx context.Context, name string, m *tenantModel) error {
+			found, err := s.api.GetTenantWithResponse(ctx, name, nil)
+			if err != nil {
+				return err
+			}
+			if found.JSON200.DeletedAt != nil {
+				return errGone
+			}
+			m.DisplayName = &found.JSON200.DisplayName
+			quota, err := s.api.GetQuotaWithResponse(ctx, name, nil)
+			if err == nil {
+				m.setQuota(quota.JSON200)
+			}
+			return err
+		},
+		update: s.putQuota,
+		remove: func(ctx context.Context, name string) error {
+			_, err := s.api.DeleteTenantWithResponse(ctx, name, nil)
+			return err
+		},
+	}
+}
+
+func (s *session) putQuota(ctx context.Context, m *tenantModel) error {
+	quota, err := s.api.PutQuotaWithResponse(ctx, m.Name, nil, api.PutQuotaJSONRequestBody{
+		Clusters: m.MaxClusters, Machines: m.MaxMachines, Tokens: m.MaxTokens, Classes: mapOrOmit(m.ClassQuotas),
+	})
+	if err == nil {
+		m.setQuota(quota.JSON200)
+	}
+	return err
+}
+
+func (m *tenantModel) setQuota(quota *api.Quota) {
+	m.MaxClusters, m.MaxMachines, m.MaxTokens = &quota.Clusters.Limit, &quota.Machines.Limit, &quota.Tokens.Limit
+	m.ClassQuotas = map[string]int{}
+	for _, class := range quota.Classes {
+		if !class.IsDefault {
+			m.ClassQuotas[class.Name] = class.Limit
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package provider
+
+import (
+	"context"
+
+	"github.com/hashicorp/terraform-plugin-framework/resource"
+	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"quorate/terraform-provider/internal/api"
+)
+
+type tokenModel struct {
+	Name       string   `tfsdk:"name"`
+	Role       *string  `tfsdk:"role"`
+	Clusters   []string `tfsdk:"clusters"`
+	TTLSeconds *int     `tfsdk:"ttl_seconds"`
+	ExpiresAt  *string  `tfsdk:"expires_at"`
+	Token      *string  `tfsdk:"token"`
+}
+
+var clusterScope = schema.SetAttribute{Optional: true, ElementType: types.StringType, Description: "Limits access to these clusters. Omit for the whole tenant."}
+
+func (s *session) token() resource.Resource {
+	return object[tokenModel]{
+		kind:        "token",
+		description: "An API token. Its name cannot be used again, so a change needs a new name.",
+		attributes: map[string]schema.Attribute{
+			"name":        schema.StringAttribute{Required: true},
+			"role":        schema.StringAttribute{Required: true},
+			"clusters":    clusterScope,
+			"ttl_seconds": schema.Int64Attribute{Optional: true, Description: "Omit for no expiry."},
+			"expires_at":  schema.StringAttribute{Computed: true},
+			"token":       schema.StringAttribute{Computed: true, Sensitive: true},
+		},
+		key:            "name",
+		unreported:     []string{"ttl_seconds"},
+		notFound:       []string{"TOKEN_NOT_FOUND"},
+		keyIsSingleUse: true,
+		create: func(ctx context.Context, m *tokenModel) error {
+			created, err := s.api.CreateTokenWithResponse(ctx, s.tenant,
+				&api.CreateTokenParams{IdempotencyKey: api.NewIdempotencyKey()},
+				api.CreateTokenJSONRequestBody{
+					Name: m.Name, Role: api.CreateTokenJSONBodyRole(*m.Role),
+					Clusters: listOrOmit(m.Clusters), TtlSeconds: m.TTLSeconds,
+				})
+			if err == nil {
+				m.Token, m.ExpiresAt = &created.JSON201.Token, timestamp(created.JSON201.ExpiresAt)
+			}
+			return err
+		},
+		read: func(ctx context.Context, name string, m *tokenModel) error {
+			found, err := s.api.GetTokenWithResponse(ctx, s.tenant, name, nil)
+			if err != nil {
+				return err
+			}
+			token := found.JSON200
+			if token.RevokedAt != nil {
+				return errGone
+			}
+			m.Role, m.Clusters, m.ExpiresAt = new(string(token.Role)), orZero(token.Clusters), timestamp(token.ExpiresAt)
+			return nil
+		},
+		remove: func(ctx context.Context, name string) error {
+			_, err := s.api.DeleteTokenWithResponse(ctx, s.tenant, name, nil)
+			return err
+		},
+	}
+}
