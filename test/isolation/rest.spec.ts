@@ -91,6 +91,7 @@ const BODIES: Readonly<Record<string, object>> = {
   '{machine}:reboot': { reason: 'made-by-the-walk' },
   '{machine}:power-cycle': { reason: 'made-by-the-walk' },
   '{cluster}:defragment': { reason: 'made-by-the-walk' },
+  'standby-pools:set': { size: 'xs', count: 1 },
   '{tier}:retire': {},
   '{tier}:restore': {},
   '{version}:withdraw': { reason: 'made-by-the-walk', use: '1.13.8' },

@@ -229,6 +229,13 @@ const ofPlatform: RouteObject[] = [
     lazy: page(() => import('../pages/platform/sizes-page').then((m) => m.SizesPage), ['size', 'list']),
   },
   {
+    path: 'standbys',
+    lazy: page(
+      () => import('../pages/platform/standbys-page').then((m) => m.StandbysPage),
+      ['standby-pool', 'list'],
+    ),
+  },
+  {
     path: 'versions',
     lazy: page(
       () => import('../pages/platform/versions-page').then((m) => m.VersionsPage),

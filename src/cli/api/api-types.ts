@@ -11,6 +11,7 @@ export type ClusterLogs = Schemas['ClusterLogs'];
 export type ClusterMetrics = Schemas['ClusterMetrics'];
 export type FleetMetrics = Schemas['FleetMetrics'];
 export type Size = Schemas['Size'];
+export type StandbyPools = Schemas['StandbyPools'];
 export type Usage = Schemas['Usage'];
 export type Webhook = Schemas['Webhook'];
 export type CreatedWebhook = Schemas['CreatedWebhook'];

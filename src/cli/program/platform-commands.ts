@@ -3,8 +3,10 @@ import type * as breakers from '../commands/fleet/breaker-actions';
 import type * as actions from '../commands/fleet/platform-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, required, type ProgramContext } from './declare-leaf';
+import { declareStandbyCommands } from './standby-commands';
 
-export function declarePlatformCommands(program: Command, { terminal }: ProgramContext): void {
+export function declarePlatformCommands(program: Command, context: ProgramContext): void {
+  const { terminal } = context;
   const load = (): typeof actions => require('../commands/fleet/platform-actions') as typeof actions;
   const platform = group(program, 'platform', 'Installation settings and change freezes');
   leaf(platform, {
@@ -32,6 +34,7 @@ export function declarePlatformCommands(program: Command, { terminal }: ProgramC
     examples: ['quorate platform unfreeze --tenant platform'],
     run: (_, flags: SessionFlags) => load().unfreeze(terminal, flags),
   });
+  declareStandbyCommands(platform, context);
   const loadBreakers = (): typeof breakers => require('../commands/fleet/breaker-actions') as typeof breakers;
   leaf(platform, {
     usage: 'breakers',

@@ -67,7 +67,7 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
     planManifests(snapshot),
     planBootstrapManifests(snapshot),
     planCaRotation(snapshot),
-    chooseDisruption(snapshot, DISRUPTIONS),
+    chooseDisruption(snapshot, snapshot.cluster.standby && snapshot.cluster.wasReady ? [] : DISRUPTIONS),
     explainNetworkPaths(snapshot),
   ];
   const drop = dropEndedRestore(snapshot);

@@ -13,6 +13,7 @@ const standby = { ...A_SPEC, ...controlPlane({ source }) };
 test.each<Partial<ClusterSpec>>([
   { name: 'shop', labels: { 'example.com/team': 'a' }, annotations: { note: 'b' } },
   { workers: [{ ...A_SPEC.controlPlane, name: 'workers', role: 'worker', patches: [patch] }] },
+  { follows: ['talosVersion'], maintenanceWindow: {} as never },
   { patches: [{ ...patch, workersOnly: true }] },
   { manifests: [{ name: 'app', mode: 'full', content: '' }] },
   { healthChecks: [{ name: 'app', content: '', intervalSeconds: 30 }] },

@@ -16,6 +16,8 @@ const MAY_DIFFER: readonly string[] = [
   'machines',
   'manifests',
   'healthChecks',
+  'follows',
+  'maintenanceWindow',
   'explicitBackupInterval',
   'features.backupIntervalSeconds',
   'features.deletionProtection',

@@ -6,8 +6,10 @@ import { ListStandbyPoolsHandler } from './queries/list-standby-pools.handler';
 import { StandbyClaims } from './standby-claims';
 import { StandbyInventory } from './standby-inventory';
 import { StandbyTemplates } from './standby-templates';
+import { StandbysController } from './standbys.controller';
 
 @Module({
+  controllers: [StandbysController],
   providers: [
     CreationDefaults,
     StandbyInventory,

@@ -43,6 +43,8 @@ export interface ClusterRow {
   readonly id: string;
   readonly tenantId: string;
   readonly name: string;
+  /** The neutral name that a cluster from a standby pool keeps in its machine configs. */
+  readonly talosName?: string;
   readonly managed: boolean;
   /** The cluster's control-plane kubelets do not register as Nodes. */
   readonly hiddenNodes: boolean;

@@ -113,3 +113,25 @@ test.each([
   await (expected.length === 0 ? expect(ended).rejects.toBe(refused) : ended);
   expect(told).toEqual(expected);
 });
+
+test("a restore of a claimed cluster deletes stale Nodes with either of its names, but not a user's own", async () => {
+  const stale = ['c-3fa85f6457-cp-0123456789ab', 'shop-workers-0123456789ab'];
+  const deleted: string[] = [];
+  const tools = {
+    store: { askForBackup: async () => undefined, withEvent: () => ({ endRestore: async () => undefined }) },
+    secrets: { load: () => Promise.resolve({}) },
+    nodes: {
+      listOlder: () => Promise.resolve([...stale, 'edge-0123456789ab']),
+      delete: async (_via: unknown, node: string) => void deleted.push(node),
+    },
+    now: () => NOW,
+  } as unknown as StepTools;
+  const rows = {
+    cluster: { id: 'c', name: 'shop', talosName: 'c-3fa85f6457', restore: { clusterId: 'c', takenAt: NOW } },
+    sets: [{ id: 's', role: 'control-plane' }],
+    machines: [{ id: 'm', setId: 's', hostname: 'm', history: {} }],
+  } as unknown as ClusterRows;
+  const step = { type: 'EndRestore', viaMachineId: 'm', staleNodes: [] } as unknown as ClusterStep;
+  await executeStep(tools, step, rows, {} as Lease);
+  expect(deleted).toEqual(stale);
+});

@@ -43,6 +43,7 @@ const CONSEQUENCES: Readonly<Partial<Record<string, string>>> = {
   BeginRestore: 'all control-plane machines are then wiped',
   BeginTeardown: 'all machines are then wiped',
 } satisfies Partial<Record<ClusterStepType, string>>;
+const MAY_BE_CLAIMED = 'it was a standby, so a release deletes it, but a tenant may have claimed it since';
 const HOLDS: readonly string[] = ['PlatformRestored', 'Paused', 'PlatformFrozen'];
 
 /** Lists how a cluster's machines differ from the restored database. With no differences, it can be released. */
@@ -50,6 +51,7 @@ export function compareWithRecords(snapshot: ClusterSnapshot, { at, drift = [] }
   const machines = activeMachines(snapshot);
   const unseen = machines.filter(({ factsAt }) => factsAt === undefined || factsAt <= at);
   return [
+    ...(snapshot.cluster.standby ? [MAY_BE_CLAIMED] : []),
     ...operationsInProgress(snapshot),
     ...unseen.map(({ hostname }) => `${hostname} has not been probed since the restore`),
     ...machines.filter((m) => !unseen.includes(m)).flatMap((m) => complaintsOf(snapshot, m)),

@@ -24,6 +24,8 @@ export interface ClusterView {
   readonly id: string;
   readonly name: string;
   readonly managed: boolean;
+  /** No tenant has claimed it yet. Once it is Ready, its pool replaces it instead of repairing or changing it. */
+  readonly standby?: true;
   readonly konnectivity?: boolean;
   readonly generation: number;
   readonly spec: ClusterSpec;

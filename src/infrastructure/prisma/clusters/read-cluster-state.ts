@@ -137,6 +137,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     id: r.id,
     tenantId: r.tenantId,
     name: r.name,
+    ...given('talosName', r.talosName),
     managed: r.managed,
     hiddenNodes: r.hiddenNodes,
     konnectivityDefault: r.konnectivityDefault,

@@ -15,7 +15,7 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
   STANDBY_POOL_NOT_FOUND: {
     status: 404,
     title: 'Standby pool not found',
-    help: 'List them: quorate platform standby list. Name a version only if the pool pins it.',
+    help: 'List them: quorate platform standby list. Give the versions as they were set, or none for the default.',
   },
   FLEET_UPGRADE_NOT_FOUND: {
     status: 404,

@@ -153,7 +153,7 @@ async function findOlder(
 async function departedNodes(
   nodes: StepTools['nodes'],
   via: ConfiguredTarget,
-  { cluster: { id, name, restore }, machines }: ClusterRows,
+  { cluster: { id, name, talosName = name, restore }, machines }: ClusterRows,
 ): Promise<readonly string[]> {
   if (restore === undefined) {
     return [];
@@ -161,7 +161,8 @@ async function departedNodes(
   const present = new Set(machines.map(nodeNameOf));
   const isForeign = restore.clusterId !== id;
   return (await nodes.listOlder(via, restore.takenAt)).filter(
-    (node) => !present.has(node) && (isForeign || isMachineHostname(name, node)),
+    (node) =>
+      !present.has(node) && (isForeign || [name, talosName].some((one) => isMachineHostname(one, node))),
   );
 }
 

@@ -104,7 +104,7 @@ function inputFrom(
   const endpoint = endpointUrl(cluster, settings.gatewayPort);
   const kubePrismEndpoint = kubePrismEndpointOf(cluster, { ...machine, role: set.role });
   return {
-    clusterName: cluster.name,
+    clusterName: cluster.talosName ?? cluster.name,
     role: set.role,
     hostname: machine.hostname,
     endpoint,

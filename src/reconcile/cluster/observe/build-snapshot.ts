@@ -7,6 +7,7 @@ import type { ClusterSnapshot, MachineView } from '../../../domain/planner/model
 import { isRetried } from '../../../domain/planner/observe/config-status';
 import { AVAILABLE } from '../../../domain/planner/status/available-condition';
 import type { Hold } from '../../../domain/shared/hold';
+import { STANDBY_TENANT_ID } from '../../../domain/standbys/standby';
 import {
   goodInput,
   inputHash,
@@ -31,6 +32,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       id: cluster.id,
       name: cluster.name,
       managed: cluster.managed,
+      ...(cluster.tenantId === STANDBY_TENANT_ID && { standby: true }),
       unprotectedUpgrade: cluster.unprotectedUpgrade,
       generation: cluster.generation,
       spec: cluster.spec,
