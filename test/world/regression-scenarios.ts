@@ -33,6 +33,17 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
     clusters: [{ size, workers: 0 }],
     incidents: [{ at: 960_000, kind, luck }],
   })),
+  // No restore is advised while the one machine that the platform reaches answers only now and then.
+  {
+    seed: 9202293,
+    lagMs: 60_000,
+    clusters: [{ size: 'xl', workers: 0 }],
+    incidents: [
+      { at: 385_739, kind: 'isolatePlatform', luck: 0.22968814661726356 },
+      { at: 416_676, kind: 'slowMachine', luck: 0.606312163406983 },
+      { at: 817_595, kind: 'cutFromPlatform', luck: 0.6182642788626254 },
+    ],
+  },
   // The window closes during a platform patch with and without a reboot, a Talos upgrade and a Kubernetes upgrade.
   ...[0.1, 0.3, 0.6, 0.9].map((luck) => ({
     seed: 1,

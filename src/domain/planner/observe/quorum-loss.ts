@@ -35,7 +35,11 @@ export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
     : snapshot.machines.filter((m) => m.setId === set.id && hasConfig(m));
   const times = voters.flatMap((machine) => lostSince(snapshot, machine) ?? []);
   const quorum = quorumOf(voters.length);
-  return times.length > 0 && voters.length - times.length < quorum
+  // A voter that was heard from recently may only be slow, and the silent ones may then be part of its quorum.
+  const mayHaveQuorum =
+    voters.filter((machine) => machine?.gone === false).length >= quorum &&
+    voters.some((m) => m?.facts?.contact === 'unreachable' && lostSince(snapshot, m) === undefined);
+  return times.length > 0 && voters.length - times.length < quorum && !mayHaveQuorum
     ? { voters: voters.length, lost: times.length, quorum, since: new Date(Math.max(...times)) }
     : undefined;
 }
