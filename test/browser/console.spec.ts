@@ -255,8 +255,8 @@ describe('the console', () => {
     await start.waitFor(LONG);
     expect(await start.isDisabled()).toBe(false);
     await page.route('**/upgrade:plan', () => undefined);
-    await page.getByRole('radio', { name: '1.37.0' }).click();
-    await page.getByRole('radio', { name: '1.37.0', checked: true }).waitFor();
+    await page.getByRole('radio', { name: '1.37.4' }).click();
+    await page.getByRole('radio', { name: '1.37.4', checked: true }).waitFor();
     expect(await start.isDisabled()).toBe(true);
   });
 
@@ -743,6 +743,30 @@ describe('the console', () => {
     await page.getByText('Succeeded').waitFor();
   });
 
+  test('shows a planned patch upgrade, postpones it once, and starts it', async () => {
+    const start = new Date(Date.now() + 6 * 3_600_000).toISOString().slice(11, 16);
+    const template = `kind: Cluster\nname: older\nkubernetes: {version: v1.36}\ntalos: {version: v1.13.8}\nmaintenanceWindow: {start: "${start}", timeZone: UTC}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: m}\n`;
+    await installation.api('/tenants/demo/templates:sync', {
+      method: 'POST',
+      body: JSON.stringify({ template }),
+    });
+    const page = await enter();
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters/older/upgrades`);
+    await page.getByText('1.36.3, follows v1.36').waitFor();
+    await page.getByText('will upgrade the cluster to Kubernetes 1.36.8').waitFor(LONG);
+    expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
+    await page.getByRole('button', { name: 'Postpone…' }).click();
+    await page.getByRole('button', { name: 'Postpone', exact: true }).click();
+    await page.getByRole('button', { name: /^Postpone….*already postponed/ }).waitFor();
+    await page.getByRole('button', { name: 'Start now…' }).click();
+    await page.getByRole('button', { name: 'Start now', exact: true }).click();
+    await page.getByText('1.36.8, follows v1.36').waitFor();
+    await until('the upgrade has ended', READY_MS, async () => {
+      const { body } = await installation.api('/tenants/demo/clusters/older/upgrade');
+      return (body as { state: string }).state === 'Idle' ? true : undefined;
+    });
+  });
+
   test('signs out of all tabs, and leaves no cookie or stored token', async () => {
     const page = await enter(undefined, /status of 401/);
     const other = await page.context().newPage();
@@ -759,7 +783,7 @@ describe('the console', () => {
   /** A managed cluster of three machines, which the fleet upgrade above has already created if it ran. */
   async function threeMachines(): Promise<string[]> {
     const template =
-      'kind: Cluster\nname: older\nkubernetes:\n  version: v1.36.3\ntalos:\n  version: v1.13.9\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: m\n';
+      'kind: Cluster\nname: older\nkubernetes:\n  version: v1.36.8\ntalos:\n  version: v1.13.9\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: m\n';
     await installation.api('/tenants/demo/templates:sync', {
       method: 'POST',
       body: JSON.stringify({ template }),

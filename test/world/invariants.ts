@@ -76,7 +76,9 @@ export const INVARIANTS = {
     const isRestart = kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot';
     const { name, restore } = clusterOf(world, machine.clusterId) ?? {};
     const isRequestedRebuild = restore !== null && world.replacedOnRequest.has(name as string);
-    const isAccepted = (voters === 1 && (isRestart || isRequestedRebuild)) || (kind === 'Reboot' && isBlindRepair(world, machine));
+    const isAccepted =
+      (voters === 1 && (isRestart || isRequestedRebuild)) ||
+      (kind === 'Reboot' && isBlindRepair(world, machine));
     return isOurs && !isAccepted && world.clock.now - world.center.lastFaultAt > RECENT_FAULT_MS
       ? `${kind} took ${nameOf(machine)} down: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
       : undefined;

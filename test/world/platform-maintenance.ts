@@ -1,13 +1,9 @@
-/** Work that the platform starts on a cluster with a maintenance window, and the invariant that it keeps to the window. */
+/** Work that the platform starts on a cluster with a maintenance window. */
 import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
 import { WEEKDAYS } from '../../src/domain/maintenance/maintenance-window';
 import { operatorPatch } from '../../src/domain/patch/operator-patch';
-import type { ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
-import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
-import { isMachineReady } from '../../src/domain/planner/observe/machine-health';
 import type { Condition } from '../../src/domain/shared/condition';
 import type { IncidentTarget, LivingCluster } from './incident-target';
-import type { Surroundings } from './universe/talos-api';
 
 const MINUTE = 60_000;
 /** Tokyo has no daylight saving time. */
@@ -71,27 +67,4 @@ export async function platformMaintenance(
     });
   });
   await orders.change(tenant, name, (spec) => ({ ...spec, maintenanceWindow }));
-}
-
-const DISRUPTIVE: readonly string[] = [
-  'UpgradeTalos',
-  'RebootIntoConfig',
-  'UpgradeComponent',
-  'UpgradeKubeProxy',
-];
-
-/** `world.windows` has a cluster only until its tenant asks for a change to its machines, which never waits. */
-export function keepsToWindow(
-  { windows }: Surroundings,
-  step: ClusterStep,
-  { cluster, machines, now }: ClusterSnapshot,
-): string | undefined {
-  const { opensAt = -Infinity, closesAt = Infinity } = windows.get(cluster.name) ?? {};
-  const machine = machines.find(({ hostname }) => hostname === step.target);
-  const isUndisturbed =
-    machine !== undefined && isMachineReady(machine) && !machine.configChange && !machine.kubernetes.sent;
-  const disrupts = DISRUPTIVE.includes(step.type) || (step.type === 'ApplyConfig' && isUndisturbed);
-  return disrupts && (now.getTime() < opensAt || now.getTime() >= closesAt)
-    ? `${step.type} on ${step.target} begins outside the maintenance window`
-    : undefined;
 }

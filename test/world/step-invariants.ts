@@ -5,7 +5,7 @@
 import type { ClusterPlan } from '../../src/domain/planner/model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
-import { keepsToWindow } from './platform-maintenance';
+import { isMachineReady } from '../../src/domain/planner/observe/machine-health';
 import type { Machine } from './universe/machine';
 import type { Surroundings } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';
@@ -56,6 +56,29 @@ const hasLastingFault = ({ clock }: Surroundings, { troubledSince, lastTroubleAt
 
 const hasServedFor = ({ clock }: Surroundings, { servingSince }: Machine, ms: number): boolean =>
   clock.now - servingSince >= ms;
+
+const DISRUPTIVE: readonly string[] = [
+  'UpgradeTalos',
+  'RebootIntoConfig',
+  'UpgradeComponent',
+  'UpgradeKubeProxy',
+];
+
+/** `world.windows` has a cluster only until its tenant asks for a change to its machines, which never waits. */
+function keepsToWindow(
+  { windows }: Surroundings,
+  step: ClusterStep,
+  { cluster, machines, now }: ClusterSnapshot,
+): string | undefined {
+  const { opensAt = -Infinity, closesAt = Infinity } = windows.get(cluster.name) ?? {};
+  const machine = machines.find(({ hostname }) => hostname === step.target);
+  const isUndisturbed =
+    machine !== undefined && isMachineReady(machine) && !machine.configChange && !machine.kubernetes.sent;
+  const disrupts = DISRUPTIVE.includes(step.type) || (step.type === 'ApplyConfig' && isUndisturbed);
+  return disrupts && (now.getTime() < opensAt || now.getTime() >= closesAt)
+    ? `${step.type} on ${step.target} begins outside the maintenance window`
+    : undefined;
+}
 
 const STEP_INVARIANTS = {
   keepsToWindow,
