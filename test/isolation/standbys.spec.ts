@@ -1,9 +1,12 @@
 /** Standbys before and after a claim. No worker runs, so the tests write what the reconciler would. */
 import { Client } from 'pg';
 import { STANDBY_TENANT_ID } from '../../src/domain/standbys/standby';
+import { PrismaMachineRequestRepository } from '../../src/infrastructure/prisma/providers/prisma-machine-request.repository';
 import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { PoolKeeper } from '../../src/modules/standbys/pool-keeper';
 import { StandbyRepository } from '../../src/modules/standbys/standby.repository';
+import { TenantUnitOfWork } from '../../src/modules/tenancy/tenant-unit-of-work';
+import { newId } from '../../src/platform/ids';
 import { createTestApi, HIDDEN_PROVIDER, type Answered, type TestApi } from '../support/api';
 import { eventually } from '../support/reconcile-fixture';
 import { fittingTemplate, selectFrom } from '../support/standbys';
@@ -289,6 +292,21 @@ test.each([
     last_error: JSON.stringify({ code }),
   });
   expect(await api.app.get(StandbyRepository).listLoads()).toMatchObject(loads);
+});
+
+test("an agent gets all of a tenant's machine requests before an older one of a standby", async () => {
+  await select('TRUNCATE machine_requests');
+  const { platform, acme } = api.tenantIds;
+  const [providerId, ofStandby, ...ofTenant] = [newId(), newId(), newId(), newId()];
+  for (const id of [ofStandby, ...ofTenant]) {
+    const ordered_by = id === ofStandby ? STANDBY_TENANT_ID : acme;
+    await addRow('machine_requests', { id, tenant_id: platform, provider_id: providerId, ordered_by });
+  }
+  const agent = { providerId, agentId: newId(), supportsPower: false };
+  const work = await api.app
+    .get(TenantUnitOfWork)
+    .run(platform, (tx) => new PrismaMachineRequestRepository().listClaimable(tx, agent, 10));
+  expect(work.map(({ requestId }) => requestId)).toEqual([...ofTenant.sort(), ofStandby]);
 });
 
 test('a pool of a minor version serves templates that follow it, and its standbys follow nothing', async () => {

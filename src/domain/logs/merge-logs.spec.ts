@@ -29,3 +29,9 @@ test('hiding addresses keeps the time of day', () => {
     'I0101 06:20:37.123456 (address) (address) (address)',
   );
 });
+
+test('leaves out the lines from before a claim', () => {
+  const text = ['01.999999', '02', '03'].map((at) => `2026-01-01T00:00:${at}Z stderr F ${at}\n`).join('');
+  const lines = parseContainerLog('a', text, new Date('2026-01-01T00:00:02Z'));
+  expect(lines.map((line) => line.text)).toEqual(['02', '03']);
+});

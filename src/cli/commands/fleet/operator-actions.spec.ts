@@ -182,3 +182,29 @@ test.each([
   expect(await terminal.run('cluster', ...words, '--reason', 'slow', '--dry-run')).toBe(0);
   expect(terminal.stdout).toContain('it pauses');
 });
+
+test('platform standby set sends only the given flags, and shows the pools and held standbys', async () => {
+  const pool = {
+    ...{
+      size: 'xs',
+      provider: 'default',
+      count: 2,
+      ready: 1,
+      building: 1,
+      hits: 7,
+      misses: 3,
+      problem: null,
+    },
+    talos: { version: '1.13.9', chosen: null },
+    kubernetes: { version: '1.34.3', chosen: '1.34' },
+    idle: { machines: 2, cpus: 2, memoryBytes: 2 ** 32, diskBytes: 0 },
+  };
+  server.on('POST standby-pools:set', { body: { items: [pool], retiring: 0, held: 4 } });
+  const flags = ['--size', 'xs', '--count', '2', '--kubernetes', '1.34'];
+  expect(await terminal.run('platform', 'standby', 'set', ...flags)).toBe(0);
+  expect(server.asked.at(-1)?.body).toEqual({ size: 'xs', count: 2, kubernetesVersion: '1.34' });
+  expect(terminal.stdout).toMatch(
+    /1.13.9 \(follows default\) +1.34.3 \(follows 1.34\) +1\/2 +1 +7 +3 +2 +4 GiB\n$/,
+  );
+  expect(terminal.stderr).toContain('on hold after a restore: 4.');
+});
