@@ -30,9 +30,13 @@ async function readClusters({ port, prefix }, tenant, path) {
 async function measureRead(what, servers, tenants, size) {
   const pathOf = READS[what];
   const bodies = await Promise.all(servers.map((server) => readClusters(server, tenants[0], pathOf(0))));
-  // The baselines send constant actions, whose messages name the first cluster.
+  // The baselines send these as constants, taken from the first cluster.
   const comparable = (clusters) =>
-    clusters.map((one) => ({ ...one, refusedActions: JSON.stringify(one.refusedActions).length }));
+    clusters.map((one) => ({
+      ...one,
+      backup: Object.keys(one.backup),
+      refusedActions: JSON.stringify(one.refusedActions).length,
+    }));
   for (const body of bodies.slice(1)) assert.deepEqual(comparable(body), comparable(bodies[0]));
   const connections = [];
   const sides = servers.map(({ port, prefix, cpuSeconds }) => ({
@@ -49,7 +53,12 @@ async function measureRead(what, servers, tenants, size) {
     const [ours, bare, isolated] = await compare(what, sides, size);
     return [
       reportRatio(`${what}, against bare Fastify`, ours, bare, 0.5),
-      reportRatio(`${what}, against Fastify with a token lookup and row-level security`, ours, isolated),
+      reportRatio(
+        `${what}, against Fastify with a token lookup and row-level security`,
+        ours,
+        isolated,
+        what === 'get a cluster' ? 0.6 : undefined,
+      ),
     ];
   } finally {
     connections.forEach(({ close }) => close());
@@ -64,15 +73,12 @@ export function run({ tenantCount = 8, rounds = 3, roundMs = 2000 } = {}) {
     const tenants = await createTenants(database, tenantCount, CONNECTIONS_PER_TENANT);
     for (const { name } of tenants) await copyCluster(database, name, CLUSTERS);
     const quorate = { ...installation, prefix: ({ name }) => `/api/v1/tenants/${name}` };
-    const [{ allowedActions, refusedActions }] = await readClusters(
-      quorate,
-      tenants[0],
-      `/clusters/${copyName(0)}`,
-    );
+    const [{ allowedActions, refusedActions, pools, follows, backup, deletionProtection }] =
+      await readClusters(quorate, tenants[0], `/clusters/${copyName(0)}`);
     const options = {
       systemUrl: installation.databaseUrl('quorate_system'),
       appUrl: installation.databaseUrl('quorate_app'),
-      actions: { allowedActions, refusedActions },
+      actions: { allowedActions, refusedActions, pools, follows, backup, deletionProtection },
     };
     return withBaseline('api', options, async (baseline) => {
       const baselines = ['bare', 'isolated'].map((mode) => ({

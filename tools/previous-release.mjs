@@ -1,11 +1,12 @@
-// Prints the directory of a built copy of the previous release, for the upgrade test and the benchmark baselines.
+// previous-release.mjs [COMMIT]: prints the directory of a built copy of an earlier release (0.1.0 by default),
+// for the upgrade test and the benchmark baselines.
 //   QUORATE_PREVIOUS_RELEASE_DIR  an existing checkout of that release to use instead
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 
-const COMMIT = '4bee258';
+const COMMIT = process.argv[2] ?? '4bee258';
 const root = path.resolve(import.meta.dirname, '..');
 
 /** @returns {string} the directory with the release's source */

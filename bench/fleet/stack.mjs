@@ -20,6 +20,7 @@ const STATEMENTS = `pg_stat_statements WHERE userid <> 'postgres'::regrole`;
 const SERVERS = {
   // The default is every role.
   embedded: { server: undefined },
+  api: { server: 'api,providers' },
   production: {
     api: 'api',
     providers: 'providers',
@@ -57,7 +58,7 @@ function serviceAccountKey() {
   return warmKey;
 }
 
-/** @typedef {{ root?: string, wiring?: 'embedded' | 'production', coldKeys?: boolean, settings?: object }} StackOptions */
+/** @typedef {{ root?: string, wiring?: 'embedded' | 'api' | 'production', coldKeys?: boolean, settings?: object }} StackOptions */
 
 class Stack {
   operatorToken = secret('qt_');

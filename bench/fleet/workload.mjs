@@ -101,6 +101,13 @@ export const create = operation('created', (name) => [
   '/templates:sync',
   { template: template(name) },
 ]);
+/** @returns {Promise<number>} milliseconds until the response */
+export async function timeSync(stack, { name, tenant }) {
+  const start = performance.now();
+  await call(stack, tenant.token, 'POST', `/${tenant.name}/templates:sync`, { template: template(name) });
+  return performance.now() - start;
+}
+
 export const upgrade = operation('upgraded', (name) => [
   'POST',
   `/clusters/${name}/upgrade:start`,

@@ -1,8 +1,10 @@
 /** The two database clients. The one that a class injects decides which tenants' rows it can see. */
 import { PrismaPg } from '@prisma/adapter-pg';
-import { PrismaClient } from '../../generated/prisma/client';
+import { Pool, type PoolConfig } from 'pg';
+import { PrismaClient, type Prisma } from '../../generated/prisma/client';
 import { endSilentConnections, POOL_IDLE_MS } from './end-silent-connections';
-import { statementNames } from './statement-names';
+import { pipelinedRead } from './pipelined-read';
+import { statementNames, type StatementNamer } from './statement-names';
 
 interface Options {
   readonly url: string;
@@ -17,26 +19,38 @@ interface Options {
 const IN_UTC = '-c TimeZone=UTC';
 /** A timeout for idle transactions, so that a hung process cannot hold row locks forever. */
 const IDLE_TX_TIMEOUT = '-c idle_in_transaction_session_timeout=30s';
-const adapter = ({ url, poolSize, silenceMs, prepares, applicationName = 'quorate' }: Options) =>
-  new PrismaPg(
-    {
-      connectionString: url,
-      max: poolSize,
-      idleTimeoutMillis: POOL_IDLE_MS,
-      application_name: applicationName,
-      options: `${IN_UTC} ${IDLE_TX_TIMEOUT}`,
-      onConnect: endSilentConnections(silenceMs),
-    },
-    prepares === true ? { statementNameGenerator: statementNames() } : {},
-  );
+const poolOf = ({ url, poolSize, silenceMs, applicationName = 'quorate' }: Options): PoolConfig => ({
+  connectionString: url,
+  max: poolSize,
+  idleTimeoutMillis: POOL_IDLE_MS,
+  application_name: applicationName,
+  options: `${IN_UTC} ${IDLE_TX_TIMEOUT}`,
+  onConnect: endSilentConnections(silenceMs),
+});
+const namingOf = ({ prepares }: Options): { statementNameGenerator?: StatementNamer } =>
+  prepares === true ? { statementNameGenerator: statementNames() } : {};
 const transactionOptions = { maxWait: 10_000, timeout: 20_000 };
 /** Prisma's other error formats capture a stack trace for every query, only to print source excerpts. */
 const errorFormat = 'minimal';
 
-/** The database client for role quorate_app, under row-level security. Only tenant transactions use it. */
+/** The database client for role quorate_app, under row-level security. Only the tenant unit of work uses it. */
 export class AppPrisma extends PrismaClient {
+  /** Runs a query after a statement that sets up its read-only transaction, on Prisma's connections but without Prisma. */
+  readonly readAfter: <Row>(setup: Prisma.Sql, query: Prisma.Sql) => Promise<Row[]>;
+
   constructor(options: Options) {
-    super({ adapter: adapter(options), transactionOptions, errorFormat });
+    const naming = namingOf(options);
+    // A little longer than a transaction waits, so that Prisma reports its own timeout.
+    const connectionTimeoutMillis = transactionOptions.maxWait + 1_000;
+    const pool = new Pool({ ...poolOf(options), connectionTimeoutMillis, pipeline: true });
+    super({
+      adapter: new PrismaPg(pool, { ...naming, disposeExternalPool: true }),
+      transactionOptions,
+      errorFormat,
+    });
+    // The pool discards an idle connection that fails. Prisma listens for that only once it has connected.
+    pool.on('error', () => undefined);
+    this.readAfter = (setup, query) => pipelinedRead(pool, [setup, query], naming.statementNameGenerator);
   }
 }
 
@@ -46,6 +60,6 @@ export class AppPrisma extends PrismaClient {
  */
 export class SystemPrisma extends PrismaClient {
   constructor(options: Options) {
-    super({ adapter: adapter(options), transactionOptions, errorFormat });
+    super({ adapter: new PrismaPg(poolOf(options), namingOf(options)), transactionOptions, errorFormat });
   }
 }

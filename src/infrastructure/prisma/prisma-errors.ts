@@ -24,14 +24,26 @@ function isTransient(error: unknown): boolean {
   return (
     TRANSIENT.includes(String(codeOf(error))) ||
     kind === 'DatabaseNotReachable' ||
-    TRANSIENT_STATES.test(originalCode) ||
-    // The pg driver reports a connection that closed during a statement by this message only.
-    (error instanceof Error && error.message.startsWith('Connection terminated'))
+    [originalCode, String(codeOf(error))].some((code) => TRANSIENT_STATES.test(code)) ||
+    // The pg driver reports a connection that closed during a statement, and a busy pool, by these messages only.
+    (error instanceof Error &&
+      /^(Connection terminated|timeout exceeded when trying to connect)/.test(error.message))
   );
 }
 
 /** Retryable Prisma errors: pool timeout, transaction error, write conflict, too many connections, server unreachable. */
-const TRANSIENT = ['P2024', 'P2028', 'P2034', 'P2037', 'P1001'];
+const PRISMA_CODES = ['P2024', 'P2028', 'P2034', 'P2037', 'P1001'];
+/** A read without Prisma gets the socket's error. */
+const TRANSIENT = [
+  ...PRISMA_CODES,
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'EPIPE',
+  'ETIMEDOUT',
+  'EHOSTUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+];
 /** Retryable SQLSTATEs: lost connection, serialization failure, deadlock, too many connections, server restart. */
 const TRANSIENT_STATES = /^(08...|40001|40P01|53300|57P0[123])$/;
 

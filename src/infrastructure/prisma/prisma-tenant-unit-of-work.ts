@@ -1,10 +1,15 @@
-import type { Prisma } from '../../generated/prisma/client';
+import { Prisma, type PrismaClient } from '../../generated/prisma/client';
 import { currentReach, type ClusterReach } from '../../modules/tenancy/cluster-reach';
-import { TenantUnitOfWork, type TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
+import {
+  TenantUnitOfWork,
+  type TenantReader,
+  type TenantTx,
+} from '../../modules/tenancy/tenant-unit-of-work';
 import { AppPrisma } from './prisma-clients';
 import { refusalOf } from './prisma-errors';
 
-const clients = new WeakMap<TenantTx, Prisma.TransactionClient>();
+const clients = new WeakMap<TenantReader, Prisma.TransactionClient>();
+const readers = new WeakMap<TenantReader, AppPrisma>();
 
 /** Returns the Prisma client of a tenant transaction. Only the Prisma repositories may use it. */
 export function clientOf(tx: TenantTx): Prisma.TransactionClient {
@@ -15,30 +20,51 @@ export function clientOf(tx: TenantTx): Prisma.TransactionClient {
   return client;
 }
 
+/** Runs one query, in the reader's transaction if it has one. Only the Prisma repositories may use it. */
+export async function readRows<Row>(reader: TenantReader, query: Prisma.Sql): Promise<Row[]> {
+  const prisma = readers.get(reader);
+  if (prisma === undefined) {
+    return clientOf(reader as TenantTx).$queryRaw<Row[]>(query);
+  }
+  try {
+    return await prisma.readAfter<Row>(scopeOf(reader.tenantId), query);
+  } catch (error) {
+    throw refusalOf(error);
+  }
+}
+
 export class PrismaTenantUnitOfWork extends TenantUnitOfWork {
   constructor(private readonly prisma: AppPrisma) {
     super();
   }
 
-  async run<T>(tenantId: string, work: (tx: TenantTx) => Promise<T>): Promise<T> {
-    try {
-      return await this.transaction(tenantId, work);
-    } catch (error) {
-      throw refusalOf(error);
-    }
+  run<T>(tenantId: string, work: (tx: TenantTx) => Promise<T>): Promise<T> {
+    return inTenant(this.prisma, tenantId, work);
   }
 
-  private transaction<T>(tenantId: string, work: (tx: TenantTx) => Promise<T>): Promise<T> {
-    const reach = currentReach();
-    return this.prisma.$transaction(async (client) => {
-      // The `true` argument of set_config limits each setting to the current transaction.
-      await (reach === undefined
-        ? client.$executeRaw`SELECT set_config('app.tenant_id', ${tenantId}, true)`
-        : confine(client, tenantId, reach));
+  reader(tenantId: string): TenantReader {
+    const reader = { tenantId } as TenantReader;
+    readers.set(reader, this.prisma);
+    return reader;
+  }
+}
+
+/** Runs a tenant's transaction on any client. With the system role's, no policy limits it. */
+export async function inTenant<T>(
+  prisma: PrismaClient,
+  tenantId: string,
+  work: (tx: TenantTx) => Promise<T>,
+): Promise<T> {
+  const scope = scopeOf(tenantId);
+  try {
+    return await prisma.$transaction(async (client) => {
+      await client.$executeRaw(scope);
       const tx = { tenantId } as TenantTx;
       clients.set(tx, client);
       return work(tx);
     });
+  } catch (error) {
+    throw refusalOf(error);
   }
 }
 
@@ -48,19 +74,26 @@ const CONFINED = {
   token: { role: 'quorate_cluster', setting: 'app.clusters' },
 } as const;
 
-async function confine(
-  client: Prisma.TransactionClient,
+/** The statement that limits a transaction to the caller's rows. The `true` of set_config ends each setting with it. */
+function scopeOf(tenantId: string): Prisma.Sql {
+  const reach = currentReach();
+  return reach === undefined
+    ? Prisma.sql`SELECT set_config('app.tenant_id', ${tenantId}, true)`
+    : confine(tenantId, reach);
+}
+
+function confine(
   tenantId: string,
   { of, clusterIds, readOnly, tenantId: reached }: ClusterReach,
-): Promise<void> {
+): Prisma.Sql {
   if (tenantId !== reached) {
     throw new Error('a cluster-scoped caller can access only one tenant');
   }
   const { role, setting } = CONFINED[of];
-  await client.$executeRaw`
+  return Prisma.sql`
     SELECT set_config('app.tenant_id', ${tenantId}, true),
            set_config(${setting}, ${clusterIds.join(',')}, true),
-           set_config('transaction_read_only', ${readOnly ? 'on' : 'off'}, true),
+           set_config('transaction_read_only', CASE WHEN ${readOnly} THEN 'on' ELSE current_setting('transaction_read_only') END, true),
            set_config('role', ${role}, true)`;
 }
 

@@ -12,7 +12,7 @@ import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition } from '../../domain/shared/condition';
 import type { Hold } from '../../domain/shared/hold';
 import type { Page, PageRequest } from '../../platform/http/paging';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantReader, TenantTx } from '../tenancy/tenant-unit-of-work';
 
 /** What the API shows of a cluster. It omits the template, patches and manifests, which can take megabytes. */
 export interface ClusterOverview {
@@ -156,10 +156,14 @@ export abstract class ClusterRepository {
   abstract lock(tx: TenantTx, name: string): Promise<ClusterRow | undefined>;
   abstract find(tx: TenantTx, name: string): Promise<ClusterRow | undefined>;
   abstract findOverview(
-    tx: TenantTx,
+    reader: TenantReader,
     by: { name: string } | { id: string },
   ): Promise<ClusterOverview | undefined>;
-  abstract list(tx: TenantTx, page: PageRequest, input?: ClusterFilter): Promise<Page<ClusterOverview>>;
+  abstract list(
+    reader: TenantReader,
+    page: PageRequest,
+    input?: ClusterFilter,
+  ): Promise<Page<ClusterOverview>>;
   abstract count(tx: TenantTx): Promise<readonly ClusterGroup[]>;
   abstract listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>>;
   abstract create(tx: TenantTx, cluster: NewCluster): Promise<ClusterRow>;

@@ -11,6 +11,8 @@ export abstract class QuotaRepository {
   abstract used(tx: TenantTx): Promise<Amounts>;
   /** Omitted limits are reset to their defaults. */
   abstract write(tx: TenantTx, limits: QuotaLimits): Promise<void>;
-  /** Checks the quota, counting this transaction's rows plus `more`. Serializes the tenant's checks. Throws QUOTA_EXCEEDED. */
-  abstract admit(tx: TenantTx, kind: QuotaKind, more?: number): Promise<void>;
+  /** Checks that the quota has room for `more`, but reserves none. Throws QUOTA_EXCEEDED. */
+  abstract check(tx: TenantTx, more: Partial<Amounts>): Promise<void>;
+  /** Checks the quota with this transaction's rows. Other checks of the tenant wait until it ends, so call it late. */
+  abstract admit(tx: TenantTx, ...kinds: readonly QuotaKind[]): Promise<void>;
 }

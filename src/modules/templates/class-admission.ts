@@ -26,8 +26,11 @@ export class ClassAdmission {
     private readonly offered: OfferedClassRepository,
   ) {}
 
-  /** Returns the errors in the template. If there are none, it may throw QUOTA_EXCEEDED or MACHINE_CLASS_UNAVAILABLE. */
-  async check(tx: TenantTx, spec: ClusterSpec): Promise<Violation[]> {
+  /**
+   * Returns the errors in the template. If there are none, it may throw QUOTA_EXCEEDED or MACHINE_CLASS_UNAVAILABLE.
+   * With `hold`, the verdict stays true until the transaction ends, and the tenant's other syncs wait.
+   */
+  async check(tx: TenantTx, spec: ClusterSpec, hold = false): Promise<Violation[]> {
     const uses = [spec.controlPlane, ...spec.workers].flatMap((set): ClassUse[] => {
       const { source } = set;
       return source.kind === 'class'
@@ -37,7 +40,9 @@ export class ClassAdmission {
     if (uses.length === 0) {
       return [];
     }
-    await this.offered.hold(tx);
+    if (hold) {
+      await this.offered.hold(tx);
+    }
     const own = await this.clusters.knownClasses(
       tx,
       uses.map(({ className }) => className),

@@ -53,9 +53,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     }
     const locate: CompiledTemplate['locate'] = (path) => nearestPlace((at) => places.get(at), path);
     const written = { talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
-    const cluster = await this.work.run(tenantId, (tx) =>
-      this.clusters.findOverview(tx, { name: spec.name }),
-    );
+    const cluster = await this.clusters.findOverview(this.work.reader(tenantId), { name: spec.name });
     const sized = await this.withSize({ source, digest, warnings, spec, written, locate }, cluster, sizes);
     return this.resolve(tenantId, sized, cluster);
   }

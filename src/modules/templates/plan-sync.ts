@@ -7,6 +7,7 @@ import { checkUnavailableFields, type FieldVerdict } from '../../domain/cluster/
 import { refuseImmutableChange } from '../../domain/cluster/refuse-immutable-change';
 import { refuseUnavailableChange } from '../../domain/cluster/refuse-unavailable-change';
 
+import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import { checkImageFields, listImageFields } from '../../domain/schematic/check-image-fields';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
@@ -156,8 +157,7 @@ export class SyncPlanner {
     const verdict = await this.compiler.checkCreate(tx.tenantId, compiled);
     refuse([...verdict.violations, ...review.images], templateInvalid);
     refuse(review.configs, templateInvalid);
-    await this.quotas.admit(tx, 'clusters', 1);
-    await this.admitMachines(tx, wantedMachines(spec));
+    await this.checkQuota(tx, spec, undefined);
     await this.ports.admit(tx.tenantId, compiled, undefined);
     const allWarnings = [...warnings, ...verdict.warnings];
     const source = await this.findSource(tx, compiled);
@@ -248,15 +248,28 @@ export class SyncPlanner {
       changeRefused,
     );
     refuse(review.configs, templateInvalid);
-    await this.admitMachines(tx, wantedMachines(spec) - wantedMachines(before));
+    await this.checkQuota(tx, spec, before);
     await this.ports.admit(tx.tenantId, compiled, existing);
     return { spec, existing, action: 'update', changes, warnings: [...warnings, ...verdict.warnings] };
   }
 
-  /** Checks the tenant's machine quota. A tenant that is over its quota may still scale down. */
-  private async admitMachines(tx: TenantTx, more: number): Promise<void> {
-    if (more > 0) {
-      await this.quotas.admit(tx, 'machines', more);
+  private async checkQuota(tx: TenantTx, spec: ClusterSpec, before: ClusterSpec | undefined): Promise<void> {
+    const more = growthOf(spec, before);
+    if (Object.keys(more).length > 0) {
+      await this.quotas.check(tx, more);
+    }
+  }
+
+  /** Repeats the checks that depend on the tenant's other syncs, which then wait. Call it once the plan is written. */
+  async admit(tx: TenantTx, { locate }: CompiledTemplate, { spec, existing }: SyncPlan): Promise<void> {
+    const classes = await this.classes.check(tx, spec, true);
+    refuse(
+      classes.map((v) => ({ ...locate(v.path), ...v })),
+      templateInvalid,
+    );
+    const kinds = Object.keys(growthOf(spec, existing?.spec)) as QuotaKind[];
+    if (kinds.length > 0) {
+      await this.quotas.admit(tx, ...kinds);
     }
   }
 
@@ -331,6 +344,12 @@ const templateInvalid = (violations: readonly Violation[]): DomainError =>
 
 const changeRefused = (violations: readonly Violation[]): DomainError =>
   new DomainError('refused', 'CHANGE_REFUSED', 'the change was refused; nothing was changed', { violations });
+
+/** What a sync adds to the tenant's usage. A tenant that is over its quota may still scale down. */
+function growthOf(spec: ClusterSpec, before: ClusterSpec | undefined): Partial<Amounts> {
+  const machines = wantedMachines(spec) - (before === undefined ? 0 : wantedMachines(before));
+  return { ...(before === undefined && { clusters: 1 }), ...(machines > 0 && { machines }) };
+}
 
 const wantedMachines = (spec: ClusterSpec): number =>
   listMachineSets(spec)

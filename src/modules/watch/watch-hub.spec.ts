@@ -14,6 +14,10 @@ class BusyDatabase extends TenantUnitOfWork {
   run(): Promise<never> {
     return new Promise(() => undefined);
   }
+
+  reader(): never {
+    throw new Error('watches read in transactions');
+  }
 }
 
 describe(WatchHub.name, () => {

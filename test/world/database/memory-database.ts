@@ -2,6 +2,7 @@
  * The simulation's database: in-memory tables behind Prisma's client interface, so that the real adapters run on it.
  * Transactions are serial and roll back on failure. A tenant's client sees only its own rows.
  */
+import type { Prisma } from '../../../src/generated/prisma/client';
 import type { AppPrisma, SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';
 import type { Row, Where } from './match-row';
 import { readSchema, type Model } from './read-schema';
@@ -120,7 +121,8 @@ class MemoryClient {
           );
       case '$queryRaw':
       case '$executeRaw':
-        return async (texts: readonly string[], ...values: unknown[]) => runStatement(this, texts, values);
+        return async (sql: readonly string[] | Prisma.Sql, ...values: unknown[]) =>
+          'strings' in sql ? runStatement(this, sql.strings, sql.values) : runStatement(this, sql, values);
       default:
         return this.delegate(this.table(name));
     }

@@ -1,4 +1,4 @@
-import type { components } from '../../../generated/api';
+import type { KubernetesMinor } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { printList, printOne, type ListShape, type Shape } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
@@ -66,8 +66,6 @@ export async function list(terminal: Terminal, flags: SessionFlags): Promise<voi
   const { items } = await api.get<{ items: KnownRelease[] }>('releases');
   await printList(terminal, format, items, knownShape);
 }
-
-type KubernetesMinor = components['schemas']['KubernetesMinor'];
 
 const minorShape: ListShape<KubernetesMinor> = {
   noun: 'release',

@@ -1,9 +1,10 @@
+import type { Maintenance } from '../../api/api-types';
 import { plain } from '../../output/plain-text';
 import { printOne } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
 import { clusterPath } from '../clusters/cluster-path';
 import { openSession, type SessionFlags } from '../session';
-import { maintenanceLines, type Maintenance } from './maintenance-lines';
+import { maintenanceLines } from './maintenance-lines';
 
 export interface MaintenanceFlags extends SessionFlags {
   readonly reason?: string;

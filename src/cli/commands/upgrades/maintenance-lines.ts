@@ -1,6 +1,4 @@
-import type { Explain } from '../../api/api-types';
-
-export type Maintenance = Explain['maintenance'];
+import type { Maintenance } from '../../api/api-types';
 
 /** Describes a cluster's window and planned upgrades. */
 export function maintenanceLines({ window, planned, override }: Maintenance): string[] {

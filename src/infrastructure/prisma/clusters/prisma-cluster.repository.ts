@@ -20,7 +20,7 @@ import {
   type StoredHold,
   type StoredUpgradeHold,
 } from '../../../modules/clusters/cluster.repository';
-import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import type { TenantReader, TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import { newClusterDefaults } from '../../../domain/machine-config/render/new-cluster-defaults';
 import { newId } from '../../../platform/ids';
@@ -46,12 +46,15 @@ export class PrismaClusterRepository extends ClusterRepository {
     return rowOf(await clientOf(tx).cluster.findFirst({ where: { name } }));
   }
 
-  findOverview(tx: TenantTx, by: { name: string } | { id: string }): Promise<ClusterOverview | undefined> {
-    return findOverview(tx, by);
+  findOverview(
+    reader: TenantReader,
+    by: { name: string } | { id: string },
+  ): Promise<ClusterOverview | undefined> {
+    return findOverview(reader, by);
   }
 
-  list(tx: TenantTx, page: PageRequest, input: ClusterFilter = {}): Promise<Page<ClusterOverview>> {
-    return listOverviews(tx, page, input);
+  list(reader: TenantReader, page: PageRequest, input: ClusterFilter = {}): Promise<Page<ClusterOverview>> {
+    return listOverviews(reader, page, input);
   }
 
   count(tx: TenantTx): Promise<readonly ClusterGroup[]> {

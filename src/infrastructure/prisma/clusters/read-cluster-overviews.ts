@@ -1,10 +1,10 @@
 /** The API's most frequent cluster reads. They use SQL, because Prisma cannot select part of a JSON column. */
 import { Prisma } from '../../../generated/prisma/client';
 import type { ClusterOverview, ClusterFilter } from '../../../modules/clusters/cluster.repository';
-import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import type { TenantReader } from '../../../modules/tenancy/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import { partOfName } from '../part-of-name';
-import { clientOf } from '../prisma-tenant-unit-of-work';
+import { readRows } from '../prisma-tenant-unit-of-work';
 
 const { sql } = Prisma;
 
@@ -27,9 +27,12 @@ const OVERVIEW = sql`
            ) AS spec`;
 
 /** Fetches each row as one JSON text, because Prisma would walk and copy every value of a JSON column. */
-async function select(tx: TenantTx, clauses: Prisma.Sql): Promise<ClusterOverview[]> {
-  const rows = await clientOf(tx).$queryRaw<{ json: string }[]>`
-    SELECT (SELECT row_to_json(overview)::text FROM (${OVERVIEW}) overview) AS json FROM clusters ${clauses}`;
+async function select(reader: TenantReader, clauses: Prisma.Sql): Promise<ClusterOverview[]> {
+  const rows = await readRows<{ json: string }>(
+    reader,
+    sql`
+    SELECT (SELECT row_to_json(overview)::text FROM (${OVERVIEW}) overview) AS json FROM clusters ${clauses}`,
+  );
   return rows.map(({ json }) => {
     const row = JSON.parse(json) as ClusterOverview;
     return {
@@ -43,15 +46,18 @@ async function select(tx: TenantTx, clauses: Prisma.Sql): Promise<ClusterOvervie
 }
 
 export async function findOverview(
-  tx: TenantTx,
+  reader: TenantReader,
   by: { name: string } | { id: string },
 ): Promise<ClusterOverview | undefined> {
-  const [row] = await select(tx, 'id' in by ? sql`WHERE id = ${by.id}::uuid` : sql`WHERE name = ${by.name}`);
+  const [row] = await select(
+    reader,
+    'id' in by ? sql`WHERE id = ${by.id}::uuid` : sql`WHERE name = ${by.name}`,
+  );
   return row;
 }
 
 export async function listOverviews(
-  tx: TenantTx,
+  reader: TenantReader,
   { size, after }: PageRequest,
   { order = 'name', search, states, talosVersion, kubernetesVersion }: ClusterFilter,
 ): Promise<Page<ClusterOverview>> {
@@ -69,7 +75,7 @@ export async function listOverviews(
     kubernetesVersion !== undefined && sql`spec ->> 'kubernetesVersion' = ${kubernetesVersion}`,
   ].filter((filter) => filter !== false);
   const rows = await select(
-    tx,
+    reader,
     sql`WHERE ${Prisma.join(filters, ' AND ')} ORDER BY ${column} ${direction} LIMIT ${size + 1}`,
   );
   return cutPage(rows, size, (row) => [row[key]]);

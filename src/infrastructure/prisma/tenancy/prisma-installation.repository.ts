@@ -8,7 +8,7 @@ import {
 import { newId } from '../../../platform/ids';
 import { SystemPrisma } from '../prisma-clients';
 import { PrismaAuditLog } from '../audit/prisma-audit-log';
-import { clientOf, PrismaTenantUnitOfWork } from '../prisma-tenant-unit-of-work';
+import { clientOf, inTenant } from '../prisma-tenant-unit-of-work';
 
 export class PrismaInstallationRepository extends InstallationRepository {
   constructor(private readonly prisma: SystemPrisma) {
@@ -53,7 +53,7 @@ export class PrismaInstallationRepository extends InstallationRepository {
   }
 
   ensureJoinToken(tenantId: string, providerId: string, hash: Uint8Array<ArrayBuffer>): Promise<boolean> {
-    return new PrismaTenantUnitOfWork(this.prisma).run(tenantId, async (tx) => {
+    return inTenant(this.prisma, tenantId, async (tx) => {
       const { provider, providerJoinToken: tokens } = clientOf(tx);
       const { name } = await provider.findUniqueOrThrow({ where: { id: providerId } });
       const audit = (action: string, id: string): Promise<void> =>

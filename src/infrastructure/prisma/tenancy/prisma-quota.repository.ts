@@ -11,26 +11,11 @@ import { DomainError } from '../../../domain/shared/errors';
 
 export class PrismaQuotaRepository extends QuotaRepository {
   async limits(tx: TenantTx): Promise<Amounts> {
-    const row = await clientOf(tx).tenantQuota.findUnique({ where: { tenantId: tx.tenantId } });
-    return {
-      clusters: row?.clusters ?? DEFAULT_QUOTA.clusters,
-      machines: row?.machines ?? DEFAULT_QUOTA.machines,
-      tokens: row?.tokens ?? DEFAULT_QUOTA.tokens,
-    };
+    return limitsOf(await clientOf(tx).tenantQuota.findUnique({ where: { tenantId: tx.tenantId } }));
   }
 
   async used(tx: TenantTx): Promise<Amounts> {
-    const [found] = await clientOf(tx).$queryRaw<Amounts[]>`
-      SELECT (SELECT count(*)::int FROM clusters) AS clusters,
-             (SELECT coalesce(sum(replicas), 0)::int FROM machine_sets WHERE source_kind <> 'managed') AS machines,
-             (SELECT count(*)::int FROM api_tokens
-              WHERE subject IS NULL AND revoked_at IS NULL AND (expires_at IS NULL OR expires_at > now())) AS tokens
-      FROM tenants WHERE id = ${tx.tenantId}::uuid AND deleted_at IS NULL`;
-    // A request that waited for the quota lock may find that the tenant was deleted meanwhile.
-    if (found === undefined) {
-      throw new DomainError('not-found', 'TENANT_DELETED', 'the tenant is deleted');
-    }
-    return found;
+    return (await standing(tx)).used;
   }
 
   async write(tx: TenantTx, limits: QuotaLimits): Promise<void> {
@@ -44,14 +29,42 @@ export class PrismaQuotaRepository extends QuotaRepository {
     });
   }
 
-  async admit(tx: TenantTx, kind: QuotaKind, more = 0): Promise<void> {
-    await lockQuota(tx);
-    const { limits, used } = await acrossTenant(tx, async () => ({
-      limits: await this.limits(tx),
-      used: await this.used(tx),
-    }));
-    refuseBeyondQuota(kind, used[kind] + more, limits[kind]);
+  async check(tx: TenantTx, more: Partial<Amounts>): Promise<void> {
+    const { limits, used } = await acrossTenant(tx, () => standing(tx));
+    for (const [kind, amount] of Object.entries(more) as [QuotaKind, number][]) {
+      refuseBeyondQuota(kind, used[kind] + amount, limits[kind]);
+    }
   }
+
+  async admit(tx: TenantTx, ...kinds: readonly QuotaKind[]): Promise<void> {
+    await lockQuota(tx);
+    await this.check(tx, Object.fromEntries(kinds.map((kind) => [kind, 0])));
+  }
+}
+
+type StoredLimits = Readonly<Record<QuotaKind, number | null>> | null;
+
+const limitsOf = (row: StoredLimits): Amounts => ({
+  clusters: row?.clusters ?? DEFAULT_QUOTA.clusters,
+  machines: row?.machines ?? DEFAULT_QUOTA.machines,
+  tokens: row?.tokens ?? DEFAULT_QUOTA.tokens,
+});
+
+/** One statement, because it runs under the tenant's quota lock. */
+async function standing(tx: TenantTx): Promise<{ readonly limits: Amounts; readonly used: Amounts }> {
+  const [found] = await clientOf(tx).$queryRaw<(Amounts & { readonly limits: StoredLimits })[]>`
+    SELECT (SELECT count(*)::int FROM clusters) AS clusters,
+           (SELECT coalesce(sum(replicas), 0)::int FROM machine_sets WHERE source_kind <> 'managed') AS machines,
+           (SELECT count(*)::int FROM api_tokens
+            WHERE subject IS NULL AND revoked_at IS NULL AND (expires_at IS NULL OR expires_at > now())) AS tokens,
+           (SELECT to_json(q) FROM tenant_quotas q WHERE q.tenant_id = t.id) AS limits
+    FROM tenants t WHERE id = ${tx.tenantId}::uuid AND deleted_at IS NULL`;
+  // A request that waited for the quota lock may find that the tenant was deleted meanwhile.
+  if (found === undefined) {
+    throw new DomainError('not-found', 'TENANT_DELETED', 'the tenant is deleted');
+  }
+  const { limits, ...used } = found;
+  return { limits: limitsOf(limits), used };
 }
 
 /** Serializes the tenant's quota checks until the transaction ends. */

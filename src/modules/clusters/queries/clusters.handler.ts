@@ -1,7 +1,7 @@
 import { QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page } from '../../../platform/http/paging';
 import { GetMaintenance } from '../../maintenance/queries/get-maintenance.query';
-import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantReader } from '../../tenancy/tenant-unit-of-work';
 import {
   ClusterRepository,
   type ClusterGroup,
@@ -20,9 +20,9 @@ import {
 
 const findCluster = async (
   clusters: ClusterRepository,
-  tx: TenantTx,
+  reader: TenantReader,
   name: string,
-): Promise<ClusterOverview> => existing(await clusters.findOverview(tx, { name }), name);
+): Promise<ClusterOverview> => existing(await clusters.findOverview(reader, { name }), name);
 
 @QueryHandler(ListClusters)
 export class ListClustersHandler implements IQueryHandler<ListClusters> {
@@ -32,7 +32,7 @@ export class ListClustersHandler implements IQueryHandler<ListClusters> {
   ) {}
 
   execute({ tenantId, page, input }: ListClusters): Promise<Page<ClusterOverview>> {
-    return this.work.run(tenantId, (tx) => this.clusters.list(tx, page, input));
+    return this.clusters.list(this.work.reader(tenantId), page, input);
   }
 }
 
@@ -56,7 +56,7 @@ export class GetClusterHandler implements IQueryHandler<GetCluster> {
   ) {}
 
   execute({ tenantId, name }: GetCluster): Promise<ClusterOverview> {
-    return this.work.run(tenantId, (tx) => findCluster(this.clusters, tx, name));
+    return findCluster(this.clusters, this.work.reader(tenantId), name);
   }
 }
 

@@ -19,7 +19,7 @@ import { newEndpointHost } from '../new-endpoint-host';
 import { restoreOf } from '../../clusters/restore-source';
 import { SyncPlanner } from '../plan-sync';
 import type { SyncPlan } from '../sync-plan';
-import type { ChangeTerms } from '../ports/template-compiler';
+import type { ChangeTerms, CompiledTemplate } from '../ports/template-compiler';
 import { upgradeHoldOf, upgradeKinds } from '../../clusters/upgrade-run';
 import { SyncTemplate, type SyncedTemplate, type SyncTerms } from './sync-template.command';
 
@@ -44,7 +44,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       const isKept = plan.action === 'none' && plan.existing !== undefined;
       const operation = isKept
         ? await this.keep(tx, invocation, plan.existing, source.template)
-        : await this.write(tx, invocation, plan, { templateText: source.template, terms });
+        : await this.write(tx, invocation, plan, { compiled, terms });
       return { operation, unchanged: isKept, warnings: plan.warnings };
     });
   }
@@ -65,12 +65,12 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     tx: TenantTx,
     invocation: Invocation,
     plan: SyncPlan,
-    { templateText, terms }: { templateText: string; terms: SyncTerms },
+    { compiled, terms }: { compiled: CompiledTemplate; terms: SyncTerms },
   ): Promise<OperationRow> {
     const { spec, existing, embeddedDiscovery } = plan;
     const write = {
       spec,
-      templateText,
+      templateText: compiled.source.template,
       embeddedDiscovery,
       deletionProtection: protectionAfterSync(existing, spec),
       sets: listMachineSets(spec),
@@ -105,6 +105,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
           });
     const kinds = existing === undefined ? (['create'] as const) : kindsOf(plan, existing);
     const operation = await this.operations.startInOrder(tx, cluster, kinds, invocation.actor);
+    await this.planner.admit(tx, compiled, plan);
     await this.audit.append(tx, {
       ...invocation,
       action: `cluster.${kinds[0]}`,
