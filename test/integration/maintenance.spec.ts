@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { ModuleRef } from '@nestjs/core';
 import { HttpKubernetesFeed } from '../../src/infrastructure/image-factory/http-kubernetes-feed';
+import { PrismaNotificationRepository } from '../../src/infrastructure/prisma/notifications/prisma-notification.repository';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import {
   KUBERNETES_FEED,
@@ -11,6 +12,7 @@ import {
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { MaintenanceModule } from '../../src/modules/maintenance/maintenance.module';
 import { PatchUpgrades } from '../../src/modules/maintenance/patch-upgrades';
+import { queueNotifications } from '../../src/modules/notifications/queue-notifications';
 import { RefreshReleases } from '../../src/modules/releases/refresh-releases';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
@@ -54,11 +56,9 @@ async function isRequested(name: string): Promise<boolean> {
 }
 
 /** Writes what the reconciler would, once every cluster has what it was asked for or has failed. */
-async function settle(reason = 'AllAtVersion'): Promise<void> {
+async function settle(reason = 'AllAtVersion', type = 'KubernetesUpToDate'): Promise<void> {
   const status = reason === 'AllAtVersion' ? 'True' : 'False';
-  const conditions = [
-    { type: 'KubernetesUpToDate', status, reason, message: reason, lastTransitionTime: new Date() },
-  ];
+  const conditions = [{ type, status, reason, message: reason, lastTransitionTime: new Date() }];
   await api.sql.query(
     `UPDATE clusters SET bootstrapped_at = now(), observed_generation = generation, settled_changes = requested_changes,
        state = 'Ready', conditions = $1 WHERE observed_generation < generation OR $2`,
@@ -232,6 +232,32 @@ describe('an automatic patch upgrade', () => {
     expect((await maintenanceOf('pinned')).planned).toHaveLength(1);
   });
 
+  test('that cannot start is announced once, however often it is tried', async () => {
+    for (const talos of ['v1.13.7', 'v1.13']) {
+      const text = template('lonely', 'v1.35.1', 'features: {backupConfiguration: {interval: 0s}}', talos);
+      await call('POST', 'templates:sync', { template: text.replace('size: m', 'size: xs') });
+    }
+    await settle();
+    for (const hours of [0, 25, 25.1, 50, 75, 75.1]) {
+      await tick(hours);
+    }
+    expect(await eventsOf('lonely', 'UpgradeSkipped')).toEqual([expect.stringMatching(/\(2\)$/)]);
+    expect(await eventsOf('lonely', 'UpgradePlanned')).toEqual([expect.stringMatching(/\(1\)$/)]);
+    const { rows } = await api.sql.query(
+      "SELECT message FROM events WHERE reason = 'FleetUpgradeSucceeded' AND message LIKE '% Talos 1.13.9:%'",
+    );
+    expect(rows).toEqual([]);
+  });
+
+  test('can be postponed although one that never ran was postponed long ago', async () => {
+    await follower('later', CLOSED);
+    await api.sql.query(
+      `UPDATE clusters SET maintenance = '{"postponedUntil": "2020-01-01T00:00:00.000Z"}' WHERE name = 'later'`,
+    );
+    await tick();
+    expect((await call('POST', 'clusters/later/maintenance:postpone')).status).toBe(200);
+  });
+
   test("halts after its first cluster fails, blocks no operator's upgrade, and stays aborted", async () => {
     await follower('first', OPEN);
     await follower('second', OPEN);
@@ -298,6 +324,34 @@ describe('outside the window', () => {
     expect(rows).toEqual([{ detail: { reason: 'CVE-2' } }]);
   });
 
+  test("a sync of the unchanged file gets an operation of its own, and leaves the platform's upgrade running", async () => {
+    await follower('ci', OPEN);
+    await tick();
+    await settle('OutsideWindow');
+    const [first, second] = [await sync('ci', 'v1.35', OPEN), await sync('ci', 'v1.35', OPEN)];
+    expect([first.unchanged, first.kind, second.id]).toEqual([true, 'update', first.id]);
+    const { rows } = await api.sql.query(
+      "SELECT state FROM operations WHERE cluster_name = 'ci' AND kind = 'upgrade-kubernetes'",
+    );
+    expect(rows).toEqual([{ state: 'Pending' }]);
+  });
+
+  test('a new patch can be rolled back to the current ones while a config change waits', async () => {
+    const patch = (name: string): string =>
+      `${CLOSED}\npatches: [{name: ${name}, inline: {cluster: {proxy: {disabled: ${name === 'good'}}}}}]`;
+    await sync('reverting', 'v1.35.1', patch('good'));
+    await settle('OutsideWindow', 'ConfigUpToDate');
+    await sync('reverting', 'v1.35.1', patch('bad'));
+    const { rows } = await api.sql.query("SELECT good_patches FROM clusters WHERE name = 'reverting'");
+    expect(JSON.stringify(rows)).toContain('disabled: true');
+  });
+
+  test('an upgrade of which only the bootstrap manifests are left can be started', async () => {
+    await sync('manifests', 'v1.35.1', CLOSED);
+    await settle('OutsideWindow', 'BootstrapManifestsUpToDate');
+    expect((await call('POST', 'clusters/manifests/maintenance:start')).status).toBe(200);
+  });
+
   test.each([
     ['a label', `${CLOSED}\nlabels: {team: a}`, false],
     ['the window', windowIn(9), false],
@@ -325,6 +379,27 @@ test('a cluster is warned once, 60 days before the support of its minor version 
   expect(await eventsOf('aging', 'VersionSupportEnding')).toEqual([
     'support for Kubernetes 1.36 ends on 2027-06-28; upgrade to the next minor version (1)',
   ]);
+});
+
+test('a webhook is sent the warning about support and the override of a window', async () => {
+  const events = ['version.support_ending', 'maintenance_window.overridden'];
+  await api.send('POST', 'tenants/acme/webhooks', {
+    token: await api.token('acme', 'admin'),
+    body: { name: 'pager', url: 'https://ops.example.com/quorate', events },
+  });
+  await sync('told', 'v1.36.1', CLOSED, 'v1.14.0');
+  await settle('OutsideWindow');
+  await patches.warnOfSupport(new Date('2027-04-30'));
+  await api.send('POST', 'tenants/acme/clusters/told/maintenance:override', {
+    token: staff,
+    body: { reason: 'CVE-3' },
+  });
+  await api.publish();
+  await queueNotifications(new PrismaNotificationRepository(api.app.get(SystemPrisma)));
+  const { rows } = await api.sql.query(
+    "SELECT notification ->> 'type' AS type FROM webhook_deliveries ORDER BY 1 DESC",
+  );
+  expect(rows).toEqual(events.map((type) => ({ type })));
 });
 
 test('the feed adds its releases, ignores other answers, and does not restore a withdrawn release', async () => {

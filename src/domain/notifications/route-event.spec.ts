@@ -1,3 +1,4 @@
+import type { RemediationOutcome } from '../planner/model/cluster-step';
 import { HALTS } from '../planner/status/condition-queries';
 import { NOTIFICATION_TYPES } from './notification';
 import { NOTIFICATION_TABLE } from './notification-table';
@@ -84,4 +85,11 @@ test.each(HALTS)('the reason %s, which halts an upgrade, is sent as upgrade.halt
 
 test('every type that a webhook can list has an event', () => {
   expect(new Set(NOTIFICATION_TABLE.map(({ type }) => type))).toEqual(new Set(NOTIFICATION_TYPES));
+});
+
+test('the event of a replacement that succeeded is sent as machine.replaced, and that of one that failed is not', () => {
+  const outcomes: RemediationOutcome[] = ['Replaced', 'Failed'];
+  expect(outcomes.map((outcome) => route({ reason: `Remediation${outcome}` })[0]?.notification.type)).toEqual(
+    ['machine.replaced', undefined],
+  );
 });

@@ -6,6 +6,7 @@ import { planConfigReboots } from './config/plan-config-reboots';
 import { planConfigRollout } from './config/plan-config-rollout';
 import { afterPatchBackup } from './disruption/await-backup';
 import type { DisruptionRow } from './disruption/choose-disruption';
+import { talosHoldOf } from './observe/upgrade-hold';
 import { afterHealthChecks } from './upgrades/gate-on-health-checks';
 import { unlessHeld } from './upgrades/hold-upgrades';
 import { planKubernetesUpgrade } from './upgrades/plan-kubernetes-upgrade';
@@ -36,7 +37,7 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'ConfigRollout', decide: planConfigRollout },
   {
     name: 'TalosUpgrade',
-    decide: afterHealthChecks('Talos', unlessHeld(afterPatchBackup(planTalosUpgrade))),
+    decide: afterHealthChecks('Talos', unlessHeld(afterPatchBackup(planTalosUpgrade), talosHoldOf)),
   },
   { name: 'ConfigReboot', decide: afterHealthChecks('reboot', unlessHeld(planConfigReboots)) },
   {

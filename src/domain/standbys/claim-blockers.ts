@@ -16,8 +16,6 @@ const MAY_DIFFER: readonly string[] = [
   'machines',
   'manifests',
   'healthChecks',
-  'follows',
-  'maintenanceWindow',
   'explicitBackupInterval',
   'features.backupIntervalSeconds',
   'features.deletionProtection',

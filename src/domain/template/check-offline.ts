@@ -1,8 +1,12 @@
 /** The checks of a template that need no server. The template is treated as that of a new cluster. */
-import { isManaged } from '../cluster/cluster-spec';
+import { isManaged, type ClusterSpec } from '../cluster/cluster-spec';
 import { isKnownContract } from '../machine-config/talos-contract';
+import { latestKubernetes } from '../releases/kubernetes-releases';
+import { latestOfMinor } from '../releases/release';
+import { SHIPPED_RELEASES } from '../releases/shipped-releases';
 import { checkKernelArgs } from '../schematic/check-kernel-args';
 import type { Violation } from '../shared/errors';
+import { isMinorVersion } from '../version/parse-version';
 import { withInvisible } from '../yaml/find-invisible';
 import type { Place } from '../yaml/yaml-tree';
 import { checkContents } from './check-contents';
@@ -25,9 +29,24 @@ const NEEDS_SERVER = [
   'changes to an existing cluster',
 ];
 
+/** A minor version stands for its newest built-in release, or else its first. The server may choose another. */
+const withReleases = ({
+  talosVersion: talos,
+  kubernetesVersion: kubernetes,
+  ...spec
+}: ClusterSpec): ClusterSpec => ({
+  ...spec,
+  talosVersion: isMinorVersion(talos)
+    ? (latestOfMinor(SHIPPED_RELEASES, talos)?.version ?? `${talos}.0`)
+    : talos,
+  kubernetesVersion: isMinorVersion(kubernetes)
+    ? (latestKubernetes(kubernetes) ?? `${kubernetes}.0`)
+    : kubernetes,
+});
+
 export async function checkOffline(input: TemplateInput): Promise<OfflineVerdict> {
   const parsed = parseTemplate({ ...input, mayExist: true, sizes: 'unknown' });
-  const { spec } = parsed;
+  const spec = parsed.spec && withReleases(parsed.spec);
   const locate = (path: string): Place | undefined => parsed.locate(path);
   if (spec === undefined) {
     return { violations: parsed.violations, warnings: parsed.warnings, skipped: NEEDS_SERVER };

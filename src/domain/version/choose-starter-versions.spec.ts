@@ -29,3 +29,10 @@ test("a Talos that cannot run the starter's Kubernetes gets its own default", ()
     kubernetesVersion: '1.31.1',
   });
 });
+
+test("a minor version of Talos that cannot run the starter's Kubernetes is kept, and gets its own default", () => {
+  expect(chooseStarterVersions({ talosVersion: 'v1.8' }, context)).toEqual({
+    talosVersion: '1.8',
+    kubernetesVersion: expect.stringMatching(/^1\.31\./),
+  });
+});

@@ -1,4 +1,5 @@
 import { listRemedies, runs } from './offer-talos';
+import { minorOf } from './parse-version';
 import type { VersionContext } from './version-verdict';
 
 interface Versions {
@@ -18,8 +19,8 @@ export function chooseStarterVersions(
   const starter = offers.find(({ version }) => version === STARTER_VERSIONS.talosVersion) ?? offers[0];
   const talosVersion =
     wanted.talosVersion?.replace(/^v/, '') ?? starter?.version ?? STARTER_VERSIONS.talosVersion;
-  const offer = offers.find(({ version }) => version === talosVersion);
-  const release = context.catalogue.releases.find(({ version }) => version === talosVersion);
+  const offer = offers.find(({ version }) => [version, minorOf(version)].includes(talosVersion));
+  const release = context.catalogue.releases.find(({ version }) => version === offer?.version);
   const fallback =
     offer !== undefined && !runs(offer, STARTER_VERSIONS.kubernetesVersion)
       ? release?.defaultKubernetes

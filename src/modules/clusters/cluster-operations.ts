@@ -9,6 +9,7 @@ import {
 import { Outbox } from '../tenancy/outbox';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { ClusterRow } from './cluster.repository';
+import { awaitingWindow } from './upgrade-run';
 
 /** Maintenance and CA rotations run alongside other operations. */
 const CONCURRENT_KINDS: readonly OperationKind[] = [...MAINTENANCE_KINDS, 'rotate-ca'];
@@ -51,12 +52,20 @@ export class ClusterOperations {
     what = SUPERSEDING[kinds[0]] ?? 'a newer template',
   ): Promise<OperationRow> {
     const now = new Date();
-    const [kind, ...later] = kinds;
     const message = `superseded by ${what}`;
-    for (const id of await this.operations.supersede(tx, cluster.id, supersededBy(kind), message, now)) {
+    for (const id of await this.operations.supersede(tx, cluster.id, supersededBy(kinds[0]), message, now)) {
       await this.outbox.append(tx, { kind: 'Operation', objectId: id, change: 'updated' });
     }
-    const { id: clusterId, name: clusterName, generation } = cluster;
+    return this.create(tx, cluster, kinds, requestedBy);
+  }
+
+  private async create(
+    tx: TenantTx,
+    { id: clusterId, name: clusterName, generation }: ClusterRow,
+    [kind, ...later]: readonly [OperationKind, ...OperationKind[]],
+    requestedBy: string,
+  ): Promise<OperationRow> {
+    const now = new Date();
     const begin = async (one: OperationKind): Promise<OperationRow> => {
       const draft = { clusterId, clusterName, kind: one, generation, requestedBy };
       const begun = await this.operations.create(tx, draft, now);
@@ -86,6 +95,10 @@ export class ClusterOperations {
   /** For a template sync without changes, returns the latest operation that applied the template, running or finished. */
   async latest(tx: TenantTx, cluster: ClusterRow, requestedBy: string): Promise<OperationRow> {
     const newest = await this.operations.findNewest(tx, cluster.id);
+    // The platform's upgrade may stay open for days, and `sync --wait` must not wait for it.
+    if (newest?.kind.startsWith('upgrade') === true && awaitingWindow(cluster).length > 0) {
+      return this.create(tx, cluster, ['update'], requestedBy);
+    }
     // If the cluster's old operations were pruned, start a new one that tracks whether it has converged.
     return newest ?? this.start(tx, cluster, 'update', requestedBy);
   }

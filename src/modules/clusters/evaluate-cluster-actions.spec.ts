@@ -61,6 +61,12 @@ test.each([
     refused: { 'rotate-ca': 'UPGRADE_RUNNING' },
   },
   {
+    name: 'an operator, for a cluster whose upgrade waits for its maintenance window',
+    row: cluster({ conditions: [{ ...upToDate, status: 'False', reason: 'OutsideWindow' }] }),
+    by: viewer('operator'),
+    refused: { 'retry-upgrade': 'NOTHING_TO_RETRY' },
+  },
+  {
     name: 'an operator, for a cluster that is being deleted',
     row: cluster({ deleteRequestedAt: new Date(0), caRotation }),
     by: viewer('operator'),

@@ -123,7 +123,9 @@ export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined 
       reason: `cluster ${name} is already rotating its CAs`,
     };
   }
-  return isUpgradeOpen(cluster)
+  // A leaked CA cannot wait for the maintenance window, so a rotation starts the work that does.
+  const conditions = cluster.conditions.filter(({ reason }) => reason !== 'OutsideWindow');
+  return isUpgradeOpen({ ...cluster, conditions })
     ? { code: 'UPGRADE_RUNNING', reason: `an upgrade of cluster ${name} has not finished` }
     : undefined;
 }

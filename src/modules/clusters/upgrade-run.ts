@@ -37,6 +37,14 @@ export const runConditions = ({ conditions }: ClusterOverview): readonly Conditi
 export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>
   cluster.observedGeneration < cluster.generation || runConditions(cluster).some((c) => c.status !== 'True');
 
+/** Describes the platform's work that waits for the maintenance window. */
+export function awaitingWindow({ conditions }: ClusterOverview): string[] {
+  const held = conditions.filter(({ reason }) => reason === 'OutsideWindow');
+  // The bootstrap manifests wait with every upgrade, so they are named only when nothing else is left.
+  const ofMachines = held.filter(({ type }) => RUN.includes(type));
+  return (ofMachines.length > 0 ? ofMachines : held).map(({ message }) => message);
+}
+
 type UpgradeKind = 'upgrade' | 'upgrade-kubernetes';
 
 /** Lists the upgrade operations that a version change needs: Talos first, then Kubernetes. */

@@ -14,12 +14,15 @@ export function refuseStart({ cluster, planned, waiting }: ClusterMaintenance): 
   return { code: 'NOTHING_PLANNED', reason };
 }
 
-export function refusePostponement({ cluster, planned }: ClusterMaintenance): Refusal | undefined {
+/** A postponement that ended this long ago was of an upgrade that never ran, such as that of a withdrawn release. */
+const FORGOTTEN_MS = 30 * 86_400_000;
+
+export function refusePostponement({ cluster, planned, context }: ClusterMaintenance): Refusal | undefined {
   const { postponedUntil } = cluster.maintenance;
   if (!planned.some(({ automatic }) => automatic)) {
     return { code: 'NOTHING_PLANNED', reason: `no automatic upgrade of cluster ${cluster.name} is planned` };
   }
-  return postponedUntil === undefined
+  return postponedUntil === undefined || context.now.getTime() - Date.parse(postponedUntil) >= FORGOTTEN_MS
     ? refuseWhileDeleting(cluster)
     : {
         code: 'ALREADY_POSTPONED',

@@ -9,7 +9,7 @@ import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/find-api-server';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/observe-talos-versions';
 import { haltedRollouts, waitsForReboot } from '../observe/config-status';
-import { rolloutHoldOf } from '../observe/upgrade-hold';
+import { rolloutHoldOf, talosHoldOf } from '../observe/upgrade-hold';
 
 /** How long a drain may take. After that the machine goes down with its remaining pods. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -93,21 +93,20 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const set = snapshot.sets.find(({ id }) => id === machine.setId);
   const isDropped = set?.sourceKind === 'machines' && !set.wantedMachineIds.includes(machine.id);
   const isNextToReboot =
-    ((waitsForReboot(machine) && !haltedRollouts(snapshot).has(machine.setId)) ||
-      isNextToUpgrade(snapshot, machine)) &&
-    !machine.locked &&
+    waitsForReboot(machine) &&
+    !haltedRollouts(snapshot).has(machine.setId) &&
     rolloutHoldOf(snapshot) === undefined;
   return (
     request?.deprovisionRequestedAt !== undefined ||
     machine.removal?.requestedAt !== undefined ||
     isDropped ||
-    isNextToReboot ||
+    (!machine.locked && (isNextToReboot || isNextToUpgrade(snapshot, machine))) ||
     (isUpgrading(machine) && !hasReturned(machine))
   );
 }
 
-/** Whether the machine awaits a Talos upgrade. False once the upgrade has halted, so that the machine is uncordoned. */
+/** Whether the machine awaits a Talos upgrade. False while the upgrade is halted or held, so that the machine is uncordoned. */
 function isNextToUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { behind, failed } = observeRollout(snapshot);
-  return failed.length === 0 && behind.includes(machine);
+  return failed.length === 0 && behind.includes(machine) && talosHoldOf(snapshot) === undefined;
 }

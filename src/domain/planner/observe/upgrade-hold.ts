@@ -3,6 +3,7 @@ import type { Hold } from '../../shared/hold';
 import { formatTime } from '../../shared/format-time';
 import type { ClusterSnapshot, ClusterView } from '../model/cluster-snapshot';
 import type { UpgradeHold } from '../model/upgrade-hold-view';
+import { observeRollout } from './observe-talos-versions';
 import { awaitedWindow, describeWindow, type ClosedWindow } from './observe-window';
 
 export type RolloutHold = UpgradeHold | ClosedWindow;
@@ -22,6 +23,16 @@ export function upgradeHoldOf({
 
 export const rolloutHoldOf = (snapshot: ClusterSnapshot): RolloutHold | undefined =>
   upgradeHoldOf(snapshot) ?? awaitedWindow(snapshot);
+
+/**
+ * A machine that joined with an older Talos does not wait for the window. Only such a machine has its desired config
+ * before it is upgraded.
+ */
+export function talosHoldOf(snapshot: ClusterSnapshot): RolloutHold | undefined {
+  const due = observeRollout(snapshot).behind.filter(({ locked }) => !locked);
+  const areNew = due.length > 0 && due.every((m) => m.configHash === m.desiredConfigHash);
+  return areNew ? upgradeHoldOf(snapshot) : rolloutHoldOf(snapshot);
+}
 
 const REASONS = { paused: 'Paused', aborted: 'Aborted', window: 'OutsideWindow' } as const;
 

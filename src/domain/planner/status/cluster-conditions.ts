@@ -28,7 +28,7 @@ import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 import { describeNoSpace } from '../etcd/plan-space-recovery';
 import { isOutOfSpace } from '../observe/observe-etcd-space';
-import { heldReason, describeHold, rolloutHoldOf } from '../observe/upgrade-hold';
+import { heldReason, describeHold, talosHoldOf } from '../observe/upgrade-hold';
 
 const draft = (
   type: ConditionType,
@@ -133,7 +133,7 @@ function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
     const what = isOnlyImage && behind.length > 0 ? `the new image of Talos ${target}` : `Talos ${target}`;
     const message = `${left} of ${counted(activeMachines(snapshot).length, 'machine')} not yet on ${what}`;
     const isLocked = inFlight.length === 0 && behind.every((m) => m.locked);
-    const hold = rolloutHoldOf(snapshot);
+    const hold = talosHoldOf(snapshot);
     return hold !== undefined && inFlight.length === 0 && !isLocked
       ? draft(type, 'False', heldReason(hold), `${message}: ${describeHold(hold)}`)
       : draft(type, 'False', isLocked ? 'Locked' : 'Upgrading', message);

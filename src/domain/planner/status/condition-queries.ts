@@ -24,7 +24,12 @@ export const isDone = (conditions: readonly ConditionDraft[], type: ConditionTyp
 
 export const UPGRADES: readonly ConditionType[] = ['TalosUpToDate', 'KubernetesUpToDate'];
 
+const isAhead = (conditions: readonly ConditionDraft[], type: ConditionType): boolean =>
+  conditions.some((c) => c.type === type && c.reason === 'VersionAhead');
+
 /** Whether no requested upgrade or config change is left. A paused one is, because it continues on resume. */
 export const isSettled = (conditions: readonly ConditionDraft[]): boolean =>
   !conditions.some(({ reason }) => reason === 'Paused' || reason === 'Outdated') &&
-  [...UPGRADES, 'ConfigUpToDate' as const].every((type) => isDone(conditions, type));
+  [...UPGRADES, 'ConfigUpToDate' as const].every(
+    (type) => isDone(conditions, type) || isAhead(conditions, type),
+  );

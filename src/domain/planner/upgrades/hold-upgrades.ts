@@ -9,9 +9,10 @@ import { rolloutHoldOf, heldReason, describeHold, type RolloutHold } from '../ob
 /** Wraps an upgrade planner so that it starts nothing while it is held. Work in progress is still tracked. */
 export function unlessHeld(
   decide: (snapshot: ClusterSnapshot) => Decision,
+  holdOf: typeof rolloutHoldOf = rolloutHoldOf,
 ): (snapshot: ClusterSnapshot) => Decision {
   return (snapshot) => {
-    const hold = rolloutHoldOf(snapshot);
+    const hold = holdOf(snapshot);
     const decision = decide(snapshot);
     return hold === undefined ? decision : withoutBeginning(snapshot, decision, hold);
   };

@@ -37,8 +37,15 @@ const fragmented = (given: SnapshotBuilder): SnapshotBuilder =>
     },
   });
 
+/** The machines have the config of the previous version, as they do until they are upgraded. */
+const talosBehind = (start: string, more?: Partial<ClusterView>): SnapshotBuilder =>
+  ['a', 'b', 'c'].reduce(
+    (given, name) => given.marked(name, { configHash: 'old' }),
+    cluster(start, { talosVersion: '1.14.0' }, more),
+  );
+
 const WORK: [string, (start: string, more?: Partial<ClusterView>) => SnapshotBuilder, string][] = [
-  ['a Talos upgrade', (start, more) => cluster(start, { talosVersion: '1.14.0' }, more), 'UpgradeTalos b'],
+  ['a Talos upgrade', talosBehind, 'UpgradeTalos b'],
   [
     'a Kubernetes upgrade',
     (start, more) => cluster(start, { kubernetesVersion: '1.36.4' }, more),
@@ -121,4 +128,28 @@ test('routine defragmentation begins only in the window, even during a requested
 test('recovery from a full etcd does not wait for the window', () => {
   const etcd = { memberId: 'b', members: [], leaderId: 'a', isLearner: false, alarms: ['NOSPACE'] };
   expect(stepsOf(cluster(CLOSED).seen('b', { etcd }))).toEqual(['BeginEtcdUpkeep etcd']);
+});
+
+test.each([
+  ['joined with an older Talos is upgraded', 'hash', ['UpgradeTalos b'], 'Upgrading'],
+  ["is the last one of the platform's upgrade waits", 'old', [], 'OutsideWindow'],
+])('outside the window, a machine that %s', (_, configHash, steps, reason) => {
+  const given = cluster(CLOSED).seen('b', { talosVersion: '1.13.0' }).marked('b', { configHash });
+  const { conditions } = planCluster(given.build());
+  expect([stepsOf(given), conditions.find(({ type }) => type === 'TalosUpToDate')?.reason]).toEqual([
+    steps,
+    reason,
+  ]);
+});
+
+test('a machine that is newer than the template keeps no request open, because it is never downgraded', () => {
+  const given = cluster(CLOSED, {}, { maintenance: { requested: 1, settled: 0 } });
+  const bootstrapManifests = { ...A_SPEC, at: T0, kept: [] };
+  const { conditions } = planCluster(
+    given.with({ bootstrapManifests }).seen('b', { talosVersion: '1.13.39' }).build(),
+  );
+  expect([conditions.some(({ reason }) => reason === 'VersionAhead'), isSettled(conditions)]).toEqual([
+    true,
+    true,
+  ]);
 });

@@ -166,18 +166,21 @@ patches: [{name: a, inline: {machine: {install: {extraKernelArgs: [quiet, a=1], 
 ${machine(ID, 'machine: {install: {extraKernelArgs: [b=2], wipe: true}}')}---
 {kind: Machine, name: ${OTHER}, kernelArgs: [c=3]}`;
 
-  test('become kernelArgs from Talos 1.12, and each machine gets the same arguments as before', () => {
-    const { spec } = convert(withArgs());
-    expect(spec.workers).toMatchObject([
-      { kernelArgs: ['quiet'] },
-      { kernelArgs: ['quiet', 'a=1'], patches: [] },
-    ]);
-    expect(spec.machines.map(({ kernelArgs }) => kernelArgs)).toEqual([
-      ['quiet', 'a=1', 'b=2'],
-      ['c=3', 'quiet', 'a=1'],
-    ]);
-    expect(valuesOf(spec.machines[0])).toEqual([{ machine: { install: { wipe: true } } }]);
-  });
+  test.each(['v1.12.6', 'v1.12'])(
+    'become kernelArgs with Talos %s, and each machine keeps its arguments',
+    (talos) => {
+      const { spec } = convert(withArgs().replace('v1.12.6', talos));
+      expect(spec.workers).toMatchObject([
+        { kernelArgs: ['quiet'] },
+        { kernelArgs: ['quiet', 'a=1'], patches: [] },
+      ]);
+      expect(spec.machines.map(({ kernelArgs }) => kernelArgs)).toEqual([
+        ['quiet', 'a=1', 'b=2'],
+        ['c=3', 'quiet', 'a=1'],
+      ]);
+      expect(valuesOf(spec.machines[0])).toEqual([{ machine: { install: { wipe: true } } }]);
+    },
+  );
 
   test('switch off the UKI command line in a set with a machine class', () => {
     const install = { extraKernelArgs: ['a=1'] };

@@ -13,6 +13,7 @@ import { dedupeExemptions } from './dedupe-exemptions';
 import { createNode, itemsAt, parseEditable, printEditable, setItems, textOfNode } from './editable-yaml';
 import { moveKernelArgs } from './move-kernel-args';
 import { patchesOf } from './patch-entry';
+import { isMinorVersion } from '../../version/parse-version';
 import { talosHas } from '../../version/talos-capabilities';
 
 export interface ManagedOptions {
@@ -118,7 +119,8 @@ class TemplateConverter {
 
   private convertKernelArgs(): void {
     const version = textOfNode(this.ofKind('Cluster')[0]?.getIn(['talos', 'version'])).replace(/^v/, '');
-    if (!isKnownContract(version) || !talosHas('grubUsesImageKernelArgs', version)) {
+    const release = isMinorVersion(version) ? `${version}.0` : version;
+    if (!isKnownContract(release) || !talosHas('grubUsesImageKernelArgs', version)) {
       return;
     }
     const machines = new Map(this.ofKind('Machine').map((one) => [nameOf(one).toLowerCase(), one]));

@@ -69,7 +69,8 @@ export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
     select: { generation: true, observedGeneration: true, conditions: true },
   });
   const isApplied = (conditions as unknown as readonly Condition[]).some(
-    (c) => c.type === 'ConfigUpToDate' && (c.status === 'True' || c.reason === 'Locked'),
+    (c) =>
+      c.type === 'ConfigUpToDate' && (c.status === 'True' || ['Locked', 'OutsideWindow'].includes(c.reason)),
   );
   if (isApplied && observedGeneration === generation) {
     const patches = await client.configPatch.findMany({

@@ -91,12 +91,19 @@ export class PrismaMaintenanceRepository extends MaintenanceRepository {
         (most, one) => (one.fleetUpgradeId === id ? Math.max(most, one.position) : most),
         -1,
       );
+      // A cluster that was skipped is tried again every day, but its tenant is told of the release once.
+      const told = new Set(
+        known
+          .filter(({ announced, message }) => announced && message !== NOT_DUE)
+          .map(({ clusterId }) => clusterId),
+      );
       await tx.fleetUpgradeCluster.deleteMany({
         where: { fleetUpgradeId: id, clusterId: { in: fresh.map(({ clusterId }) => clusterId) } },
       });
       await tx.fleetUpgradeCluster.createMany({
         data: fresh.map(({ clusterId, name }, index) => ({
           ...{ tenantId, fleetUpgradeId: id, position: last + 1 + index, clusterId, name, noticeUntil },
+          announced: told.has(clusterId),
         })),
       });
     });

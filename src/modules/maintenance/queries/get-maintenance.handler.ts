@@ -4,7 +4,7 @@ import { earliestStart } from '../../../domain/maintenance/upgrade-start';
 import { duePatch, VERSION_PARTS } from '../../../domain/version/resolve-versions';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { existing } from '../../clusters/existing-cluster';
-import { runConditions } from '../../clusters/upgrade-run';
+import { awaitingWindow } from '../../clusters/upgrade-run';
 import { VersionRules } from '../../releases/version-rules';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { MaintenanceRepository, type QueuedUpgrade } from '../maintenance.repository';
@@ -39,9 +39,7 @@ export class GetMaintenanceHandler implements IQueryHandler<GetMaintenance> {
         ...one,
         notBefore: earliestStart(one, { ...timing, noticeUntil: one.noticeUntil }, context.now),
       })),
-      waiting: runConditions(cluster).flatMap(({ reason, message }) =>
-        reason === 'OutsideWindow' ? message : [],
-      ),
+      waiting: awaitingWindow(cluster),
     };
   }
 }

@@ -213,3 +213,19 @@ test.each([
   );
   expect(written?.operations).toMatchObject([{ state: expected, steps: [{ state }] }]);
 });
+
+test.each([
+  ['Upgrading', ['TalosUpToDate']],
+  ['UpgradeTimedOut', ['TalosUpToDate']],
+  ['OutsideWindow', []],
+  ['Paused', []],
+  ['Aborted', []],
+  ['RolledBack', []],
+  ['VersionAhead', []],
+] as const)('TalosUpToDate that turns true from %s raises the events %j', (reason, raised) => {
+  const done = { type: 'TalosUpToDate', status: 'True', reason: 'AllAtVersion', message: '' } as const;
+  const given = rows([{ ...failing, ...done, status: 'False', reason }]);
+  const living = { ...given, cluster: { ...given.cluster, state: 'Ready' } } as ClusterRows;
+  const written = statusWrite(living, plan({ state: 'Ready', conditions: [done] }), T0);
+  expect(written?.events.map((event) => event.reason)).toEqual(raised);
+});

@@ -213,6 +213,13 @@ function difference(
 /** Cluster states in which condition changes become events. During creation, the create operation shows them instead. */
 const IN_SERVICE_STATES: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
 
+/**
+ * Whether TalosUpToDate turned true although no machine was being upgraded: the target was changed back, or the last
+ * outdated machine is unreachable or gone. Its event would report a finished upgrade.
+ */
+const isMootUpgrade = (before: Condition, { type, status }: Condition): boolean =>
+  type === 'TalosUpToDate' && status === 'True' && !['Upgrading', 'UpgradeTimedOut'].includes(before.reason);
+
 function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
   const known = new Map(cluster.conditions.map((c) => [c.type, c]));
   // A condition that is only seen for the first time, or again, is no news unless it is false.
@@ -220,7 +227,10 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
     (before.status !== status && (status === 'False' || ![before.reason, reason].includes('NotSeenYet'))) ||
     // BackedUp is already false when a cluster's first backup becomes overdue.
     (reason === 'BackupMissed' && before.reason !== reason);
-  const turned = conditions.filter((one) => one.type !== 'Ready' && isNews(known.get(one.type) ?? one, one));
+  const turned = conditions.filter((one) => {
+    const before = known.get(one.type) ?? one;
+    return one.type !== 'Ready' && isNews(before, one) && !isMootUpgrade(before, one);
+  });
   return !IN_SERVICE_STATES.includes(cluster.state)
     ? []
     : turned.map(({ type, status, reason, message }) => ({
