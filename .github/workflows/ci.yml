@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [check, test, scenarios, world, e2e, network]
+        stage: [check, test, scenarios, world, e2e, network, terraform]
         node: [22]
         include:
           - { stage: test, node: 20 }

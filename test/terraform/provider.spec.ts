@@ -67,6 +67,10 @@ afterAll(async () => {
 describe('the source', () => {
   test('passes go vet', () => expect(inProviderDir('go', 'vet', './...')).resolves.toBe(''), BUILD_MS);
 
+  test('passes the unit tests of its API client', async () => {
+    expect(await inProviderDir('go', 'test', './internal/api')).toMatch(/^ok/);
+  });
+
   test('is formatted by gofmt and tofu fmt', async () => {
     expect(await inProviderDir('gofmt', '-l', '.')).toBe('');
     expect(await inProviderDir('tofu', 'fmt', '-diff', '-write=false', 'example')).toBe('');
@@ -207,6 +211,12 @@ describe("the guide's example", () => {
     shop.edit('cluster.yaml', 'store', 'shop');
   });
 
+  test('an invalid template does not block a destroy without a refresh', async () => {
+    shop.edit('cluster.yaml', 'size: xs', 'sise: xs');
+    expect(await shop.succeed('plan -destroy -refresh=false')).toContain('1 to destroy');
+    shop.edit('cluster.yaml', 'sise: xs', 'size: xs');
+  });
+
   test('deletion protection fails the destroy with the way to lift it', async () => {
     await post(`${SHOP}:protect`, {});
     expect(await shop.tofu(DESTROY)).toMatch(
@@ -230,7 +240,7 @@ describe("the guide's example", () => {
   });
 });
 
-describe('two clusters whose creation is interrupted', () => {
+describe('clusters without workers', () => {
   /** Stops the agent for managed control planes meanwhile, so that no creation can finish. */
   async function withoutAgent(work: () => Promise<void>): Promise<void> {
     const pid = await until('the agent runs', READY_MS, () => installation.pidOf('agent-platform'));
@@ -263,6 +273,15 @@ describe('two clusters whose creation is interrupted', () => {
     finished.set(name, interrupted);
   });
 
+  test('another token does not take over a cluster, even with the same template', async () => {
+    const { token } = await post('/tenants/demo/tokens', { name: 'colleague', role: 'operator' });
+    const other = await example();
+    other.write('cluster.yaml', String(finished.get('sigint')?.read('cluster.yaml')));
+    expect(await other.tofu(APPLY, { QUORATE_TOKEN: String(token) })).toMatch(
+      /^exit 1 .*Cluster sigint already exists\. To manage it/,
+    );
+  });
+
   test('after an upgrade by the platform, a minor version and the former exact version give empty plans', async () => {
     const upgrade = { kubernetesVersion: '1.34.14', stages: [], reason: 'a security fix' };
     await post('/fleet/upgrades', upgrade, installation.quickstart.operatorToken);
@@ -271,6 +290,28 @@ describe('two clusters whose creation is interrupted', () => {
     }
     expect(await finished.get('sigint')?.expectNoChanges()).toContain('No changes');
     expect(await finished.get('sigkill')?.expectNoChanges()).toContain('The platform upgraded the cluster');
+  });
+
+  test('an aborted upgrade fails the apply, and its repetition', async () => {
+    const path = '/tenants/demo/clusters/sigkill';
+    await post(`${path}:pause`, { reason: 'holds the upgrade' });
+    finished.get('sigkill')?.edit('cluster.yaml', 'v1.34.3', 'v1.34.15');
+    const first = finished.get('sigkill')?.tofu(APPLY);
+    await untilMatch(path, /"kubernetesVersion":"1\.34\.15"/);
+    await post(`${path}/upgrade:abort`, { reason: 'wrong version' });
+    await post(`${path}:resume`, {});
+    expect(await first).toMatch(/^exit 1 .*UPGRADE_ABORTED/);
+    expect(await finished.get('sigkill')?.tofu(APPLY)).toMatch(/^exit 1 .*UPGRADE_ABORTED/);
+  });
+
+  test('a creation that times out fails, and leaves the cluster in the state as tainted', async () => {
+    const late = await example();
+    late.edit('cluster.yaml', 'size: 2', 'size: 0');
+    late.edit('main.tf', '  files = {', '  timeouts { create = "1s" }\n  files = {');
+    await withoutAgent(async () => {
+      expect(await late.tofu(APPLY)).toMatch(/^exit 1 .*did not finish within 1s.*untaint/);
+    });
+    expect(await late.succeed('plan')).toContain('is tainted, so it must be replaced');
   });
 
   test('a cluster that was deleted by another client is planned again', async () => {

@@ -1,0 +1,71 @@
+package api
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+)
+
+type answer struct {
+	status      int
+	contentType string
+	body        string
+}
+
+func problem(code string, isRetryable bool) answer {
+	body := fmt.Sprintf(`{"code": %q, "retryable": %t, "retryAfterMs": 1}`, code, isRetryable)
+	return answer{http.StatusConflict, "application/problem+json", body}
+}
+
+func TestRetries(t *testing.T) {
+	created := answer{http.StatusCreated, "application/json", `{"name": "ci"}`}
+	for title, c := range map[string]struct {
+		answers []answer
+		// Empty for success.
+		wantError    string
+		wantRequests int
+	}{
+		"a retryable problem is retried":      {[]answer{problem("BUSY", true), created}, "", 2},
+		"a proxy's 502 is retried":            {[]answer{{http.StatusBadGateway, "text/html", "<p>"}, created}, "", 2},
+		"a lasting problem ends the retries":  {[]answer{problem("BUSY", true)}, "BUSY", attempts},
+		"a refusal is not retried":            {[]answer{problem("TAKEN", false), created}, "TAKEN", 1},
+		"a web page is reported, not decoded": {[]answer{{http.StatusOK, "text/html", "<p>"}}, "check that the endpoint", 1},
+		"a redirect is not followed":          {[]answer{{http.StatusFound, "text/html", ""}, created}, "302", 1},
+	} {
+		t.Run(title, func(t *testing.T) {
+			var requests []string
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				body, _ := io.ReadAll(r.Body)
+				next := c.answers[min(len(requests), len(c.answers)-1)]
+				requests = append(requests, fmt.Sprintf("%s %s %s", r.Header.Get("Authorization"), r.Header.Get("Idempotency-Key"), body))
+				w.Header().Set("Content-Type", next.contentType)
+				w.Header().Set("Location", "/elsewhere")
+				w.WriteHeader(next.status)
+				io.WriteString(w, next.body)
+			}))
+			defer server.Close()
+			client, err := Connect(server.URL, "secret")
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			_, err = client.CreateTokenWithResponse(t.Context(), "demo",
+				&CreateTokenParams{IdempotencyKey: new("key")}, CreateTokenJSONRequestBody{Name: "ci", Role: "viewer"})
+
+			if (err == nil) != (c.wantError == "") || !strings.Contains(fmt.Sprint(err), c.wantError) {
+				t.Errorf("got error %v, want %q", err, c.wantError)
+			}
+			if len(requests) != c.wantRequests {
+				t.Errorf("got %d requests, want %d", len(requests), c.wantRequests)
+			}
+			for _, request := range requests {
+				if want := `Bearer secret key {"name":"ci","role":"viewer"}`; request != want {
+					t.Errorf("got request %s, want %s", request, want)
+				}
+			}
+		})
+	}
+}
