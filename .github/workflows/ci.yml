@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [check, test, scenarios, world, e2e, network, terraform]
+        stage: [check, test, scenarios, world, e2e, long, network, terraform]
         node: [22]
         include:
           - { stage: test, node: 20 }
