@@ -22,6 +22,7 @@ const BENCHMARKS = [
   { name: 'link', file: './link.mjs' },
   { name: 'fairness', file: './fairness.mjs' },
   { name: 'cold-start', file: './cold-start.mjs' },
+  { name: 'standby', file: './standby.mjs' },
   { name: 'scale', file: './scale.mjs' },
 ];
 
