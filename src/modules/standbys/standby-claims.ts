@@ -19,7 +19,7 @@ export class StandbyClaims {
     private readonly clusters: ClusterRepository,
   ) {}
 
-  /** Call it after all checks of the sync. Undefined if the cluster must be created in the ordinary way. */
+  /** Undefined if the cluster must be created in the ordinary way. */
   async claim(tx: TenantTx, write: SpecWrite): Promise<ClusterRow | undefined> {
     const offer = tx.tenantId === STANDBY_TENANT_ID ? undefined : await this.offer(write.spec);
     if (offer?.poolId === undefined) {
