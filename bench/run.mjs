@@ -7,6 +7,7 @@ const BENCHMARKS = [
   { name: 'fleet', alias: 'B2', file: './fleet.mjs' },
   { name: 'idle', alias: 'B3', file: './idle-clusters.mjs' },
   { name: 'api', alias: 'B1', file: './api.mjs' },
+  { name: 'syncs', file: './syncs.mjs' },
   { name: 'watch', alias: 'B4', file: './watch.mjs' },
   { name: 'agents', alias: 'B5', file: './agents.mjs' },
   { name: 'reconcile', alias: 'B6', file: './reconcile-throughput.mjs' },
