@@ -24,6 +24,27 @@ const OPEN_TO_CLUSTER_TOKENS = [
   'outbox',
   'remediations',
 ];
+/** The tables that their owner may access in `claim_standby`. */
+const OPEN_TO_CLAIMS = [
+  ...[
+    'tenants',
+    'clusters',
+    'reconcile_keys',
+    'machine_sets',
+    'config_patches',
+    'machine_requests',
+    'usage_periods',
+  ],
+  ...[
+    'cluster_machines',
+    'operations',
+    'events',
+    'remediations',
+    'step_journal',
+    'cluster_samples',
+    'cluster_monitors',
+  ],
+];
 /** The tables that a support session may access: cluster data, and its own audit trail. */
 const OPEN_TO_SUPPORT = [
   'audit_events',
@@ -106,6 +127,7 @@ describe('row-level security', () => {
     expect(rows.length).toBeGreaterThan(18);
     const policiesOf = (table: string): string[] => [
       ...(OPEN_TO_CLUSTER_TOKENS.includes(table) ? ['cluster_access'] : []),
+      ...(OPEN_TO_CLAIMS.includes(table) ? ['standby_claim'] : []),
       ...(OPEN_TO_SUPPORT.includes(table) ? ['support_access'] : []),
       'system_access',
       'tenant_isolation',

@@ -1,4 +1,6 @@
 /** Standbys before and after a claim. No worker runs, so the tests write what the reconciler would. */
+import { execFileSync } from 'node:child_process';
+import { resolve } from 'node:path';
 import { Client } from 'pg';
 import { STANDBY_TENANT_ID } from '../../src/domain/standbys/standby';
 import { PrismaMachineRequestRepository } from '../../src/infrastructure/prisma/providers/prisma-machine-request.repository';
@@ -104,8 +106,23 @@ async function claimAs(tenantId: string, id: string, role = 'none'): Promise<unk
   }
 }
 
+/** Migrates a template database as an owner that is not a superuser, so that row-level security binds the function. */
+async function templateOfPlainOwner(): Promise<string> {
+  const name = 'standbys_owner';
+  const server = String(process.env['TEST_POSTGRES_URL']);
+  const admin = new Client(server);
+  await admin.connect();
+  await admin.query(`CREATE ROLE ${name} LOGIN PASSWORD 'owner'`);
+  await admin.query(`CREATE DATABASE ${name} OWNER ${name}`);
+  await admin.end();
+  const url = Object.assign(new URL(server), { pathname: `/${name}`, username: name, password: 'owner' });
+  const tool = resolve(__dirname, '../../tools/db.mjs');
+  execFileSync(process.execPath, [tool, 'deploy'], { env: { ...process.env, DATABASE_URL: url.href } });
+  return name;
+}
+
 beforeAll(async () => {
-  api = await createTestApi();
+  api = await createTestApi({}, await templateOfPlainOwner());
   tokens.platform = await api.token('platform', 'platform-admin');
   tokens.acme = await api.token('acme', 'admin');
   tokens.globex = await api.token('globex', 'admin');
@@ -200,6 +217,19 @@ test("a claim moves the cluster, fences its reconciler, and leaves none of the p
     async () => (await select('SELECT hits + misses FROM standby_pools'))[0] === 2,
   );
   expect(await counts()).toMatchObject({ ready: 0, hits: 1, misses: 1 });
+});
+
+test("a request that sets the claim's own flag still sees no standby", async () => {
+  await readyStandby();
+  const client = new Client(api.database.appUrl);
+  await client.connect();
+  await client.query(
+    `SELECT set_config('app.tenant_id', $1, false), set_config('app.claiming', 'on', false)`,
+    [api.tenantIds.acme],
+  );
+  const seen = await selectFrom(client, 'SELECT id FROM clusters');
+  await client.end();
+  expect(seen).toEqual([]);
 });
 
 test('only a request of a whole tenant can call the function', async () => {

@@ -65,8 +65,11 @@ export interface TestApi {
   close(): Promise<void>;
 }
 
-export async function createTestApi(environment: Readonly<Record<string, string>> = {}): Promise<TestApi> {
-  const database = await createTestDatabase();
+export async function createTestApi(
+  environment: Readonly<Record<string, string>> = {},
+  template?: string,
+): Promise<TestApi> {
+  const database = await createTestDatabase(template);
   const sql = new Client(database.adminUrl);
   sql.on('error', () => undefined);
   await sql.connect();

@@ -1,4 +1,30 @@
--- Standby control planes (docs/adr/0034). Lock cost: clusters and tenants are locked briefly, and only tenants is scanned.
+-- Standby control planes (docs/adr/0034). Lock cost: the tables below are locked briefly, and only tenants is scanned.
+
+-- claim_standby runs as the tables' owner, on whom row-level security is forced too. These policies apply to no other role.
+DO $$
+DECLARE
+  tables text[] := '{tenants,clusters,reconcile_keys,machine_sets,config_patches,machine_requests,cluster_machines,operations,
+    events,remediations,step_journal,cluster_samples,cluster_monitors,usage_periods}';
+  target text;
+  timeout text := current_setting('lock_timeout');
+BEGIN
+  -- Waiting for one table while holding others could deadlock with running servers, so give way and retry.
+  FOR attempt IN 1..100 LOOP
+    BEGIN
+      SET LOCAL lock_timeout = '200ms';
+      EXECUTE format('LOCK %s', array_to_string(tables, ','));
+      EXIT;
+    EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+      PERFORM pg_sleep(0.2);
+    END;
+  END LOOP;
+  PERFORM set_config('lock_timeout', timeout, true);
+  FOREACH target IN ARRAY tables LOOP
+    EXECUTE format('CREATE POLICY standby_claim ON %I TO CURRENT_USER USING (current_setting(%L, true) = %L)',
+      target, 'app.claiming', 'on');
+  END LOOP;
+END $$;
+
 ALTER TABLE "clusters" ADD COLUMN "talos_name" TEXT, ADD COLUMN "standby_timeline" UUID;
 
 ALTER TABLE tenants DROP CONSTRAINT tenants_kind_check;
@@ -46,6 +72,7 @@ DECLARE
   claimant uuid := app_tenant_id();
   candidate uuid;
 BEGIN
+  PERFORM set_config('app.claiming', 'on', true);
   IF NOT EXISTS (SELECT FROM tenants WHERE id = claimant AND kind = 'tenant' AND deleted_at IS NULL) THEN
     RETURN NULL;
   END IF;
@@ -86,18 +113,3 @@ BEGIN
 END $$;
 REVOKE EXECUTE ON FUNCTION claim_standby FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION claim_standby TO quorate_app;
-
--- Row-level security is forced on the tables' owner too, so the function runs as quorate_system. To give it away, an
--- owner that is not a superuser must be a member of that role, which must be able to create in the schema.
-DO $$
-DECLARE
-  can_set text := CASE WHEN current_setting('server_version_num')::int >= 160000 THEN 'SET' ELSE 'MEMBER' END;
-  is_member boolean := pg_has_role('quorate_system', can_set);
-  may_create boolean := has_schema_privilege('quorate_system', current_schema(), 'CREATE');
-BEGIN
-  IF NOT is_member THEN GRANT quorate_system TO CURRENT_USER; END IF;
-  IF NOT may_create THEN EXECUTE format('GRANT CREATE ON SCHEMA %I TO quorate_system', current_schema()); END IF;
-  ALTER FUNCTION claim_standby OWNER TO quorate_system;
-  IF NOT may_create THEN EXECUTE format('REVOKE CREATE ON SCHEMA %I FROM quorate_system', current_schema()); END IF;
-  IF NOT is_member THEN REVOKE quorate_system FROM CURRENT_USER; END IF;
-END $$;
