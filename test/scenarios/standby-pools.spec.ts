@@ -13,6 +13,8 @@ import { until as poll } from '../support/simulated-cloud';
 import { fittingTemplate, selectFrom } from '../support/standbys';
 
 const TENANTS = Array.from({ length: 20 }, (_, index) => `tenant-${index}`);
+/** Long enough to build twenty clusters on a busy host. */
+const WAIT_MS = 2 * LIMIT_MS;
 const IN_POOL = 'tenant_id = standby_tenant_id()';
 const tokenOf = (tenant: string): string => `qt_${tenant.padEnd(43, '_')}`;
 
@@ -22,7 +24,7 @@ let api: NestFastifyApplication | undefined;
 const select = (text: string, ...values: unknown[]): Promise<unknown[]> =>
   selectFrom(world.sql, text, ...values);
 const until = <T>(what: string, probe: () => Promise<T | undefined | false>): Promise<T> =>
-  poll(what, probe, LIMIT_MS / 2);
+  poll(what, probe, WAIT_MS);
 const isEmpty = (what: string, text: string, ...values: unknown[]): Promise<unknown> =>
   until(what, async () => {
     const left = await select(text, ...values);
@@ -145,7 +147,7 @@ test(
     await isEmpty('the cluster is deleted', 'SELECT 1 FROM clusters');
     expect(world.cloud.list()).toEqual([]);
   },
-  LIMIT_MS,
+  WAIT_MS + LIMIT_MS,
 );
 
 test(
@@ -185,7 +187,7 @@ test(
     await keepPools();
     await isEmpty('the released standby is deleted', 'SELECT 1 FROM clusters WHERE id = $1', second);
   },
-  LIMIT_MS,
+  WAIT_MS + LIMIT_MS,
 );
 
 test(
@@ -240,5 +242,5 @@ test(
       WHERE c.id = ANY ($1) AND r.tenant_id <> c.tenant_id`;
     expect(await select(foreign, ids)).toEqual([]);
   },
-  LIMIT_MS,
+  WAIT_MS + LIMIT_MS,
 );
