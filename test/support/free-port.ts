@@ -1,11 +1,27 @@
-import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { randomInt } from 'node:crypto';
+import { createServer } from 'node:net';
+
+/**
+ * Each Jest worker has its own block, below the simulator's ports. Any outgoing connection could take an ephemeral port
+ * before the program under test binds it.
+ */
+const BLOCK = 500;
+const FIRST = 11_000 + (Number(process.env['JEST_WORKER_ID'] ?? 0) % 10) * BLOCK;
+let offset = randomInt(BLOCK);
+
+const isFree = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+  });
 
 /** Free a moment ago. */
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  return port;
+  for (let attempt = 0; attempt < BLOCK; attempt += 1) {
+    const port = FIRST + (offset++ % BLOCK);
+    if (await isFree(port)) {
+      return port;
+    }
+  }
+  throw new Error(`no port from ${FIRST} to ${FIRST + BLOCK - 1} is free`);
 }
