@@ -746,10 +746,13 @@ describe('the console', () => {
   test('shows a planned patch upgrade, postpones it once, and starts it', async () => {
     const start = new Date(Date.now() + 6 * 3_600_000).toISOString().slice(11, 16);
     const template = `kind: Cluster\nname: older\nkubernetes: {version: v1.36}\ntalos: {version: v1.13.8}\nmaintenanceWindow: {start: "${start}", timeZone: UTC}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: m}\n`;
-    await installation.api('/tenants/demo/templates:sync', {
-      method: 'POST',
-      body: JSON.stringify({ template }),
-    });
+    // A new cluster gets the newest patch release, so it is created with an older one and then follows its minor version.
+    for (const text of [template.replace('v1.36', 'v1.36.3'), template]) {
+      await installation.api('/tenants/demo/templates:sync', {
+        method: 'POST',
+        body: JSON.stringify({ template: text }),
+      });
+    }
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/older/upgrades`);
     await page.getByText('1.36.3, follows v1.36').waitFor();
