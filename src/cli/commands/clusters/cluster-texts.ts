@@ -118,7 +118,7 @@ function replacementLine(done: Replacement, now: number): string {
 
 export function explainText(explain: Explain, now: number): string {
   // A server of an older release does not send it.
-  const { maintenance }: Partial<Explain> = explain;
+  const { maintenance } = explain as Partial<Explain>;
   const lines = [
     `${explain.cluster}: ${explain.state}, ${explain.summary}`,
     ...section(
