@@ -10,7 +10,7 @@ import { MaintenanceRepository, type RunningCluster } from './maintenance.reposi
 
 /** Many clusters share a window, so more run at once than in an operator's fleet upgrade. */
 const TERMS = { stages: ['1', '10%'], atOnce: 20, stopAfter: 1 } as const;
-/** Whoever creates a cluster has just chosen its versions. */
+/** The grace period for a new cluster, whose versions the tenant has just chosen. */
 const NEW_CLUSTER_MS = 24 * 3_600_000;
 
 /** Plans a fleet upgrade for each patch release that clusters are due, and warns of minor versions that get no more. */
