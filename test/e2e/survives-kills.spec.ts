@@ -270,3 +270,19 @@ test(
   },
   5 * READY_MS,
 );
+
+if (process.env['QUORATE_SOAK'] === '1') {
+  test(
+    'a start whose server gets no CPU time for over a minute says that it waits, and then succeeds',
+    async () => {
+      expect(await installation.stop()).toBe(0);
+      const outcome = installation.boot().then(() => installation.output, String);
+      const server = await until('the server runs', READY_MS, () => installation.pidOf('server'));
+      process.kill(server, 'SIGSTOP');
+      await pause(65_000);
+      process.kill(server, 'SIGCONT');
+      expect(await outcome).toMatch(/still waiting for the server.*Quorate is ready/s);
+    },
+    2 * READY_MS,
+  );
+}

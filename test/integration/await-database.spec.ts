@@ -1,15 +1,25 @@
 /** A server that starts while PostgreSQL is down. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
+import { Client } from 'pg';
 import { awaitDatabase } from '../../src/app/await-database';
 import { loadConfig } from '../../src/platform/config/config';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { freePort } from '../support/free-port';
 import { until } from '../support/simulated-cloud';
 
+const START_MS = 55_000;
+
 let database: TestDatabase;
 beforeAll(async () => {
   database = await createTestDatabase();
+  const sql = new Client(database.adminUrl);
+  await sql.connect();
+  await sql.query(
+    `INSERT INTO tenants (id, name, display_name, kind) VALUES (gen_random_uuid(), 'platform', 'Platform', 'platform')`,
+  );
+  await sql.end();
 });
 afterAll(() => database.drop());
 
@@ -25,17 +35,30 @@ function through(port: number): NodeJS.ProcessEnv {
 }
 
 test('a server with every role stays alive, answers 503, and starts when the database returns', async () => {
-  const [port, HTTP_PORT] = [await freePort(), String(await freePort())];
-  const get = (route: string) => fetch(`http://127.0.0.1:${HTTP_PORT}/${route}`).catch(() => undefined);
-  const warnings: string[] = [];
-  const waiting = awaitDatabase(loadConfig({ ...through(port), HTTP_PORT }).values, (line) =>
-    warnings.push(line),
-  );
-
-  expect((await until('the health server', () => get('healthz'))).status).toBe(200);
-  expect([(await get('readyz'))?.status, (await get('api/v1/whoami'))?.status]).toEqual([503, 503]);
-  expect(warnings).toEqual([expect.stringMatching(/database is unavailable.*ECONNREFUSED/)]);
-
+  const [port, HTTP_PORT, KUBE_GATEWAY_PORT] = [await freePort(), await freePort(), await freePort()];
+  const ports = {
+    HTTP_PORT,
+    KUBE_GATEWAY_PORT,
+    PROVIDER_PORT: await freePort(),
+    TALOS_PROXY_PORT: await freePort(),
+  };
+  const server = spawn(process.execPath, ['dist/main.js'], {
+    env: {
+      ...through(port),
+      ...Object.fromEntries(Object.entries(ports).map(([name, n]) => [name, `${n}`])),
+    },
+  });
+  const exited = once(server, 'exit');
+  let output = '';
+  for (const stream of [server.stdout, server.stderr]) {
+    stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  }
+  const status = async (route: string): Promise<number | undefined> => {
+    if (server.exitCode !== null) {
+      throw new Error(`the server exited with ${server.exitCode}: ${output}`);
+    }
+    return (await fetch(`http://127.0.0.1:${HTTP_PORT}/${route}`).catch(() => undefined))?.status;
+  };
   const { hostname, port: real } = new URL(database.appUrl);
   const relay = createServer((client) => {
     const upstream = connect(Number(real), hostname).on('error', () => client.destroy());
@@ -44,9 +67,23 @@ test('a server with every role stays alive, answers 503, and starts when the dat
       .pipe(upstream)
       .pipe(client);
   });
-  await once(relay.listen(port, '127.0.0.1'), 'listening');
-  await expect(waiting.finally(() => relay.close())).resolves.toBeUndefined();
-  expect(await get('healthz')).toBeUndefined();
+
+  try {
+    expect(await until('the health server', () => status('healthz'), START_MS)).toBe(200);
+    expect([await status('readyz'), await status('api/v1/whoami')]).toEqual([503, 503]);
+
+    await once(relay.listen(port, '127.0.0.1'), 'listening');
+    await until('it is ready', async () => (await status('readyz')) === 200, START_MS);
+    expect(await status('api/v1/whoami')).toBe(401);
+    const client = connect(KUBE_GATEWAY_PORT, '127.0.0.1');
+    await once(client, 'connect');
+    client.destroy();
+    expect(output.match(/database is unavailable.*ECONNREFUSED/g)).toHaveLength(1);
+  } finally {
+    server.kill('SIGKILL');
+    await exited;
+    relay.close();
+  }
 });
 
 test('a gateway without other roles starts at once, and is unready', async () => {

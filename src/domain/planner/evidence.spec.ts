@@ -112,16 +112,16 @@ describe('a restore in which etcd has started', () => {
       })
       .machine('new', 'ready', { configAppliedAt: ago(1000) });
 
-  test.each<[string, SnapshotBuilder, string]>([
-    ['Recover was sent and the member list is new', restoring(['old'], LATE), 'RecordBootstrapped'],
-    ['the same machine was wiped and recovered', restoring(['new'], LATE), 'RecordBootstrapped'],
-    ['Recover was never sent', restoring(['old']), 'AbandonRestore'],
+  test.each<[string, string, SnapshotBuilder]>([
+    ['Recover was sent and the member list is new', 'RecordBootstrapped', restoring(['old'], LATE)],
+    ['the same machine was wiped and recovered', 'RecordBootstrapped', restoring(['new'], LATE)],
+    ['Recover was never sent', 'AbandonRestore', restoring(['old'])],
     [
       'the lost machine is still a member',
-      restoring(['old'], LATE).members(also('x', 'old')),
       'AbandonRestore',
+      restoring(['old'], LATE).members(also('x', 'old')),
     ],
-  ])('where %s gets %s', (_, given, expected) => {
+  ])('where %s gets %s', (_, expected, given) => {
     expect(actions(given)).toEqual([expected]);
   });
 

@@ -54,6 +54,10 @@ export async function barriers(page: Page, runOnly?: readonly string[]): Promise
   if (await page.evaluate<boolean>(`typeof axe === 'undefined'`)) {
     await page.evaluate(axe);
   }
+  // While a color fades, as after a change of theme, its contrast is too low.
+  await page.evaluate(
+    `Promise.allSettled(document.getAnimations().filter((one) => one instanceof CSSTransition).map((one) => one.finished))`,
+  );
   const { violations } = await page.evaluate<{ violations: Finding[] }>(
     `axe.run(document, ${JSON.stringify({ resultTypes: ['violations'], runOnly })})`,
   );
