@@ -46,6 +46,13 @@ async function eventsOf(name: string, reason: string): Promise<string[]> {
   return items.flatMap((one) => (one['reason'] === reason ? `${one['message']} (${one['count']})` : []));
 }
 
+const overridesOf = (name: string): Promise<unknown[]> =>
+  api.sql
+    .query("SELECT detail FROM audit_events WHERE action = 'cluster.override-window' AND object = $1", [
+      `cluster/${name}`,
+    ])
+    .then(({ rows }) => rows.map(({ detail }: { detail: unknown }) => detail));
+
 /** Whether the planner would ignore the window for the cluster's pending changes. */
 async function isRequested(name: string): Promise<boolean> {
   const { rows } = await api.sql.query(
@@ -308,6 +315,36 @@ describe('outside the window', () => {
     },
   );
 
+  test('an override whose upgrade is refused is neither shown to the tenant nor audited', async () => {
+    await sync('refused', 'v1.35.1', CLOSED, 'v1.13.7');
+    await settle();
+    const body = { talosVersion: '1.13.9', reason: 'CVE-3', overridesWindow: true };
+    await api.send('POST', 'fleet/upgrades', { token: staff, body });
+    await api.send('PUT', 'version-policies/tenants/acme', {
+      token: staff,
+      body: { talosVersions: ['1.13.7'] },
+    });
+    await tick();
+    expect(await eventsOf('refused', 'UpgradeSkipped')).toHaveLength(1);
+    expect([await eventsOf('refused', 'MaintenanceWindowOverridden'), await overridesOf('refused')]).toEqual([
+      [],
+      [],
+    ]);
+  });
+
+  test('an operator who starts a planned upgrade overrides the window once', async () => {
+    await follower('hurried', CLOSED);
+    await tick();
+    await api.send('POST', 'tenants/acme/clusters/hurried/maintenance:override', {
+      token: staff,
+      body: { reason: 'CVE-4' },
+    });
+    expect([await versionOf('hurried'), await overridesOf('hurried')]).toEqual([
+      '1.35.12',
+      [{ reason: 'CVE-4' }],
+    ]);
+  });
+
   test('an operator starts waiting work with a reason that is audited and shown, and a tenant cannot use that route', async () => {
     await sync('urgent', 'v1.35.1', CLOSED);
     await settle('OutsideWindow');
@@ -318,10 +355,7 @@ describe('outside the window', () => {
       true,
       'CVE-2',
     ]);
-    const { rows } = await api.sql.query(
-      "SELECT detail FROM audit_events WHERE action = 'cluster.override-window' AND object = 'cluster/urgent'",
-    );
-    expect(rows).toEqual([{ detail: { reason: 'CVE-2' } }]);
+    expect(await overridesOf('urgent')).toEqual([{ reason: 'CVE-2' }]);
   });
 
   test("a sync of the unchanged file gets an operation of its own, and leaves the platform's upgrade running", async () => {

@@ -22,6 +22,8 @@ export interface PlatformUpgrade {
   readonly isPatch: boolean;
   /** The tenant or an operator asked for it now, whatever the window. */
   readonly isImmediate: boolean;
+  /** Why an operator ignores the window. */
+  readonly overrideReason?: string | undefined;
 }
 
 /** More upgrades than this without a commit to Git would take years. */

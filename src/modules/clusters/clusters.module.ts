@@ -30,6 +30,7 @@ import {
   PreviewMachineActionHandler,
   PreviewResumeHandler,
 } from './queries/preview-change.handler';
+import { WindowOverrides } from './window-overrides';
 
 @Module({
   controllers: [
@@ -62,8 +63,9 @@ import {
     RepairMachineHandler,
     DefragmentEtcdHandler,
     OperatorNotices,
+    WindowOverrides,
     ListClusterMachinesHandler,
   ],
-  exports: [ClusterOperations],
+  exports: [ClusterOperations, WindowOverrides],
 })
 export class ClustersModule {}

@@ -104,10 +104,9 @@ export class FleetUpgradeRunner {
       // The tenant's audit log shows the operator.
       const invocation = { tenantId, actor: `platform:${run.by.replace(/^token:/, '')}`, requestId: run.id };
       try {
-        const platform = { isPatch: run.automatic === true, isImmediate: run.overridesWindow === true };
-        if (platform.isImmediate) {
-          await this.notices.override(invocation, cluster, run.reason);
-        }
+        const isImmediate = run.overridesWindow === true;
+        const overrideReason = isImmediate ? run.reason : undefined;
+        const platform = { isPatch: run.automatic === true, isImmediate, overrideReason };
         await this.commands.execute(new StartUpgrade(invocation, cluster, run, { ...NO_TERMS, platform }));
         changes.push({ clusterId, state: 'Upgrading', message: '' });
       } catch (error) {

@@ -7,12 +7,12 @@ import { ClusterOperations } from '../../clusters/cluster-operations';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { refuse } from '../../clusters/evaluate-cluster-actions';
 import { existing } from '../../clusters/existing-cluster';
+import { WindowOverrides } from '../../clusters/window-overrides';
 import { NO_TERMS } from '../../fleet-upgrades/choose-clusters';
 import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { StartUpgrade } from '../../upgrades/commands/start-upgrade.command';
 import { refusePostponement, refuseStart } from '../maintenance-actions';
-import { MaintenanceNotices } from '../maintenance-notices';
 import { GetMaintenance } from '../queries/get-maintenance.query';
 import { PostponeMaintenance, StartMaintenance } from './maintenance.command';
 
@@ -24,7 +24,7 @@ export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly operations: ClusterOperations,
-    private readonly notices: MaintenanceNotices,
+    private readonly overrides: WindowOverrides,
     private readonly audit: AuditLog,
   ) {}
 
@@ -35,9 +35,6 @@ export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance
       admitToCluster(override.caller, { resource: 'control-plane', verb: 'override-window' }, cluster);
     }
     refuse(refuseStart(maintenance));
-    if (override !== undefined) {
-      await this.notices.override(invocation, name, override.reason);
-    }
     const planned = maintenance.planned.filter(({ onHold }) => !onHold);
     if (planned.length > 0) {
       const newest = (part: VersionPart): string | undefined =>
@@ -49,10 +46,17 @@ export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance
         talosVersion: newest('talosVersion'),
         kubernetesVersion: newest('kubernetesVersion'),
       };
-      const platform = { isPatch: planned.every(({ automatic }) => automatic), isImmediate: true };
+      const platform = {
+        isPatch: planned.every(({ automatic }) => automatic),
+        isImmediate: true,
+        overrideReason: override?.reason,
+      };
       await this.commands.execute(new StartUpgrade(invocation, name, versions, { ...NO_TERMS, platform }));
     }
     await this.work.run(invocation.tenantId, async (tx) => {
+      if (override !== undefined && planned.length === 0) {
+        await this.overrides.record(tx, invocation, name, override.reason);
+      }
       await this.clusters.requestChanges(tx, cluster.id);
       await this.operations.announce(tx, cluster.id);
       await this.audit.append(tx, {

@@ -21,6 +21,7 @@ import { SyncPlanner } from '../plan-sync';
 import type { SyncPlan } from '../sync-plan';
 import type { ChangeTerms, CompiledTemplate } from '../ports/template-compiler';
 import { upgradeHoldOf, upgradeKinds } from '../../clusters/upgrade-run';
+import { WindowOverrides } from '../../clusters/window-overrides';
 import { SyncTemplate, type SyncedTemplate, type SyncTerms } from './sync-template.command';
 
 @CommandHandler(SyncTemplate)
@@ -35,6 +36,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     private readonly audit: AuditLog,
     private readonly defaults: CreationDefaults,
     private readonly standbys: StandbyClaims,
+    private readonly overrides: WindowOverrides,
   ) {}
 
   async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
@@ -45,6 +47,9 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       const operation = isKept
         ? await this.keep(tx, invocation, plan.existing, source.template)
         : await this.write(tx, invocation, plan, { compiled, terms });
+      if (terms.platform?.overrideReason !== undefined) {
+        await this.overrides.record(tx, invocation, plan.spec.name, terms.platform.overrideReason);
+      }
       return { operation, unchanged: isKept, warnings: plan.warnings };
     });
   }
