@@ -107,7 +107,7 @@ async function backUp(cluster: string): Promise<ListedBackup> {
   const [newest] = (body as { items: [ListedBackup] }).items;
   return newest;
 }
-/** As the list has it once an etcd was started from it: the worker looks each minute, and each cluster has its turn once a week. */
+/** Makes the weekly restore drill due and waits for it. It takes the newest backup, so later ones are postponed. */
 const drilled = ({ id, clusterId }: ListedBackup): Promise<ListedBackup> =>
   until('an etcd was started from the backup', READY_MS, async () => {
     const { body } = await installation.api('/tenants/demo/backups?cluster=alone');
@@ -115,9 +115,10 @@ const drilled = ({ id, clusterId }: ListedBackup): Promise<ListedBackup> =>
     if (found?.drilledKeys !== null) {
       return found;
     }
-    await installation.sql('UPDATE backup_schedules SET drill_due_at = now() WHERE cluster_id = $1', [
-      clusterId,
-    ]);
+    await installation.sql(
+      `UPDATE backup_schedules SET drill_due_at = now(), due_at = now() + interval '5 minutes' WHERE cluster_id = $1`,
+      [clusterId],
+    );
     return undefined;
   });
 
@@ -130,6 +131,13 @@ test(
     const before = await lookAtAll('alone');
     const backup = await backUp('alone');
     const after = await lookAtAll('alone');
+    // Compare three views of the backup: etcd's own tool, the restore drill, and the etcd that it was taken from.
+    const { revision, totalKey } = await statusOfBackup(installation, backup);
+    expect(await drilled(backup)).toMatchObject({ drilledKeys: before.keys, drilledRevision: revision });
+    expect(totalKey).toBeGreaterThanOrEqual(before.keys);
+    // The revision may have advanced, because kubelets renew their leases every few seconds.
+    expect(revision).toBeGreaterThanOrEqual(before.revision);
+    expect(revision).toBeLessThanOrEqual(after.revision);
 
     await destroy(lost);
     await until('another machine has taken its place', 5 * READY_MS, async () => {
@@ -142,13 +150,6 @@ test(
       return (await installation.sql<{ message: string }>(text))[0]?.message;
     });
     expect(told).toContain('are lost');
-    // Compare three views of the backup: etcd's own tool, the restore drill, and the etcd that it was taken from.
-    const { revision, totalKey } = await statusOfBackup(installation, backup);
-    expect(await drilled(backup)).toMatchObject({ drilledKeys: before.keys, drilledRevision: revision });
-    expect(totalKey).toBeGreaterThanOrEqual(before.keys);
-    // The revision may have advanced, because kubelets renew their leases every few seconds.
-    expect(revision).toBeGreaterThanOrEqual(before.revision);
-    expect(revision).toBeLessThanOrEqual(after.revision);
   },
   LIMIT_MS,
 );
