@@ -84,6 +84,11 @@ test('a restore can be undone, reports the whole loss, and no rebuild brings bac
     CREATE FUNCTION postpone() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.due_at = now() + interval '1 hour'; RETURN NEW; END $$;
     CREATE TRIGGER postpone BEFORE UPDATE ON backup_schedules FOR EACH ROW
     WHEN (NEW.cluster_id = '${id}' AND NEW.reason = 'schedule') EXECUTE FUNCTION postpone()`);
+  // The event gives whole seconds, so the wipe must come over a second after the restore begins.
+  await world.sql.query(`
+    CREATE FUNCTION linger() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(1.1); RETURN NEW; END $$;
+    CREATE TRIGGER linger BEFORE UPDATE ON clusters FOR EACH ROW
+    WHEN (NEW.id = '${id}' AND NEW.restore ? 'begunAt' AND NOT OLD.restore ? 'begunAt') EXECUTE FUNCTION linger()`);
 
   await world.restore(id, good);
   const restored = await until('Restored', async () => (await world.events(id, 'Restored'))[0], 120_000);
