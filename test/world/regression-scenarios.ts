@@ -71,6 +71,16 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       { at: 1_320_000, kind: 'repair' as const, luck: 0.0005 },
     ],
   })),
+  // An operator's power cycle of the only voter ran just after a joining machine had become the second.
+  {
+    seed: 9401804,
+    lagMs: 30_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [
+      { at: 270_144, kind: 'resize', luck: 0.9633715189993382 },
+      { at: 332_142, kind: 'repair', luck: 0.8431502601597458 },
+    ],
+  },
   // Without power operations, a live machine is still kept and a lost one is still rebuilt.
   ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform', 'loseControlPlane'] as const).map((kind) => ({
     seed: 2,

@@ -93,6 +93,19 @@ test.each<[string, SnapshotBuilder, string | RegExp]>([
     'Reboot a',
   ],
   [
+    'a power cycle of the only voter is refused while a second machine joins',
+    living(3, 'a')
+      .with(backedUp)
+      .machine('b', 'waiting', { configAppliedAt: LATE })
+      .marked('a', asked('power-cycle')),
+    /^Refused: .*b is joining/,
+  ],
+  [
+    'a power cycle of one of three voters runs while a fourth machine joins',
+    living(5, 'abc').machine('d', 'waiting', { configAppliedAt: LATE }).marked('a', asked('power-cycle')),
+    'PowerCycle a',
+  ],
+  [
     'a reboot is refused while another machine is being restarted',
     living(5)
       .marked('b', { repair: { action: 'Reboot', at: ago(1000) } })

@@ -17,6 +17,7 @@ import { isProviderOffline } from '../disruption/plan-machine-teardown';
 import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { mayServe } from '../observe/is-available';
+import { joiningMachines } from '../observe/joining-machines';
 import { memberOf } from '../observe/leaving-machines';
 import { isChangeInFlight } from '../observe/observe-config-change';
 import { observeMembership } from '../observe/observe-membership';
@@ -167,9 +168,20 @@ function refuseOutage(snapshot: ClusterSnapshot, machine: MachineView): Objectio
     singleMemberCovered: snapshot.cluster.backup?.newest !== undefined,
   });
   if (verdict.allowed) {
-    return undefined;
+    return verdict.arithmetic.n === 1 ? refuseDuringJoin(snapshot, machine) : undefined;
   }
   const { reason, arithmetic } = verdict;
   const numbers = arithmetic === undefined ? '' : ` (${describeQuorum(arithmetic)})`;
   return { reason, message: QUORUM_MESSAGES[reason] + numbers };
+}
+
+/** Talos promotes a joining member by itself, so the only voter may be one of two by the time it restarts. */
+function refuseDuringJoin(snapshot: ClusterSnapshot, { id }: MachineView): Objection | undefined {
+  const joining = joiningMachines(snapshot).find((other) => other.id !== id);
+  return (
+    joining && {
+      reason: 'LearnerPending',
+      message: `${joining.hostname} is joining, and ${QUORUM_MESSAGES.TwoMembers}`,
+    }
+  );
 }
