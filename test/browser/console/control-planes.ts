@@ -1,0 +1,163 @@
+/** Repairs of a three-machine control plane, and the layout of the pages that need one. */
+import { READY_MS, until } from '../../e2e/support/installation';
+import { collisions, faultsOf, fillIn, routePatterns } from '../support/pages';
+import { browser, enter, goTo, installation, LONG } from './fixture';
+
+export function describeControlPlanes(): void {
+  /** A managed cluster of three machines, which the fleet upgrade's test has already created if it ran. */
+  async function threeMachines(): Promise<string[]> {
+    const template =
+      'kind: Cluster\nname: older\nkubernetes:\n  version: v1.36.8\ntalos:\n  version: v1.13.9\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: m\n';
+    await installation.api('/tenants/demo/templates:sync', {
+      method: 'POST',
+      body: JSON.stringify({ template }),
+    });
+    return until('older has three ready machines', READY_MS, async () => {
+      const { body } = await installation.api('/tenants/demo/clusters/older/machines');
+      const all = (body as { items: { name: string; state: string; ready: boolean }[] }).items;
+      // A replaced machine that hangs stays until its reset times out.
+      const items = all.filter(({ state }) => state !== 'Deleting');
+      return items.length === 3 && items.every(({ ready }) => ready)
+        ? items.map(({ name }) => name)
+        : undefined;
+    });
+  }
+  /** Also starts a reconcile, in place of the next idle probe, which can be a minute away. */
+  async function setFault(hostname: string, kind: 'hang' | 'die' | 'none'): Promise<void> {
+    const machine = (await installation.cloudMachines('platform')).find((one) =>
+      one.ref.startsWith(hostname),
+    );
+    await installation.simulator('PUT', '/faults', { machine: machine?.ref ?? hostname, kind });
+    await installation.api('/tenants/demo/clusters/older:pause', {
+      method: 'POST',
+      body: '{"reason":"probe"}',
+    });
+    await installation.api('/tenants/demo/clusters/older:resume', { method: 'POST' });
+  }
+
+  test('an operator reboots a managed machine, defragments etcd and takes a backup, and the tenant sees why', async () => {
+    const [name = ''] = await threeMachines();
+    const page = await enter(installation.quickstart.operatorToken);
+    await page.goto(`${installation.quickstart.url}/platform/clusters/demo/older`);
+    const confirm = async (label: string): Promise<void> => {
+      await page.getByLabel('Reason').fill('ticket 7');
+      await page.getByRole('dialog').getByRole('button', { name: label, exact: true }).click();
+      await page.getByRole('dialog').waitFor({ state: 'detached' });
+    };
+    const succeeded = (request: string): Promise<void> =>
+      page.getByRole('row').filter({ hasText: request }).getByText('Succeeded').waitFor(LONG);
+    await page
+      .getByRole('group', { name })
+      .getByRole('button', { name: 'Restart kubelet…', exact: true })
+      .click();
+    await confirm('Restart kubelet');
+    await succeeded('the kubelet restart of');
+    await page.getByRole('group', { name }).getByRole('button', { name: 'Reboot…', exact: true }).click();
+    await page.getByText('shuts down cleanly').waitFor();
+    await confirm('Reboot');
+    await succeeded('the reboot of');
+    await page.getByRole('button', { name: 'Defragment…', exact: true }).click(LONG);
+    await confirm('Defragment');
+    await succeeded('etcd defragmentation');
+    await goTo(page, 'Backups');
+    await page.getByRole('button', { name: 'Back up…' }).click();
+    await confirm('Back up');
+    const shown = await installation.cli('fleet', 'control-plane', 'older');
+    expect(shown.stdout).toMatch(/power running[^]*etcd: 3\/3 members healthy[^]*defragment Succeeded/);
+    const tenant = await enter();
+    await tenant.goto(`${installation.quickstart.url}/t/demo/clusters/older/timeline`);
+    for (const what of [`a reboot of ${name}`, 'a defragmentation of etcd', 'a backup']) {
+      await tenant.getByText(`a platform operator requested ${what}: ticket 7`).waitFor();
+    }
+  });
+
+  test('an operator replaces a hung machine in three clicks from the fleet page, but not while a second is down', async () => {
+    const [, hung = '', second = ''] = await threeMachines();
+    const page = await enter(installation.quickstart.operatorToken);
+    const named = page
+      .getByRole('region', { name: 'Needs attention' })
+      .getByRole('link', { name: 'demo / older' });
+    const machine = page.getByRole('group', { name: hung });
+    const replace = machine.getByRole('button', { name: 'Replace…' });
+    await setFault(hung, 'hang');
+    await setFault(second, 'die');
+    await named.click(LONG);
+    const arithmetic = /Replace.* unavailable: .*[01] of 3 etcd members healthy, quorum is 2/;
+    await machine.getByRole('listitem').filter({ hasText: arithmetic }).waitFor(LONG);
+    expect(await replace.isDisabled()).toBe(true);
+    expect(await faultsOf(page, '/platform/clusters/demo/older')).toEqual([]);
+
+    await setFault(second, 'none');
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await page.getByText('2 of 3 healthy, quorum is 2').waitFor(LONG);
+    await page.goto(`${installation.quickstart.url}/platform`);
+    await named.click();
+    await replace.click();
+    await page.getByText(`${hung} is wiped, released and replaced`).waitFor();
+    await page.keyboard.type('it hangs');
+    await page.getByRole('dialog').getByRole('button', { name: 'Replace', exact: true }).click();
+    await page.getByRole('region', { name: 'Status' }).getByText(`${hung} replaced`).waitFor(LONG);
+    await page.getByText('3 of 3 healthy, quorum is 2').waitFor(LONG);
+    expect(await page.getByRole('region', { name: 'etcd members' }).getByText(hung).count()).toBe(0);
+  });
+
+  test('the layout check finds text that overflows and text that overlaps', async () => {
+    const page = await (await browser.newContext()).newPage();
+    await page.setContent(
+      '<p style="width: 20px; white-space: nowrap">too wide</p><p>below</p><p style="margin-top: -32px">above</p>',
+    );
+    expect(await collisions(page)).toEqual([
+      expect.stringContaining('"too wide" overflows'),
+      expect.stringMatching(/overlaps/),
+    ]);
+    await page.context().close();
+  });
+
+  // Minutes long, so only `npm run test:soak` visits every page. Other tests check the pages that they use.
+  if (process.env['QUORATE_SOAK'] === '1') {
+    test.each([
+      { area: 'a tenant', isPlatform: false },
+      { area: 'the platform', isPlatform: true },
+    ])(
+      'every page of $area passes axe and has no colliding text: light, dark and at phone width',
+      async ({ isPlatform }) => {
+        const [machine = ''] = await threeMachines();
+        const { token, operatorToken } = installation.quickstart;
+        const [upgrade] = await installation.sql<{ id: string }>('SELECT id FROM fleet_upgrades');
+        const examples = {
+          tenant: 'demo',
+          account: 'demo',
+          cluster: 'older',
+          machine,
+          upgrade: upgrade?.id ?? 'none',
+        };
+        // A tenant's own machines go by ID.
+        const [own] = ((await installation.api('/tenants/demo/machines')).body as { items: { id: string }[] })
+          .items;
+        const patterns = routePatterns()
+          .filter((pattern) => pattern.startsWith('/platform') === isPlatform)
+          .map((pattern) =>
+            pattern.replace(':tenant/machines/:machine', `:tenant/machines/${own?.id ?? 'none'}`),
+          );
+        expect(patterns).toContain(
+          isPlatform ? '/platform/clusters/:account/:cluster/logs' : '/t/:tenant/clusters/:cluster',
+        );
+        // Without the earlier tests there is no fleet upgrade to show.
+        const page = await enter(isPlatform ? operatorToken : token, /status of 404/);
+        const found: string[] = [];
+        for (const pattern of patterns) {
+          found.push(...(await faultsOf(page, fillIn(pattern, examples))));
+        }
+        expect(found).toEqual([]);
+      },
+    );
+  }
+
+  test('a menu shows the reason for a disabled item below its label', async () => {
+    const [name = ''] = await threeMachines();
+    const page = await enter();
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters/older/machines`);
+    await page.getByRole('button', { name: `Actions for ${name}` }).click();
+    expect(await page.getByRole('menuitem').first().innerText()).toMatch(/^Lock\n+machine /);
+  });
+}

@@ -1,0 +1,255 @@
+/** The operator's pages for tenants, support sessions, policies and the fleet. */
+import { READY_MS, until } from '../../e2e/support/installation';
+import { barriers, barriersBehind, cutOff } from '../support/browser';
+import { collisions } from '../support/pages';
+import { failingMachinesSql } from '../../support/failing-machines';
+import { enter, goTo, installation, LONG, order } from './fixture';
+
+export function describePlatform(): void {
+  test('marks a support session clearly, until its tenant ends it', async () => {
+    await order('visited');
+    await order('private');
+    const page = await enter(installation.quickstart.operatorToken, /status of 401/);
+    await page.getByRole('link', { name: 'Tenants' }).click();
+    await page.getByRole('link', { name: 'demo', exact: true }).click();
+    // Its quota has a field for clusters, too.
+    const entrance = page.getByRole('region', { name: 'New support session' });
+    await entrance.getByRole('textbox', { name: 'Reason' }).fill('etcd answers slowly');
+    await entrance.getByRole('textbox', { name: 'Clusters' }).fill('visited');
+    await entrance.getByRole('button', { name: 'Open for 1 hour' }).click();
+    const banner = page.getByRole('complementary', { name: 'Support session' });
+    await banner.getByText('Support session in tenant demo (read-only) · etcd answers slowly').waitFor();
+    expect(await page.title()).toMatch(/^Support: /);
+    await page.getByRole('link', { name: 'Clusters', exact: true }).click();
+    const row = page.getByRole('row').filter({ hasText: 'visited' });
+    await row.waitFor();
+    expect(await page.getByRole('row').filter({ hasText: 'private' }).count()).toBe(0);
+    await page.getByRole('button', { name: /^New cluster.*unavailable: / }).waitFor();
+    expect(await barriers(page)).toEqual([]);
+    await row.getByRole('link', { name: 'visited' }).click();
+    await goTo(page, 'Backups');
+    await page.getByText('You do not have permission to view backups').waitFor();
+    expect(await barriersBehind(page, 'Pages')).toEqual([]);
+    // The other side: the tenant reads who is there, and why, and shows them out.
+    const { body } = await installation.api('/tenants/demo/support-sessions');
+    const [session] = (body as { items: { id: string; reason: string }[] }).items;
+    expect(session?.reason).toBe('etcd answers slowly');
+    await installation.api(`/tenants/demo/support-sessions/${session?.id}`, { method: 'DELETE' });
+    await page.getByRole('heading', { name: 'Support session ended' }).waitFor({ timeout: 5000 });
+  });
+
+  test('shows operators the fleet health, with links from each figure to its list', async () => {
+    await order('counted');
+    const page = await enter(installation.quickstart.operatorToken);
+    await page.getByRole('heading', { name: 'Fleet' }).waitFor();
+    await page.getByRole('region', { name: 'Agents' }).getByText('Healthy').first().waitFor();
+    await page.getByRole('link', { name: 'Creation' }).click(LONG);
+    await page.getByRole('heading', { name: 'Creation' }).waitFor();
+    expect(await barriers(page)).toEqual([]);
+    await page.getByRole('link', { name: 'Fleet' }).first().click();
+    await page.getByRole('link', { name: 'Kubernetes 1.36.3' }).click();
+    await page.getByRole('row').filter({ hasText: 'counted' }).waitFor();
+    await page.getByRole('combobox', { name: 'Signal' }).selectOption('Quorum lost');
+    await page.getByText('No clusters match the filters').waitFor();
+    expect(page.url()).toContain('signal=inquorate');
+    const search = page.getByRole('textbox', { name: 'Tenant or cluster' });
+    await search.fill('nobody');
+    await page.waitForURL('**search=nobody*');
+    await page.getByRole('button', { name: 'Show all' }).click();
+    await page.getByRole('row').filter({ hasText: 'counted' }).waitFor();
+    expect(await search.inputValue()).toBe('');
+  });
+
+  test('keeps quota edits while the usage changes', async () => {
+    await order('measured');
+    const session = JSON.stringify({ reason: 'etcd answers slowly', clusters: ['measured'] });
+    const { operatorToken, url } = installation.quickstart;
+    await installation.api(
+      '/tenants/demo/support-sessions',
+      { method: 'POST', body: session },
+      operatorToken,
+    );
+    const page = await enter(operatorToken);
+    await page.goto(`${url}/platform/tenants/demo`);
+    const tokens = page.getByRole('region', { name: 'Quota' }).getByLabel('Tokens');
+    await tokens.fill('77');
+    const body = JSON.stringify({ name: 'one-more', role: 'viewer' });
+    await installation.api('/tenants/demo/tokens', { method: 'POST', body });
+    const readAgain = page.waitForResponse('**/quota');
+    await page.getByRole('button', { name: 'End', exact: true }).first().click();
+    await readAgain;
+    await page.getByRole('button', { name: 'End', exact: true }).waitFor({ state: 'hidden' });
+    expect(await tokens.inputValue()).toBe('77');
+  });
+
+  test('hides the notice of a support session when it expires', async () => {
+    await order('guested');
+    const session = JSON.stringify({ reason: 'for an hour alone', clusters: ['guested'] });
+    const { operatorToken } = installation.quickstart;
+    await installation.api(
+      '/tenants/demo/support-sessions',
+      { method: 'POST', body: session },
+      operatorToken,
+    );
+    const page = await enter();
+    await page.clock.install();
+    await page.reload();
+    await page.getByText('for an hour alone').waitFor();
+    await page.clock.runFor(62 * 60_000);
+    await page.getByText('for an hour alone').waitFor({ state: 'hidden' });
+  });
+
+  test('does not overwrite a concurrent change by another operator', async () => {
+    const page = await enter(installation.quickstart.operatorToken, /status of 412/);
+    await page.getByRole('link', { name: 'Versions' }).click();
+    const change = page.getByRole('button', { name: 'Edit…' });
+    const days = page.getByLabel('Grace period (days)');
+    await change.click();
+    await days.pressSequentially('6o0');
+    expect(await days.inputValue()).toBe('60');
+    const set = (word: string) =>
+      installation.cli('release', 'policy', '--end-of-support', word, '--tenant', 'platform');
+    expect(await set('refuse')).toMatchObject({ code: 0 });
+    await page.getByRole('button', { name: 'Save', exact: true }).click();
+    await page.getByText('Another user changed the policy').waitFor();
+    await page.getByRole('button', { name: 'Close' }).last().click();
+    await change.click();
+    expect(await page.getByLabel('Unsupported versions').inputValue()).toBe('refuse');
+    await days.fill('60');
+    await page.getByRole('button', { name: 'Save', exact: true }).click();
+    await page.getByText('Reject after a 60-day grace period').waitFor();
+    expect(await set('')).toMatchObject({ code: 0 });
+  });
+
+  test('shows operators an open circuit breaker, and releases it', async () => {
+    await installation.sql(failingMachinesSql(3));
+    const operator = await enter(installation.quickstart.operatorToken);
+    const breakers = async () =>
+      (await installation.cli('platform', 'breakers', '--tenant', 'platform')).stdout;
+    await until(
+      'the breaker opens',
+      READY_MS,
+      async () => /provider platform\/rack +3 of 3/.exec(await breakers()) ?? undefined,
+    );
+    await operator.reload();
+    await operator.getByText('provider platform/rack').waitFor();
+    expect(await barriers(operator)).toEqual([]);
+    await operator.getByRole('button', { name: 'Resume remediation…' }).click();
+    await operator.getByLabel('Reason').fill('the rack is lost');
+    await operator.getByRole('button', { name: 'Resume', exact: true }).click();
+    await operator.getByText('provider platform/rack').waitFor({ state: 'detached' });
+    expect(await breakers()).toBe('No circuit breaker is open.\n');
+  });
+
+  test('lists and revokes a join token', async () => {
+    const provider = async (...args: string[]): Promise<string> =>
+      (await installation.cli('provider', ...args, '--tenant', 'platform')).stdout;
+    const { id } = JSON.parse(await provider('token', 'embedded', '-o', 'json')) as { id: string };
+    const operator = await enter(installation.quickstart.operatorToken);
+    await operator
+      .getByRole('navigation', { name: 'Pages' })
+      .getByRole('link', { name: 'Providers' })
+      .click();
+    const row = operator.getByRole('row').filter({ hasText: id });
+    await row.waitFor();
+    expect(await barriers(operator)).toEqual([]);
+    await row.getByRole('button', { name: 'Revoke…' }).click();
+    await operator.getByRole('button', { name: 'Revoke', exact: true }).click();
+    await row.getByText('Revoked').waitFor();
+    expect(await provider('tokens', 'embedded')).toMatch(new RegExp(`${id} +Revoked`));
+  });
+
+  test('freezes changes, and shows every tenant why', async () => {
+    const [staff, tenant] = [await enter(installation.quickstart.operatorToken), await enter()];
+    await staff.getByRole('link', { name: 'Platform' }).click();
+    await staff.getByRole('button', { name: 'Freeze changes…' }).click();
+    expect(await cutOff(staff)).toEqual([]);
+    await staff.getByLabel('Reason').fill('the storage is moved');
+    await staff.getByRole('button', { name: 'Freeze', exact: true }).click();
+    await staff.getByRole('button', { name: 'Unfreeze changes' }).waitFor();
+    expect((await order('too-late')).status).toBe(503);
+    await tenant.reload();
+    await tenant.getByText('the storage is moved').waitFor();
+    expect(await barriers(tenant)).toEqual([]);
+    await staff.getByRole('button', { name: 'Unfreeze changes' }).click();
+    await staff.getByText('Not frozen').waitFor();
+    expect((await order('in-time')).status).toBe(202);
+  });
+
+  test('previews and starts a fleet upgrade', async () => {
+    await installation.api('/tenants/demo/templates:sync', {
+      method: 'POST',
+      body: JSON.stringify({
+        template:
+          'kind: Cluster\nname: older\nkubernetes:\n  version: v1.36.3\ntalos:\n  version: v1.13.8\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: m\n',
+      }),
+    });
+    await until('older is ready', READY_MS, async () => {
+      const { body } = await installation.api('/tenants/demo/clusters/older');
+      return (body as { state: string }).state === 'Ready' ? true : undefined;
+    });
+    const page = await enter(installation.quickstart.operatorToken);
+    await page.getByRole('link', { name: 'Upgrades' }).click();
+    await page.getByRole('button', { name: 'New upgrade' }).click();
+    await page.getByLabel('Talos').fill('1.13.9');
+    await page.getByText('first 1 cluster: demo/older').waitFor();
+    expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
+    // What stands there is of what was typed, and of nothing before.
+    await page.route('**/fleet/upgrades?dryRun=true', () => undefined);
+    await page.getByLabel('Limit to tenants').fill('globex');
+    await page.getByText('first 1 cluster: demo/older').waitFor({ state: 'hidden' });
+    await page.unroute('**/fleet/upgrades?dryRun=true');
+    await page.getByLabel('Limit to tenants').fill('');
+    await page.getByText('first 1 cluster: demo/older').waitFor();
+    await page.getByLabel('Reason').fill('a hole in the kernel');
+    await page.getByRole('button', { name: 'Start' }).click();
+    await page.getByRole('heading', { name: 'Talos 1.13.9' }).waitFor();
+    expect(await barriers(page)).toEqual([]);
+    await page.getByText('1 of 1 cluster upgraded').waitFor(LONG);
+    await page.getByText('Succeeded').waitFor();
+  });
+
+  test('shows a planned patch upgrade, postpones it once, and starts it', async () => {
+    const start = new Date(Date.now() + 6 * 3_600_000).toISOString().slice(11, 16);
+    const template = `kind: Cluster\nname: older\nkubernetes: {version: v1.36}\ntalos: {version: v1.13.8}\nmaintenanceWindow: {start: "${start}", timeZone: UTC}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: m}\n`;
+    // A new cluster gets the newest patch release, so it is created with an older one and then follows its minor version.
+    for (const text of [template.replace('v1.36', 'v1.36.3'), template]) {
+      await installation.api('/tenants/demo/templates:sync', {
+        method: 'POST',
+        body: JSON.stringify({ template: text }),
+      });
+    }
+    const page = await enter();
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters/older/upgrades`);
+    await page.getByText('1.36.3, follows v1.36').waitFor();
+    await page.getByText('will upgrade the cluster to Kubernetes 1.36.8').waitFor(LONG);
+    expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
+    await page.getByRole('button', { name: 'Postpone…' }).click();
+    await page.getByRole('button', { name: 'Postpone', exact: true }).click();
+    await page.getByRole('button', { name: /^Postpone….*already postponed/ }).waitFor();
+    await page.getByRole('button', { name: 'Start now…' }).click();
+    await page.getByRole('button', { name: 'Start now', exact: true }).click();
+    await page.getByText('1.36.8, follows v1.36').waitFor();
+    await until('the upgrade has ended', READY_MS, async () => {
+      const { body } = await installation.api('/tenants/demo/clusters/older/upgrade');
+      return (body as { state: string }).state === 'Idle' ? true : undefined;
+    });
+  });
+
+  test('an operator adds a size, which tenants can then choose, and retires it', async () => {
+    const page = await enter(installation.quickstart.operatorToken);
+    const offered = async (): Promise<string> => JSON.stringify((await installation.api('/options')).body);
+    await page.getByRole('link', { name: 'Sizes' }).click();
+    await page.getByRole('button', { name: 'New size' }).click();
+    await page.getByLabel('Name').fill('wide');
+    await page.getByLabel('Description').fill('For many custom resources');
+    expect([...(await barriers(page)), ...(await collisions(page))]).toEqual([]);
+    await page.getByRole('button', { name: 'Save' }).click();
+    const row = page.getByRole('row').filter({ hasText: 'wide' });
+    await row.getByRole('button', { name: 'Retire…' }).click();
+    expect(await offered()).toContain('For many custom resources');
+    await page.getByRole('button', { name: 'Retire', exact: true }).click();
+    await row.getByText('retired').waitFor();
+    expect(await offered()).not.toContain('For many custom resources');
+  });
+}

@@ -1,0 +1,72 @@
+/** The page that creates a cluster from a template. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from 'playwright-core';
+import { enter, installation, LONG } from './fixture';
+
+const TEMPLATES = readdirSync(join(__dirname, '../../../templates')).map((file) => file.replace('.yaml', ''));
+
+export function describeTemplates(): void {
+  const openNewCluster = async (page: Page): Promise<void> => {
+    await page.getByRole('link', { name: 'Clusters', exact: true }).first().click();
+    await page.getByRole('link', { name: 'New cluster' }).click();
+    // The list that is left has a field for a name as well.
+    await page.getByRole('heading', { name: 'New cluster' }).waitFor();
+  };
+  /** A disabled button's accessible name includes the reason. */
+  const createIn = (page: Page) => page.getByRole('button', { name: /^Create [\w-]+$/ });
+
+  test('accepts the files that a template names, and shows their errors', async () => {
+    const page = await enter(undefined, /status of 422/);
+    const patch = (owner: string): string => `machine: { nodeAnnotations: { example.com/owner: ${owner} } }`;
+    await openNewCluster(page);
+    await page.getByRole('textbox', { name: 'Name' }).fill('filed');
+    const template = page.getByRole('textbox', { name: 'Template' });
+    await template.press('Control+End');
+    await template.pressSequentially('patches: [{ file: patches/owner.yaml }]');
+    const chooser = page.waitForEvent('filechooser');
+    await page.getByRole('button', { name: 'Choose files…' }).click();
+    const buffer = Buffer.from(patch('[shop]'));
+    await (await chooser).setFiles({ name: 'owner.yaml', mimeType: 'text/yaml', buffer });
+    await page.getByText('patches/owner.yaml line 1').waitFor();
+    await page.getByRole('button', { name: 'patches/owner.yaml' }).click();
+    const file = page.getByRole('textbox', { name: 'patches/owner.yaml' });
+    await file.press('Control+a');
+    await file.press('Delete');
+    await file.pressSequentially(patch('shop'));
+    await createIn(page).click();
+    await page.getByRole('list', { name: 'Steps' }).waitFor();
+  });
+
+  test('creates a cluster from each starter template, with its prerequisites', async () => {
+    // A cluster that is being deleted keeps its name until it is gone.
+    const page = await enter(undefined, /status of 40[49]/);
+    const create = createIn(page);
+    const createClass = page.getByRole('button', { name: 'Create machine class' });
+    const backup = page.getByRole('combobox', { name: 'Backup to restore' });
+    const begin = async (template: string): Promise<void> => {
+      await openNewCluster(page);
+      await page
+        .getByRole('group', { name: 'Starter templates' })
+        .getByRole('button', { name: template })
+        .click();
+      await create.or(createClass).or(backup).first().waitFor(LONG);
+      if (await createClass.isVisible()) {
+        await createClass.click();
+      }
+      if (await backup.isVisible()) {
+        await backup.selectOption({ index: 1 });
+      }
+      await create.click();
+      await page.getByRole('list', { name: 'Steps' }).waitFor();
+      // That its machines boot would prove nothing new.
+      const cluster = page.url().split('/').at(-1);
+      await installation.api(`/tenants/demo/clusters/${cluster}`, { method: 'DELETE' });
+    };
+    for (const template of TEMPLATES) {
+      await begin(template).catch((cause: unknown) => {
+        throw new Error(`with templates/${template}.yaml: ${String(cause)}`);
+      });
+    }
+  });
+}
