@@ -38,6 +38,20 @@ export function describeTemplates(): void {
     await page.getByRole('list', { name: 'Steps' }).waitFor();
   });
 
+  test('creates a cluster that follows the minor versions chosen in the form', async () => {
+    const page = await enter();
+    await openNewCluster(page);
+    await page.getByRole('textbox', { name: 'Name' }).fill('follower');
+    await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13, with automatic patches');
+    await page.getByText('This Talos version supports').waitFor();
+    await page.getByRole('textbox', { name: 'Kubernetes' }).fill('v1.36');
+    await page.getByRole('button', { name: 'Create follower', exact: true }).click();
+    await page.getByRole('list', { name: 'Steps' }).waitFor();
+    const { body } = await installation.api('/tenants/demo/clusters/follower');
+    expect(body).toMatchObject({ follows: { talos: '1.13', kubernetes: '1.36' } });
+    await installation.api('/tenants/demo/clusters/follower', { method: 'DELETE' });
+  });
+
   test('creates a cluster from each starter template, with its prerequisites', async () => {
     // A cluster that is being deleted keeps its name until it is gone.
     const page = await enter(undefined, /status of 40[49]/);

@@ -33,14 +33,23 @@ const faultIn =
     return found && formatViolation(found);
   };
 
+/** A template names a release exactly, or follows its minor version. */
+const namesOf = (version: string): string[] => [`v${version.split('.', 2).join('.')}`, `v${version}`];
+
+const choiceOf = (value: string): { value: string; label: string } => ({
+  value,
+  label: /^v\d+\.\d+$/.test(value) ? `${value}, with automatic patches` : value,
+});
+
 export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
   const { data: options } = useQuery(optionsQuery);
   const read = (place: Place): string => readField(text, place) ?? '';
   const write = (place: Place) => (value: string | number) => setText(writeField(text, place, value));
   const fault = faultIn(violations);
   const talos = read(TALOS);
-  const releases = (options?.talosVersions ?? []).map(({ version }) => `v${version}`).reverse();
-  const minors = options?.talosVersions.find(({ version }) => `v${version}` === talos)?.kubernetes;
+  const releases = (options?.talosVersions ?? []).toReversed();
+  const offered = [...new Set(releases.flatMap(({ version }) => namesOf(version)))];
+  const minors = releases.find(({ version }) => namesOf(version).includes(talos))?.kubernetes;
   return (
     <div className={classes.form}>
       <TextInput
@@ -55,13 +64,16 @@ export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
         <NativeSelect
           label="Talos"
           value={talos}
-          data={releases.includes(talos) ? releases : [talos, ...releases]}
+          data={(offered.includes(talos) ? offered : [talos, ...offered]).map(choiceOf)}
           onChange={(event) => write(TALOS)(event.currentTarget.value)}
           error={fault('Cluster.talos')}
         />
         <TextInput
           label="Kubernetes"
-          description={minors && `This Talos version supports ${minors.min} to ${minors.max}`}
+          description={
+            minors &&
+            `This Talos version supports ${minors.min} to ${minors.max}. Omit the patch number for automatic patch upgrades.`
+          }
           inputWrapperOrder={['label', 'input', 'description', 'error']}
           value={read(KUBERNETES)}
           onChange={(event) => write(KUBERNETES)(event.currentTarget.value)}
