@@ -431,4 +431,15 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
   drawScenario(9_101_256),
   // A worker whose answer to its first config was lost was destroyed while it installed.
   drawScenario(9_100_545),
+  // A CA rotation went on while the provider denied the only machine, which was locked out when it returned.
+  {
+    seed: 9501539,
+    lagMs: 60_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [
+      { at: 278_601, kind: 'hostOutage', luck: 0.07482765079475939 },
+      { at: 394_192, kind: 'providerDeniesMachine', luck: 0.9531938957516104 },
+      { at: 855_871, kind: 'rotateCa', luck: 0.6242767863441259 },
+    ],
+  },
 ];

@@ -39,7 +39,17 @@ it.each([
   ['waits for an unreachable machine', rotating(2).machine('d', 'down'), []],
   ['waits for a departing machine until it is wiped', rotating(2).leaving('c'), []],
   ['waits for a worker with an older config', rotating(2).marked('w', { configHash: 'old' }), []],
-  ['does not wait for a machine that is gone', rotating(2).machine('d', 'gone'), ['TurnAuthorities']],
+  ['waits for an etcd member that its provider reports as gone', rotating(2).machine('d', 'gone'), []],
+  [
+    'does not wait for a machine that was destroyed',
+    rotating(2).machine('d', 'gone', { destroyed: true }),
+    ['TurnAuthorities'],
+  ],
+  [
+    'does not wait for a worker that is gone',
+    rotating(2).machine('x', 'gone', { setId: 'workers' }),
+    ['TurnAuthorities'],
+  ],
   ['is not done to a cluster that is being deleted', rotating(2).with({ deleteRequestedAt: T0 }), []],
 ])('CA rotation %s', (_what, given, steps) => {
   expect(turnsOf(given)).toEqual(steps);

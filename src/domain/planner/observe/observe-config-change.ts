@@ -8,6 +8,7 @@ import {
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from './is-available';
+import { isLostMember } from './machine-health';
 
 /** How long a reachable machine may take to become healthy with a new config. */
 export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;
@@ -87,9 +88,6 @@ const isRestHealthy = (snapshot: ClusterSnapshot, machine: MachineView): boolean
   machine.role === 'worker'
     ? isAvailable(snapshot)
     : unreadyApiServer(snapshot, machine) === undefined && !snapshot.machines.some(isLostMember);
-
-const isLostMember = ({ role, gone, destroyed, removal }: MachineView): boolean =>
-  role === 'control-plane' && gone && destroyed !== true && removal?.leftAt === undefined;
 
 export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView): MachineView | undefined =>
   activeMachines(snapshot).find(
