@@ -224,7 +224,11 @@ describe('upgrade targets of an existing cluster', () => {
     expect([body.talos.current, body.kubernetes.current]).toEqual(['1.12.10', '1.35.0']);
     expect(of('1.14.0')).toMatchObject({ allowed: false, code: 'MINOR_SKIPPED', next: '1.13.9' });
     expect(of('1.13.1')).toMatchObject({ allowed: false, code: 'TALOS_WITHDRAWN', remedy: 'Use v1.13.2.' });
-    expect(of('1.13.9')).toEqual({ version: '1.13.9', allowed: true, warnings: [] });
+    // Whether its grace period is over depends on today's date.
+    const warnings = of('1.13.9').warnings.filter(
+      ({ code }: { code: string }) => code !== 'TALOS_END_OF_SUPPORT',
+    );
+    expect({ ...of('1.13.9'), warnings }).toEqual({ version: '1.13.9', allowed: true, warnings: [] });
     expect(body.kubernetes.targets.map((target: { version: string }) => target.version)).toEqual([
       '1.37.4',
       '1.36.8',

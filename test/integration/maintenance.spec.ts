@@ -423,6 +423,7 @@ test('a webhook is sent the warning about support and the override of a window',
   });
   await sync('told', 'v1.36.1', CLOSED, 'v1.14.0');
   await settle('OutsideWindow');
+  await api.sql.query("UPDATE clusters SET created_at = '2026-01-01'");
   await patches.warnOfSupport(new Date('2027-04-30'));
   await api.send('POST', 'tenants/acme/clusters/told/maintenance:override', {
     token: staff,
