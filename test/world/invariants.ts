@@ -70,7 +70,11 @@ export const INVARIANTS = {
       : undefined;
   },
 
-  keepsQuorum: (world, { kind, machine }, { etcd, wasAvailable, voters, connected }) => {
+  keepsQuorum: (
+    world,
+    { kind, machine, orderedAt = world.clock.now },
+    { etcd, wasAvailable, voters, connected },
+  ) => {
     const isOurs = wasAvailable && etcd?.isAvailable === false && isInService(world, machine);
     // Downtime of a single member was accepted. `keepsKeys` checks that it returns.
     const isRestart = kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot';
@@ -79,7 +83,7 @@ export const INVARIANTS = {
     const isAccepted =
       (voters === 1 && (isRestart || isRequestedRebuild)) ||
       (kind === 'Reboot' && isBlindRepair(world, machine));
-    return isOurs && !isAccepted && world.clock.now - world.center.lastFaultAt > RECENT_FAULT_MS
+    return isOurs && !isAccepted && orderedAt - world.center.lastFaultAt > RECENT_FAULT_MS
       ? `${kind} took ${nameOf(machine)} down: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
       : undefined;
   },

@@ -116,7 +116,9 @@ export class Agent {
     }
     const machine = this.find(requestId, machineRef);
     if (machine !== undefined && action === 'cycle' && !machine.isOff) {
-      world.do({ kind: 'Reboot', machine, by: this.actor }, () => machine.reboot('asked'));
+      world.do({ kind: 'Reboot', machine, by: this.actor, orderedAt: askedAt.getTime() }, () =>
+        machine.reboot('asked'),
+      );
     } else if (action !== 'status') {
       machine?.powerOn();
     }

@@ -47,6 +47,8 @@ export interface Action {
   readonly version?: string;
   /** etcd refused it to keep quorum. */
   wasRefused?: boolean;
+  /** When the server ordered it, if an agent carries it out later. */
+  readonly orderedAt?: number;
 }
 
 export interface Surroundings {
