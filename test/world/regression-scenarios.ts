@@ -442,4 +442,17 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       { at: 855_871, kind: 'rotateCa', luck: 0.6242767863441259 },
     ],
   },
+  // A rollback rebooted one voter while another was down and being replaced.
+  {
+    seed: 9600738,
+    lagMs: 60_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [
+      { at: 320_606, kind: 'changeConfig', luck: 0.5044269631616771 },
+      { at: 438_329, kind: 'blockNode', luck: 0.9727760257665068 },
+      { at: 494_859, kind: 'isolatePlatform', luck: 0.7428540524560958 },
+      { at: 883_275, kind: 'hostOutage', luck: 0.34873167099431157 },
+      { at: 1_185_607, kind: 'repair', luck: 0.6489519223105162 },
+    ],
+  },
 ];

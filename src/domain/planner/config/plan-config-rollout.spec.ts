@@ -1,4 +1,5 @@
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { also } from '../../../../test/support/a-running-control-plane';
 import {
   baselineOf,
   NO_EVIDENCE_WAIT_MS,
@@ -205,6 +206,23 @@ test('a timeout during a wider outage is not blamed on the config', () => {
   const { steps } = planCluster(unready(LIMIT_MS).seen('b', DOWN).build());
   expect(steps.map(({ type }) => type)).not.toContain('RollBackConfig');
 });
+
+test.each([
+  { change: 'a reboot', bootId: 'next', peer: 'healthy', isRolledBack: true },
+  { change: 'no reboot', bootId: 'boot', peer: 'down', isRolledBack: true },
+  { change: 'a reboot', bootId: 'next', peer: 'down', isRolledBack: false },
+])(
+  'a failed change that needed $change is rolled back while a departing voter is $peer: $isRolledBack',
+  ({ bootId, peer, isRolledBack }) => {
+    const given = unready(LIMIT_MS).seen('a', { bootId }).leaving('c');
+    if (peer === 'down') {
+      given
+        .marked('c', { facts: { contact: 'unreachable' }, history: { ...history, memberId: 'c' } })
+        .members(also('c'));
+    }
+    expect(planCluster(given.build()).steps.some(({ type }) => type === 'RollBackConfig')).toBe(isRolledBack);
+  },
+);
 
 test.each<[string, SnapshotBuilder, string, boolean]>([
   ['AllApplied', cluster(), 'True', true],

@@ -5,10 +5,12 @@ import {
   type ChangeProblem,
   type ConfigChange,
 } from '../../machine/config-change';
+import { headcount } from '../../quorum/etcd-membership';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from './is-available';
 import { isLostMember } from './machine-health';
+import { observeMembership } from './observe-membership';
 
 /** How long a reachable machine may take to become healthy with a new config. */
 export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;
@@ -42,7 +44,23 @@ export function observeConfigChange(
   ) {
     return { outcome: 'pending', message: 'the machine is rebooting' };
   }
-  return verify(snapshot, machine, change);
+  const verdict = verify(snapshot, machine, change);
+  // Undoing a change that needed a reboot takes another one.
+  const mayReboot = verdict.outcome === 'roll-back' && facts.bootId !== change.baseline.bootId;
+  return mayReboot && isNeededForQuorum(snapshot, machine)
+    ? { outcome: 'stalled', message: `${verdict.message}; a rollback now would cost etcd its quorum` }
+    : verdict;
+}
+
+/** Never true of an only member, whose downtime was accepted with the change. */
+function isNeededForQuorum(snapshot: ClusterSnapshot, { id }: MachineView): boolean {
+  const membership = observeMembership(snapshot);
+  if (!membership.known) {
+    return false;
+  }
+  const { n, healthy, quorum } = headcount(membership.members);
+  const others = headcount(membership.members.filter(({ machineId }) => machineId !== id));
+  return n > 1 && healthy >= quorum && others.healthy < quorum;
 }
 
 function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigChange): ChangeVerdict {
