@@ -53,9 +53,12 @@ const requestOf = (world: World, { requestId }: Machine): Row | undefined =>
   world.database.table('machineRequest').rows.find((row) => row['id'] === requestId);
 
 /** An operator may power-cycle a control plane of which no machine answers, although it may only be cut off. */
-const isBlindRepair = ({ database, center }: World, { clusterId }: Machine): boolean =>
+const isBlindRepair = ({ database, center }: World, { clusterId }: Machine, orderedAt: number): boolean =>
   database.table('operation').find({ where: { clusterId, kind: 'repair', state: 'Running' } }).length > 0 &&
-  !center.machines.some((m) => m.clusterId === clusterId && m.isControlPlane && m.isReachable);
+  !center.machines.some(
+    (m) =>
+      m.clusterId === clusterId && m.isControlPlane && m.isReachable && m.cutFromPlatformUntil <= orderedAt,
+  );
 
 export const INVARIANTS = {
   /** No automatic action loses an acknowledged write that still exists on a running machine. */
@@ -82,7 +85,7 @@ export const INVARIANTS = {
     const isRequestedRebuild = restore !== null && world.replacedOnRequest.has(name as string);
     const isAccepted =
       (voters === 1 && (isRestart || isRequestedRebuild)) ||
-      (kind === 'Reboot' && isBlindRepair(world, machine));
+      (kind === 'Reboot' && isBlindRepair(world, machine, orderedAt));
     return isOurs && !isAccepted && orderedAt - world.center.lastFaultAt > RECENT_FAULT_MS
       ? `${kind} took ${nameOf(machine)} down: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
       : undefined;
