@@ -53,12 +53,18 @@ const requestOf = (world: World, { requestId }: Machine): Row | undefined =>
   world.database.table('machineRequest').rows.find((row) => row['id'] === requestId);
 
 /** An operator may power-cycle a control plane of which no machine answers, although it may only be cut off. */
-const isBlindRepair = ({ database, center }: World, { clusterId }: Machine, orderedAt: number): boolean =>
-  database.table('operation').find({ where: { clusterId, kind: 'repair', state: 'Running' } }).length > 0 &&
-  !center.machines.some(
-    (m) =>
-      m.clusterId === clusterId && m.isControlPlane && m.isReachable && m.cutFromPlatformUntil <= orderedAt,
+function isBlindRepair({ database, center }: World, { clusterId }: Machine, orderedAt: number): boolean {
+  const isRequested = database
+    .table('operation')
+    .find({ where: { clusterId, kind: 'repair' } })
+    .some(({ finishedAt }) => finishedAt === null || (finishedAt as Date).getTime() > orderedAt);
+  const couldAnswer = (m: Machine): boolean =>
+    m.isReachable && orderedAt - m.cutFromPlatformUntil > RECENT_FAULT_MS;
+  return (
+    isRequested &&
+    !center.machines.some((m) => m.clusterId === clusterId && m.isControlPlane && couldAnswer(m))
   );
+}
 
 export const INVARIANTS = {
   /** No automatic action loses an acknowledged write that still exists on a running machine. */
