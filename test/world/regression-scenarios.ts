@@ -442,6 +442,17 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       { at: 855_871, kind: 'rotateCa', luck: 0.6242767863441259 },
     ],
   },
+  // The same for a worker, which then could not be wiped.
+  {
+    seed: 9700155,
+    lagMs: 60_000,
+    clusters: [{ size: 'm', workers: 1 }],
+    incidents: [
+      { at: 457_240, kind: 'hangTalosApi', luck: 0.9001447847113013 },
+      { at: 563_418, kind: 'rotateCa', luck: 0.40581935457885265 },
+      { at: 621_955, kind: 'providerDeniesMachine', luck: 0.7737847003154457 },
+    ],
+  },
   // A rollback rebooted one voter while another was down and being replaced.
   {
     seed: 9600738,

@@ -46,9 +46,9 @@ it.each([
     ['TurnAuthorities'],
   ],
   [
-    'does not wait for a worker that is gone',
+    'waits for a worker that its provider reports as gone',
     rotating(2).machine('x', 'gone', { setId: 'workers' }),
-    ['TurnAuthorities'],
+    [],
   ],
   ['is not done to a cluster that is being deleted', rotating(2).with({ deleteRequestedAt: T0 }), []],
 ])('CA rotation %s', (_what, given, steps) => {

@@ -10,7 +10,7 @@ import { NOTHING, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/find-api-server';
-import { isLostMember, isMachineReady } from '../observe/machine-health';
+import { isMachineReady, mayReturn } from '../observe/machine-health';
 import { observeRollout } from '../observe/observe-talos-versions';
 
 export const CA_ROTATION = 'AuthoritiesReplaced';
@@ -32,12 +32,12 @@ const graceText = (until: Date): string =>
 
 /**
  * Lists machines that lack the current CA rotation phase. Departing ones count, as they must stay reachable for the
- * wipe. So do lost etcd members: one that returned two phases late would be locked out with its data.
+ * wipe. So do those that are only reported as gone: one that returned two phases late would be locked out.
  */
 function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
   const living = new Set(activeMachines(snapshot));
   return snapshot.machines
-    .filter((m) => (m.gone ? isLostMember(m) : !(living.has(m) && isSettled(m))))
+    .filter((m) => (m.gone ? mayReturn(m) : !(living.has(m) && isSettled(m))))
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
 }
 

@@ -27,6 +27,6 @@ export function isMachineReady({ facts }: MachineView): boolean {
 export const isLeader = ({ facts }: MachineView): boolean =>
   facts?.etcd?.leaderId !== undefined && facts.etcd.leaderId === facts.etcd.memberId;
 
-/** A control-plane machine that is gone only by its provider's word. It is still an etcd member, and may return. */
-export const isLostMember = ({ role, gone, destroyed, removal }: MachineView): boolean =>
-  role === 'control-plane' && gone && destroyed !== true && removal?.leftAt === undefined;
+/** The machine is gone only by its provider's word, which may be wrong, and has not been removed from etcd. */
+export const mayReturn = ({ gone, destroyed, removal }: MachineView): boolean =>
+  gone && destroyed !== true && removal?.leftAt === undefined;

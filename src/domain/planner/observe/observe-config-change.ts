@@ -9,7 +9,7 @@ import { headcount } from '../../quorum/etcd-membership';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from './is-available';
-import { isLostMember } from './machine-health';
+import { mayReturn } from './machine-health';
 import { observeMembership } from './observe-membership';
 
 /** How long a reachable machine may take to become healthy with a new config. */
@@ -106,6 +106,9 @@ const isRestHealthy = (snapshot: ClusterSnapshot, machine: MachineView): boolean
   machine.role === 'worker'
     ? isAvailable(snapshot)
     : unreadyApiServer(snapshot, machine) === undefined && !snapshot.machines.some(isLostMember);
+
+const isLostMember = (machine: MachineView): boolean =>
+  machine.role === 'control-plane' && mayReturn(machine);
 
 export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView): MachineView | undefined =>
   activeMachines(snapshot).find(
