@@ -162,8 +162,10 @@ export const INVARIANTS = {
     etcd?.hasLostKeys === true ? `written keys are gone after ${kind} on ${nameOf(machine)}` : undefined,
 
   /** A restore may discard only writes that are already lost. */
-  restoresOnlyWhatIsLost: (world, { kind, machine }, { wasAvailable }) =>
-    kind === 'Recover' && wasAvailable
+  restoresOnlyWhatIsLost: (world, { kind, machine }, { wasAvailable, etcd }) =>
+    kind === 'Recover' &&
+    wasAvailable &&
+    world.center.machines.some((m) => etcd?.memberOf(m.id) !== undefined && !seemsLost(world, m))
       ? `${nameOf(machine)} restored etcd from a backup while the old one served`
       : undefined,
 
@@ -205,9 +207,9 @@ export const INVARIANTS = {
   },
 } satisfies Readonly<Record<string, Invariant>>;
 
-function liveRevision({ center }: World, etcd: Etcd | undefined): number {
+function liveRevision(world: World, etcd: Etcd | undefined): number {
   const holders = (etcd?.members ?? []).filter(({ id }) =>
-    center.machines.some((m) => m.memberId === id && m.exists && !m.isOff),
+    world.center.machines.some((m) => m.memberId === id && m.exists && !m.isOff && !seemsLost(world, m)),
   );
   return Math.max(0, ...holders.map(({ revision }) => revision));
 }
@@ -215,6 +217,10 @@ function liveRevision({ center }: World, etcd: Etcd | undefined): number {
 /** A silent machine that its provider falsely reported as destroyed has left its cluster for good. */
 const wasReportedDestroyed = (world: World, machine: Machine): boolean =>
   machine.deniedUntil > 0 && (requestOf(world, machine)?.['phase'] ?? 'Deprovisioned') === 'Deprovisioned';
+
+/** Nothing tells a lost machine from one that is silent for as long as its provider denies it (docs/known-gaps.md). */
+const seemsLost = (world: World, machine: Machine): boolean =>
+  wasReportedDestroyed(world, machine) && !machine.wasReachableWhileDenied;
 
 function isWanted(world: World, machine: Machine): boolean {
   const request = requestOf(world, machine);

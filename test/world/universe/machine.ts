@@ -42,6 +42,7 @@ export class Machine {
   unlistedUntil = 0;
   /** Its provider reports it absent, and destroys nothing when asked to. */
   deniedUntil = 0;
+  wasReachableWhileDenied = false;
   /** Its provider reported it destroyed, and it still exists. */
   isOrphan = false;
   /** Its API server often takes longer than an ordinary probe waits. */
@@ -141,6 +142,7 @@ export class Machine {
     const works = this.isReachable && now >= this.awayUntil + WARM_UP_MS && this.kubernetes.areReady(now);
     const isVoter = etcd?.members.some(({ id, isLearner }) => id === this.memberId && !isLearner) === true;
     const serves = works && isVoter && etcd.seenFrom(this.id).leaderId !== undefined;
+    this.wasReachableWhileDenied ||= now < this.deniedUntil && this.isReachable;
     this.servingSince = serves ? Math.min(this.servingSince, now) : Infinity;
     const isSound = this.config?.role === 'worker' ? works : serves && now >= this.hasAlarmUntil;
     if (!isSound || !this.answersPlatform) {
