@@ -47,6 +47,12 @@ const TEMPLATE = managedTemplate('some-name');
 const within = (schema: Schema, text: string): unknown =>
   schema.type === 'array' ? [within(schema.items ?? {}, text)] : `some-name ${text}`;
 
+const titled = (texts: readonly string[]) =>
+  texts.map((text) => [
+    text.length > 40 ? `a text of ${text.length} characters` : JSON.stringify(text),
+    text,
+  ]);
+
 describe('hostile texts', () => {
   let api: TestApi;
   let tokens: readonly string[];
@@ -93,7 +99,7 @@ describe('hostile texts', () => {
     return found;
   }
 
-  test.each(IN_URLS)('%j in any path or query parameter causes no server error', async (text) => {
+  test.each(titled(IN_URLS))('%s in any URL parameter causes no server error', async (_title, text) => {
     const found: string[] = [];
     for (const { method, path, operation } of operations) {
       for (const parameter of operation.parameters ?? []) {
@@ -170,7 +176,7 @@ describe('hostile texts', () => {
     },
   );
 
-  test.each(IN_BODIES)('%j in any body field causes no server error', async (text) => {
+  test.each(titled(IN_BODIES))('%s in any body field causes no server error', async (_title, text) => {
     const found: string[] = [];
     // Skip the freeze route, which would block all other operations.
     for (const { method, path, operation } of operations.filter((one) => one.path !== 'freeze')) {
