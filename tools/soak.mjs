@@ -23,6 +23,8 @@ const LONG_TESTS = [
   'test/e2e/package.spec.ts',
   'test/e2e/real-control-plane.spec.ts',
   'test/e2e/stays-patched.spec.ts',
+  'test/e2e/template-changes.spec.ts',
+  'test/contract/on-kubernetes.spec.ts',
   'test/browser/console.spec.ts',
   'test/contract/etcd-upkeep.spec.ts',
   'test/contract/component-flags.spec.ts',

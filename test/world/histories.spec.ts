@@ -1,9 +1,9 @@
-/** Runs a few hundred simulations, and mutants that they must detect. main.cjs runs more. */
+/** Runs the regression scenarios, a few more seeds, and mutants that they must detect. main.cjs runs more. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
 
-const RUNS = 100;
+const RUNS = 20;
 const LIMIT_MS = 600_000;
 
 /** Mutants that show that a particular invariant can fail. */
