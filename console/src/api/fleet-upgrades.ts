@@ -46,7 +46,9 @@ export const fleetUpgradeClustersQuery = (
 /** Previews the stages with a dry run. */
 export const upgradePreviewQuery = (request: FleetUpgradeRequest) =>
   queryOptions({
-    queryKey: [PLATFORM, 'ForeseenFleetUpgrade', request],
+    // Not under PLATFORM: starting the upgrade refetches those queries, and this one would then be refused.
+    queryKey: ['DryRun', 'FleetUpgrade', request],
+    gcTime: 0,
     queryFn: async ({ signal }) => {
       const preview = await unwrap(
         api.POST(UPGRADES, { params: { query: { dryRun: 'true' } }, body: request, signal }),

@@ -194,18 +194,24 @@ export function describePlatform(): void {
     await page.getByLabel('Talos').fill('1.13.9');
     await page.getByText('first 1 cluster: demo/older').waitFor();
     expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
-    // What stands there is of what was typed, and of nothing before.
-    await page.route('**/fleet/upgrades?dryRun=true', () => undefined);
+    // The old preview disappears even though the new one is never answered.
+    let previews = 0;
+    await page.route('**/fleet/upgrades?dryRun=true', (route) => {
+      previews += 1;
+      return route.request().postData()?.includes('globex') ? undefined : route.continue();
+    });
     await page.getByLabel('Limit to tenants').fill('globex');
     await page.getByText('first 1 cluster: demo/older').waitFor({ state: 'hidden' });
-    await page.unroute('**/fleet/upgrades?dryRun=true');
     await page.getByLabel('Limit to tenants').fill('');
     await page.getByText('first 1 cluster: demo/older').waitFor();
     await page.getByLabel('Reason').fill('a hole in the kernel');
+    const previewsBeforeStart = previews;
     await page.getByRole('button', { name: 'Start' }).click();
     await page.getByRole('heading', { name: 'Talos 1.13.9' }).waitFor();
     expect(await barriers(page)).toEqual([]);
     await page.getByText('1 of 1 cluster upgraded').waitFor(LONG);
+    // Another preview would be refused, because the upgrade is now in progress.
+    expect(previews).toBe(previewsBeforeStart);
     await page.getByText('Succeeded').waitFor();
   });
 
