@@ -46,6 +46,23 @@ export function auditPatch(policy: AuditPolicyName, url: string): WeightedPatch 
   return { name: NAME, weight: MANAGED_PATCH_WEIGHT, origin: 'managed', content };
 }
 
+/**
+ * Gives the API server the machine's root CAs, which TrustedRootsConfig extends. Go reads /etc/pki/tls/certs besides
+ * /etc/ssl/certs. The operator's patch may already mount the latter, and a pod with two mounts at one path is invalid.
+ */
+export const AUDIT_ROOTS_PATCH: WeightedPatch = {
+  name: 'managed-audit-roots',
+  weight: MANAGED_PATCH_WEIGHT,
+  origin: 'managed',
+  content: JSON.stringify({
+    cluster: {
+      apiServer: {
+        extraVolumes: [{ hostPath: '/etc/ssl/certs', mountPath: '/etc/pki/tls/certs', readonly: true }],
+      },
+    },
+  }),
+};
+
 export const withAuditToken = (patches: readonly WeightedPatch[], token: () => string): WeightedPatch[] =>
   patches.map((patch) =>
     patch.origin === 'managed' && patch.name === NAME

@@ -47,6 +47,23 @@ const patch = (name: string, content: string): WeightedPatch => ({
   content,
 });
 
+/**
+ * Both components start before KubePrism reaches a new API server, and would exit and back off when they cannot read
+ * `extension-apiserver-authentication`. Without it they only ignore front-proxy headers: client certificates and tokens
+ * still work, and every request for metrics is still authorized. Source: k8s.io/apiserver, DelegatingAuthenticationOptions.
+ */
+export const TOLERATE_LOOKUP_FAILURE: WeightedPatch = patch(
+  'managed-tolerate-lookup-failure',
+  `cluster:
+  controllerManager:
+    extraArgs:
+      authentication-tolerate-lookup-failure: "true"
+  scheduler:
+    extraArgs:
+      authentication-tolerate-lookup-failure: "true"
+`,
+);
+
 const KUBESPAN_DOCUMENT = `apiVersion: v1alpha1
 kind: KubeSpanConfig
 enabled: true

@@ -1,13 +1,14 @@
 /** The patches that the platform adds to a template's. Applying, validating and previewing all take them from here. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { EXAMPLE_URLS, type ClusterUrls } from '../cluster/cluster-urls';
-import { auditPatch } from '../kubernetes-audit/audit-patch';
+import { AUDIT_ROOTS_PATCH, auditPatch } from '../kubernetes-audit/audit-patch';
 import { usesKonnectivity } from '../konnectivity/konnectivity';
 import { KONNECTIVITY_PATCH } from '../konnectivity/server-patch';
 import { linkPatches } from '../link/join-configuration';
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { etcdQuotaOf } from '../tiers/size-tiers';
-import { managedPatches } from './managed-patches';
+import { hasConfigFix } from './config-revisions';
+import { managedPatches, TOLERATE_LOOKUP_FAILURE } from './managed-patches';
 
 export interface PlatformPatchesInput {
   readonly spec: ClusterSpec;
@@ -16,6 +17,8 @@ export interface PlatformPatchesInput {
   /** The Talos version at cluster creation, without `v`. */
   readonly contractVersion: string;
   readonly konnectivityDefault: boolean;
+  /** Absent for a cluster that has no config fixes. */
+  readonly configRevision?: number | undefined;
   /** Set for a machine that connects through the link. A template alone does not say which machines do. */
   readonly linkUrl?: string | undefined;
   /** Checked when the server starts, and not with templates, because an error could quote it to a tenant. */
@@ -40,9 +43,17 @@ export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
     ...(managed ? managedPatches({ role, contractVersion, etcdQuotaBytes }) : []),
     ...(isControlPlane && usesKonnectivity(input) ? [{ ...KONNECTIVITY_PATCH, visible: true as const }] : []),
     ...(isControlPlane && auditLog ? [{ ...auditPatch(auditLog, urls.audit), visible: true as const }] : []),
+    ...(isControlPlane ? controlPlaneFixes(input).map((fix) => ({ ...fix, visible: true as const })) : []),
     ...(linkUrl === undefined ? [] : linkPatches(linkUrl, role, spec.features.diskEncryption)),
   ].sort(inPatchOrder);
 }
+
+const controlPlaneFixes = ({ spec, managed, configRevision }: PlatformPatchesInput): WeightedPatch[] => [
+  ...(spec.features.auditLog && hasConfigFix('auditTrustsMachineRoots', configRevision)
+    ? [AUDIT_ROOTS_PATCH]
+    : []),
+  ...(managed && hasConfigFix('toleratesLookupFailure', configRevision) ? [TOLERATE_LOOKUP_FAILURE] : []),
+];
 
 /** Orders patches by weight, then by name. A tenant's patches keep their template order. */
 export const inPatchOrder = (a: WeightedPatch, b: WeightedPatch): number =>

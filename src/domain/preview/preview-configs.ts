@@ -11,6 +11,7 @@ import {
   type ConfigTarget,
 } from '../template/config-targets';
 import { ConfigDiffer } from './config-differ';
+import { NEWEST_CONFIG_REVISION, takesConfigFixes } from '../patch/config-revisions';
 import { platformPatches } from '../patch/platform-patches';
 import type { ConfigMap } from '../machine-config/config-document';
 
@@ -38,16 +39,20 @@ export interface ConfigChange {
   /** The Talos version at the cluster's creation, without `v`. */
   readonly contractVersion: string;
   readonly konnectivityDefault?: boolean | undefined;
+  /** The revision of the config fixes that the machines have. */
+  readonly configRevision?: number | undefined;
 }
 
+/** Talos restarts the API server when the scheduler's settings change, too. */
 const API_SERVER_SECTION =
-  /^(cluster\.apiServer$|Kube(APIServer|AdmissionControl|AuditPolicy|Authorizer|Authentication)Config)/;
+  /^(cluster\.(apiServer|scheduler)$|Kube(APIServer|Scheduler|AdmissionControl|AuditPolicy|Authorizer|Authentication)Config)/;
 
 export function previewConfigs({
   before,
   after,
   contractVersion,
   konnectivityDefault = false,
+  configRevision = NEWEST_CONFIG_REVISION,
 }: ConfigChange): ConfigGroup[] {
   if (!isKnownContract(contractVersion)) {
     return [];
@@ -55,6 +60,7 @@ export function previewConfigs({
   const olds = before === undefined ? [] : listConfigTargets(before, contractVersion);
   const news = listConfigTargets(after, contractVersion);
   const [oldOf, newOf] = [counterpartsIn(olds), counterpartsIn(news)];
+  const takesFixes = before === undefined || takesConfigFixes(before, after, konnectivityDefault);
   const configOf = ({ set: { role }, top }: ConfigTarget, spec: ClusterSpec): ConfigMap[] => {
     const patches = platformPatches({
       spec,
@@ -62,6 +68,7 @@ export function previewConfigs({
       managed: isManaged(spec),
       contractVersion,
       konnectivityDefault,
+      configRevision: takesFixes && spec === after ? NEWEST_CONFIG_REVISION : configRevision,
     });
     const documents = settled(
       withPatches(

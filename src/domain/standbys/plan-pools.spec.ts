@@ -1,4 +1,5 @@
 import { A_SPEC, later, T0 } from '../../../test/support/a-cluster';
+import { NEWEST_CONFIG_REVISION } from '../patch/config-revisions';
 import { MAX_AGE_MS, planPools, takeInventory, type PoolTarget, type ProviderLoad } from './plan-pools';
 import { BUILD_LIMIT_MS, type Standby } from './standby';
 
@@ -15,7 +16,7 @@ const pool = (count: number, more: Partial<PoolTarget> = {}): PoolTarget => ({
 const ready = (id: string, more: Partial<Standby> = {}): Standby => ({
   ...{ id, name: id, spec, endpointHost: `${id}.clusters.test`, ...flags, createdAt: T0 },
   ...{ state: 'Ready', conditions: [{ type: 'ConfigUpToDate', status: 'True' }], timeline: 'current' },
-  ...{ hasOpenOperation: false, isDeleting: false, isHeld: false },
+  ...{ hasOpenOperation: false, isDeleting: false, isHeld: false, configRevision: NEWEST_CONFIG_REVISION },
   ...more,
 });
 const BUILDING = { state: 'Provisioning', hasOpenOperation: true };
@@ -84,4 +85,10 @@ test('if a tenant finds the provider full, one standby at a time makes room', ()
 test('a standby whose claim may be lost is held and replaced, but never deleted', () => {
   const suspects = [ready('a', { timeline: 'earlier' }), ready('b', { timeline: null, isHeld: true })];
   expect(plan([pool(1)], suspects)).toEqual({ create: ['xs'], remove: [], hold: ['a'] });
+});
+
+test('a standby without the newest config fixes stays until its replacement is Ready', () => {
+  const old = ready('a', { configRevision: 0 });
+  expect(plan([pool(1)], [old])).toEqual({ ...NOTHING, create: ['xs'] });
+  expect(plan([pool(1)], [old, ready('b', { createdAt: later(1) })])).toEqual({ ...NOTHING, remove: ['a'] });
 });

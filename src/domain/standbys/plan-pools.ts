@@ -1,5 +1,6 @@
 /** Decides which standbys to create and delete. A standby is replaced and never repaired. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
+import { NEWEST_CONFIG_REVISION } from '../patch/config-revisions';
 import { canClaim } from './claim-blockers';
 import { phaseOf, type CreationSettings, type Standby, type StandbyPhase } from './standby';
 
@@ -39,7 +40,10 @@ export function takeInventory<Pool extends PoolTarget>(
       ? filled.filter(({ spec, problem }) => problem === null && canClaim(standby.spec, spec))
       : [];
     const pool = fitting.find(({ members, count }) => members.length < count) ?? fitting[0];
-    const isOld = now.getTime() - standby.createdAt.getTime() >= MAX_AGE_MS;
+    // A claim must restart nothing, so a standby gets new config fixes only by being replaced.
+    const isOld =
+      now.getTime() - standby.createdAt.getTime() >= MAX_AGE_MS ||
+      standby.configRevision < NEWEST_CONFIG_REVISION;
     (pool?.members ?? others).push({ ...standby, phase, isOld });
   }
   return { pools: filled, others };

@@ -23,6 +23,7 @@ export interface Standby extends Omit<CreationSettings, 'clusterDomain'> {
   readonly state: string;
   readonly conditions: readonly Pick<Condition, 'type' | 'status'>[];
   readonly createdAt: Date;
+  readonly configRevision: number;
   readonly hasOpenOperation: boolean;
   readonly isDeleting: boolean;
   /** It is on hold after a platform restore. */

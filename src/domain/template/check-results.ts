@@ -5,6 +5,7 @@ import { isKnownContract } from '../machine-config/talos-contract';
 import { admitDocuments } from '../machine-config/validate/admit-documents';
 import type { Finding } from '../machine-config/validate/config-rules';
 import { validateDocuments } from '../machine-config/validate/validate-machine-config';
+import { NEWEST_CONFIG_REVISION } from '../patch/config-revisions';
 import { platformPatches } from '../patch/platform-patches';
 import type { Violation } from '../shared/errors';
 import { inMib, MIB } from '../yaml/yaml-limits';
@@ -59,7 +60,14 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): ResultV
   const withPlatform = ({ set: { role }, top }: ConfigTarget, of: ClusterSpec): Layer =>
     withPatches(
       top,
-      platformPatches({ spec: of, role, managed: isManaged(of), contractVersion, konnectivityDefault }),
+      platformPatches({
+        spec: of,
+        role,
+        managed: isManaged(of),
+        contractVersion,
+        konnectivityDefault,
+        configRevision: NEWEST_CONFIG_REVISION,
+      }),
     );
   for (const target of targets.filter(isUsed)) {
     const whole = { ...target, top: withPlatform(target, spec) };

@@ -49,6 +49,8 @@ export interface ClusterRow extends ClusterOverview {
   /** The reconciler's records, by manifest name. One with a hash has been applied. */
   readonly manifests: Readonly<Record<string, { readonly hash?: string }>>;
   readonly konnectivityDefault: boolean;
+  readonly configRevision: number | null;
+  readonly goodConfigRevision: number | null;
   readonly embeddedDiscovery: boolean;
   readonly createdWithTalos: string;
   readonly unprotectedUpgrade: boolean;
@@ -116,6 +118,8 @@ export interface SpecWrite {
   /** Whether the cluster uses embedded discovery. Once enabled, it stays enabled. */
   readonly embeddedDiscovery?: boolean;
   readonly deletionProtection?: boolean;
+  /** The revision of the config fixes. If absent, a cluster keeps its own, and a new one has none. */
+  readonly configRevision?: number;
 }
 
 export type NewCluster = SpecWrite & {
@@ -210,6 +214,8 @@ export abstract class ClusterRepository {
   abstract setMaintenance(tx: TenantTx, id: string, record: MaintenanceRecord): Promise<void>;
   /** Lets the pending upgrades and config changes run to their end, whatever the maintenance window. */
   abstract requestChanges(tx: TenantTx, id: string): Promise<void>;
+  /** Whether the workers of an older release still reconcile the clusters, as during a rolling upgrade. */
+  abstract hasOlderWorkers(tx: TenantTx): Promise<boolean>;
   /** Lets a halted upgrade continue, by clearing its earlier failures and any abort. */
   abstract retryUpgrade(tx: TenantTx, clusterId: string, at: Date): Promise<void>;
   /** The names of the cluster's machine sets that currently have machines. */

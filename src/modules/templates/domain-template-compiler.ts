@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { sortKeys } from '../../domain/shared/sort-keys';
 import { offerSizes } from '../../domain/template/read-managed';
@@ -17,8 +18,8 @@ import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import {
   TemplateCompiler,
   type CompiledTemplate,
+  type ReviewedCluster,
   type SpecChangeRequest,
-  type StoredCluster,
   type TemplateReview,
   type TemplateSource,
   type TemplateVerdict,
@@ -124,7 +125,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
   async review(
     tenantId: string,
     { source, spec }: CompiledTemplate,
-    row: StoredCluster | undefined,
+    row: ReviewedCluster | undefined,
     withDiffs: boolean,
   ): Promise<TemplateReview> {
     const { catalogue } = await this.rules.contextForSpec(tenantId, spec);
@@ -133,6 +134,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
       createdWithTalos: row.createdWithTalos,
       konnectivityDefault: row.konnectivityDefault,
       bootstrappedAt: row.bootstrappedAt,
+      configRevision: runningRevision(row),
     };
     return this.runner.run(tenantId, 'review', { source, spec, catalogue, stored, withDiffs });
   }
@@ -143,6 +145,10 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     return provider === undefined || (await this.providers.aliases()).includes(named) ? named : provider;
   }
 }
+
+/** After a failed config rollout the machines still have their earlier fixes, and the next change brings the new ones. */
+const runningRevision = ({ conditions, configRevision, goodConfigRevision }: ReviewedCluster): number =>
+  (conditions.some(({ reason }) => CONFIG_HALTS.includes(reason)) ? goodConfigRevision : configRevision) ?? 0;
 
 const invalid = (violations: readonly Violation[]): DomainError =>
   new DomainError('invalid', 'TEMPLATE_INVALID', 'the template was refused; nothing was changed', {

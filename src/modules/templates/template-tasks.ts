@@ -47,6 +47,7 @@ async function review({ source, spec, catalogue, stored, withDiffs }: ReviewInpu
     spec: before,
     createdWithTalos: contractVersion = spec.talosVersion,
     konnectivityDefault,
+    configRevision,
     bootstrappedAt = null,
   } = stored ?? {};
   // Parse the template again only if an error needs a line number.
@@ -73,7 +74,9 @@ async function review({ source, spec, catalogue, stored, withDiffs }: ReviewInpu
     configs: withInvisible(placed(configs.violations), parsed?.warnings ?? []),
     warnings: placed([...kernelArgs.warnings, ...configs.warnings]),
     groups:
-      withDiffs === true ? previewConfigs({ before, after: spec, contractVersion, konnectivityDefault }) : [],
+      withDiffs === true
+        ? previewConfigs({ before, after: spec, contractVersion, konnectivityDefault, configRevision })
+        : [],
     objects: withDiffs === true ? manifestConsequences(before?.manifests ?? [], spec.manifests) : [],
   };
 }

@@ -49,6 +49,8 @@ export interface ClusterRow {
   /** The cluster's control-plane kubelets do not register as Nodes. */
   readonly hiddenNodes: boolean;
   readonly konnectivityDefault: boolean;
+  /** The revision of its config fixes; absent if it has none. */
+  readonly configRevision?: number | undefined;
   readonly embeddedDiscovery: boolean;
   /** The Talos version that the cluster was created with, without the `v` prefix. */
   readonly createdWithTalos: string;
@@ -99,6 +101,8 @@ export interface ClusterRow {
   readonly nodeCleanup?: NodeCleanup | undefined;
   /** The tenant's patches before their last change, kept for rollbacks. */
   readonly goodPatches?: readonly PatchRow[];
+  /** The revision of the config fixes that went with `goodPatches`. */
+  readonly goodConfigRevision?: number;
   /** The machine sets that reverted to their last good patches, by set ID. `hash` identifies the patches that failed. */
   readonly revertedSets?: Readonly<Record<string, ConfigRejection>>;
   readonly manifests: Readonly<Record<string, ManifestRecord>>;

@@ -19,8 +19,9 @@ const ALLOWED: Readonly<Record<StaticPod, readonly string[]>> = {
     ...['node-cidr-mask-size', 'node-cidr-mask-size-ipv4', 'node-cidr-mask-size-ipv6'],
     ...['horizontal-pod-autoscaler-sync-period', 'horizontal-pod-autoscaler-downscale-stabilization'],
     ...['horizontal-pod-autoscaler-tolerance', 'horizontal-pod-autoscaler-cpu-initialization-period'],
+    'authentication-tolerate-lookup-failure',
   ],
-  'kube-scheduler': ['feature-gates'],
+  'kube-scheduler': ['feature-gates', 'authentication-tolerate-lookup-failure'],
 };
 
 const SECTIONS = {

@@ -8,6 +8,7 @@ import {
   type PlatformUpgrade,
 } from '../../../src/domain/maintenance/maintenance-record';
 import type { RequestedRepair } from '../../../src/domain/machine/repair';
+import { NEWEST_CONFIG_REVISION } from '../../../src/domain/patch/config-revisions';
 import { PrismaClusterRepository } from '../../../src/infrastructure/prisma/clusters/prisma-cluster.repository';
 import { PrismaOperationRepository } from '../../../src/infrastructure/prisma/events/prisma-operation.repository';
 import { PrismaOutbox } from '../../../src/infrastructure/prisma/events/prisma-outbox';
@@ -55,6 +56,7 @@ export class Orders {
         endpointHost: `${name}.${tenant.name}.test`,
         hiddenNodes: false,
         konnectivityDefault: false,
+        configRevision: NEWEST_CONFIG_REVISION,
       });
       await this.operations.start(tx, cluster, 'create', 'tenant');
       return cluster.id;

@@ -25,6 +25,7 @@ import { cutPage, type Page, type PageRequest } from '../../../platform/http/pag
 import { newClusterDefaults } from '../../../domain/machine-config/render/new-cluster-defaults';
 import { newId } from '../../../platform/ids';
 import { clientOf } from '../prisma-tenant-unit-of-work';
+import { OLDER_SESSIONS, OLDER_WORKERS } from '../reconcile/worker-standby';
 import { keepGoodPatches, writeMachineSets, writeTenantPatches } from '../templates/write-cluster-parts';
 import { findOverview, listOverviews } from './read-cluster-overviews';
 
@@ -89,6 +90,8 @@ export class PrismaClusterRepository extends ClusterRepository {
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       ...(write.deletionProtection && { deletionProtection: true }),
       createdWithTalos: spec.talosVersion,
+      configRevision: write.configRevision ?? null,
+      goodConfigRevision: write.configRevision ?? null,
       endpointHost,
       gatewayPortOnDemand: true,
       ...(restore && { restore: { ...restore, formerNodes: [...restore.formerNodes] } }),
@@ -116,6 +119,7 @@ export class PrismaClusterRepository extends ClusterRepository {
       templateText: write.templateText,
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       ...(write.deletionProtection !== undefined && { deletionProtection: write.deletionProtection }),
+      ...(write.configRevision !== undefined && { configRevision: write.configRevision }),
       unprotectedUpgrade: write.unprotectedUpgrade,
       upgradeHold: stored(write.upgradeHold),
       ...(write.maintenance && { maintenance: json(write.maintenance) }),
@@ -237,6 +241,10 @@ export class PrismaClusterRepository extends ClusterRepository {
 
   async requestChanges(tx: TenantTx, id: string): Promise<void> {
     await clientOf(tx).cluster.updateMany({ where: { id }, data: { requestedChanges: { increment: 1 } } });
+  }
+
+  async hasOlderWorkers(tx: TenantTx): Promise<boolean> {
+    return (await clientOf(tx).$queryRawUnsafe<unknown[]>(OLDER_WORKERS, OLDER_SESSIONS)).length > 0;
   }
 
   rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {

@@ -141,6 +141,8 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     managed: r.managed,
     hiddenNodes: r.hiddenNodes,
     konnectivityDefault: r.konnectivityDefault,
+    ...given('configRevision', r.configRevision),
+    ...given('goodConfigRevision', r.goodConfigRevision),
     embeddedDiscovery: r.embeddedDiscovery,
     healthChecks: (r.healthChecks ?? undefined) as HealthCheckRound | undefined,
     nodeCleanup: (r.nodeCleanup ?? undefined) as ClusterRow['nodeCleanup'],

@@ -12,11 +12,11 @@ import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics'
  * after the worker dies or hangs. A release that changes machine configs or rollout state takes a new name, and adds
  * the last one to the list of older names.
  */
-export const WORKER_SESSION = 'quorate-leader-3';
-const OLDER_SESSIONS = ['quorate-leader', 'quorate-leader-2'];
+export const WORKER_SESSION = 'quorate-leader-4';
+export const OLDER_SESSIONS = ['quorate-leader', 'quorate-leader-2', 'quorate-leader-3'];
 
-const OLDER_WORKERS = `
-  SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY($1)`;
+export const OLDER_WORKERS = `
+  SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY($1)`;
 export const hasOlderWorkers = async (session: Client | Pool): Promise<boolean> =>
   (await session.query(OLDER_WORKERS, [OLDER_SESSIONS])).rowCount !== 0;
 

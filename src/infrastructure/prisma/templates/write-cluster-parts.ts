@@ -64,10 +64,11 @@ export async function writeTenantPatches(
 /** Saves a cluster's current patches for rollbacks before a template change, if every machine has applied them. */
 export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
   const client = clientOf(tx);
-  const { generation, observedGeneration, conditions } = await client.cluster.findUniqueOrThrow({
-    where: { id },
-    select: { generation: true, observedGeneration: true, conditions: true },
-  });
+  const { generation, observedGeneration, conditions, configRevision } =
+    await client.cluster.findUniqueOrThrow({
+      where: { id },
+      select: { generation: true, observedGeneration: true, conditions: true, configRevision: true },
+    });
   const isApplied = (conditions as unknown as readonly Condition[]).some(
     (c) =>
       c.type === 'ConfigUpToDate' && (c.status === 'True' || ['Locked', 'OutsideWindow'].includes(c.reason)),
@@ -79,7 +80,7 @@ export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
     });
     await client.cluster.update({
       where: { id },
-      data: { goodPatches: json(patches) },
+      data: { goodPatches: json(patches), goodConfigRevision: configRevision },
       select: { id: true },
     });
   }

@@ -4,6 +4,7 @@ import { protectionAfterSync } from '../../../domain/cluster/deletion-protection
 import { listMachineSets } from '../../../domain/cluster/list-machine-sets';
 import { listTenantPatches } from '../../../domain/cluster/list-tenant-patches';
 import { changesMachines, recordChange } from '../../../domain/maintenance/maintenance-record';
+import { NEWEST_CONFIG_REVISION, takesConfigFixes } from '../../../domain/patch/config-revisions';
 import { Config } from '../../../platform/config/config';
 import type { BackupRow } from '../../backups/backup.repository';
 import type { OperationKind, OperationRow } from '../../operations/operation.repository';
@@ -87,17 +88,20 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
         await this.clusters.requestChanges(tx, existing.id);
       }
     }
+    const fixes = await this.configFixes(tx, plan);
     const cluster =
       existing === undefined
         ? ((await this.standbys.claim(tx, write)) ??
           (await this.clusters.create(tx, {
             ...write,
+            ...fixes,
             endpointHost: newEndpointHost(this.config.values.CLUSTER_DOMAIN),
             ...(await this.defaults.read(isManaged(spec))),
             ...(plan.source && { restore: beginFrom(plan.source, invocation) }),
           })))
         : await this.clusters.update(tx, existing.id, {
             ...write,
+            ...fixes,
             unprotectedUpgrade: isUnprotected(plan, existing, terms),
             maintenance: recordChange(
               existing.maintenance,
@@ -123,6 +127,20 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       },
     });
     return operation;
+  }
+
+  /** An older worker would ignore the fixes, and its successor would then restart the API servers to apply them. */
+  private async configFixes(
+    tx: TenantTx,
+    { existing, spec }: SyncPlan,
+  ): Promise<{ configRevision?: number }> {
+    const isDue =
+      existing === undefined ||
+      ((existing.configRevision ?? 0) < NEWEST_CONFIG_REVISION &&
+        takesConfigFixes(existing.spec, spec, existing.konnectivityDefault));
+    return isDue && !(await this.clusters.hasOlderWorkers(tx))
+      ? { configRevision: NEWEST_CONFIG_REVISION }
+      : {};
   }
 }
 

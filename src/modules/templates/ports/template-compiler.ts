@@ -2,6 +2,7 @@ import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { VersionSpan } from '../../../domain/kubernetes/components';
 import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
 import type { VersionPair } from '../../../domain/version/version-verdict';
+import type { Condition } from '../../../domain/shared/condition';
 import type { Violation } from '../../../domain/shared/errors';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
@@ -51,6 +52,14 @@ export interface StoredCluster {
   readonly createdWithTalos: string;
   readonly konnectivityDefault: boolean;
   readonly bootstrappedAt: Date | null;
+  /** The revision of the config fixes that its machines have. */
+  readonly configRevision?: number;
+}
+
+export interface ReviewedCluster extends Omit<StoredCluster, 'configRevision'> {
+  readonly configRevision: number | null;
+  readonly goodConfigRevision: number | null;
+  readonly conditions: readonly Condition[];
 }
 
 export interface VersionedCluster {
@@ -105,7 +114,7 @@ export abstract class TemplateCompiler {
   abstract review(
     tenantId: string,
     compiled: CompiledTemplate,
-    stored: StoredCluster | undefined,
+    stored: ReviewedCluster | undefined,
     withDiffs: boolean,
   ): Promise<TemplateReview>;
 }

@@ -3,7 +3,7 @@
  * - A changed hash sends a config to every machine as soon as the release starts. Add a field to the input only where
  *   it has a value: absent fields are not hashed.
  * - Changed config text reaches a machine with its cluster's next change, unannounced and possibly with a reboot. Make
- *   it depend on `contractVersion`, so that only new clusters get it.
+ *   it a fix in `config-revisions.ts`, or let it depend on `contractVersion` if only new clusters may get it.
  * Describe any deliberate change, and its effect on running machines, in CHANGELOG.md.
  */
 import { createTwoFilesPatch } from 'diff';
@@ -103,6 +103,21 @@ test.each<[Role, boolean, string]>([
   );
   expect(inputHash(input)).toBe(hash);
 });
+
+const WITH_FEATURES = {
+  ...{ id: 'orders-id', hiddenNodes: true, konnectivityDefault: true },
+  spec: { ...A_SPEC, features: { ...A_SPEC.features, auditLog: 'metadata', workloadIdentity: true } },
+} as Partial<ClusterRow>;
+
+test.each<[Role, number | undefined, string]>([
+  ['control-plane', undefined, '7880b8e24ac1b39d79cc06bab87eeeba27e066ba26ec436f3441b2ecdf6dcc50'],
+  ['worker', undefined, '6c7d162a5fa910a406f0ab469d197c169b2cab90932e72a6fa1e50e43eb74467'],
+])(
+  'a %s with an audit log and the config revision %s keeps its config hash',
+  (role, configRevision, hash) => {
+    expect(inputHash(inputOf(role, '1.13.9', { ...WITH_FEATURES, configRevision }))).toBe(hash);
+  },
+);
 
 test('field order and patch names do not change the config hash', () => {
   const input = inputOf('worker', '1.13.9');

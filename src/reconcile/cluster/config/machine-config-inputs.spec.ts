@@ -1,7 +1,10 @@
 import { A_SPEC } from '../../../../test/support/a-cluster';
+import { fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
+import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
+import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
 import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
 import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
-import { machineConfigInput } from './machine-config-inputs';
+import { goodInput, machineConfigInput } from './machine-config-inputs';
 
 const set = { id: 'cps', name: 'control-planes', role: 'control-plane' } as ClusterRows['sets'][number];
 const machine = { id: 'a', setId: 'cps', hostname: 'a', history: {} } as MachineRow;
@@ -80,3 +83,39 @@ it.each([
     expect(machineConfigInput(rows, { ...set, role }, row, settings).kubePrismEndpoint).toBe(url);
   },
 );
+
+describe('config fixes', () => {
+  const spec = { ...A_SPEC, features: { ...A_SPEC.features, auditLog: 'metadata' } };
+  const rowsWith = (more: Partial<ClusterRow>): ClusterRows => {
+    const cluster = {
+      id: 'id',
+      name: 'demo',
+      spec,
+      managed: true,
+      createdWithTalos: '1.13.9',
+      schematics: {},
+    };
+    return {
+      machines: [],
+      cluster: { ...cluster, ...more },
+      sets: [set],
+      patches: [],
+    } as unknown as ClusterRows;
+  };
+
+  it("at revision 1, the API server mounts the machine's roots and its clients tolerate a failed lookup", () => {
+    const input = machineConfigInput(rowsWith({ configRevision: 1 }), set, machine, settings);
+    const text = renderMachineConfig({ ...input, secrets: fixtureSecrets });
+    const extraArgs = { 'bind-address': '0.0.0.0', 'authentication-tolerate-lookup-failure': 'true' };
+    expect(parseConfigDocuments(text)[0]?.['cluster']).toMatchObject({
+      apiServer: { extraVolumes: [{ hostPath: '/var/lib/quorate-audit' }, { hostPath: '/etc/ssl/certs' }] },
+      controllerManager: { extraArgs },
+      scheduler: { extraArgs },
+    });
+  });
+
+  it('the last good config of a cluster that has just taken the fixes is the one without them', () => {
+    const good = goodInput(rowsWith({ configRevision: 1 }), set, machine, settings);
+    expect(good).toEqual(machineConfigInput(rowsWith({}), set, machine, settings));
+  });
+});

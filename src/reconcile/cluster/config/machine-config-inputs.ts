@@ -84,13 +84,16 @@ export function machineConfigInput(
   return usesTemplate ? input : goodInput(rows, set, machine, settings);
 }
 
-/** Collects a machine's config inputs with the last good patches instead of the template's. */
+/** Collects a machine's config inputs with the last good patches and config fixes instead of the template's. */
 export const goodInput = (
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
   settings: ConfigSettings,
-): SecretlessInput => inputFrom({ ...rows, patches: goodPatchesOf(rows) }, set, machine, settings);
+): SecretlessInput => {
+  const cluster = { ...rows.cluster, configRevision: rows.cluster.goodConfigRevision };
+  return inputFrom({ ...rows, cluster, patches: goodPatchesOf(rows) }, set, machine, settings);
+};
 
 function inputFrom(
   rows: ClusterRows,
