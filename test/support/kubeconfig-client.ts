@@ -9,6 +9,15 @@ interface Kubeconfig {
   readonly users: readonly { user: { 'client-certificate-data': string; 'client-key-data': string } }[];
 }
 
+/** An API server that is starting, stopping or overloaded answers in plain text. */
+function parseBody(text: string): unknown {
+  try {
+    return text === '' ? {} : JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
 export class KubeconfigClient {
   readonly agent: Agent;
   private readonly server: string;
@@ -44,7 +53,7 @@ export class KubeconfigClient {
           response.on('error', () => answer(undefined));
           response.on('end', () => {
             const received = Buffer.concat(parts).toString();
-            answer({ status: response.statusCode ?? 0, body: received === '' ? {} : JSON.parse(received) });
+            answer({ status: response.statusCode ?? 0, body: parseBody(received) });
           });
         },
       );

@@ -24,15 +24,19 @@ export async function listNodes(cluster: TestCluster): Promise<readonly Kubernet
   return ((await cluster.kubernetes('GET', '/api/v1/nodes')).body as { items: KubernetesNode[] }).items;
 }
 
-/** Expects a Node for each of the tenant's machines, and none for a managed control plane. */
+/** Each of the tenant's machines has a Node, and a managed control plane has none. */
+export function forEachNode<T>({ options, desired }: TestCluster, value: T): T[] {
+  const own = tenantAddresses({ ...options, workers: desired.workers });
+  return Array.from({ length: own.length + desired.poolSize }, () => value);
+}
+
 export function waitUntilReady(cluster: TestCluster): Promise<void> {
-  const expected = tenantAddresses({ ...cluster.options, workers: cluster.desired.workers });
   return cluster.eventually('the cluster and all Nodes to be Ready', async () => {
     assert.equal((await cluster.get<Cluster>(`/clusters/${CLUSTER}`)).state, 'Ready');
     const nodes = await listNodes(cluster);
     assert.deepEqual(
       nodes.map(({ status }) => status.conditions.find(({ type }) => type === 'Ready')?.status),
-      expected.map(() => 'True'),
+      forEachNode(cluster, 'True'),
     );
   });
 }

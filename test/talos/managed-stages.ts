@@ -1,7 +1,7 @@
 /** The stages that only `--managed` runs. */
 import assert from 'node:assert/strict';
 import type { Cluster, ClusterCheck, ClusterMachine } from '../../src/cli/api/api-types';
-import { assertSecret, assertSucceeded, listNodes, waitUntilReady } from './assertions';
+import { assertSecret, assertSucceeded, forEachNode, listNodes, waitUntilReady } from './assertions';
 import { CLUSTER } from './template';
 import type { TestCluster } from './test-cluster';
 
@@ -13,7 +13,7 @@ export async function addWorkers(cluster: TestCluster): Promise<void> {
 }
 
 export async function checkCluster(cluster: TestCluster): Promise<void> {
-  const { stageMinutes, workers } = cluster.options;
+  const { stageMinutes } = cluster.options;
   const timeout = `${Math.min(stageMinutes, MAX_CHECK_MINUTES)}m`;
   const output = await cluster.cli('cluster', 'check', CLUSTER, '--timeout', timeout, '-o', 'json');
   const { checks } = JSON.parse(output) as ClusterCheck;
@@ -21,20 +21,20 @@ export async function checkCluster(cluster: TestCluster): Promise<void> {
   assert.deepEqual(Object.fromEntries(checks.map(({ name, status }) => [name, status])), {
     dns: 'passed',
     'kubernetes-service': 'passed',
-    'worker-traffic': workers.length > 1 ? 'passed' : 'skipped',
+    'worker-traffic': (await listNodes(cluster)).length > 1 ? 'passed' : 'skipped',
     logs: 'passed',
     exec: 'passed',
   });
 }
 
 export async function upgradeKubernetes(cluster: TestCluster): Promise<void> {
-  const { upgradeKubernetes: version, workers } = cluster.options;
+  const { upgradeKubernetes: version } = cluster.options;
   assertSucceeded(await cluster.sync({ kubernetesVersion: version }));
   const { gitVersion } = (await cluster.kubernetes('GET', '/version')).body as { gitVersion: string };
   assert.equal(releaseOf(gitVersion), version, `The API server runs ${gitVersion}.`);
   assert.deepEqual(
     (await listNodes(cluster)).map(({ status }) => releaseOf(status.nodeInfo.kubeletVersion)),
-    workers.map(() => version),
+    forEachNode(cluster, version),
   );
   await waitForWorkloadNetwork(cluster);
   await assertSecret(cluster, 'after-create');
@@ -59,7 +59,7 @@ export async function upgradeTalos(cluster: TestCluster): Promise<void> {
   await assertSecret(cluster, 'after-create');
 }
 
-async function waitForWorkloadNetwork(cluster: TestCluster): Promise<void> {
+export async function waitForWorkloadNetwork(cluster: TestCluster): Promise<void> {
   await waitUntilReady(cluster);
   await cluster.eventually('WorkloadNetworkReady', async () => {
     const { conditions } = await cluster.get<Cluster>(`/clusters/${CLUSTER}`);

@@ -1,10 +1,27 @@
 /** Runs stages in order and prints one result line for each. */
 export interface Stage {
   readonly name: string;
-  readonly run: () => Promise<void>;
+  /** It may return figures for its result line. */
+  readonly run: () => Promise<void> | Promise<string | undefined>;
   /** For cleanup. Other stages are skipped after a failure. */
   readonly runsAfterFailure?: () => boolean;
 }
+
+/** One way to run the suite: with machines given by address, or from a provider agent. */
+export interface Mode extends Pick<Reporter, 'diagnose'> {
+  readonly stages: readonly Stage[];
+  /** The lines that end the report. */
+  readonly summarize?: () => readonly string[];
+  /** Stops the provider agents. */
+  readonly stop: () => Promise<void>;
+}
+
+/** A stage that completed its work but missed a limit. It fails the run, and the later stages still run. */
+export class MissedTarget extends Error {
+  override readonly name = 'MissedTarget';
+}
+
+type Result = 'passed' | 'missed' | 'failed';
 
 export interface Reporter {
   readonly print: (line: string) => void;
@@ -17,35 +34,40 @@ export interface Reporter {
 /** @returns whether every stage passed at its first attempt. */
 export async function runStages(stages: readonly Stage[], reporter: Reporter): Promise<boolean> {
   let [passed, failed, retries] = [0, 0, 0];
+  let isBroken = false;
   for (const stage of stages) {
-    if (failed > 0 && stage.runsAfterFailure?.() !== true) {
+    if (isBroken && stage.runsAfterFailure?.() !== true) {
       reporter.print(`SKIP ${stage.name}`);
       continue;
     }
-    let hasPassed = await attempt(stage, reporter);
-    while (!hasPassed && (await reporter.shouldRetry?.()) === true) {
+    let result = await attempt(stage, reporter);
+    while (result === 'failed' && (await reporter.shouldRetry?.()) === true) {
       retries += 1;
-      hasPassed = await attempt(stage, reporter);
+      result = await attempt(stage, reporter);
     }
-    passed += Number(hasPassed);
-    failed += Number(!hasPassed);
+    passed += Number(result === 'passed');
+    failed += Number(result !== 'passed');
+    isBroken ||= result === 'failed';
   }
   const summary = `${passed} passed, ${failed} failed, ${stages.length - passed - failed} skipped`;
   reporter.print(retries > 0 ? `${summary}; retries: ${retries}` : summary);
   return failed + retries === 0;
 }
 
-async function attempt({ name, run }: Stage, { print, diagnose }: Reporter): Promise<boolean> {
+async function attempt({ name, run }: Stage, { print, diagnose }: Reporter): Promise<Result> {
   const start = Date.now();
   const label = (): string => `${name} (${Math.round((Date.now() - start) / 1000)} s)`;
   try {
-    await run();
-    print(`PASS ${label()}`);
-    return true;
+    const figures = await run();
+    print(figures ? `PASS ${label()}: ${figures}` : `PASS ${label()}`);
+    return 'passed';
   } catch (error) {
     print(`FAIL ${label()}: ${describeError(error)}`);
+    if (error instanceof MissedTarget) {
+      return 'missed';
+    }
     print(await diagnose().catch(describeError));
-    return false;
+    return 'failed';
   }
 }
 

@@ -2,12 +2,12 @@
 import { createInterface } from 'node:readline';
 import { CommanderError } from 'commander';
 import { Installation } from '../e2e/support/installation';
+import { agentMode, agentModeSettings } from './agent-mode/agent-mode';
 import { startAgents } from './agents';
 import { identifyMachine, localAddressFor, type TalosMachine } from './machines';
 import { parseOptions, tenantAddresses, type SuiteOptions } from './options';
-import { describeError, runStages } from './run-stages';
+import { describeError, runStages, type Mode } from './run-stages';
 import { stagesFor } from './stages';
-import { CLUSTER } from './template';
 import { TestCluster } from './test-cluster';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -31,24 +31,30 @@ export async function main(args: readonly string[]): Promise<number> {
 }
 
 async function runSuite(options: SuiteOptions, machines: readonly TalosMachine[]): Promise<boolean> {
-  const env = {
+  const host = options.host ?? (await localAddressFor(options.controlPlanes[0] ?? ''));
+  const envAt = (port: number): Record<string, string> => ({
     AGENT_PROVIDER: 'external',
-    LISTEN_HOST: options.host ?? (await localAddressFor(options.controlPlanes[0] ?? '')),
+    LISTEN_HOST: host,
     TENANT_MACHINE_NETWORKS: tenantAddresses(options)
       .map((address) => `${address}/32`)
       .join(','),
     ...(options.managed && managedSettings(options)),
-  };
+    ...(options.agent && agentModeSettings(host, port)),
+  });
   print(
-    `Starting Quorate on ${env.LISTEN_HOST} for Talos ${options.talosVersion} and Kubernetes ${options.kubernetesVersion}`,
+    `Starting Quorate on ${host} for Talos ${options.talosVersion} and Kubernetes ${options.kubernetesVersion}`,
   );
-  const installation = await Installation.start(env);
+  const installation = await Installation.start(envAt);
   print(`Data and logs: ${installation.dir}`);
+  const mode = options.agent
+    ? agentMode(installation, options, options.agent)
+    : addressMode(installation, machines, options);
   // The directory holds the only credentials for machines that were not reset.
   const stopAndKeep = async (): Promise<void> => {
+    await mode.stop();
     await installation.stop();
     const settings = Object.entries({
-      ...env,
+      ...envAt(installation.port),
       QUORATE_DATA_DIR: installation.dir,
       QUORATE_PORT: installation.port,
     });
@@ -64,20 +70,32 @@ async function runSuite(options: SuiteOptions, machines: readonly TalosMachine[]
   }
   let passed = false;
   try {
-    const agents = startAgents(installation, machines, options);
-    const cluster = new TestCluster(installation, machines, options);
-    const diagnose = async (): Promise<string> =>
-      cluster.created ? cluster.cli('cluster', 'explain', CLUSTER) : 'The machines were not changed.';
-    passed = await runStages(stagesFor(cluster), {
+    passed = await runStages(mode.stages, {
       print,
-      diagnose,
+      diagnose: mode.diagnose,
       ...(options.pause && { shouldRetry: askToRetry }),
     });
-    await Promise.all(agents.map((agent) => agent.stop()));
+    mode.summarize?.().forEach(print);
     return passed;
   } finally {
-    await (passed ? installation.remove() : stopAndKeep());
+    await (passed ? mode.stop().then(() => installation.remove()) : stopAndKeep());
   }
+}
+
+function addressMode(
+  installation: Installation,
+  machines: readonly TalosMachine[],
+  options: SuiteOptions,
+): Mode {
+  const agents = startAgents(installation, machines, options);
+  const cluster = new TestCluster(installation, machines, options);
+  return {
+    stages: stagesFor(cluster),
+    diagnose: () => cluster.explain(),
+    stop: async () => {
+      await Promise.all(agents.map((agent) => agent.stop()));
+    },
+  };
 }
 
 function managedSettings({ patchFiles: [patchFile] }: SuiteOptions): Record<string, string> {

@@ -13,11 +13,11 @@ import type { TestCluster } from './test-cluster';
 const OPTIONAL_API = 'autoscaling/v1';
 
 export function stagesFor(cluster: TestCluster): Stage[] {
-  const stage = (name: string, run: (cluster: TestCluster) => Promise<void>): Stage => ({
+  const stage = (name: string, run: (cluster: TestCluster) => Promise<unknown>): Stage => ({
     name,
-    run: () => {
+    run: async () => {
       cluster.startStage();
-      return run(cluster);
+      await run(cluster);
     },
   });
   return [
@@ -52,7 +52,7 @@ async function create(cluster: TestCluster): Promise<void> {
   await writeSecret(cluster, 'after-create');
 }
 
-async function badConfig(cluster: TestCluster): Promise<void> {
+export async function badConfig(cluster: TestCluster): Promise<void> {
   const { state, error } = await cluster.sync({ apiServerArgs: { 'feature-gates': 'NoSuchGate=true' } });
   assert.equal(state, 'Failed', `The sync of an unknown feature gate ended as ${state}.`);
   assert.match(error?.message ?? '', /NoSuchGate/);
@@ -69,29 +69,44 @@ async function recovery(cluster: TestCluster): Promise<void> {
   await waitUntilReady(cluster);
 }
 
-async function backup(cluster: TestCluster): Promise<void> {
+export async function backup(cluster: TestCluster): Promise<void> {
   await writeSecret(cluster, 'before-backup');
-  const requestedAt = Date.now();
-  await cluster.cli('backup', 'create', CLUSTER, '--wait', '--timeout', `${cluster.options.stageMinutes}m`);
-  const { takenAt, verifiedAt, broken } = await newestBackup(cluster);
-  assert.ok(Date.parse(takenAt) >= requestedAt, 'No new backup is listed.');
-  assert.ok(verifiedAt !== null && broken === null, `The backup is not verified. ${broken ?? ''}`);
+  await takeBackup(cluster);
 }
 
-async function restore(cluster: TestCluster): Promise<void> {
-  const { id } = await newestBackup(cluster);
+export async function takeBackup(cluster: TestCluster): Promise<Backup> {
+  const requestedAt = Date.now();
+  await cluster.cli('backup', 'create', CLUSTER, '--wait', '--timeout', `${cluster.options.stageMinutes}m`);
+  const newest = await newestBackup(cluster);
+  const { takenAt, verifiedAt, broken } = newest;
+  assert.ok(Date.parse(takenAt) >= requestedAt, 'No new backup is listed.');
+  assert.ok(verifiedAt !== null && broken === null, `The backup is not verified. ${broken ?? ''}`);
+  return newest;
+}
+
+/** Restores the newest backup, and returns it. */
+export async function restore(cluster: TestCluster): Promise<Backup> {
+  const restored = await newestBackup(cluster);
   await writeSecret(cluster, 'after-backup');
-  assertSucceeded(await cluster.operate('backup', 'restore', CLUSTER, id, '--reason', 'test', '--yes'));
+  assertSucceeded(
+    await cluster.operate('backup', 'restore', CLUSTER, restored.id, '--reason', 'test', '--yes'),
+  );
   await assertSecret(cluster, 'before-backup');
   const { status } = await cluster.kubernetes('GET', `${SECRETS}/after-backup`);
   assert.equal(status, 404, 'A Secret written after the backup survived the restore.');
   await waitUntilReady(cluster);
   await writeSecret(cluster, 'after-restore');
+  return restored;
+}
+
+export async function deleteCluster(cluster: TestCluster): Promise<void> {
+  assertSucceeded(await cluster.operate('cluster', 'delete', CLUSTER, '--yes'));
+  assert.deepEqual((await cluster.get<{ items: Cluster[] }>('/clusters')).items, []);
+  cluster.created = false;
 }
 
 async function remove(cluster: TestCluster): Promise<void> {
-  assertSucceeded(await cluster.operate('cluster', 'delete', CLUSTER, '--yes'));
-  assert.deepEqual((await cluster.get<{ items: Cluster[] }>('/clusters')).items, []);
+  await deleteCluster(cluster);
   for (const { address } of cluster.machines) {
     await cluster.eventually(`${address} to return to maintenance mode`, () => identifyMachine(address));
   }

@@ -4,6 +4,10 @@ import type { TalosMachine } from './machines';
 import { tenantAddresses, type SuiteOptions } from './options';
 
 export const CLUSTER = 'talos-test';
+/** The machine class of the workers that a provider creates. */
+export const WORKER_CLASS = 'talos-test';
+
+export type Size = 'xs' | 'm';
 
 /** The parts of the template that stages change. */
 export interface DesiredState {
@@ -11,6 +15,10 @@ export interface DesiredState {
   readonly kubernetesVersion: string;
   /** Addresses of the workers. */
   readonly workers: readonly string[];
+  /** The number of workers of the machine class. */
+  readonly poolSize: number;
+  /** The size of a managed control plane. */
+  readonly size: Size;
   readonly apiServerArgs?: Readonly<Record<string, string>>;
 }
 
@@ -21,13 +29,13 @@ export function initialState({
   workers,
   managed,
 }: SuiteOptions): DesiredState {
-  return { talosVersion, kubernetesVersion, workers: managed ? [] : workers };
+  return { talosVersion, kubernetesVersion, workers: managed ? [] : workers, poolSize: 0, size: 'xs' };
 }
 
 export function renderTemplate(
   options: SuiteOptions,
   machines: readonly TalosMachine[],
-  { talosVersion, kubernetesVersion, workers, apiServerArgs: extraArgs }: DesiredState,
+  { talosVersion, kubernetesVersion, workers, poolSize, size, apiServerArgs: extraArgs }: DesiredState,
 ): string {
   const { managed, controlPlanes, installDisk: disk } = options;
   const uuidsOf = (addresses: readonly string[]): string[] =>
@@ -45,13 +53,16 @@ export function renderTemplate(
     },
     {
       kind: 'ControlPlane',
-      ...(managed ? { managed: { enabled: true, size: 'xs' } } : { machines: uuidsOf(controlPlanes) }),
+      ...(managed ? { managed: { enabled: true, size } } : { machines: uuidsOf(controlPlanes) }),
       ...(extraArgs && {
         patches: [{ name: 'api-server', inline: { cluster: { apiServer: { extraArgs } } } }],
       }),
     },
     ...(workers.length > 0
       ? [{ kind: 'Workers', machines: uuidsOf(workers), ...(managed && { patches }) }]
+      : []),
+    ...(poolSize > 0
+      ? [{ kind: 'Workers', machineClass: { name: WORKER_CLASS, size: poolSize }, patches }]
       : []),
     ...(disk === undefined
       ? []

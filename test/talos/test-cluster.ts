@@ -13,17 +13,19 @@ import { CLUSTER, initialState, renderTemplate, type DesiredState } from './temp
 const POLL_MS = 3_000;
 
 export class TestCluster {
-  /** Whether Quorate accepted a template, and so may have written to the machines. */
+  /** Whether Quorate accepted a template, and has not deleted its cluster. */
   created = false;
   /** What the last sync asked for. */
   desired: DesiredState;
   private deadline = 0;
   private client: KubeconfigClient | undefined;
 
+  /** @param assertSupplied throws when the source of the machines has failed, which ends every wait. */
   constructor(
     readonly installation: Installation,
     readonly machines: readonly TalosMachine[],
     readonly options: SuiteOptions,
+    private readonly assertSupplied: () => void = () => undefined,
   ) {
     this.desired = initialState(options);
   }
@@ -33,7 +35,7 @@ export class TestCluster {
   }
 
   /** Retries until `check` stops throwing or the stage runs out of time. */
-  async eventually<T>(what: string, check: () => Promise<T>): Promise<T> {
+  async eventually<T>(what: string, check: () => Promise<T>, pollMs = POLL_MS): Promise<T> {
     for (;;) {
       try {
         return await check();
@@ -42,7 +44,8 @@ export class TestCluster {
           throw new Error(`Timed out waiting for ${what}.`, { cause });
         }
       }
-      await sleep(POLL_MS);
+      this.assertSupplied();
+      await sleep(pollMs);
     }
   }
 
@@ -83,6 +86,15 @@ export class TestCluster {
       );
       return response;
     });
+  }
+
+  async explain(): Promise<string> {
+    return this.created ? this.cli('cluster', 'explain', CLUSTER) : 'Quorate has no cluster.';
+  }
+
+  /** The next call of Kubernetes fetches a new kubeconfig. */
+  forgetKubeconfig(): void {
+    this.client = undefined;
   }
 
   private follow(operationJson: string): Promise<Operation> {

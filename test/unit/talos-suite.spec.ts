@@ -3,12 +3,13 @@ import type { Work } from '../../src/agent/sdk/infra-provider';
 import { parseTemplate } from '../../src/domain/template/parse-template';
 import { parseOptions } from '../talos/options';
 import { PoolProvider } from '../talos/providers';
-import { runStages } from '../talos/run-stages';
+import { MissedTarget, runStages } from '../talos/run-stages';
 import { initialState, renderTemplate } from '../talos/template';
 
 const uuid = (n: number): string => `5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f0${n}`;
 const machines = [1, 2].map((n) => ({ address: `192.0.2.${n}`, uuid: uuid(n) }));
 const MANAGED = '192.0.2.1 --worker 192.0.2.2 --managed';
+const AGENT = '--managed --agent ./agent --host 192.0.2.9';
 
 it.each([
   ['', /missing required argument 'address'/],
@@ -24,8 +25,35 @@ it.each([
   [`${MANAGED} --upgrade-talos 1.13.9`, /--upgrade-talos is 1.13.9. Use a version newer/],
   [`${MANAGED} --kubernetes-version 1.36.3`, /--upgrade-kubernetes is 1.35.4. Use a version newer/],
   ['192.0.2.1 --upgrade-talos 1.14.0', /need --managed/],
+  ['192.0.2.1 --stages create', /need --agent/],
+  ['--agent ./agent', /--agent needs --managed/],
+  ['--managed --agent ./agent', /needs --host/],
+  [`${AGENT} 192.0.2.1`, /supplies all machines/],
+  [AGENT, /lose-only-machine needs --destroy/],
+  [`${AGENT} --stages grow,reboot`, /no stage "reboot"/],
+  [`${AGENT} --stages lose-leader`, /lose-leader needs grow/],
+  [`${AGENT} --stages upgrade-talos --talos-version 1.14.0`, /Use a version newer/],
+  [`${AGENT} --stages grow --baseline`, /instead of the stages/],
+  [`${AGENT} --stages grow --install-disk /dev/sdb`, /only with --baseline/],
 ])('rejects the arguments "%s"', (args, message) => {
   expect(() => parseOptions(args.split(' ').filter(Boolean))).toThrow(message);
+});
+
+it('runs the stages of --stages in their fixed order, between create and delete, and needs no upgrade target for them', () => {
+  const { agent } = parseOptions(`${AGENT} --stages check,add-workers --talos-version 1.14.0`.split(' '));
+  expect(agent?.stages).toEqual(['create', 'add-workers', 'check', 'delete']);
+});
+
+it('with --agent, renders the size that a stage chose, and patched workers of a machine class', () => {
+  const options = {
+    ...parseOptions(`${AGENT} --destroy ./destroy`.split(' ')),
+    patches: ['machine: { time: { servers: [192.0.2.9] } }'],
+  };
+  const text = renderTemplate(options, [], { ...initialState(options), size: 'm', poolSize: 2 });
+  expect(parseTemplate({ text, fileName: 'template.yaml', files: {} }).spec).toMatchObject({
+    controlPlane: { source: { kind: 'managed', size: 'm' }, patches: [] },
+    workers: [{ source: { size: 2 }, patches: [{ name: 'patch-1' }] }],
+  });
 });
 
 it('renders a valid template with each machine in its role', () => {
@@ -101,6 +129,22 @@ it('continues after a stage passes on a retry, but does not count the run as pas
     'PASS backup',
     '2 passed, 0 failed, 0 skipped; retries: 1',
   ]);
+});
+
+it('after a missed target, runs the later stages, prints their figures and fails the run', async () => {
+  const lines: string[] = [];
+  const passed = await runStages(
+    [
+      { name: 'upgrade', run: () => Promise.reject(new MissedTarget('1 lost')) },
+      { name: 'restore', run: () => Promise.resolve('0 lost') },
+    ],
+    {
+      print: (line) => lines.push(line.replace(/ \(\d+ s\)/, '')),
+      diagnose: () => Promise.resolve('details'),
+    },
+  );
+  expect(passed).toBe(false);
+  expect(lines).toEqual(['FAIL upgrade: 1 lost', 'PASS restore: 0 lost', '1 passed, 1 failed, 0 skipped']);
 });
 
 it('after a failure, diagnoses it, skips later stages and still cleans up', async () => {

@@ -88,11 +88,15 @@ export class Installation {
     private readonly env: NodeJS.ProcessEnv,
   ) {}
 
-  static async start(env: NodeJS.ProcessEnv = {}): Promise<Installation> {
+  /** @param env the settings, or a function that derives them from the installation's base port. */
+  static async start(
+    env: NodeJS.ProcessEnv | ((port: number) => NodeJS.ProcessEnv) = {},
+  ): Promise<Installation> {
     const dir = mkdtempSync(join(tmpdir(), 'quorate-e2e-'));
     // Under root, PostgreSQL runs as another user, which needs access to the directory.
     chmodSync(dir, 0o755);
-    const installation = new Installation(dir, await freeBasePort(), env);
+    const port = await freeBasePort();
+    const installation = new Installation(dir, port, typeof env === 'function' ? env(port) : env);
     try {
       await installation.boot();
     } catch (error) {

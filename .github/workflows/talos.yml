@@ -1,0 +1,96 @@
+# A managed cluster's whole life on Talos VMs: see docs/how-to/test-on-talos.md.
+name: Real Talos
+
+on:
+  workflow_dispatch:
+    inputs:
+      talos-version:
+        description: Talos version to install
+        default: 1.13.9
+      upgrade-talos:
+        description: Talos version to upgrade to
+        default: 1.14.0
+      kubernetes-version:
+        description: Kubernetes version to install
+        default: 1.34.3
+      upgrade-kubernetes:
+        description: Kubernetes version to upgrade to
+        default: 1.35.4
+      stages:
+        description: Comma-separated stages; empty for all
+        default: ''
+
+permissions:
+  contents: read
+
+jobs:
+  life-cycle:
+    # It needs /dev/kvm, 12 GiB of memory and 60 GiB of disk for the VMs.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    env:
+      HOST: 192.168.122.1
+      LIBVIRT_IMAGES_DIR: /mnt/libvirt-images
+      SUITE_DIR: /mnt/quorate
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - name: Install libvirt
+        run: |
+          test -e /dev/kvm
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends \
+            libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils dnsmasq-base iptables
+          sudo install -d -m 755 "$LIBVIRT_IMAGES_DIR" "$SUITE_DIR"
+      - name: Create a network that resolves the clusters' endpoints
+        run: |
+          cat > "$RUNNER_TEMP/network.xml" <<XML
+          <network xmlns:dnsmasq='http://libvirt.org/schemas/network/dnsmasq/1.0'>
+            <name>default</name>
+            <forward mode='nat'/>
+            <ip address='$HOST' netmask='255.255.255.0'>
+              <dhcp><range start='192.168.122.2' end='192.168.122.254'/></dhcp>
+            </ip>
+            <dnsmasq:options>
+              <dnsmasq:option value='address=/clusters.quorate.internal/$HOST'/>
+            </dnsmasq:options>
+          </network>
+          XML
+          # The package may have defined and started its own.
+          sudo virsh net-destroy default || true
+          sudo virsh net-undefine default || true
+          sudo virsh net-define "$RUNNER_TEMP/network.xml"
+          sudo virsh net-start default
+      - run: npm run setup
+      # As root, because the agent writes the disks. The provider's ID of a machine is the name of its domain.
+      - name: Run the suite
+        env:
+          TALOS_VERSION: ${{ inputs.talos-version }}
+          UPGRADE_TALOS: ${{ inputs.upgrade-talos }}
+          KUBERNETES_VERSION: ${{ inputs.kubernetes-version }}
+          UPGRADE_KUBERNETES: ${{ inputs.upgrade-kubernetes }}
+          STAGES: ${{ inputs.stages }}
+        run: |
+          sudo env "PATH=$PATH" "TMPDIR=$SUITE_DIR" "LIBVIRT_IMAGES_DIR=$LIBVIRT_IMAGES_DIR" \
+            npm run test:talos -- --managed --host "$HOST" --small-machines \
+            --agent 'AGENT_PROVIDER=libvirt exec node dist/agent/main.js' \
+            --destroy "virsh destroy \"\$MACHINE_ID\" && virsh undefine \"\$MACHINE_ID\"" \
+            --talos-version "$TALOS_VERSION" --upgrade-talos "$UPGRADE_TALOS" \
+            --kubernetes-version "$KUBERNETES_VERSION" --upgrade-kubernetes "$UPGRADE_KUBERNETES" \
+            ${STAGES:+--stages "$STAGES"}
+      # Only the logs: the rest of the installation's directory holds its keys.
+      - name: Collect the logs
+        if: failure()
+        run: |
+          mkdir "$RUNNER_TEMP/logs"
+          sudo find "$SUITE_DIR" -path '*/logs/*.log' -exec install -m 644 -t "$RUNNER_TEMP/logs" {} +
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: logs
+          path: ${{ runner.temp }}/logs
+          retention-days: 7

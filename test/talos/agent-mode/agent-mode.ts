@@ -1,0 +1,44 @@
+/** The mode of `--agent`, in which any provider agent supplies the machines. */
+import type { Installation } from '../../e2e/support/installation';
+import type { AgentOptions, SuiteOptions } from '../options';
+import type { Mode } from '../run-stages';
+import { TestCluster } from '../test-cluster';
+import { AgentProcesses } from './agent-processes';
+import { baselineStages } from './baseline';
+import { lifeCycleStages, summarizeWrites } from './life-cycle';
+import { Writers } from './writers';
+
+/** The discovery service's distance from the installation's base port. */
+const DISCOVERY_PORT_OFFSET = 4;
+
+export function agentModeSettings(host: string, port: number): Record<string, string> {
+  const { DISCOVERY_PORT, TENANT_MACHINE_NETWORKS, MACHINE_OUTAGE_SECONDS } = process.env;
+  return {
+    EMBEDDED_DISCOVERY_URL: `http://${host}:${DISCOVERY_PORT || port + DISCOVERY_PORT_OFFSET}/`,
+    TENANT_PROVIDERS: 'true',
+    // The addresses of the workers are not known yet, and their agent is the user's own.
+    TENANT_MACHINE_NETWORKS: TENANT_MACHINE_NETWORKS || '0.0.0.0/0',
+    // Test installations shorten this time, but the reported outages should be those of production.
+    MACHINE_OUTAGE_SECONDS: MACHINE_OUTAGE_SECONDS || '120',
+  };
+}
+
+export function agentMode(installation: Installation, suite: SuiteOptions, options: AgentOptions): Mode {
+  const agents = new AgentProcesses(installation, options.command);
+  const cluster = new TestCluster(installation, [], suite, () => agents.assertRunning());
+  const writers = new Writers(cluster);
+  const run = { cluster, agents, writers, options };
+  agents.startPlatform();
+  return {
+    stages: options.baseline ? baselineStages(run) : lifeCycleStages(run),
+    diagnose: async () => {
+      if (writers.areStarted) {
+        // This saves the records before the deletion wipes them. The failure may have made them unreadable.
+        await writers.readRecords().catch(() => undefined);
+      }
+      return cluster.explain();
+    },
+    summarize: () => (options.baseline ? [] : [summarizeWrites(writers)]),
+    stop: () => agents.stop(),
+  };
+}

@@ -1,0 +1,67 @@
+/** The whole life of a managed cluster, in stages. Each ends with the figures of the writer pods. */
+import { checkCluster } from '../managed-stages';
+import { MissedTarget, type Stage } from '../run-stages';
+import type { AgentRun } from './agent-run';
+import * as changes from './change-stages';
+import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './failure-stages';
+import { rotateCa } from './rotate-ca';
+import type { StageName } from './stage-names';
+import { judgeUpgrade, type Poll } from './upgrade-rules';
+import { describeFigures, sumFigures } from './write-history';
+import type { Writers } from './writers';
+
+/** An upgrade of three machines returns its polls of the API servers. */
+type Action = (run: AgentRun) => Promise<void> | Promise<readonly Poll[] | undefined>;
+
+const check: Action = ({ cluster }) => checkCluster(cluster);
+
+const ACTIONS: Readonly<Record<StageName, Action>> = {
+  create: changes.create,
+  'add-workers': changes.addWorkers,
+  'start-writers': ({ writers, options }) => writers.start(options.writerImage),
+  check,
+  'lose-only-machine': loseOnlyMachine,
+  grow: changes.grow,
+  'lose-leader': loseLeader,
+  'reboot-member': rebootMember,
+  'bad-config': changes.rollBackBadConfig,
+  'upgrade-kubernetes': changes.upgradeKubernetesWatched,
+  'upgrade-talos': changes.upgradeTalosWatched,
+  'rotate-ca': rotateCa,
+  restore: restoreBackup,
+  'check-again': check,
+  delete: changes.remove,
+};
+
+export function lifeCycleStages(run: AgentRun): Stage[] {
+  return run.options.stages.map((name) => ({
+    name,
+    run: () => runStage(name, run),
+    ...(name === 'delete' && { runsAfterFailure: () => run.cluster.created }),
+  }));
+}
+
+async function runStage(name: StageName, run: AgentRun): Promise<string | undefined> {
+  const { cluster, writers } = run;
+  cluster.startStage();
+  const polls = await ACTIONS[name](run);
+  const figures = writers.areStarted && name !== 'delete' ? await writers.measure() : undefined;
+  const lost = figures?.firstLost;
+  const problems = [
+    ...(polls ? judgeUpgrade(polls, figures?.longestGapMs) : []),
+    ...(lost
+      ? [`The first lost write is ${lost.name}, acknowledged at ${new Date(lost.at).toISOString()}.`]
+      : []),
+  ];
+  const note = figures && describeFigures(figures);
+  if (problems.length > 0) {
+    throw new MissedTarget([...(note ? [note] : []), ...problems].join('\n  '));
+  }
+  return note;
+}
+
+export function summarizeWrites({ measured }: Writers): string {
+  return measured.length === 0
+    ? 'Writes were not measured, because the stage start-writers was left out or failed.'
+    : `All measured stages: ${describeFigures(sumFigures(measured))}`;
+}

@@ -1,0 +1,52 @@
+/** The stages that `--agent` runs, and which of them `--stages` may select together. */
+
+export const STAGE_NAMES = [
+  'create',
+  'add-workers',
+  'start-writers',
+  'check',
+  'lose-only-machine',
+  'grow',
+  'lose-leader',
+  'reboot-member',
+  'bad-config',
+  'upgrade-kubernetes',
+  'upgrade-talos',
+  'rotate-ca',
+  'restore',
+  'check-again',
+  'delete',
+] as const;
+export type StageName = (typeof STAGE_NAMES)[number];
+
+const ALWAYS: readonly StageName[] = ['create', 'delete'];
+
+const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
+  'start-writers': 'add-workers',
+  check: 'add-workers',
+  'lose-leader': 'grow',
+  'reboot-member': 'grow',
+  'check-again': 'add-workers',
+};
+
+export const DESTROYING_STAGES: readonly StageName[] = ['lose-only-machine', 'lose-leader'];
+
+/**
+ * Reads a comma-separated list. The stages keep their fixed order, and `create` and `delete` always run.
+ * @throws Error for an unknown stage, or one that needs a stage that the list lacks.
+ */
+export function selectStages(list: string): readonly StageName[] {
+  const asked = list.split(',').map((name) => name.trim());
+  const unknown = asked.find((name) => !STAGE_NAMES.some((known) => known === name));
+  if (unknown !== undefined) {
+    throw new Error(`There is no stage "${unknown}". Use some of: ${STAGE_NAMES.join(',')}.`);
+  }
+  const selected = STAGE_NAMES.filter((name) => asked.includes(name) || ALWAYS.includes(name));
+  for (const name of selected) {
+    const needed = NEEDS[name];
+    if (needed !== undefined && !selected.includes(needed)) {
+      throw new Error(`The stage ${name} needs ${needed}. Add it to the list.`);
+    }
+  }
+  return selected;
+}
