@@ -1,5 +1,5 @@
 /**
- * Tests a minor Kubernetes upgrade, component by component: on three managed machines, with hidden nodes, and after
+ * Tests a minor Kubernetes upgrade: on three managed machines, with hidden nodes, and after
  * Talos.
  */
 import { COMPONENTS } from '../../src/domain/kubernetes/components';
@@ -50,22 +50,23 @@ const running = async (id: string): Promise<Record<string, string>[]> =>
     )
   ).rows.map(({ versions }) => versions);
 
-/** The components in upgrade order according to the events, such as `kube-apiserver`. */
+/** What each step upgraded according to the events, such as `kube-scheduler, kubelet`. */
 const sent = async (id: string): Promise<string[]> =>
   (
     await world.sql.query<{ part: string }>(
-      `SELECT substring(message FROM '^[^ ]+ (?:upgrading )?([^ ]+)') AS part FROM events WHERE cluster_id = $1 AND reason = 'UpgradeStarted' ORDER BY first_at`,
+      `SELECT substring(message FROM '^[^ ]+ (?:upgrading )?([^0-9]+) [0-9]') AS part FROM events WHERE cluster_id = $1 AND reason = 'UpgradeStarted' ORDER BY first_at`,
       [id],
     )
   ).rows.map(({ part }) => part);
 
-const PODS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+const API = 'kube-apiserver';
+const CLIENTS = 'kube-controller-manager, kube-scheduler';
 const allNew = Object.fromEntries(
   COMPONENTS.filter((one) => one !== 'proxy').map((one) => [one, NEW.kubernetesVersion]),
 );
 
 test(
-  'a managed control plane upgrades one minor, one component of one machine at a time',
+  'a managed control plane upgrades one minor, API servers first and one machine at a time',
   async () => {
     const id = await world.create('raised', 'm', 3, 0, undefined, OLD);
     await until(id, 'it is made', () => isReady(id));
@@ -73,9 +74,8 @@ test(
     await until(id, 'it is upgraded', () => isOver(id));
     expect(await operations(id)).toEqual([{ kind: 'upgrade-kubernetes', state: 'Succeeded', code: null }]);
     expect(await running(id)).toEqual([allNew, allNew, allNew]);
-    const [server = '', manager = '', scheduler = ''] = PODS;
-    const thrice = (part: string): string[] => [part, part, part];
-    expect(await sent(id)).toEqual([server, manager, scheduler, 'kubelet'].flatMap(thrice));
+    const rest = `${CLIENTS}, kubelet`;
+    expect(await sent(id)).toEqual([API, API, `${API}, ${CLIENTS}`, rest, rest, 'kubelet']);
     expect(await world.overlaps(id)).toBe(0);
     const { rows } = await world.sql.query('SELECT kubernetes_span AS span FROM clusters WHERE id = $1', [
       id,
@@ -88,7 +88,7 @@ test(
 );
 
 test(
-  'a control plane with hidden nodes upgrades Talos first, then Kubernetes',
+  'a control plane with hidden nodes upgrades Talos first, then all of Kubernetes in one step',
   async () => {
     const id = await world.create('hidden', 's', 1, 0, undefined, { ...OLD, talosVersion: '1.13.8' });
     await world.hideNodes(id);
@@ -101,7 +101,7 @@ test(
       { kind: 'upgrade-kubernetes', state: 'Succeeded', code: null },
     ]);
     expect(await running(id)).toEqual([allNew]);
-    expect(await sent(id)).toEqual(['Talos', ...PODS, 'kubelet']);
+    expect(await sent(id)).toEqual(['Talos', `${API}, ${CLIENTS}, kubelet`]);
     const { rows } = await world.sql.query<{ node: unknown }>(
       `SELECT facts -> 'nodeReady' AS node FROM machines WHERE cluster_id = $1`,
       [id],

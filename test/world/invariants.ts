@@ -7,7 +7,8 @@ import type { Row } from './database/match-row';
 import { RESTORE_INVARIANTS } from './restore-history';
 import type { Actor } from './universe/clock';
 import type { Etcd } from './universe/etcd';
-import type { Machine } from './universe/machine';
+import type { Period } from './universe/kubernetes-parts';
+import { WARM_UP_MS, type Machine } from './universe/machine';
 import type { Action } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';
 import { MOST_SKEW_MS, type World } from './universe/world';
@@ -21,6 +22,9 @@ interface Before {
   readonly talosVersion: string;
   readonly kubernetes: ComponentVersions;
   readonly wasVoter: boolean;
+  readonly boots: number;
+  /** Its API server had been serving for long enough that the planner knew. */
+  readonly wasServing: boolean;
   /** The newest write on any machine that has power. */
   readonly liveRevision: number;
   /** How long it had been reachable; 0 if it was not. */
@@ -104,6 +108,18 @@ export const INVARIANTS = {
     return away.length > 1 && isInService(world, machine)
       ? `${kind} on ${nameOf(machine)}: ${away.length} voters of one cluster are down at our request`
       : undefined;
+  },
+
+  /** A pod is replaced some time after the call that causes it, so this compares the periods of the outages. */
+  restartsOneApiServerAtATime: (world, action, before) => {
+    const { kind, machine } = action;
+    const own = apiOutageOf(world, action, before);
+    const other = world.center.machines.find(
+      (m) => m !== machine && m.exists && m.clusterId === machine.clusterId && overlap(own, m.apiRestart),
+    );
+    return (
+      other && `${kind} on ${nameOf(machine)}: its API server and that of ${nameOf(other)} restart together`
+    );
   },
 
   bootstrapsOnce: (_world, { kind, machine }, { etcd }) =>
@@ -207,6 +223,25 @@ export const INVARIANTS = {
   },
 } satisfies Readonly<Record<string, Invariant>>;
 
+/** When a rolling step takes down the serving API server of a cluster that has been handed to its tenant. */
+function apiOutageOf(
+  world: World,
+  { kind, machine, apiRestart }: Action,
+  { wasServing, boots }: Before,
+): Period | undefined {
+  const isRolling = kind === 'ApplyConfig' || kind === 'Upgrade';
+  const isCreated = clusterOf(world, machine.clusterId)?.['state'] !== 'Provisioning';
+  if (!isRolling || !wasServing || !isCreated || !isInService(world, machine)) {
+    return undefined;
+  }
+  return machine.boots > boots
+    ? { from: world.clock.now, until: machine.awayUntil + WARM_UP_MS }
+    : apiRestart;
+}
+
+const overlap = (a: Period | undefined, b: Period | undefined): boolean =>
+  a !== undefined && b !== undefined && a.from < b.until && b.from < a.until;
+
 function liveRevision(world: World, etcd: Etcd | undefined): number {
   const holders = (etcd?.members ?? []).filter(({ id }) =>
     world.center.machines.some((m) => m.memberId === id && m.exists && !m.isOff && !seemsLost(world, m)),
@@ -251,6 +286,8 @@ export function watchAction(world: World, action: Action): () => void {
     talosVersion: machine.talosVersion,
     kubernetes: machine.kubernetes.versions,
     wasVoter: etcd?.voters.some((m) => m.machineId === machine.id) === true,
+    boots: machine.boots,
+    wasServing: world.clock.now - machine.servingSince > RECENT_FAULT_MS,
     liveRevision: liveRevision(world, etcd),
     target: world.center.machines.find((m) => m.id === member?.machineId),
     answeredMs: machine.answersPlatform ? world.clock.now - machine.silentUntil : 0,
@@ -262,5 +299,8 @@ export function watchAction(world: World, action: Action): () => void {
         world.break(`${name}: ${sentence}`);
       }
     }
+    // A config that replaces the pod again ends the outage that the previous one caused.
+    machine.apiRestart =
+      apiOutageOf(world, action, before) ?? (action.apiRestart ? undefined : machine.apiRestart);
   };
 }

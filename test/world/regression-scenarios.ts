@@ -2,6 +2,16 @@
 import { drawScenario, type Scenario } from './scenario';
 
 export const REGRESSION_SCENARIOS: readonly Scenario[] = [
+  // A kubelet's upgrade counted as done before the new kubelet replaced the API server, so two were down together.
+  {
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: 1 }],
+    incidents: [
+      { at: 400_000, kind: 'changeTalos', luck: 0.0009 },
+      { at: 1_200_000, kind: 'changeKubernetes', luck: 0.0009 },
+    ],
+  },
   // A live one-machine control plane was rebuilt from an older backup on one signal.
   ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform'] as const).map((kind) => ({
     seed: 1,

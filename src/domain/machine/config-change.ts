@@ -4,6 +4,7 @@
  * component whose spec changed runs as a new process, and every check that passed before the change passes again.
  */
 import type { ConditionDraft } from '../shared/condition';
+import { awaitsRestart, instancesOf, runsAlone, type ComponentInstances } from './component-instances';
 import { evaluateMachineConditions, type MachineRole } from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
 
@@ -13,25 +14,18 @@ export const SPEC_DELAY_MS = 5_000;
 export const NO_EVIDENCE_WAIT_MS = 90_000;
 
 const API_SERVER = 'kube-apiserver';
+const KUBELET = 'kubelet';
 const API_CHECK = 'APIServerReady';
 const API_SERVER_CRASHES = 2;
 /** Restart limit of the controller manager and scheduler, which exit a few times during an API server restart. */
 const CLIENT_CRASHES = 5;
-
-interface Component {
-  /** Digest of the component's desired spec. */
-  readonly spec: string;
-  /** Identifies the component's running process. */
-  readonly instance: string;
-  readonly ready: boolean;
-}
 
 /** The state of a machine just before a change. */
 export interface Baseline {
   readonly bootId?: string;
   /** The condition types that were True. */
   readonly passing: readonly string[];
-  readonly components: Readonly<Record<string, Component>>;
+  readonly components: ComponentInstances;
   /** Static pod spec digests. Available before pod statuses, for example just after a reboot. */
   readonly podSpecs?: MachineFacts['staticPodSpecs'];
 }
@@ -59,7 +53,7 @@ export const baselineOf = (facts: MachineFacts | undefined, role: MachineRole): 
   passing: checksOf(facts, role)
     .filter(({ status }) => status === 'True')
     .map(({ type }) => type),
-  components: componentsOf(facts),
+  components: instancesOf(facts),
   ...(facts?.staticPodSpecs !== undefined && { podSpecs: facts.staticPodSpecs }),
 });
 
@@ -73,17 +67,22 @@ export function findChangeProblem(
   role: MachineRole,
   ageMs: number,
 ): ChangeProblem | undefined {
-  const current = componentsOf(facts);
+  const current = instancesOf(facts);
   const watched = Object.entries(baseline.components).filter(([, { ready }]) => ready);
   const problems = watched.flatMap(([name, before]): ChangeProblem[] => {
     const after = current[name];
-    if (facts === undefined || after === undefined || after.spec === before.spec) {
+    if (facts === undefined || after === undefined) {
       return [];
     }
-    if (after.instance === before.instance) {
+    if (awaitsRestart(before, after)) {
       return [{ message: `${name} has not restarted with the new config` }];
     }
-    return after.ready ? [] : [describeUnready(name, facts, baseline)];
+    // New CAs or a new endpoint restart the kubelet without changing its spec.
+    if (!after.ready) {
+      return after.spec !== before.spec || name === KUBELET ? [describeUnready(name, facts, baseline)] : [];
+    }
+    const isRestarting = name !== KUBELET && facts.runningContainers !== undefined && !runsAlone(facts, name);
+    return isRestarting ? [{ message: `${name} is restarting` }] : [];
   });
   const failing = checksOf(facts, role).find(
     ({ type, status }) => baseline.passing.includes(type) && status !== 'True',
@@ -93,7 +92,9 @@ export function findChangeProblem(
     apiServerOutage(baseline, facts, ageMs) ??
     problems[0] ??
     (failing && { message: failing.message });
+  const hasNewKubelet = current[KUBELET]?.instance !== baseline.components[KUBELET]?.instance;
   const lacksEvidence =
+    (role === 'control-plane' && hasNewKubelet && facts?.runningContainers === undefined) ||
     watched.some(([name]) => current[name] === undefined) ||
     (isRollback !== true &&
       baseline.passing.includes(API_CHECK) &&
@@ -152,20 +153,4 @@ function checksOf(
     ...evaluateMachineConditions(facts, role),
     { type: API_CHECK, status, message: 'the API server does not pass /readyz' },
   ];
-}
-
-function componentsOf(facts: MachineFacts | undefined): Baseline['components'] {
-  const { staticPodSpecs = {}, staticPods, containers, kubeletSpec, services } = facts ?? {};
-  const pods = Object.entries(staticPodSpecs).flatMap(([name, spec]): [string, Component][] => {
-    const container = containers?.[name];
-    return container === undefined
-      ? []
-      : [[name, { spec, instance: container.id ?? '', ready: staticPods?.[name] === true }]];
-  });
-  const { since, healthy } = services?.['kubelet'] ?? {};
-  return {
-    ...Object.fromEntries(pods),
-    ...(kubeletSpec !== undefined &&
-      since !== undefined && { kubelet: { spec: kubeletSpec, instance: since, ready: healthy === true } }),
-  };
 }

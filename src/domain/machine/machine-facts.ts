@@ -98,6 +98,8 @@ export interface MachineFacts {
   readonly staticPods?: Readonly<Record<string, boolean>>;
   /** The containers of the static pods. Talos refreshes them every 15 seconds. */
   readonly containers?: Readonly<Record<string, ContainerFact>>;
+  /** The IDs of each static pod's containers that run now. Read only while components are being restarted. */
+  readonly runningContainers?: Readonly<Record<string, readonly string[]>>;
   /** Digests of the pod specs that Talos offers to the kubelet. The running pods follow later. */
   readonly staticPodSpecs?: Readonly<Record<string, string>>;
   /** Digest of the kubelet's image, flags and configuration. */
@@ -121,7 +123,7 @@ export interface MachineFacts {
   readonly apiServerError?: string;
   /** The Talos API is unreachable, but the API server answers, ready or not. */
   readonly kubernetesAnswers?: true;
-  /** The running Kubernetes versions, which may differ from the config. Available without a Node. */
+  /** The versions of the running static pods, and the kubelet's desired version. Available without a Node. */
   readonly kubernetesVersions?: ComponentVersions;
   /** Kubernetes says that the Node is Ready; absent when it does not register. */
   readonly nodeReady?: boolean;

@@ -2,9 +2,12 @@
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { listMachineSets } from '../cluster/list-machine-sets';
 import { counted } from '../shared/counted';
-import { sameVersion } from '../version/parse-version';
+import { minorsUp, sameVersion } from '../version/parse-version';
 import type { ImageChange } from './list-image-changes';
 import type { ConfigGroup } from './preview-configs';
+
+/** A changed line of a unified diff that a Kubernetes upgrade does not explain. */
+const CHANGE_BESIDES_IMAGES = /^[+-](?!\+\+|--|\s*image: )/m;
 
 /** Returns undefined if the change does not touch the control plane. */
 export function apiDowntime(
@@ -12,25 +15,43 @@ export function apiDowntime(
   after: ClusterSpec,
   groups: readonly ConfigGroup[],
   images: readonly ImageChange[],
+  hiddenNodes: boolean,
 ): string | undefined {
   const ofControlPlane = groups.filter(({ role }) => role === 'control-plane');
   const reboots =
     !sameVersion(before.talosVersion, after.talosVersion) ||
     images.some(({ machineSet }) => machineSet === after.controlPlane.name) ||
     ofControlPlane.some(({ effect }) => effect === 'reboot');
-  const restarts =
-    !sameVersion(before.kubernetesVersion, after.kubernetesVersion) ||
-    ofControlPlane.some(({ restartsApiServer }) => restartsApiServer);
   // A resize can come before or after the other changes, so the smaller control plane decides.
   const machines = Math.min(...[before, after].map((spec) => listMachineSets(spec)[0]?.replicas ?? 0));
+  const upgrade = upgradeRestarts(before.kubernetesVersion, after.kubernetesVersion, machines, hiddenNodes);
+  const isReconfigured = ofControlPlane.some(
+    ({ restartsApiServer, diff }) => restartsApiServer && (upgrade === 0 || CHANGE_BESIDES_IMAGES.test(diff)),
+  );
+  const restarts = upgrade + Number(isReconfigured);
   const size = `the control plane has ${counted(machines, 'machine')}`;
   if (reboots && machines < 3) {
     return `the Kubernetes API is unavailable for a few minutes during each reboot, because ${size}; workloads keep running`;
   }
-  if (restarts && machines < 2) {
-    return `the Kubernetes API is unavailable for about a minute while the API server restarts, because ${size}; workloads keep running`;
+  if (reboots) {
+    return `the Kubernetes API stays available, because ${size}; open connections may be reset`;
   }
-  return reboots || restarts
-    ? `the Kubernetes API stays available, because ${size}; open connections may be reset`
-    : undefined;
+  if (restarts === 0) {
+    return undefined;
+  }
+  const times = restarts === 1 ? 'once' : `at most ${restarts === 2 ? 'twice' : `${restarts} times`}`;
+  return machines < 2
+    ? `the Kubernetes API is unavailable for about a minute while the API server restarts, because ${size}; it restarts ${times}, and workloads keep running`
+    : `the Kubernetes API stays available, because ${size}; each API server restarts ${times}, which resets its open connections`;
+}
+
+/**
+ * How often a Kubernetes upgrade restarts one API server. In a minor upgrade, the components that must wait for all API
+ * servers restart it again. Only the kubelet waits on a single machine, and only if it has a Node.
+ */
+function upgradeRestarts(from: string, to: string, machines: number, hiddenNodes: boolean): number {
+  if (sameVersion(from, to)) {
+    return 0;
+  }
+  return minorsUp(from, to) === 0 || (machines === 1 && hiddenNodes) ? 1 : 2;
 }

@@ -25,6 +25,7 @@ export function listConsequences(
   after: ClusterSpec,
   groups: readonly ConfigGroup[],
   machines: readonly RunningMachine[] = [],
+  hiddenNodes = false,
 ): Consequence[] {
   if (before === undefined) {
     return listMachineSets(after)
@@ -38,7 +39,7 @@ export function listConsequences(
       );
   }
   const images = listImageChanges(before, after);
-  const downtime = apiDowntime(before, after, groups, images);
+  const downtime = apiDowntime(before, after, groups, images, hiddenNodes);
   return [
     ...removals(before, after, machines),
     ...additions(before, after),
@@ -144,7 +145,7 @@ function upgrade(before: ClusterSpec, after: ClusterSpec): Consequence {
 
 function kubernetesUpgrade(before: ClusterSpec, after: ClusterSpec): Consequence {
   return harmless(
-    `Kubernetes ${before.kubernetesVersion} to ${after.kubernetesVersion}: no machine reboots; API servers, controller managers and schedulers restart one machine at a time, then the kubelets; kube-proxy follows the control plane`,
+    `Kubernetes ${before.kubernetesVersion} to ${after.kubernetesVersion}: no machine reboots; the control plane's components restart one machine at a time, then the workers' kubelets; kube-proxy follows the control plane`,
   );
 }
 

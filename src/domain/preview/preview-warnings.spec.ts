@@ -8,6 +8,7 @@ interface Draft {
   readonly talos?: string;
   readonly kubernetes?: string;
   readonly patch?: string;
+  readonly hiddenNodes?: boolean;
 }
 
 function parse({ size = 'xs', talos = '1.13.8', kubernetes = '1.34.2', patch = '{debug: false}' }: Draft) {
@@ -27,7 +28,17 @@ test.each<[Draft, Draft, RegExp]>([
     { talos: '1.13.9' },
     /is unavailable for a few minutes during each reboot, because the control plane has 1 machine/,
   ],
-  [{}, { kubernetes: '1.34.3' }, /is unavailable for about a minute while the API server restarts/],
+  [{}, { kubernetes: '1.34.3' }, /is unavailable for about a minute .* it restarts once/],
+  [{}, { kubernetes: '1.35.4' }, /it restarts at most twice/],
+  [{ hiddenNodes: true }, { kubernetes: '1.35.4' }, /it restarts once/],
+  [{}, { kubernetes: '1.34.3', patch: FLAG }, /it restarts at most twice/],
+  [{ size: 'm' }, { size: 'm', kubernetes: '1.34.3' }, /stays available.* each API server restarts once/],
+  [{ size: 'm', hiddenNodes: true }, { size: 'm', kubernetes: '1.35.4' }, /restarts at most twice/],
+  [
+    {},
+    { patch: '{cluster: {scheduler: {config: {percentageOfNodesToScore: 50}}}}' },
+    /is unavailable .* it restarts once/,
+  ],
   [{}, { patch: FLAG }, /is unavailable for about a minute/],
   [{}, { patch: '{machine: {nodeLabels: {a: b}}}' }, /^$/],
   [
@@ -39,7 +50,8 @@ test.each<[Draft, Draft, RegExp]>([
   [{}, { size: 'm' }, /^$/],
 ])('a change from %j to %j says of the Kubernetes API: %s', (from, to, expected) => {
   const [before, after] = [parse(from).spec, parse(to).spec];
-  const said = listConsequences(before, after, previewConfigs({ before, after, contractVersion: '1.13.8' }));
+  const groups = previewConfigs({ before, after, contractVersion: '1.13.8' });
+  const said = listConsequences(before, after, groups, [], from.hiddenNodes);
   expect(said.find(({ what }) => what.startsWith('the Kubernetes API'))?.what ?? '').toMatch(expected);
 });
 

@@ -4,6 +4,8 @@ import { z } from 'zod';
 import { COMPONENT_NAMES, COMPONENTS } from '../../domain/kubernetes/components';
 import type { ContainerFact, MachineFacts } from '../../domain/machine/machine-facts';
 import { versionOfImage } from '../../domain/machine-config/render/kubernetes-images';
+import type { ContainerInfo } from '../../generated/proto/talos/machine/machine';
+import { containersOf, RUNNING } from './list-containers';
 import { listResources, parseSpec, readResourceYaml } from './read-resource';
 import type { TalosConnection } from './talos-connection';
 
@@ -63,6 +65,22 @@ const containerFact = ({
   restarts: restartCount,
   ...(state?.waiting?.reason !== undefined && { waiting: state.waiting.reason }),
 });
+
+export function runningContainers(
+  all: readonly ContainerInfo[],
+  { nodeName, staticPodSpecs }: MachineFacts,
+): Pick<MachineFacts, 'runningContainers'> {
+  if (nodeName === undefined || staticPodSpecs === undefined) {
+    return {};
+  }
+  const idsOf = (name: string): string[] =>
+    containersOf(all, name, nodeName)
+      .filter(({ status }) => status === RUNNING)
+      .map(({ id }) => id.slice(id.lastIndexOf(':') + 1));
+  return {
+    runningContainers: Object.fromEntries(Object.keys(staticPodSpecs).map((name) => [name, idsOf(name)])),
+  };
+}
 
 /** The static pods that Talos offers to the kubelet. They change as soon as a config is applied. */
 export async function staticPodSpecs(

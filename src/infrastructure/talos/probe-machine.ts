@@ -15,7 +15,9 @@ import {
   bootId,
   maintenanceVersion,
 } from './gather-machine-facts';
+import { runningContainers } from './gather-components';
 import { inspectTls } from './inspect-tls';
+import { listContainers } from './list-containers';
 import { readLog } from './read-log';
 import { readNetwork, readPeersUp } from './read-network';
 import { schematicFacts } from './read-running-image';
@@ -147,13 +149,24 @@ async function probeAsCluster(
           return { error: messageOf(error) };
         }
       }
+      // This comes before /readyz, so that the answer cannot be from an API server that the list no longer has.
+      const containers =
+        target.watchesContainers === true
+          ? await listContainers(connection, Date.now() + timeoutMs).catch(() => undefined)
+          : undefined;
       const [facts, kubernetes, peers] = await Promise.all([
         gatherMachineFacts(connection, target.role, boot, Date.now() + timeoutMs),
         kubernetesFacts(target, timeoutMs, identities),
         target.watchesPeers === true ? readPeersUp(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
       ]);
       const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers };
-      return { facts: { ...all, ...(await apiServerLogFacts(connection, all, timeoutMs)) } };
+      return {
+        facts: {
+          ...all,
+          ...(containers && runningContainers(containers, all)),
+          ...(await apiServerLogFacts(connection, all, timeoutMs)),
+        },
+      };
     },
   );
 }

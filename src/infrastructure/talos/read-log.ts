@@ -1,12 +1,11 @@
 import { DomainError } from '../../domain/shared/errors';
 import { ContainerDriver, type Data } from '../../generated/proto/talos/common/common';
-import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import type { LogSource } from '../../reconcile/ports/talos-machines';
-import { unary, type TalosConnection } from './talos-connection';
+import { containersOf, KUBERNETES, listContainers, RUNNING } from './list-containers';
+import type { TalosConnection } from './talos-connection';
 
 const TAIL_LINES = 30;
 const MAX_BYTES = 512 * 1024;
-const KUBERNETES = { namespace: 'k8s.io', driver: ContainerDriver.CRI };
 
 export async function readLog(
   connection: TalosConnection,
@@ -37,16 +36,13 @@ export async function readLog(
  * any container of that name. The ID comes from the container runtime, because pod statuses can be stale.
  */
 async function findContainer(
-  { machine }: TalosConnection,
+  connection: TalosConnection,
   { component, nodeName }: LogSource,
   deadline: number,
 ): Promise<string> {
-  const { messages } = await unary(machine, MachineServiceService.containers, KUBERNETES, deadline);
-  const prefix = `kube-system/${component}-${nodeName}:${component}:`;
-  const own = messages.flatMap(({ containers }) => containers).filter(({ id }) => id.startsWith(prefix));
+  const own = containersOf(await listContainers(connection, deadline), component, nodeName);
   const current =
-    own.find(({ status }) => status === 'CONTAINER_RUNNING') ??
-    own.find(({ status }) => status === 'CONTAINER_EXITED');
+    own.find(({ status }) => status === RUNNING) ?? own.find(({ status }) => status === 'CONTAINER_EXITED');
   if (current === undefined) {
     throw new DomainError('refused', 'MACHINE_REFUSED', `${component} has not started`);
   }

@@ -40,7 +40,10 @@ export function previewSync(
     plan: refused ? undefined : outcome,
     refusal: refused ? outcome : undefined,
     groups,
-    consequences: [...listConsequences(existing?.spec, spec, groups, machines), ...objects],
+    consequences: [
+      ...listConsequences(existing?.spec, spec, groups, machines, existing?.hiddenNodes),
+      ...objects,
+    ],
   };
 }
 

@@ -29,6 +29,8 @@ export interface TalosTarget {
   readonly hasWorkers?: boolean;
   /** Whether a probe also lists the KubeSpan peers. */
   readonly watchesPeers?: boolean;
+  /** Whether a probe also lists the running containers of the static pods. */
+  readonly watchesContainers?: boolean;
   /** Hints that the machine is in maintenance mode, which makes a probe cheaper. */
   readonly expectsMaintenance?: boolean;
   /** If the Talos API does not answer, a probe waits longer than usual for the API server. */

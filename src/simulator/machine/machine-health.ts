@@ -4,6 +4,8 @@ export interface ServiceReport {
   readonly id: string;
   readonly state: 'Running' | 'Preparing' | 'Waiting' | 'Finished' | 'Failed';
   readonly healthy: boolean;
+  /** The service has started, and its first health check is still to come. */
+  readonly isUnchecked?: boolean;
   readonly message: string;
   /** When the service's health last changed. */
   readonly since?: Date;
@@ -48,9 +50,15 @@ export async function reportServices(machine: Machine): Promise<ServiceReport[]>
 }
 
 function reportKubelet({ kube }: Machine): ServiceReport {
-  const healthy = kube?.kubeletHealthy !== false;
+  const health = kube?.kubeletHealthy ?? true;
   const since = kube && { since: kube.kubeletSince };
-  return { ...running('kubelet'), ...since, healthy, state: healthy ? 'Running' : 'Preparing' };
+  return {
+    ...running('kubelet'),
+    ...since,
+    healthy: health === true,
+    isUnchecked: health === 'unknown',
+    state: health === false ? 'Preparing' : 'Running',
+  };
 }
 
 async function reportEtcd({ etcd }: Machine): Promise<ServiceReport> {

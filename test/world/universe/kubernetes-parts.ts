@@ -1,83 +1,163 @@
-/** A machine's Kubernetes components, each with its own version and startup time. */
+/** A machine's kubelet and static pods, which restart with the delays of Talos. */
 import {
   COMPONENT_NAMES,
   COMPONENTS,
   type ComponentVersions,
-  type KubernetesComponent,
 } from '../../../src/domain/kubernetes/components';
-import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
+import type { ContainerFact, MachineFacts, ServiceFact } from '../../../src/domain/machine/machine-facts';
+import { minorOf } from '../../../src/domain/version/parse-version';
 
 const IMAGE = /image: \S+\/(kube[\w-]*):v(\S+)/g;
-const POD_SYNC_MS = 35_000;
+/** The kubelet fetches the pod specs, and Talos reads the pod statuses, at these intervals. */
+const SPEC_POLL_MS = 20_000;
+const STATUS_POLL_MS = 15_000;
+/** Talos first checks a kubelet's health this long after starting it. */
+const UNKNOWN_HEALTH_MS = 2_000;
+/** A kubelet of another minor version starts new pods at once, and stops the old ones this much later. */
+const ORPHAN_MS = 8_000;
 const STATIC_PODS = ['apiServer', 'controllerManager', 'scheduler'] as const;
+type StaticPod = (typeof STATIC_PODS)[number];
+
+interface Pod {
+  readonly id: string;
+  readonly spec: string;
+  readonly version: string;
+  /** From when the kubelet reports this pod. */
+  readonly listedAt: number;
+  /** When the previous pod stops. */
+  readonly startsAt: number;
+  /** Never, if it crashes on a bad flag. */
+  readonly readyAt: number;
+}
+
+export interface Period {
+  readonly from: number;
+  readonly until: number;
+}
+
+type PodFacts = Pick<
+  MachineFacts,
+  'kubernetesVersions' | 'staticPods' | 'kubeletSpec' | 'staticPodSpecs' | 'containers'
+>;
 
 export class KubernetesParts {
   versions: ComponentVersions = {};
-  private readonly readyAt = new Map<KubernetesComponent, number>();
-  private kubeletSince = 0;
-  /** When its API server starts to crash on a bad flag. Until then the old pod serves. */
-  private crashesFrom = Infinity;
+  private readonly pods: Record<StaticPod, Pod[]> = { apiServer: [], controllerManager: [], scheduler: [] };
+  private created = 0;
+  private cas = '';
+  private kubeletStoppedAt = 0;
+  private kubeletHealthyAt = 0;
 
-  /** Like Talos, restarts only components whose image changed. */
-  take(config: string, now: number, startMs: () => number): void {
+  /** Takes a config. Returns when the API server will be down because of it, if it restarts. */
+  take(config: string, cas: string, now: number, startMs: () => number): Period | undefined {
     const named = new Map([...config.matchAll(IMAGE)].map(([, name = '', version = '']) => [name, version]));
-    const next: Partial<Record<KubernetesComponent, string>> = {};
-    for (const component of COMPONENTS) {
-      const version = named.get(COMPONENT_NAMES[component]);
-      if (version === undefined) {
-        continue;
-      }
-      next[component] = version;
-      if (version !== this.versions[component] && component !== 'proxy') {
-        this.readyAt.set(component, now + startMs());
-        this.kubeletSince = component === 'kubelet' ? now : this.kubeletSince;
-      }
+    const { kubelet: before } = this.versions;
+    this.versions = Object.fromEntries(
+      COMPONENTS.flatMap((one) => {
+        const version = named.get(COMPONENT_NAMES[one]);
+        return version === undefined ? [] : [[one, version]];
+      }),
+    );
+    const { kubelet = '', scheduler } = this.versions;
+    if (kubelet !== before || cas !== this.cas) {
+      this.kubeletStoppedAt = now;
+      // A kubelet starts faster than an API server.
+      this.kubeletHealthyAt = now + startMs() / 2;
     }
-    this.versions = next;
-    const isBad = next.apiServer !== undefined && config.includes('NoSuchGate');
-    this.crashesFrom = isBad ? Math.min(this.crashesFrom, now + POD_SYNC_MS) : Infinity;
+    this.cas = cas;
+    const orphans = before !== undefined && minorOf(kubelet) !== minorOf(before);
+    const isBad = config.includes('NoSuchGate');
+    const [apiServer] = STATIC_PODS.map((name) => {
+      const version = this.versions[name];
+      // The scheduler's config is one of the files whose versions are part of the API server's spec.
+      const spec = [version, cas, ...(name === 'apiServer' ? [scheduler, isBad] : [])].join();
+      const last = this.pods[name].at(-1);
+      if (version === undefined || (spec === last?.spec && !orphans)) {
+        return undefined;
+      }
+      const listedAt = last === undefined ? now : this.nextSync(now);
+      const startsAt = listedAt + (orphans ? ORPHAN_MS : 0);
+      const readyAt = isBad && name === 'apiServer' ? Infinity : startsAt + startMs();
+      const pod = { id: `${++this.created}`, spec, version, listedAt, startsAt, readyAt };
+      this.pods[name] = [...this.pods[name].filter((one) => one.listedAt <= now).slice(-2), pod];
+      return pod;
+    });
+    return apiServer && { from: apiServer.startsAt, until: apiServer.readyAt };
   }
 
   areReady(now: number): boolean {
-    return COMPONENTS.every((component) => this.isReady(component, now));
+    return now >= this.kubeletHealthyAt && STATIC_PODS.every((name) => this.isReady(name, now));
   }
 
-  /** The facts that Talos and the kubelet report, which exclude kube-proxy. */
-  facts(
-    now: number,
-    role: 'control-plane' | 'worker',
-  ): Pick<MachineFacts, 'kubernetesVersions' | 'staticPods' | 'staticPodSpecs' | 'containers'> {
-    const { proxy: _proxy, ...kubernetesVersions } = this.versions;
-    const byPod = <T>(value: (one: KubernetesComponent) => T): Record<string, T> =>
-      Object.fromEntries(STATIC_PODS.map((one) => [COMPONENT_NAMES[one], value(one)]));
+  isReady(name: StaticPod, now: number): boolean {
+    return now >= (this.pods[name].findLast(({ startsAt }) => startsAt <= now)?.readyAt ?? 0);
+  }
+
+  /** Talos's readiness covers the kubelet, and only the pod statuses that Talos has. */
+  seemReady(now: number): boolean {
+    return now >= this.kubeletHealthyAt && Object.values(this.facts(now).staticPods ?? {}).every(Boolean);
+  }
+
+  /** The facts that Talos reports. The kubelet's version is the desired one, and kube-proxy has none. */
+  facts(now: number): PodFacts {
+    const { kubelet = '' } = this.versions;
+    const readAt = now - (now % STATUS_POLL_MS);
+    const offered = STATIC_PODS.flatMap((name) => {
+      const spec = this.pods[name].at(-1)?.spec;
+      return spec === undefined ? [] : [[COMPONENT_NAMES[name], spec] as const];
+    });
+    const listed = STATIC_PODS.flatMap((name) => {
+      const pod = this.pods[name].findLast(({ listedAt }) => listedAt <= readAt);
+      return pod === undefined || readAt < this.kubeletHealthyAt ? [] : [{ name, pod }];
+    });
+    const byPod = <T>(value: (pod: Pod) => T): Record<string, T> =>
+      Object.fromEntries(listed.map(({ name, pod }) => [COMPONENT_NAMES[name], value(pod)]));
     return {
-      kubernetesVersions,
-      ...(role === 'control-plane' && {
-        staticPods: byPod((one) => this.isReady(one, now)),
-        staticPodSpecs: byPod((one) => `${this.versions[one]} ${one === 'apiServer' && this.crashesFrom}`),
-        containers: byPod((one) =>
-          this.crashes(one, now)
-            ? { id: 'bad', restarts: 3, waiting: 'CrashLoopBackOff' }
-            : { id: `${this.readyAt.get(one)}`, restarts: 0 },
-        ),
+      kubernetesVersions: {
+        kubelet,
+        ...Object.fromEntries(listed.map((one) => [one.name, one.pod.version])),
+      },
+      kubeletSpec: kubelet,
+      ...(offered.length > 0 && { staticPodSpecs: Object.fromEntries(offered) }),
+      ...(listed.length > 0 && {
+        // Until the old pod stops, it answers the probes of the new one.
+        staticPods: byPod(({ startsAt, readyAt }) => readAt < startsAt || readAt >= readyAt),
+        containers: byPod(containerOf),
       }),
     };
   }
 
+  /** The containers that the runtime runs. Unlike the pod statuses, they are current. */
+  runningContainers(now: number): Record<string, string[]> {
+    const running = (pods: readonly Pod[]): Pod[] =>
+      pods.filter(
+        ({ listedAt, readyAt }, index) =>
+          listedAt <= now && readyAt !== Infinity && now < (pods[index + 1]?.startsAt ?? Infinity),
+      );
+    return Object.fromEntries(
+      STATIC_PODS.map((name) => [COMPONENT_NAMES[name], running(this.pods[name]).map(({ id }) => id)]),
+    );
+  }
+
   restartKubelet(now: number): void {
-    this.kubeletSince = now;
+    this.kubeletStoppedAt = now;
+    this.kubeletHealthyAt = Math.max(now, this.kubeletHealthyAt);
   }
 
-  kubelet(now: number): { state: string; healthy: boolean; since: string } {
-    const healthy = this.isReady('kubelet', now);
-    return { state: healthy ? 'Running' : 'Preparing', healthy, since: `${this.kubeletSince}` };
+  kubelet(now: number): ServiceFact {
+    const startedAt = this.kubeletHealthyAt - UNKNOWN_HEALTH_MS;
+    if (now < startedAt) {
+      return { state: 'Preparing', healthy: false, since: `${this.kubeletStoppedAt}` };
+    }
+    return now < this.kubeletHealthyAt
+      ? { state: 'Running', healthy: 'unknown', since: `${startedAt}` }
+      : { state: 'Running', healthy: true, since: `${this.kubeletHealthyAt}` };
   }
 
-  private isReady(component: KubernetesComponent, now: number): boolean {
-    return now >= (this.readyAt.get(component) ?? 0) && !this.crashes(component, now);
-  }
-
-  private crashes(component: KubernetesComponent, now: number): boolean {
-    return component === 'apiServer' && now >= this.crashesFrom;
+  private nextSync(now: number): number {
+    return now < this.kubeletHealthyAt ? this.kubeletHealthyAt : now - (now % SPEC_POLL_MS) + SPEC_POLL_MS;
   }
 }
+
+const containerOf = ({ id, readyAt }: Pod): ContainerFact =>
+  readyAt === Infinity ? { id, restarts: 3, waiting: 'CrashLoopBackOff' } : { id, restarts: 0 };

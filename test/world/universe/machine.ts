@@ -5,7 +5,7 @@ import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
 import type { ClaimedRequest } from '../../../src/modules/providers/machine-request.repository';
 import type { Clock } from './clock';
 import type { Etcd } from './etcd';
-import { KubernetesParts } from './kubernetes-parts';
+import { KubernetesParts, type Period } from './kubernetes-parts';
 
 /** What its config says that matters here. */
 export interface Config {
@@ -21,7 +21,7 @@ export interface Config {
 
 export const BOOT_MS = 25_000;
 /** Time until its services are ready. */
-const WARM_UP_MS = 5_000;
+export const WARM_UP_MS = 5_000;
 
 /** Faults this close together can look like one to the probes. */
 const SERIES_GAP_MS = 5 * 60_000;
@@ -63,6 +63,8 @@ export class Machine {
   boots = 1;
   config: Config | undefined;
   kubernetes = new KubernetesParts();
+  /** When its API server, which was serving, is down for the latest config or reboot that the server asked for. */
+  apiRestart: Period | undefined;
   memberId: string | undefined;
   /** The last revision of the uploaded snapshot. */
   snapshot: number | undefined;
@@ -119,7 +121,7 @@ export class Machine {
   get sight(): string {
     const { now } = this.clock;
     const isWarm = now >= this.awayUntil + WARM_UP_MS;
-    return `${this.answersPlatform}${isWarm}${this.memberId}${this.isCutFromPeers}${this.lacksNode}${now < this.hasAlarmUntil}${this.kubernetes.areReady(now)}`;
+    return `${this.answersPlatform}${isWarm}${this.memberId}${this.isCutFromPeers}${this.lacksNode}${now < this.hasAlarmUntil}${this.kubernetes.areReady(now)}${this.kubernetes.seemReady(now)}`;
   }
 
   reboot(because: 'asked' | 'fate', ms = BOOT_MS): void {
@@ -160,6 +162,7 @@ export class Machine {
 
   wipe(): void {
     this.config = undefined;
+    this.apiRestart = undefined;
     this.kubernetes = new KubernetesParts();
     this.memberId = undefined;
     this.snapshot = undefined;
@@ -194,7 +197,7 @@ export class Machine {
     }
     const { now } = this.clock;
     const isWarm = now >= this.awayUntil + WARM_UP_MS;
-    const hasKubernetes = isWarm && this.kubernetes.areReady(now);
+    const hasKubernetes = isWarm && this.kubernetes.seemReady(now);
     const kubelet = this.kubernetes.kubelet(now);
     const base = {
       contact: 'configured',
@@ -202,7 +205,7 @@ export class Machine {
       bootId: `${this.id}-${this.boots}`,
       hostname: config.hostname,
       nodeId: `node-${this.id}`,
-      ...this.kubernetes.facts(now, config.role),
+      ...this.kubernetes.facts(now),
     } as const;
     if (config.role === 'worker') {
       const stage = isWarm ? 'running' : 'booting';
@@ -218,13 +221,13 @@ export class Machine {
       return { ...waits, stage: 'booting', services: { etcd: { state: 'Preparing', healthy: 'unknown' } } };
     }
     const { members, leaderId } = etcd.seenFrom(this.id);
-    const serves = leaderId !== undefined && !own.isLearner && hasKubernetes;
+    const hasEtcd = leaderId !== undefined && !own.isLearner;
     return {
       ...base,
       stage: isWarm ? 'running' : 'booting',
-      ...this.readiness(serves),
+      ...this.readiness(hasEtcd && hasKubernetes),
       services,
-      kubernetesReady: serves,
+      kubernetesReady: hasEtcd && isWarm && this.kubernetes.isReady('apiServer', now),
       etcd: {
         memberId: own.id,
         members: members.map(({ id, name, isLearner }) => ({ id, hostname: name, isLearner })),

@@ -18,6 +18,7 @@ import type { Actor, Clock } from './clock';
 import type { DataCenter } from './data-center';
 import type { SeededRandom } from './seeded-random';
 import type { Etcd } from './etcd';
+import type { Period } from './kubernetes-parts';
 import type { Config, Machine } from './machine';
 import type { MachineDisk } from '../../../src/domain/disk/choose-install-disk';
 import { aDisk } from '../../support/a-disk';
@@ -47,6 +48,8 @@ export interface Action {
   readonly version?: string;
   /** etcd refused it to keep quorum. */
   wasRefused?: boolean;
+  /** When the API server will be down because its pod is replaced. */
+  apiRestart?: Period | undefined;
   /** When the server ordered it, if an agent carries it out later. */
   readonly orderedAt?: number;
 }
@@ -99,7 +102,12 @@ export class FakeTalosApi extends TalosMachines {
     super();
   }
 
-  async probe({ talosEndpoint, secrets, awaitsSlowApi }: TalosTarget): Promise<MachineFacts> {
+  async probe({
+    talosEndpoint,
+    secrets,
+    awaitsSlowApi,
+    watchesContainers,
+  }: TalosTarget): Promise<MachineFacts> {
     await this.travel();
     const { center, clock, random } = this.world;
     const machine = center.byEndpoint(talosEndpoint);
@@ -108,31 +116,47 @@ export class FakeTalosApi extends TalosMachines {
       const serves = machine?.isReachable === true && machine.memberId !== undefined && !isLate;
       return { contact: 'unreachable', ...(serves && { kubernetesAnswers: true }) };
     }
-    return machine.facts(secrets, center.etcdOf(machine));
+    const facts = machine.facts(secrets, center.etcdOf(machine));
+    return watchesContainers === true && facts.contact === 'configured'
+      ? { ...facts, runningContainers: machine.kubernetes.runningContainers(clock.now) }
+      : facts;
   }
 
   applyConfig(target: TalosTarget, text: string, mode: ConfigMode): Promise<ConfigVerdict> {
     const { secrets, role } = target;
     const { clock, random, faultRates } = this.world;
-    return this.call(target, 'ApplyConfig', { anonymous: mode === 'maintenance' }, (machine) => {
-      const isNew = mode === 'maintenance';
-      const needsReboot = !isNew && markOf(machine.config?.text) !== markOf(text);
-      if (needsReboot && mode === 'live') {
-        return { outcome: 'needs-reboot', message: 'this change needs a reboot' };
-      }
-      const hostname = /hostname: (\S+)/.exec(text)?.[1] ?? machine.ref;
-      machine.config = { identity: secrets?.cluster.id ?? '', hostname, role, text, ...this.trustOf(target) };
-      if (isNew) {
-        machine.talosVersion = INSTALLER.exec(text)?.[1] ?? machine.talosVersion;
-      }
-      machine.kubernetes.take(text, clock.now, () =>
-        random.chance(faultRates.lateParts) ? random.between(2 * MINUTE, 10 * MINUTE) : 10_000,
-      );
-      if (isNew || needsReboot) {
-        machine.reboot('asked');
-      }
-      return { outcome: 'applied', message: '' };
-    });
+    return this.call(
+      target,
+      'ApplyConfig',
+      { anonymous: mode === 'maintenance' },
+      (machine, _etcd, action) => {
+        const isNew = mode === 'maintenance';
+        const needsReboot = !isNew && markOf(machine.config?.text) !== markOf(text);
+        if (needsReboot && mode === 'live') {
+          return { outcome: 'needs-reboot', message: 'this change needs a reboot' };
+        }
+        const hostname = /hostname: (\S+)/.exec(text)?.[1] ?? machine.ref;
+        machine.config = {
+          identity: secrets?.cluster.id ?? '',
+          hostname,
+          role,
+          text,
+          ...this.trustOf(target),
+        };
+        if (isNew) {
+          machine.talosVersion = INSTALLER.exec(text)?.[1] ?? machine.talosVersion;
+        }
+        const cas = secrets === undefined ? '' : secrets.certs.k8s.crt + trustedBundle(secrets, 'k8s');
+        const restart = machine.kubernetes.take(text, cas, clock.now, () =>
+          random.chance(faultRates.lateParts) ? random.between(2 * MINUTE, 10 * MINUTE) : 10_000,
+        );
+        action.apiRestart = restart;
+        if (isNew || needsReboot) {
+          machine.reboot('asked');
+        }
+        return { outcome: 'applied', message: '' };
+      },
+    );
   }
 
   bootstrap(

@@ -70,6 +70,12 @@ const booting = (marks: Partial<MachineView>) =>
     .machine('a', 'waiting', { configAppliedAt: ago(BOOT_STUCK_MS), ...marks })
     .seen('a', { services: {} });
 const specs = (digest: string) => ({ staticPodSpecs: { 'kube-apiserver': digest } });
+const kubelet = (since: string, healthy: boolean | 'unknown' = true): Partial<MachineFacts> => ({
+  ...pod('1', 'x'),
+  kubeletSpec: '1',
+  services: { kubelet: { state: 'Running', healthy, since } },
+});
+const running = (...ids: string[]) => ({ runningContainers: { 'kube-apiserver': ids } });
 const returned = (marks: Partial<MachineView>) =>
   aCluster(1)
     .at(NOW)
@@ -103,6 +109,31 @@ test.each<[string, SnapshotBuilder, string[]]>([
   [
     'a change is not verified before Talos has derived the pod specs',
     after(SPEC_DELAY_MS - 1, pod('1', 'x')),
+    [],
+  ],
+  [
+    'a kubelet that restarts with the same spec does not verify the change while its health is unknown',
+    after(SPEC_DELAY_MS, { ...kubelet('now', 'unknown'), ...running('x') }, kubelet('then')),
+    [],
+  ],
+  [
+    'a new kubelet that kept the pods verifies the change',
+    after(SPEC_DELAY_MS, { ...kubelet('now'), ...running('x') }, kubelet('then')),
+    ['EndConfigChange a'],
+  ],
+  [
+    'a new kubelet does not verify the change while the old API server runs beside the new one',
+    after(SPEC_DELAY_MS, { ...kubelet('now'), ...pod('1', 'y'), ...running('x', 'y') }, kubelet('then')),
+    [],
+  ],
+  [
+    'a new kubelet makes the rollout wait if the running containers are unknown',
+    after(NO_EVIDENCE_WAIT_MS - 1, kubelet('now'), kubelet('then')),
+    [],
+  ],
+  [
+    'a ready status of a container that has exited does not verify the change',
+    after(SPEC_DELAY_MS, { ...pod('2', 'y'), ...running() }),
     [],
   ],
   ['without pod statuses the rollout waits', after(NO_EVIDENCE_WAIT_MS - 1, {}, {}), []],

@@ -3,6 +3,7 @@ import type { CaRotationView } from './ca-rotation-view';
 import type { ManifestView } from './manifest-view';
 import type { ClusterSpec } from '../../cluster/cluster-spec';
 import type { ComponentVersions, KubernetesComponent } from '../../kubernetes/components';
+import type { ComponentInstances } from '../../machine/component-instances';
 import type { ConfigChange } from '../../machine/config-change';
 import type { MachineFacts } from '../../machine/machine-facts';
 import type { Presence } from '../../machine/machine-presence';
@@ -27,6 +28,8 @@ export interface ClusterView {
   /** No tenant has claimed it yet. Once it is Ready, its pool replaces it instead of repairing or changing it. */
   readonly standby?: true;
   readonly konnectivity?: boolean;
+  /** The control-plane machines register no Nodes. */
+  readonly hiddenNodes?: boolean;
   readonly generation: number;
   readonly spec: ClusterSpec;
   readonly deleteRequestedAt?: Date;
@@ -284,6 +287,10 @@ export interface PulledImages {
 
 export interface SentComponent {
   readonly component: KubernetesComponent;
+  /** The other components that the same config upgrades. */
+  readonly others?: readonly KubernetesComponent[];
+  /** What ran before the upgrade. Absent if an earlier release sent it. */
+  readonly baseline?: ComponentInstances;
   readonly target: string;
   readonly sentAt: Date;
   /** Identifies the kubelet process from before the upgrade, by when it became healthy. Absent if it is not restarted. */

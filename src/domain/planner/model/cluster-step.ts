@@ -175,6 +175,8 @@ export type ClusterStep =
       {
         readonly machineId: string;
         readonly component: KubernetesComponent;
+        /** The other components that the same config upgrades. */
+        readonly others?: readonly KubernetesComponent[];
         /**
          * The Kubernetes component's current version, without the `v` prefix. On a managed cluster it is never
          * downgraded.

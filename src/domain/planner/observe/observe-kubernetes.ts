@@ -1,9 +1,9 @@
 /** Compares each machine's Kubernetes components with the target version. */
-import { COMPONENT_NAMES, COMPONENTS, type KubernetesComponent } from '../../kubernetes/components';
+import { COMPONENTS, type KubernetesComponent } from '../../kubernetes/components';
 import { oncePer } from '../../shared/once-per';
 import { compareVersions, minorsUp, sameVersion } from '../../version/parse-version';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { isMachineReady } from './machine-health';
+import { sentComponents, whyNotUpgraded } from './verify-components';
 
 export interface OpenComponent {
   readonly machine: MachineView;
@@ -56,7 +56,10 @@ function openPart(
   const isBehind = !sameVersion(from, target) && !isAhead(snapshot, from);
   // A retry sends a failed component upgrade again, although the config already has the target version.
   const isRetried =
-    sent?.component === component && !isComponentUpgraded(machine) && !hasFailed(snapshot, machine);
+    sent !== undefined &&
+    sentComponents(sent).includes(component) &&
+    !isComponentUpgraded(machine) &&
+    !hasFailed(snapshot, machine);
   return isBehind || isRetried ? { machine, component, from } : undefined;
 }
 
@@ -78,21 +81,10 @@ function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean 
   );
 }
 
-/** Whether the upgraded Kubernetes component runs its new version, and the machine is ready. */
+/** Whether the upgraded Kubernetes components run their new version, and all that they restarted is back. */
 export function isComponentUpgraded(machine: MachineView): boolean {
-  const { kubernetes, facts, role } = machine;
-  const { sent } = kubernetes;
-  const seen = sent && facts?.kubernetesVersions?.[sent.component];
-  return (
-    sent !== undefined &&
-    seen !== undefined &&
-    sameVersion(seen, sent.target) &&
-    facts?.staticPods?.[COMPONENT_NAMES[sent.component]] !== false &&
-    facts?.services?.['kubelet']?.healthy !== false &&
-    (sent.replaces === undefined || facts?.services?.['kubelet']?.since !== sent.replaces) &&
-    isMachineReady(machine) &&
-    (role === 'worker' || facts?.kubernetesReady === true)
-  );
+  const { sent } = machine.kubernetes;
+  return sent !== undefined && whyNotUpgraded(machine, sent) === undefined;
 }
 
 /** Whether only the upgraded Kubernetes component is unhealthy, so that replacing the machine would not help. */

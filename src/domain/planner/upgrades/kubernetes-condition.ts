@@ -1,9 +1,9 @@
 /** The condition for Kubernetes upgrade progress. It does not affect Ready. */
-import { COMPONENT_NAMES } from '../../kubernetes/components';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { observeKubernetes } from '../observe/observe-kubernetes';
+import { sentNames } from '../observe/verify-components';
 import { whyDropped } from './prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
 import { heldReason, describeHold, rolloutHoldOf } from '../observe/upgrade-hold';
@@ -70,7 +70,7 @@ export function describeComponentFailure({ hostname, kubernetes: { sent } }: Mac
     return hostname;
   }
   const what = sent.failure === 'ComponentRefused' ? 'config was rejected' : 'did not become ready';
-  return `${hostname}: ${COMPONENT_NAMES[sent.component]} ${sent.target} ${what}`;
+  return `${hostname}: ${sentNames(sent)} ${sent.target} ${what}`;
 }
 
 const namesOf = (machines: readonly MachineView[]): string => machines.map((m) => m.hostname).join(', ');

@@ -1,8 +1,6 @@
 /** Upgrades worker kubelets set by set, within each set's parallelism, and never past an API server's version. */
-import { compareVersions, minorOf } from '../../version/parse-version';
 import { joinContributions, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import {
-  controlPlaneSet,
   activeMachines,
   type ClusterSnapshot,
   type MachineSetView,
@@ -11,6 +9,7 @@ import {
 import { isMachineReady } from '../observe/machine-health';
 import type { KubernetesRollout, OpenComponent } from '../observe/observe-kubernetes';
 import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
+import { olderServer } from './version-skew';
 
 export function planKubelets(
   snapshot: ClusterSnapshot,
@@ -60,15 +59,4 @@ function ofSet(
           : waitingFor(next.machine.hostname, `kubelet upgrade queued in set ${name}`),
       ),
   );
-}
-
-/** Finds an API server older than `version`, such as on a locked machine or one that joined late. */
-export function olderServer(snapshot: ClusterSnapshot, version: string): string | undefined {
-  const set = controlPlaneSet(snapshot);
-  return activeMachines(snapshot).find(
-    ({ setId, kubernetes: { versions } }) =>
-      setId === set?.id &&
-      versions.apiServer !== undefined &&
-      compareVersions(minorOf(versions.apiServer), minorOf(version)) < 0,
-  )?.hostname;
 }

@@ -1,5 +1,6 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { allAt, COMPONENTS, type ComponentVersions } from '../../kubernetes/components';
+import type { MachineFacts } from '../../machine/machine-facts';
 import type { MachineKubernetes, MachineView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { COMPONENT_LIMIT_MS } from './plan-kubernetes-upgrade';
@@ -85,6 +86,51 @@ describe('component by component, machine by machine', () => {
     expect(conditionOf(given())).toBe('False ImagesMissing');
     const plan = given().at(later(PULL_RETRY_MS));
     expect(stepsOf(plan)).toEqual(['PullImages a']);
+  });
+});
+
+describe('the components that share a config', () => {
+  const PATCH = '1.36.2';
+  const one = (versions: ComponentVersions, hiddenNodes: boolean): SnapshotBuilder =>
+    aCluster(1)
+      .with({ bootstrappedAt: T0, wasReady: true, hiddenNodes })
+      .machine('a', 'ready', runs(versions));
+  const patched = ['a', 'b', 'c'].reduce(
+    (given, name) => given.machine(name, 'ready', runs(allAt('control-plane', PATCH))),
+    base(),
+  );
+  const ALL = 'apiServer controllerManager scheduler kubelet';
+
+  test.each<[string, SnapshotBuilder, string]>([
+    ['an only machine without a Node gets a minor version at once', one(done(0), true), ALL],
+    [
+      'an only machine with a Node gets its kubelet later',
+      one(done(0), false),
+      'apiServer controllerManager scheduler',
+    ],
+    ['a patch version goes to each machine at once', patched, ALL],
+    ['an API server goes alone while another one is older', three(1, 0, 0), 'apiServer'],
+    ['the last API server takes the rest along', three(1, 1, 0).with({ hiddenNodes: true }), ALL],
+    ['the rest goes together after all API servers', three(1, 1, 5), 'controllerManager scheduler kubelet'],
+    [
+      'a component that would skip a minor version stays behind',
+      one({ ...done(0), kubelet: '1.34.3' }, true),
+      'apiServer controllerManager scheduler',
+    ],
+    [
+      'nothing passes the older API server of a locked machine',
+      three(0, 1, 1).marked('a', { locked: true }),
+      '',
+    ],
+  ])('%s', (_, given, expected) => {
+    const sent = planCluster(given.build()).steps.flatMap((next) =>
+      next.type === 'UpgradeComponent' ? [next.component, ...(next.others ?? [])] : [],
+    );
+    expect(sent.join(' ')).toBe(expected);
+  });
+
+  test('a kubelet whose service state is unknown is not upgraded, because its restart could not be seen', () => {
+    expect(stepsOf(one(done(4), true).seen('a', { kubernetesVersions: { kubelet: OLD } }))).toEqual([]);
   });
 });
 
@@ -175,7 +221,16 @@ describe('a component whose upgrade was sent', () => {
       .machine('a', 'ready', runs(done(1), { sent: { ...sent, ...more } }))
       .machine('b', 'ready', runs(done(0)))
       .machine('c', 'ready', runs(done(0)));
-  const seen = (apiServer: string) => ({ kubernetesVersions: { apiServer } });
+  const byPod = <T>(value: T): Record<string, T> => ({ 'kube-apiserver': value, 'kube-scheduler': value });
+  const kubelet = (more = {}) => ({ kubelet: { state: 'Running', healthy: true, since: 'now', ...more } });
+  const seen = (version: string): Partial<MachineFacts> => ({
+    kubernetesVersions: { apiServer: version, scheduler: version, kubelet: version },
+    services: kubelet(),
+    staticPodSpecs: byPod('spec'),
+    staticPods: byPod(true),
+    containers: byPod({ id: 'new', restarts: 0 }),
+    runningContainers: byPod(['new']),
+  });
 
   test.each<[string, SnapshotBuilder, string[]]>([
     ['blocks other upgrades while it restarts', flight().seen('a', seen(OLD)), []],
@@ -207,17 +262,37 @@ describe('a component whose upgrade was sent', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
-  test('a kubelet upgrade is complete once the kubelet has restarted on the target version', () => {
-    const kubelet = { component: 'kubelet', target: NEW, sentAt: T0, replaces: 'then' } as const;
-    const given = (since: string): SnapshotBuilder =>
-      aCluster(1)
-        .with({ bootstrappedAt: T0, wasReady: true })
-        .machine('a', 'ready', runs(done(5), { sent: kubelet }))
-        .seen('a', {
-          kubernetesVersions: { kubelet: NEW },
-          services: { kubelet: { state: 'Running', healthy: true, since } },
-        });
-    expect([stepsOf(given('then')), stepsOf(given('now'))]).toEqual([[], ['EndComponent a']]);
+  // The machine's controller manager is disabled.
+  const together = {
+    others: ['controllerManager', 'scheduler', 'kubelet'],
+    replaces: 'then',
+    baseline: byPod({ spec: 'earlier', instance: 'old', ready: true }),
+  } as const;
+
+  test('completes when all its components and static pods are back', () => {
+    expect(stepsOf(flight(together).seen('a', seen(NEW)))).toEqual(['EndComponent a']);
+  });
+
+  test.each<[Partial<MachineFacts>, string]>([
+    [{ services: kubelet({ since: 'then' }) }, 'kubelet has not restarted'],
+    [{ services: kubelet({ healthy: 'unknown' }) }, 'kubelet is not healthy'],
+    [{ services: kubelet({ state: 'Stopping' }) }, 'kubelet is not healthy'],
+    [
+      { kubernetesVersions: { apiServer: NEW, scheduler: OLD } },
+      'kube-scheduler does not run the new version',
+    ],
+    [{ staticPods: {} }, 'kube-apiserver is not ready'],
+    [{ runningContainers: byPod(['old', 'new']) }, 'kube-apiserver is restarting'],
+    [{ runningContainers: undefined }, 'kube-apiserver is restarting'],
+    [
+      { containers: byPod({ id: 'old', restarts: 0 }), runningContainers: byPod(['old']) },
+      'kube-apiserver is restarting',
+    ],
+    [{ kubernetesReady: false }, 'kube-apiserver does not pass /readyz'],
+  ])('is waited for with %j, because %s', (facts, why) => {
+    const given = flight(together).seen('a', { ...seen(NEW), ...facts });
+    expect(stepsOf(given)).toEqual([]);
+    expect(waitingOf(given)).toContainEqual(expect.stringContaining(`to ${NEW}: ${why}`));
   });
 
   test('a machine whose new API server does not come up is not replaced for it', () => {

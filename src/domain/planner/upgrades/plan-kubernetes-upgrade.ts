@@ -1,7 +1,7 @@
 /**
- * Upgrades Kubernetes in order: pull images; API servers, controller managers and schedulers, one machine at a time;
- * kube-proxy; control-plane kubelets; worker kubelets. Status comes from Talos, so Nodes need not register. The first
- * failure halts the upgrade.
+ * Upgrades Kubernetes in order: pull images; control-plane machines, one at a time and with as many components in one
+ * config as the version skew policy allows; worker kubelets. Status comes from Talos, so Nodes need not register. The
+ * first failure halts the upgrade.
  */
 import { COMPONENT_NAMES } from '../../kubernetes/components';
 import {
@@ -15,15 +15,16 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { whyNotHealthy } from '../disruption/disruption-safety';
 import {
-  isComponentUpgraded,
   isUnhealthyFromKubernetes,
   observeKubernetes,
   type KubernetesRollout,
   type OpenComponent,
 } from '../observe/observe-kubernetes';
 import { observeRollout } from '../observe/observe-talos-versions';
-import { olderServer, planKubelets } from './plan-kubelets';
+import { sentNames, whyNotUpgraded } from '../observe/verify-components';
+import { planKubelets } from './plan-kubelets';
 import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
+import { companionsOf, olderServer } from './version-skew';
 
 /** How long a Kubernetes component may take to become ready after its upgrade was sent. */
 export const COMPONENT_LIMIT_MS = 10 * 60_000;
@@ -42,7 +43,7 @@ export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {
 }
 
 const doing = ({ kubernetes: { sent } }: MachineView): string =>
-  sent === undefined ? '' : `upgrading ${COMPONENT_NAMES[sent.component]} to ${sent.target}`;
+  sent === undefined ? '' : `upgrading ${sentNames(sent)} to ${sent.target}`;
 
 /** Records the outcome of a Kubernetes component's upgrade. A failed component may still recover later. */
 function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution {
@@ -51,21 +52,22 @@ function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution 
   if (sent === undefined || gone) {
     return NOTHING;
   }
-  const name = COMPONENT_NAMES[sent.component];
+  const name = sentNames(sent);
   const end = (because: string, failure: 'ComponentTimedOut' | null): Contribution => ({
     steps: [step('EndComponent', hostname, because, { machineId, failure })],
     waiting: [],
   });
-  if (isComponentUpgraded(machine)) {
-    return end(`${name} runs ${sent.target}`, null);
+  const problem = whyNotUpgraded(machine, sent);
+  if (problem === undefined) {
+    return end(`upgraded ${name} to ${sent.target}`, null);
   }
   if (sent.failure !== undefined) {
     return NOTHING;
   }
   const minutes = COMPONENT_LIMIT_MS / 60_000;
   return now.getTime() - sent.sentAt.getTime() >= COMPONENT_LIMIT_MS
-    ? end(`${name} ${sent.target} is not ready after ${minutes} minutes`, 'ComponentTimedOut')
-    : waitingFor(hostname, doing(machine));
+    ? end(`${name} ${sent.target} is not ready after ${minutes} minutes: ${problem}`, 'ComponentTimedOut')
+    : waitingFor(hostname, `${doing(machine)}: ${problem}`);
 }
 
 function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contribution {
@@ -121,7 +123,8 @@ function nextPart(snapshot: ClusterSnapshot, open: readonly OpenComponent[], tar
       waiting: [],
     };
   }
-  return changeComponent(next, target, 'upgrading the control plane, one component at a time');
+  const because = 'upgrading the control plane, one machine at a time';
+  return changeComponent(next, target, because, companionsOf(snapshot, next, open, target));
 }
 
 function whyNotNow(
@@ -129,7 +132,7 @@ function whyNotNow(
   { machine, component }: OpenComponent,
   target: string,
 ): string | undefined {
-  const older = component === 'kubelet' ? olderServer(snapshot, target) : undefined;
+  const older = component === 'apiServer' ? undefined : olderServer(snapshot, target);
   return (
     whyNotHealthy(snapshot, isUnhealthyFromKubernetes(machine) ? machine : undefined) ??
     whyNoConfig(machine) ??

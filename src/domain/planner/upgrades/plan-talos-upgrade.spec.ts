@@ -283,6 +283,11 @@ describe('a machine whose upgrade was sent', () => {
       steps: [],
     },
     {
+      name: 'is waited for until Talos has a status for each static pod',
+      given: flight('ready').seen('b', { bootId: 'next', staticPodSpecs: { 'kube-scheduler': 'spec' } }),
+      steps: [],
+    },
+    {
       name: 'ends its upgrade if it returns with the old version',
       given: flight('ready').seen('b', { bootId: 'next', talosVersion: OLD }),
       steps: ['EndUpgrade b'],

@@ -3,6 +3,7 @@
  * control-plane machine goes down at a time, and none while a voter is unhealthy. Each machine is drained first. The
  * first failure halts the upgrade.
  */
+import { findUnreadyPod } from '../../machine/component-instances';
 import { minorsUp } from '../../version/parse-version';
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
@@ -94,11 +95,12 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
 const isBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   hasReturned(machine) && (machine.role === 'worker' || servesAgain(snapshot, machine));
 
-/** An upgraded machine's etcd member and API server must be healthy, not only Talos, before the next machine starts. */
+/** An upgraded machine's etcd member and static pods must be healthy, not only Talos, before the next machine starts. */
 function servesAgain(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const membership = observeMembership(snapshot);
   return (
     machine.facts?.kubernetesReady === true &&
+    findUnreadyPod(machine.facts) === undefined &&
     membership.known &&
     membership.members.some((m) => m.machineId === machine.id && !m.isLearner && m.health === 'healthy')
   );

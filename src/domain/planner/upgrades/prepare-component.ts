@@ -1,5 +1,5 @@
 /** Preconditions for upgrading a Kubernetes component: its images, and a config that the machine accepts. */
-import { COMPONENT_NAMES } from '../../kubernetes/components';
+import { COMPONENT_NAMES, type KubernetesComponent } from '../../kubernetes/components';
 import { minorsUp } from '../../version/parse-version';
 import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
@@ -75,6 +75,7 @@ export function changeComponent(
   { machine, component, from }: OpenComponent,
   to: string,
   because: string,
+  others: readonly KubernetesComponent[] = [],
 ): Contribution {
   const { id: machineId, hostname, role, facts } = machine;
   const minors = minorsUp(from, to);
@@ -86,9 +87,19 @@ export function changeComponent(
     };
   }
   // A kubelet already on the target version does not restart, so its health timestamp stays the same.
-  const isRestarted = component === 'kubelet' && facts?.kubernetesVersions?.kubelet !== to;
+  const isRestarted = [component, ...others].includes('kubelet') && facts?.kubernetesVersions?.kubelet !== to;
   const replaces = isRestarted ? facts?.services?.['kubelet']?.since : undefined;
-  const fields = { machineId, component, from, to, ...(replaces !== undefined && { replaces }) };
+  if (facts?.kubernetesVersions?.kubelet !== undefined && isRestarted && replaces === undefined) {
+    return waitingFor(hostname, "the kubelet upgrade is blocked: the kubelet's state is unknown");
+  }
+  const fields = {
+    machineId,
+    component,
+    from,
+    to,
+    ...(others.length > 0 && { others }),
+    ...(replaces !== undefined && { replaces }),
+  };
   const upgrade = step('UpgradeComponent', hostname, because, fields);
   return { steps: [{ ...upgrade, disruptive: role === 'control-plane' }], waiting: [] };
 }

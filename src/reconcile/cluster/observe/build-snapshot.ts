@@ -42,6 +42,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       hasSecrets: cluster.hasSecrets,
       wasReady: wasReady(cluster),
       ...(usesKonnectivity(cluster) && { konnectivity: true }),
+      hiddenNodes: cluster.hiddenNodes,
       strays: cluster.strays,
       ...availableSince(cluster),
       ...(needsGatewayPort(cluster, membersOf(rows), settings.clusterPorts, now) && {

@@ -69,6 +69,7 @@ export async function probeMachines(
           ...(usesKonnectivity(cluster) && { konnectivity: true }),
           ...(workers.length > 0 && { hasWorkers: true }),
           ...(observers.includes(machine.id) && { watchesPeers: true }),
+          ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
         const facts = refuseImpostor(machine.id, found);
@@ -98,6 +99,9 @@ export async function probeMachines(
  */
 const isSilenceInDoubt = (machine: MachineRow): boolean =>
   machine.history.silentSince !== undefined && !hasOutage(machine, 'silence');
+
+const restartsComponents = ({ kubernetes, configChange }: MachineRow): boolean =>
+  kubernetes?.sent !== undefined || configChange !== undefined;
 
 /** Whether an API server was last probed before the cluster had workers, and so was not asked about CoreDNS. */
 const predatesWorkers = ({ facts, factsAt }: MachineRow, workers: readonly MachineRow[]): boolean =>

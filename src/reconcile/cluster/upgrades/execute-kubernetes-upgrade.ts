@@ -1,12 +1,14 @@
-/** Executes Kubernetes upgrade steps. Each changes one image in one machine's config, and is recorded first. */
+/** Executes Kubernetes upgrade steps. Each changes images in one machine's config, and is recorded first. */
 import { allAt, COMPONENT_NAMES, type ComponentVersions } from '../../../domain/kubernetes/components';
 import { DEPRECATED_APIS, findRemovedApis } from '../../../domain/kubernetes/removed-apis';
 import {
   kubernetesImages,
   type ComponentImage,
 } from '../../../domain/machine-config/render/kubernetes-images';
+import { instancesOf } from '../../../domain/machine/component-instances';
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import type { MachineKubernetes, PulledImages } from '../../../domain/planner/model/cluster-snapshot';
+import { sentComponents, sentNames } from '../../../domain/planner/observe/verify-components';
 import { DomainError } from '../../../domain/shared/errors';
 import { refuseIllegalComponent } from '../../../domain/version/check-upgrade-call';
 import type { MachineImage } from '../../ports/talos-machines';
@@ -88,18 +90,29 @@ function findPinnedImage(images: readonly ComponentImage[], version: string): st
 
 export async function upgradeComponent(
   tools: StepTools,
-  { machineId, component, from, to, replaces }: StepOf<'UpgradeComponent'>,
+  upgrade: StepOf<'UpgradeComponent'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
   const { store, talos, now } = tools;
+  const { machineId, component, others, from, to, replaces } = upgrade;
   const machine = findMachine(rows, machineId);
   const { versions: before } = current(rows, machine);
-  const observed = machine.facts?.kubernetesVersions?.[component] ?? from;
-  refuseIllegalComponent({ observed, target: to, managed: rows.cluster.managed });
-  const versions = { ...before, [component]: to };
-  const sent = { component, target: to, sentAt: now(), ...(replaces !== undefined && { replaces }) };
-  const name = COMPONENT_NAMES[component];
+  const components = sentComponents(upgrade);
+  for (const one of components) {
+    const observed = machine.facts?.kubernetesVersions?.[one] ?? before[one] ?? from;
+    refuseIllegalComponent({ observed, target: to, managed: rows.cluster.managed });
+  }
+  const versions = { ...before, ...Object.fromEntries(components.map((one) => [one, to])) };
+  const sent = {
+    component,
+    ...(others && { others }),
+    target: to,
+    sentAt: now(),
+    baseline: instancesOf(machine.facts),
+    ...(replaces !== undefined && { replaces }),
+  };
+  const name = sentNames(upgrade);
   await store
     .withEvent(normal('UpgradeStarted', `${machine.hostname}: upgrading ${name} ${from} to ${to}`))
     .recordKubernetes(lease, machineId, { versions, sent }, to);

@@ -124,7 +124,7 @@ function serviceInfo(report: Awaited<ReturnType<typeof reportServices>>[number])
   health: { unknown: boolean; healthy: boolean; lastMessage: string; lastChange: Date | undefined };
 } {
   const health = {
-    unknown: false,
+    unknown: report.isUnchecked === true,
     healthy: report.healthy,
     lastMessage: report.message,
     lastChange: report.since,

@@ -21,13 +21,15 @@ export class KubeServices {
   backend: KubeBackend | undefined;
   /** The static pods that the config asks for. The kubelet applies them later. */
   wantedPods: readonly StaticPodSpec[] = [];
-  kubeletHealthy = true;
-  /** When the kubelet last became healthy. */
+  kubeletHealthy: boolean | 'unknown' = true;
+  /** When the kubelet's health last changed. */
   kubeletSince = new Date();
   private kubelet: RunningKubelet | undefined;
   private published: SimulatedNode | undefined;
   private readonly specs = new StaticPodSpecs();
   private readonly pods = new Map<string, StaticPodRunner>();
+  /** Pods that still run although the new kubelet does not know them. */
+  private orphans = new Set<StaticPodRunner>();
   /** The last container of each component's previous pod, which is not garbage-collected yet. */
   private readonly replaced = new Map<string, PodContainer>();
   /** Talos has no pod statuses until it first polls a started kubelet. */
@@ -69,11 +71,14 @@ export class KubeServices {
     this.renderPods();
     this.machine.changeKubernetes(async (_kube, signal) => {
       if (!isDeepStrictEqual(kubeletSettings(before), kubeletSettings(next))) {
+        // A kubelet of another minor version computes other pod UIDs, so it replaces every static pod.
+        this.orphans = new Set(kubeletMinor(before) === kubeletMinor(next) ? [] : this.pods.values());
         await this.restartKubelet(signal);
       }
       if (this.outdatedPods().length > 0) {
         await pause(this.world.podSyncMs, signal);
         await this.syncPods(signal);
+        this.orphans.clear();
       }
       const node = this.describe();
       if (!isDeepStrictEqual(node, this.published)) {
@@ -85,7 +90,7 @@ export class KubeServices {
 
   /** If the kubelet refuses Talos's request, Talos keeps the statuses that it read last. */
   staticPods(): StaticPodState[] {
-    if (Date.now() < this.statusesFrom) {
+    if (Date.now() < this.statusesFrom || this.orphans.size > 0) {
       this.lastStatuses = [];
     } else if (this.authorizesTalos()) {
       this.lastStatuses = [...this.pods.values()].map((pod) => pod.state());
@@ -131,12 +136,12 @@ export class KubeServices {
   }
 
   async restartKubelet(signal: AbortSignal): Promise<void> {
-    this.kubeletHealthy = false;
+    this.setKubeletHealth(false);
     this.statusesFrom = Infinity;
     await this.kubelet?.stop();
+    this.setKubeletHealth('unknown');
     await pause(this.world.latencyMs, signal);
-    this.kubeletSince = new Date();
-    this.kubeletHealthy = true;
+    this.setKubeletHealth(true);
     this.startKubelet();
   }
 
@@ -163,15 +168,21 @@ export class KubeServices {
     await Promise.all([kubelet?.stop(), ...[...this.pods.values()].map((pod) => pod.stop(how))]);
   }
 
+  private setKubeletHealth(healthy: boolean | 'unknown'): void {
+    this.kubeletHealthy = healthy;
+    this.kubeletSince = new Date();
+  }
+
   private renderPods(): void {
     const names = this.config.role === 'controlplane' ? STATIC_PODS : [];
     this.wantedPods = names.map((name) => this.specs.render(name, this.config));
   }
 
   private outdatedPods(): StaticPodSpec[] {
-    return this.wantedPods.filter(
-      ({ name, manifest }) => !isDeepStrictEqual(manifest, this.pods.get(name)?.spec.manifest),
-    );
+    return this.wantedPods.filter(({ name, manifest }) => {
+      const pod = this.pods.get(name);
+      return pod === undefined || this.orphans.has(pod) || !isDeepStrictEqual(manifest, pod.spec.manifest);
+    });
   }
 
   private async syncPods(signal: AbortSignal): Promise<void> {
@@ -216,6 +227,8 @@ export class KubeServices {
     );
   }
 }
+
+const kubeletMinor = ({ components }: NodeConfig): string => components.kubelet.split('.', 2).join('.');
 
 /** Talos restarts the kubelet when one of these changes. */
 const kubeletSettings = ({ machine, cluster, hostname }: NodeConfig): unknown[] => [

@@ -25,7 +25,7 @@ export interface MachineEtcd {
 export interface MachineKubernetes {
   readonly backend: KubeBackend | undefined;
   readonly wantedPods: readonly StaticPodSpec[];
-  readonly kubeletHealthy: boolean;
+  readonly kubeletHealthy: boolean | 'unknown';
   readonly kubeletSince: Date;
   readonly isApiServerReady: boolean;
   staticPods(): StaticPodState[];
