@@ -31,6 +31,26 @@ async function column(id: string, expression: string): Promise<(string | null)[]
   return (await world.sql.query<{ value: string | null }>(text, [id])).rows.map(({ value }) => value);
 }
 
+test.each([
+  ['has leaders when it becomes Ready', 'led', '{}', [true, true]],
+  [
+    'becomes Ready without the lease of a scheduler that elects no leader',
+    'unled',
+    '{scheduler: {extraArgs: {leader-elect: "false"}}}',
+    [true, false],
+  ],
+])('a new cluster %s', async (_, name, patch, expected) => {
+  // The API server is ready for this long before the other components work.
+  world.cloud.podSyncMs = 4_000;
+  const id = await world.create(name, 's', 1);
+  await world.patch(id, `cluster: ${patch}`);
+  await eventually('it is Ready', async () => (await world.state(id)) === 'Ready', LIMIT_MS);
+  const leases = ['kube-controller-manager', 'kube-scheduler'].map((lease) =>
+    world.kubernetes(id, `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${lease}`),
+  );
+  expect((await Promise.all(leases)).map((lease) => lease !== undefined)).toEqual(expected);
+});
+
 test('a config that crashes the API server is rolled back on the first machine and reaches no other', async () => {
   const id = await world.create('gated', 'm', 3, 3600);
   expect(await outcome(id, 'create')).toBe('Succeeded');

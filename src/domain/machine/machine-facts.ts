@@ -55,6 +55,8 @@ export interface ContainerFact {
   readonly restarts: number;
   /** Why the container is not running, such as `CrashLoopBackOff`. */
   readonly waiting?: string;
+  /** The kubelet's delay before the next start. It doubles with each crash, and unlike `restarts` a reboot resets it. */
+  readonly backOffSeconds?: number;
 }
 
 export interface MachineFacts {
@@ -106,6 +108,8 @@ export interface MachineFacts {
   readonly kubeletSpec?: string;
   /** The Kubernetes API on this machine answers /readyz with ok; control planes only. */
   readonly kubernetesReady?: boolean;
+  /** The components whose leader lease is not held. Read only until the cluster is first Ready. */
+  readonly leaderless?: readonly string[];
   /** How many workers have a connected konnectivity agent, as this machine's API server reports it. */
   readonly konnectivityAgents?: number;
   /** CoreDNS and flannel, as this machine's API server reports them. `coreDns` is absent if the cluster has none. */

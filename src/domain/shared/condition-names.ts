@@ -51,6 +51,7 @@ type MachineConditionType =
 
 type LifecycleReason =
   | 'AllMachinesExist'
+  | 'WaitingForLeaders'
   | 'WaitingForMachines'
   | 'ProvisioningFailed'
   | 'AllMachinesReady'

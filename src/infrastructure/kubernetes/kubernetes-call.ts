@@ -13,6 +13,8 @@ export interface KubernetesTarget {
 export interface KubernetesResponse {
   readonly status: number;
   readonly body: string;
+  /** The server's Date header. */
+  readonly date?: string | undefined;
 }
 
 export interface KubernetesCall {
@@ -95,7 +97,9 @@ export function callKubernetes(
           parts.push(part);
         }
       });
-      response.on('end', () => resolve({ status: response.statusCode ?? 0, body: parts.join('') }));
+      response.on('end', () =>
+        resolve({ status: response.statusCode ?? 0, body: parts.join(''), date: response.headers.date }),
+      );
       response.on('error', reject);
       response.on('close', () => reject(new Error('the connection was closed')));
     });

@@ -9,6 +9,7 @@ import { containersOf, RUNNING } from './list-containers';
 import { listResources, parseSpec, readResourceYaml } from './read-resource';
 import type { TalosConnection } from './talos-connection';
 
+export const STATIC_PODS = ['k8s', 'StaticPods.kubernetes.talos.dev'] as const;
 export const STATIC_POD_STATUSES = ['k8s', 'StaticPodStatuses.kubernetes.talos.dev'] as const;
 
 const KubeletSpec = z.object({ image: z.string() });
@@ -17,7 +18,11 @@ const ContainerStatus = z.object({
   image: z.string(),
   containerID: z.string().optional(),
   restartCount: z.number().default(0),
-  state: z.object({ waiting: z.object({ reason: z.string().optional() }).optional() }).optional(),
+  state: z
+    .object({
+      waiting: z.object({ reason: z.string().optional(), message: z.string().optional() }).optional(),
+    })
+    .optional(),
 });
 const PodStatus = z.object({
   conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
@@ -64,7 +69,14 @@ const containerFact = ({
   ...(containerID !== undefined && { id: containerID.replace(/^\w+:\/\//, '').slice(0, 12) }),
   restarts: restartCount,
   ...(state?.waiting?.reason !== undefined && { waiting: state.waiting.reason }),
+  ...backOffOf(state?.waiting?.message),
 });
+
+/** Parses a message such as `back-off 2m40s restarting failed container`. */
+function backOffOf(message = ''): Pick<ContainerFact, 'backOffSeconds'> {
+  const [found, minutes = 0, seconds] = /^back-off (?:(\d+)m)?(\d+)s /.exec(message) ?? [];
+  return found === undefined ? {} : { backOffSeconds: 60 * Number(minutes) + Number(seconds) };
+}
 
 export function runningContainers(
   all: readonly ContainerInfo[],
@@ -87,7 +99,7 @@ export async function staticPodSpecs(
   connection: TalosConnection,
   deadline: number,
 ): Promise<Pick<MachineFacts, 'staticPodSpecs'>> {
-  const found = await listResources(connection, ['k8s', 'StaticPods.kubernetes.talos.dev'], deadline);
+  const found = await listResources(connection, STATIC_PODS, deadline);
   const specs = found.filter(({ id }) => COMPONENTS.some((one) => COMPONENT_NAMES[one] === id));
   return specs.length === 0
     ? {}

@@ -15,6 +15,7 @@ import {
   bootId,
   maintenanceVersion,
 } from './gather-machine-facts';
+import { findLeaderless } from './find-leaderless';
 import { runningContainers } from './gather-components';
 import { inspectTls } from './inspect-tls';
 import { listContainers } from './list-containers';
@@ -156,7 +157,7 @@ async function probeAsCluster(
           : undefined;
       const [facts, kubernetes, peers] = await Promise.all([
         gatherMachineFacts(connection, target.role, boot, Date.now() + timeoutMs),
-        kubernetesFacts(target, timeoutMs, identities),
+        kubernetesFacts(connection, target, timeoutMs, identities),
         target.watchesPeers === true ? readPeersUp(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
       ]);
       const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers };
@@ -191,10 +192,11 @@ async function apiServerLogFacts(
 }
 
 async function kubernetesFacts(
-  { role, kubernetesEndpoint, secrets, konnectivity, hasWorkers }: ConfiguredTarget,
+  connection: TalosConnection,
+  { role, kubernetesEndpoint, secrets, konnectivity, hasWorkers, watchesLeaders }: ConfiguredTarget,
   timeoutMs: number,
   identities: ClientIdentities,
-): Promise<Pick<MachineFacts, 'kubernetesReady' | 'konnectivityAgents' | 'networkAddons'>> {
+): Promise<Pick<MachineFacts, 'kubernetesReady' | 'konnectivityAgents' | 'networkAddons' | 'leaderless'>> {
   if (role !== 'control-plane') {
     return {};
   }
@@ -210,6 +212,7 @@ async function kubernetesFacts(
     kubernetesReady,
     ...(konnectivityAgents !== undefined && { konnectivityAgents }),
     ...(networkAddons && { networkAddons }),
+    ...(kubernetesReady && watchesLeaders === true && (await findLeaderless(connection, asked, deadline))),
   };
 }
 

@@ -31,6 +31,8 @@ export interface TalosTarget {
   readonly watchesPeers?: boolean;
   /** Whether a probe also lists the running containers of the static pods. */
   readonly watchesContainers?: boolean;
+  /** Whether a probe of a control-plane machine also reads the leader leases. */
+  readonly watchesLeaders?: boolean;
   /** Hints that the machine is in maintenance mode, which makes a probe cheaper. */
   readonly expectsMaintenance?: boolean;
   /** If the Talos API does not answer, a probe waits longer than usual for the API server. */

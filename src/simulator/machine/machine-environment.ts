@@ -21,7 +21,7 @@ export interface MachineEnvironment {
   readonly notifier: Notifier;
   /** How long one stage of a boot takes. 0: no waiting. */
   readonly latencyMs: number;
-  /** How long the kubelet takes to notice a changed static pod, and Talos to read the first pod statuses. */
+  /** How long the kubelet takes to notice a changed static pod, Talos to read pod statuses, and a leader to be elected. */
   readonly podSyncMs: number;
   /** How long the kubelet keeps serving pod statuses to Talos when no API server can authorize the request. */
   readonly kubeletAuthCacheMs: number;

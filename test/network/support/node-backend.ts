@@ -20,6 +20,7 @@ import { RealBackend } from '../../../src/simulator/machine/backends/real-backen
 import { QUORATE, SUPPORT } from './hosts';
 import {
   CONTROL_PLANE,
+  CONTROLLER_FLAGS,
   KUBE_PRISM,
   kubeconfig,
   kubeletConfig,
@@ -44,6 +45,7 @@ interface HostSettings {
 }
 
 export class NodeBackend extends RealBackend {
+  readonly controllerFlags = CONTROLLER_FLAGS;
   private readonly services = new Map<string, SupervisedProcess>();
   private node: KubeObject | undefined;
 

@@ -45,12 +45,14 @@ export function kubeconfig(config: NodeConfig, user: object): object {
   };
 }
 
+/** There is one instance of each controller, and it must survive a starved API server. */
+export const CONTROLLER_FLAGS = { 'leader-elect': 'false' };
+
 /** On a host of its own, the API server may dial nodes and gets all flags of its config. */
 export const renderUnconfined: typeof renderComponent = async (name, config, placement) => {
   const args = await renderComponent(name, config, placement);
   if (name !== 'kube-apiserver') {
-    // There is one instance, and it must survive a starved API server.
-    return [...args, '--leader-elect=false'];
+    return [...args, ...toArguments(CONTROLLER_FLAGS)];
   }
   const ca = keyPairOf(config.cluster.ca);
   const kubelet = await issueClientCertificate(ca, 'apiserver-kubelet-client', 'system:masters');

@@ -15,6 +15,7 @@ import { availableCondition } from './available-condition';
 import { kubernetesUpgradeCondition } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
 import { machinesCondition, sizeCondition } from './size-conditions';
+import { awaitedLeaders } from '../observe/awaited-leaders';
 import { provesQuorum } from '../observe/is-available';
 import { isMachineReady } from '../observe/machine-health';
 import { discoveryCondition } from '../membership/plan-affiliate-cleanup';
@@ -217,9 +218,13 @@ function controlPlaneCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { machines, replicas } = controlPlaneMachines(snapshot);
   const ready = machines.filter(isMachineReady).length;
   const message = `${ready} of ${counted(replicas, 'control-plane machine is', 'control-plane machines are')} ready`;
-  return ready >= replicas && replicas > 0
+  if (ready < replicas || replicas === 0) {
+    return draft('ControlPlaneReady', 'False', 'WaitingForMachines', message);
+  }
+  const awaited = awaitedLeaders(snapshot).join(' and ');
+  return awaited === ''
     ? draft('ControlPlaneReady', 'True', 'AllMachinesReady', message)
-    : draft('ControlPlaneReady', 'False', 'WaitingForMachines', message);
+    : draft('ControlPlaneReady', 'False', 'WaitingForLeaders', `waiting for ${awaited} to elect a leader`);
 }
 
 /** Whether all workers are ready, ignoring listed machines that were never seen or belong to another cluster. */

@@ -94,7 +94,7 @@ function availableSince({ conditions }: ClusterRow): { availableSince?: Date } {
   return available === undefined ? {} : { availableSince: new Date(available.lastTransitionTime) };
 }
 
-function wasReady(cluster: ClusterRow): boolean {
+export function wasReady(cluster: ClusterRow): boolean {
   return ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'].includes(cluster.state);
 }
 

@@ -11,6 +11,7 @@ import type { ClusterNodes } from '../../ports/cluster-nodes';
 import type { TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { SeenFacts } from '../cluster-state.repository';
+import { wasReady } from './build-snapshot';
 import { nodeNameOf } from '../../../domain/machine/reported-names';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
@@ -70,6 +71,7 @@ export async function probeMachines(
           ...(workers.length > 0 && { hasWorkers: true }),
           ...(observers.includes(machine.id) && { watchesPeers: true }),
           ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
+          ...(!wasReady(cluster) && { watchesLeaders: true }),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
         const facts = refuseImpostor(machine.id, found);

@@ -34,6 +34,8 @@ export interface RunningKubelet {
 
 export interface KubeBackend {
   readonly choice: BackendChoice;
+  /** Flags that this backend adds to the controller manager and scheduler, and that their pod specs must show. */
+  readonly controllerFlags?: Readonly<Record<string, string>>;
   /** A rejected promise counts as a container crash, with the message as its output. */
   startContainer(request: ContainerRequest): Promise<Container>;
   startKubelet(node: SimulatedNode): RunningKubelet;

@@ -1,4 +1,4 @@
-/** The simulated Kubernetes API as a backend. Its controller manager and scheduler are statuses without a process. */
+/** The simulated Kubernetes API as a backend. Its controller manager and scheduler only hold their leases. */
 import type { NodeConfig } from '../../config/node-config';
 import { extraArgs } from '../../control-plane/extra-args';
 import { StoreOfMembers } from '../../etcd/store-of-members';
@@ -6,6 +6,7 @@ import { bootstrapManifests } from '../../kubernetes/bootstrap-manifests';
 import type { KubeObject } from '../../kubernetes/kube-object';
 import { startKubelet, type Kubelet } from '../../kubernetes/kubelet';
 import { startKubernetesApi, type KubernetesApi } from '../../kubernetes/kubernetes-api';
+import { runForLeader } from '../../kubernetes/leader-election';
 import type { SimulatedNode } from '../../kubernetes/node-objects';
 import type {
   BackendChoice,
@@ -32,11 +33,20 @@ export class SimulatedBackend implements KubeBackend {
     }
     const api = name === 'kube-apiserver' ? await this.startApi(config) : undefined;
     output(`${name} v${config.components[name]} is simulated and writes no log`);
+    const running = new AbortController();
+    if (api === undefined && extraArgs(config.cluster, name)['leader-elect']?.join() !== 'false') {
+      const { hostname: identity, world } = this.machine;
+      void runForLeader(
+        { store: this.store(), component: name, identity, startMs: world.podSyncMs },
+        running.signal,
+      );
+    }
     let exit: (code: number) => void;
     return {
       exited: new Promise((resolve) => (exit = resolve)),
       isReady: () => true,
       stop: async () => {
+        running.abort();
         await api?.close();
         exit(0);
       },
@@ -44,11 +54,7 @@ export class SimulatedBackend implements KubeBackend {
   }
 
   startKubelet(first: SimulatedNode): RunningKubelet {
-    const store = new StoreOfMembers(async () =>
-      this.machine
-        .controlPlanes()
-        .flatMap(({ etcd }) => (etcd?.state === 'Running' ? (etcd.member ?? []) : [])),
-    );
+    const store = this.store();
     const start = (node: SimulatedNode): Kubelet =>
       startKubelet({ store, node, staticPods: node.role === 'control-plane' });
     let kubelet = start(first);
@@ -67,6 +73,14 @@ export class SimulatedBackend implements KubeBackend {
 
   manifests(config: NodeConfig): Manifests {
     return bootstrapManifests(this.machine.talosMinor, config.components['kube-proxy']);
+  }
+
+  private store(): StoreOfMembers {
+    return new StoreOfMembers(async () =>
+      this.machine
+        .controlPlanes()
+        .flatMap(({ etcd }) => (etcd?.state === 'Running' ? (etcd.member ?? []) : [])),
+    );
   }
 
   private startApi(config: NodeConfig): Promise<KubernetesApi> {

@@ -15,7 +15,11 @@ export interface StaticPodSpec {
 export class StaticPodSpecs {
   private readonly versions = new Map<string, { content: unknown; version: number }>();
 
-  render(name: StaticPod, config: NodeConfig): StaticPodSpec {
+  render(
+    name: StaticPod,
+    config: NodeConfig,
+    controllerFlags: Readonly<Record<string, string>> = {},
+  ): StaticPodSpec {
     const { cluster } = config;
     const section = sectionOf(cluster, name);
     const image = section.image ?? `registry.k8s.io/${name}:v${config.components[name]}`;
@@ -24,6 +28,7 @@ export class StaticPodSpecs {
       ...(name === 'kube-controller-manager' && { 'cluster-cidr': podSubnets(cluster).join() }),
       ...(name === 'kube-apiserver' && { 'service-account-issuer': cluster.controlPlane?.endpoint ?? '' }),
       ...extraArgs(cluster, name),
+      ...(name !== 'kube-apiserver' && controllerFlags),
     };
     const annotations = {
       'talos.dev/config-version': this.versionOf(name, [section, flags]),

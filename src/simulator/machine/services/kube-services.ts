@@ -175,7 +175,9 @@ export class KubeServices {
 
   private renderPods(): void {
     const names = this.config.role === 'controlplane' ? STATIC_PODS : [];
-    this.wantedPods = names.map((name) => this.specs.render(name, this.config));
+    this.wantedPods = names.map((name) =>
+      this.specs.render(name, this.config, this.backend?.controllerFlags),
+    );
   }
 
   private outdatedPods(): StaticPodSpec[] {

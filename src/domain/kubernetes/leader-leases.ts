@@ -1,0 +1,35 @@
+/** The leases that the leading controller manager and scheduler hold. A held lease shows that the component works. */
+import { COMPONENT_NAMES } from './components';
+
+export const ELECTED_COMPONENTS: readonly string[] = [
+  COMPONENT_NAMES.controllerManager,
+  COMPONENT_NAMES.scheduler,
+];
+
+export interface LeaseRef {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface LeaseSpec {
+  readonly holderIdentity?: string | undefined;
+  readonly renewTime?: string | undefined;
+  readonly leaseDurationSeconds?: number | undefined;
+}
+
+/** Finds a component's lease from the flags in the text of its pod. Undefined if leader election is off. */
+export function leaseOf(component: string, pod: string): LeaseRef | undefined {
+  const flag = (name: string): string | undefined => new RegExp(`--${name}=([\\w.-]+)`).exec(pod)?.[1];
+  return /^(false|f|0)$/i.test(flag('leader-elect') ?? '')
+    ? undefined
+    : {
+        namespace: flag('leader-elect-resource-namespace') ?? 'kube-system',
+        name: flag('leader-elect-resource-name') ?? component,
+      };
+}
+
+/** A lease outlives its holder, and a backup brings back old ones, so it counts only until it expires. */
+export const isHeld = (
+  { holderIdentity = '', renewTime = '', leaseDurationSeconds = 0 }: LeaseSpec,
+  now: Date,
+): boolean => holderIdentity !== '' && now.getTime() - Date.parse(renewTime) <= leaseDurationSeconds * 1000;
