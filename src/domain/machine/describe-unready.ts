@@ -8,6 +8,9 @@ const CONDITIONS = new Map([
   ['time', 'time synchronization'],
 ]);
 
+/** The back-off after five crashes in a row. An ordinary boot causes up to four. */
+const CRASH_LOOP_SECONDS = 160;
+
 /** Says what Talos is waiting for, or which component keeps it from becoming ready. Undefined if it does not say. */
 export function describeUnready({
   unmetConditions = [],
@@ -18,7 +21,8 @@ export function describeUnready({
     return `kube-apiserver keeps crashing: ${facts.apiServerError ?? 'one of its flags is invalid'}`;
   }
   // Components crash for a while as long as etcd or the API server is starting.
-  const [crashing] = Object.entries(containers).find(([, one]) => one.waiting === 'CrashLoopBackOff') ?? [];
+  const [crashing] =
+    Object.entries(containers).find(([, one]) => (one.backOffSeconds ?? 0) >= CRASH_LOOP_SECONDS) ?? [];
   if (crashing !== undefined && facts.kubernetesReady === true) {
     return `${crashing} keeps crashing; see quorate cluster logs`;
   }

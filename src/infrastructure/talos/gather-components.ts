@@ -73,7 +73,7 @@ const containerFact = ({
 });
 
 /** Parses a message such as `back-off 2m40s restarting failed container`. */
-function backOffOf(message = ''): Pick<ContainerFact, 'backOffSeconds'> {
+export function backOffOf(message = ''): Pick<ContainerFact, 'backOffSeconds'> {
   const [found, minutes = 0, seconds] = /^back-off (?:(\d+)m)?(\d+)s /.exec(message) ?? [];
   return found === undefined ? {} : { backOffSeconds: 60 * Number(minutes) + Number(seconds) };
 }

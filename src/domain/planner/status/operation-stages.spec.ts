@@ -53,7 +53,10 @@ test.each([
   expect(planCluster(down().with({ restore }).build()).state).toBe(state);
 });
 
-const CRASHING = { 'kube-scheduler': { id: '', restarts: 3, waiting: 'CrashLoopBackOff' } };
+const CRASHING = {
+  'kube-scheduler': { id: '', restarts: 9, waiting: 'CrashLoopBackOff', backOffSeconds: 160 },
+};
+const REBOOTED = { 'kube-scheduler': { ...CRASHING['kube-scheduler'], backOffSeconds: 40 } };
 
 test.each([
   [{ unmetConditions: ['staticPods', 'nodeReady'] }, 'waiting for the control-plane pods and the node'],
@@ -64,6 +67,10 @@ test.each([
   [
     { containers: CRASHING, kubernetesReady: true },
     'kube-scheduler keeps crashing; see quorate cluster logs',
+  ],
+  [
+    { containers: REBOOTED, kubernetesReady: true, unmetConditions: ['staticPods'] },
+    'waiting for the control-plane pods',
   ],
   [{ containers: CRASHING, kubernetesReady: false }, undefined],
 ] as const)('a machine with the facts %j is explained as %s', (facts, expected) => {

@@ -36,6 +36,12 @@ function criLine(text: string): string {
   return `${new Date(ms).toISOString().slice(0, -1)}${micros}Z stderr F ${text}`;
 }
 
+/** A real kubelet waits ten times as long, and reports that as a Go duration. */
+function reportedBackOff(ms: number): string {
+  const seconds = ms / 100;
+  return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
+}
+
 export class StaticPodRunner {
   /** The previous container, which the kubelet keeps, and the latest one. */
   containers: readonly PodContainer[] = [];
@@ -45,6 +51,7 @@ export class StaticPodRunner {
   private stopMode: StopMode = 'graceful';
   private container: Container | undefined;
   private latest: { containerID: string; startedAt: string; restartCount: number } | undefined;
+  private backOffMs = FIRST_BACKOFF_MS;
   private terminated: JsonObject | undefined;
 
   constructor(
@@ -81,7 +88,10 @@ export class StaticPodRunner {
     const waiting =
       terminated === undefined
         ? { reason: 'ContainerCreating' }
-        : { reason: 'CrashLoopBackOff', message: `back-off restarting failed container=${name}` };
+        : {
+            reason: 'CrashLoopBackOff',
+            message: `back-off ${reportedBackOff(this.backOffMs)} restarting failed container=${name}`,
+          };
     const state = started ? { running: { startedAt } } : { waiting };
     const status = {
       phase,
@@ -102,7 +112,8 @@ export class StaticPodRunner {
         const lastLine = this.containers.at(-1)?.lines.at(-1) ?? '';
         this.log(`${this.spec.name} exited with code ${exitCode}: ${lastLine}`);
       }
-      await pause(Math.min(FIRST_BACKOFF_MS * 2 ** crashes, MAX_BACKOFF_MS), signal).catch(() => undefined);
+      this.backOffMs = Math.min(FIRST_BACKOFF_MS * 2 ** crashes, MAX_BACKOFF_MS);
+      await pause(this.backOffMs, signal).catch(() => undefined);
     }
   }
 
