@@ -208,3 +208,10 @@ test('platform standby set sends only the given flags, and shows the pools and h
   );
   expect(terminal.stderr).toContain('on hold after a restore: 4.');
 });
+
+test('platform standby set --count 0 removes the pool, and an empty count is refused', async () => {
+  server.on('POST standby-pools:set', { body: { items: [], retiring: 1, held: 0 } });
+  expect(await terminal.run('platform', 'standby', 'set', '--size', 'xs', '--count', '0')).toBe(0);
+  expect(server.asked.at(-1)?.body).toEqual({ size: 'xs', count: 0 });
+  expect(await terminal.run('platform', 'standby', 'set', '--size', 'xs', '--count', '')).toBe(2);
+});

@@ -1,8 +1,7 @@
 import type { StandbyPools } from '../../api/api-types';
 import { isTable, printForPrograms, printList, type Format, type ListShape } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
-import { numberFlag } from '../machines/machine-actions';
-import { openSession, type SessionFlags } from '../session';
+import { countFlag, openSession, type SessionFlags } from '../session';
 
 type Pool = StandbyPools['items'][number];
 
@@ -58,7 +57,7 @@ export interface StandbyFlags extends SessionFlags {
 
 export async function set(terminal: Terminal, flags: StandbyFlags): Promise<void> {
   const { size, provider, talos: talosVersion, kubernetes: kubernetesVersion } = flags;
-  const body = { size, provider, talosVersion, kubernetesVersion, count: numberFlag('--count', flags.count) };
+  const body = { size, provider, talosVersion, kubernetesVersion, count: countFlag('--count', flags.count) };
   const { api, format } = await openSession(terminal, flags);
   await print(terminal, format, await api.post<StandbyPools>('standby-pools:set', body));
 }
