@@ -14,6 +14,7 @@ export const DNS_DEPLOYMENT: ObjectRef = {
   name: 'coredns',
 };
 const SERVICE: ObjectRef = { apiVersion: 'v1', kind: 'Service', namespace: NAMESPACE, name: 'kube-dns' };
+const KUBE_PROXY: ObjectRef = { ...DNS_DEPLOYMENT, kind: 'DaemonSet', name: 'kube-proxy' };
 export const DNS_DAEMON_SET: ObjectRef = { ...DNS_DEPLOYMENT, kind: 'DaemonSet', name: 'coredns-local' };
 
 /** From this version kube-proxy can prefer the local pod, and use the others while it is not ready. */
@@ -50,8 +51,9 @@ export function nodeLocalDns(
   if (template === undefined || body === undefined) {
     return undefined;
   }
+  // A replacement for kube-proxy, such as Cilium's, ignores the preference by default, but honors the policy.
   const routing =
-    compareVersions(kubernetesVersion, PREFERS_SAME_NODE_SINCE) >= 0
+    find(KUBE_PROXY) !== undefined && compareVersions(kubernetesVersion, PREFERS_SAME_NODE_SINCE) >= 0
       ? { trafficDistribution: 'PreferSameNode' }
       : { internalTrafficPolicy: 'Local' };
   const local = { ...SERVICE, body: { ...body, spec: { ...body.spec, ...routing } } };

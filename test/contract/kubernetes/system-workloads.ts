@@ -65,7 +65,7 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
       Object.values(bootstrapManifests(talosMinor, '1.34.3'))
         .flat()
         .flatMap((body) => toObjects(body) ?? [])
-        .filter(({ name }) => name.includes('dns'));
+        .filter(({ name }) => name.includes('dns') || name === 'kube-proxy');
     const renew = (
       has: boolean,
       wants: boolean,
