@@ -44,6 +44,7 @@ it.each([
   ['KUBEVIRT_NAMESPACE', ''],
   ['KUBEVIRT_TRUSTED_NAMESPACE', 'machines'],
   ['KUBEVIRT_INGRESS_CIDRS', '192.0.2.0/33'],
+  ['KUBEVIRT_EGRESS_NAMESPACES', 'ingress-nginx,machines'],
   ['KUBEVIRT_EGRESS_CIDRS', '192.0.2.1'],
   ['KUBEVIRT_NETWORK_BINDING', 'masquerade'],
   ['KUBEVIRT_ANTI_AFFINITY', 'yes'],

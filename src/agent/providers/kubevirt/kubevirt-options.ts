@@ -7,6 +7,8 @@ export interface KubeVirtOptions {
   readonly trustedNamespace: string;
   readonly ingressCidrs: readonly string[];
   readonly egressCidrs: readonly string[];
+  /** Namespaces whose pods machines may reach, such as that of the ingress controller in front of Quorate's API. */
+  readonly egressNamespaces: readonly string[];
   /** The guests' resolvers. Empty means the host cluster's DNS. */
   readonly nameservers: readonly string[];
   readonly zones: readonly string[];
@@ -81,6 +83,11 @@ export function readKubeVirtOptions(env: Variables, imageFactory: string): KubeV
     ),
     ingressCidrs: list('KUBEVIRT_INGRESS_CIDRS', isCidr, 'CIDRs'),
     egressCidrs: list('KUBEVIRT_EGRESS_CIDRS', isCidr, 'CIDRs'),
+    egressNamespaces: list(
+      'KUBEVIRT_EGRESS_NAMESPACES',
+      (value) => isName(value) && value !== namespace,
+      'namespaces other than KUBEVIRT_NAMESPACE',
+    ),
     nameservers: readNameservers(env),
     zones: list('KUBEVIRT_ZONES', isLabelValue, 'zone names'),
     storageClass: env.optional('KUBEVIRT_STORAGE_CLASS', '', isName, 'a StorageClass name'),

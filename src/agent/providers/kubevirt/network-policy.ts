@@ -41,13 +41,15 @@ export function networkPolicy(
     options.nameservers.length === 0
       ? ['kube-system', 'openshift-dns'].map(namespace)
       : blocks(options.nameservers.map((address) => `${address}/${address.includes(':') ? 128 : 32}`));
+  // kube-proxy sends traffic for a load balancer's address straight to a pod, so no CIDR of the balancer matches it.
+  const allowed = options.egressNamespaces.map(namespace);
   return {
     podSelector: { matchLabels: { [LABELS.request]: requestId } },
     policyTypes: ['Ingress', 'Egress'],
     // The client calls this field `_from`. It drops `from`, which would allow all sources.
     ingress: [{ _from: [cluster, ...quorate, ...blocks(options.ingressCidrs)] }],
     egress: [
-      { to: [cluster, ...roles, ...PUBLIC, ...blocks(options.egressCidrs)] },
+      { to: [cluster, ...roles, ...PUBLIC, ...blocks(options.egressCidrs), ...allowed] },
       { to: resolvers, ports: DNS_PORTS },
     ],
   };
