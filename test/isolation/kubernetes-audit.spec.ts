@@ -6,6 +6,7 @@ import { AuditDelivery } from '../../src/modules/logs/audit-delivery';
 import { auditTokenOf } from '../../src/reconcile/cluster/config/audit-token';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { createTestApi, managedTemplate, TENANTS, type TestApi, type TestTenant } from '../support/api';
+import { doctor } from '../support/doctor';
 import { until } from '../support/simulated-cloud';
 
 let api: TestApi;
@@ -68,6 +69,21 @@ test("a tenant reads and follows its own cluster's events, without source addres
     ['{"auditID":"a"}'],
     ['{"auditID":"b"}'],
   ]);
+});
+
+test('a cluster whose audit log is on and empty is named by doctor and in its own log, until an event arrives', async () => {
+  const env = {
+    DATABASE_URL: api.database.appUrl,
+    DATABASE_SYSTEM_URL: api.database.systemUrl,
+    SECRETS_KEY: Buffer.alloc(32, 7).toString('base64'),
+  };
+  await api.sql.query("UPDATE clusters SET state = 'Ready', observed_generation = generation");
+  await post('globex', clusters.globex.token, { auditID: 'g' });
+  expect(await doctor(env)).toMatch(/1 cluster has sent no audit event in the last hour: acme\/shop\./);
+  expect((await read('acme')).warnings).toEqual([expect.stringContaining('The audit log is on, but')]);
+  await post('acme', clusters.acme.token, { auditID: 'a' });
+  expect(await doctor(env)).not.toContain('audit');
+  expect((await read('acme')).warnings).toEqual([]);
 });
 
 test('an event with a NUL and the key __proto__ is kept, so that no request can suppress its batch', async () => {
@@ -141,7 +157,7 @@ test('a cluster beyond 32 MiB loses its oldest batches, and another cluster none
   expect([await batches.prune(), await batches.losses(clusters.globex.id)]).toEqual([1, { dropped: 0 }]);
 });
 
-test('only a cluster with workload identity has a public issuer, which serves no private key and cannot be turned off', async () => {
+test('only a cluster with workload identity has a public issuer, which may be cached, serves no private key and cannot be turned off', async () => {
   const get = (tenant: TestTenant, path: string) => api.send('GET', `issuers/${clusters[tenant].id}/${path}`);
   const preview = await sync('acme', 'auditLog: changes, workloadIdentity: true', 'preview');
   expect(preview.body.groups).toMatchObject([
@@ -158,5 +174,12 @@ test('only a cluster with workload identity has a public issuer, which serves no
     'use',
   ]);
   expect((await get('globex', 'keys')).status).toBe(404);
+  const cachingOf = async (tenant: TestTenant, path: string) =>
+    (await get(tenant, path)).headers['cache-control'];
+  expect([
+    await cachingOf('acme', '.well-known/openid-configuration'),
+    await cachingOf('acme', 'keys'),
+    await cachingOf('globex', 'keys'),
+  ]).toEqual(['public, max-age=3600', 'public, max-age=3600', 'no-store']);
   expect((await sync('acme', '')).body.errors).toMatchObject([{ code: 'WORKLOAD_IDENTITY_IMMUTABLE' }]);
 });

@@ -15,6 +15,7 @@ import { checkConnectionBudget } from '../connection-budget';
 import { activeExampleTokens, exampleSettings } from '../example-credentials';
 import { secretKeys } from '../secret-keys';
 import { findRegisteredNodes } from './check-registered-nodes';
+import { findSilentAuditLogs } from './check-silent-audit-logs';
 
 export interface Check {
   readonly name: string;
@@ -59,6 +60,13 @@ export const doctorChecks = (
     fix: CONNECTION_FIX,
     warns: true,
     run: () => findRegisteredNodes(values),
+  },
+  {
+    name: 'audit logs',
+    needs: 'schema',
+    fix: CONNECTION_FIX,
+    warns: true,
+    run: () => findSilentAuditLogs(values),
   },
   queueCheck(values),
   {

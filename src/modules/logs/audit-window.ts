@@ -5,6 +5,7 @@ import { gunzip } from 'node:zlib';
 import { MAX_LOG_LINES, type LogLine } from '../../domain/logs/merge-logs';
 import { counted } from '../../domain/shared/counted';
 import type { ResponseOf } from '../../platform/http/route';
+import type { ControlPlane } from '../monitoring/control-planes';
 import { AuditBatchRepository, type AuditBatch } from './audit-batch.repository';
 import type { readClusterLogs } from './logs.schemas';
 
@@ -13,11 +14,19 @@ const MAX_BATCHES = 200;
 /** An event with a request body can have 100 KB. */
 const MAX_CHARACTERS = 4_000_000;
 
+const OFF = 'There are no events of the last hour. Set features.auditLog to collect them.';
+const SILENT =
+  'The audit log is on, but no event has arrived in the last hour. If the cluster is Ready and up to date, its API servers cannot deliver them: tell the platform operator.';
+
 @Injectable()
 export class AuditWindow {
   constructor(private readonly batches: AuditBatchRepository) {}
 
-  async read(clusterId: string, tail: number, cursor: string): Promise<ResponseOf<typeof readClusterLogs>> {
+  async read(
+    { clusterId, hasAuditLog }: ControlPlane,
+    tail: number,
+    cursor: string,
+  ): Promise<ResponseOf<typeof readClusterLogs>> {
     const after = BigInt(/^audit=(\d{1,18})$/.exec(cursor)?.[1] ?? 0);
     const wanted = cursor === '' ? tail : MAX_LOG_LINES;
     const found = await this.batches.newest(clusterId, after, MAX_BATCHES);
@@ -38,9 +47,7 @@ export class AuditWindow {
       machines: [SOURCE],
       cursor: `${SOURCE}=${found[0]?.seq ?? after}`,
       warnings: [
-        ...(after === 0n && found.length === 0
-          ? ['There are no events of the last hour. Set features.auditLog to collect them.']
-          : []),
+        ...(after === 0n && found.length === 0 ? [hasAuditLog === true ? SILENT : OFF] : []),
         ...(hasGap ? ['Events are left out here, because they arrive too fast to follow.'] : []),
         ...(failure === undefined ? [] : [`Delivery to your bucket fails: ${failure}.`]),
         ...(dropped === 0

@@ -18,6 +18,8 @@ export interface ControlPlane {
   readonly secretsRevision: number;
   /** When the tenant claimed it from a standby pool. Earlier logs are not the tenant's. */
   readonly claimedAt?: Date | null;
+  /** Its template sets `features.auditLog`. */
+  readonly hasAuditLog?: boolean;
   /** The configured machines, sorted by hostname. */
   readonly machines: readonly ControlPlaneMachine[];
 }

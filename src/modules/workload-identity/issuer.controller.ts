@@ -1,15 +1,19 @@
-import { Controller, Param } from '@nestjs/common';
+import { Controller, Header, Param } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import { parsePart } from '../../platform/http/parse-part';
 import { Route, type ResponseOf } from '../../platform/http/route';
 import { getIssuerConfiguration, getIssuerKeys } from './issuer.schemas';
 import { GetIssuer, type PublicIssuer } from './queries/get-issuer.query';
 
+/** As Kubernetes serves these documents. Verifiers fetch them often, and the signing key never changes. */
+const CACHING = 'public, max-age=3600';
+
 @Controller()
 export class IssuerController {
   constructor(private readonly queries: QueryBus) {}
 
   @Route(getIssuerConfiguration)
+  @Header('cache-control', CACHING)
   async configuration(@Param() params: unknown): Promise<ResponseOf<typeof getIssuerConfiguration>> {
     const { url, key } = await this.find(params);
     return {
@@ -22,6 +26,7 @@ export class IssuerController {
   }
 
   @Route(getIssuerKeys)
+  @Header('cache-control', CACHING)
   async keys(@Param() params: unknown): Promise<ResponseOf<typeof getIssuerKeys>> {
     return { keys: [(await this.find(params)).key] };
   }
