@@ -437,7 +437,7 @@ test('a webhook is sent the warning about support and the override of a window',
   expect(rows).toEqual(events.map((type) => ({ type })));
 });
 
-test('the feed adds its releases, ignores other answers, and does not restore a withdrawn release', async () => {
+test('the feed adds its releases after 72 hours, ignores other answers, and does not restore a withdrawn release', async () => {
   const files: Record<string, string> = {
     '/release/stable-1.35.txt': 'v1.35.14\n',
     '/release/stable-1.36.txt': 'v1.36.9',
@@ -458,9 +458,14 @@ test('the feed adds its releases, ignores other answers, and does not restore a 
     jitter: () => 0,
   }).runIfDue();
   server.close();
-  const { items } = (await api.send('GET', 'kubernetes-releases', { token })).body as {
-    items: { latest: string }[];
+  const latest = async (): Promise<string[]> => {
+    const { items } = (await api.send('GET', 'kubernetes-releases', { token })).body as {
+      items: { latest: string }[];
+    };
+    return items.slice(0, 3).map((minor) => minor.latest);
   };
-  expect(items.slice(0, 3).map(({ latest }) => latest)).toEqual(['1.37.4', '1.36.8', '1.35.14']);
+  expect(await latest()).toEqual(['1.37.4', '1.36.8', '1.35.12']);
+  await api.sql.query("UPDATE kubernetes_releases SET discovered_at = discovered_at - interval '72 hours'");
+  expect(await latest()).toEqual(['1.37.4', '1.36.8', '1.35.14']);
   expect((await api.send('GET', 'releases', { token })).body.refreshedAt).toBeNull();
 });

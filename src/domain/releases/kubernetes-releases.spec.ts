@@ -1,4 +1,4 @@
-import { latestKubernetes, type KubernetesRelease } from './kubernetes-releases';
+import { latestKubernetes, withoutFreshReleases, type KubernetesRelease } from './kubernetes-releases';
 
 const fed: KubernetesRelease = { version: '1.34.20', source: 'feed' };
 
@@ -22,6 +22,21 @@ test.each<[string, KubernetesRelease[], string[], string]>([
   ],
 ])('with %s, 1.34 resolves to its release', (_, releases, preferred, expected) => {
   expect(latestKubernetes('1.34', { releases, preferred })).toBe(expected);
+});
+
+test.each<[string, Partial<KubernetesRelease>, boolean]>([
+  ['that the feed named 71 hours ago', { discoveredAt: new Date('2026-03-01T01:00Z') }, false],
+  ['that the feed named 72 hours ago', { discoveredAt: new Date('2026-03-01T00:00Z') }, true],
+  ['from the feed that was stored without a time', {}, true],
+  [
+    'that an operator added after the feed',
+    { source: 'operator', discoveredAt: new Date('2026-03-04') },
+    true,
+  ],
+])('a release %s is offered only if its kubelet image can be expected', (_, fields, isOffered) => {
+  expect(withoutFreshReleases([{ ...fed, ...fields }], new Date('2026-03-04'))).toHaveLength(
+    Number(isOffered),
+  );
 });
 
 test('a minor version whose preferred releases are all withdrawn resolves to nothing', () => {

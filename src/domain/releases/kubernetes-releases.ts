@@ -7,6 +7,8 @@ export interface KubernetesRelease {
   readonly source: 'built-in' | 'feed' | 'operator';
   /** Why an operator withdrew it. */
   readonly withdrawn?: string;
+  /** When the feed first named it. */
+  readonly discoveredAt?: Date;
 }
 
 export interface KubernetesNews {
@@ -52,6 +54,21 @@ export function isKubernetesRelease(text: string): boolean {
     minorOf(text) in MINORS
   );
 }
+
+/** Machines pull Talos's own kubelet image, which has appeared up to 41 hours after a Kubernetes release. */
+const KUBELET_IMAGE_DELAY_MS = 72 * 3_600_000;
+
+/** Leaves out the feed's releases that may have no kubelet image yet. An operator can add one at once. */
+export const withoutFreshReleases = (
+  releases: readonly KubernetesRelease[],
+  now: Date,
+): KubernetesRelease[] =>
+  releases.filter(
+    ({ source, discoveredAt }) =>
+      source !== 'feed' ||
+      discoveredAt === undefined ||
+      now.getTime() - discoveredAt.getTime() >= KUBELET_IMAGE_DELAY_MS,
+  );
 
 /** The releases of a minor version, newest first. */
 export function kubernetesReleasesOf(

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import { extendCatalogue } from '../../domain/releases/extend-catalogue';
+import { withoutFreshReleases } from '../../domain/releases/kubernetes-releases';
 import type { ReleaseCatalogue } from '../../domain/releases/release';
 import { SHIPPED_RELEASES } from '../../domain/releases/shipped-releases';
 import {
@@ -36,10 +37,8 @@ export class VersionRules {
   }
 
   async catalogue(): Promise<ReleaseCatalogue> {
-    const [news, releases] = await Promise.all([
-      this.repository.news(),
-      this.repository.kubernetesReleases(),
-    ]);
+    const [news, stored] = await Promise.all([this.repository.news(), this.repository.kubernetesReleases()]);
+    const releases = withoutFreshReleases(stored, new Date());
     const preferred = this.config.values.PREFERRED_KUBERNETES_RELEASES;
     return extendCatalogue(SHIPPED_RELEASES, { ...news, kubernetes: { releases, preferred } });
   }

@@ -18,7 +18,7 @@ export const RELEASE_SETTINGS = {
       'must be https://, or http:// on loopback, without credentials',
     )
     .describe(
-      'Where `stable-1.N.txt` names the newest Kubernetes patch releases, such as `https://cdn.dl.k8s.io/release`. Redirects are not followed. If empty, only built-in releases and those that operators add are known.',
+      'Where `stable-1.N.txt` names the newest Kubernetes patch releases, such as `https://dl.k8s.io/release`. Redirects are not followed. A new release is offered after 72 hours. If empty, only built-in releases and those that operators add are known.',
     ),
   PREFERRED_KUBERNETES_RELEASES: list
     .refine(

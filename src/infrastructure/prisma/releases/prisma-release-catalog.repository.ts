@@ -25,11 +25,14 @@ export class PrismaReleaseCatalogRepository extends ReleaseCatalogRepository {
   }
 
   async kubernetesReleases(): Promise<KubernetesRelease[]> {
-    return (await this.prisma.kubernetesRelease.findMany()).map(({ version, source, withdrawn }) => ({
-      version,
-      source: source as KubernetesRelease['source'],
-      ...(withdrawn !== null && { withdrawn }),
-    }));
+    return (await this.prisma.kubernetesRelease.findMany()).map(
+      ({ version, source, withdrawn, discoveredAt }) => ({
+        version,
+        source: source as KubernetesRelease['source'],
+        ...(withdrawn !== null && { withdrawn }),
+        ...(discoveredAt !== null && { discoveredAt }),
+      }),
+    );
   }
 
   async refreshedAt(): Promise<Date | undefined> {

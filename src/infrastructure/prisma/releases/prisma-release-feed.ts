@@ -23,8 +23,8 @@ export class PrismaReleaseFeed extends ReleaseFeed {
     await this.prisma.$transaction([
       url.startsWith(KUBERNETES_FEED)
         ? this.prisma.$executeRaw`
-        INSERT INTO kubernetes_releases (tenant_id, version, source)
-        SELECT t.id, v, 'feed' FROM tenants t, unnest(${[...versions]}::text[]) v WHERE t.kind = 'platform'
+        INSERT INTO kubernetes_releases (tenant_id, version, source, discovered_at)
+        SELECT t.id, v, 'feed', ${at} FROM tenants t, unnest(${[...versions]}::text[]) v WHERE t.kind = 'platform'
         ON CONFLICT DO NOTHING`
         : this.prisma.$executeRaw`
         INSERT INTO talos_releases AS r (tenant_id, version, discovered_at)
