@@ -30,7 +30,7 @@ test("the README's commands end with Running pods and no unexplained warning", a
   const output = await sh(`exec 2>&1\n${blocks.join('').replace(/^alias .*/m, '')}`);
   expect(output).toContain('STATUS: deployed');
   expect(output.match(/^web-\S+ +1\/1 +Running/gm)).toHaveLength(2);
-  // The README explains the one warning that a starter's Talos version can cause.
+  // The README explains the warnings that the default versions can cause.
   expect(
     output.split('\n').filter((line) => /warning/i.test(line) && !line.includes('Community support')),
   ).toEqual([]);

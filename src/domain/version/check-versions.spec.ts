@@ -59,7 +59,7 @@ describe('create', () => {
   });
 
   test.each([
-    ['1.8.4', 'warn', 'allowed', 'TALOS_END_OF_SUPPORT'],
+    ['1.8.4', 'warn', 'allowed', 'TALOS_END_OF_SUPPORT KUBERNETES_END_OF_SUPPORT'],
     ['1.8.4', 'refuse', 'TALOS_END_OF_SUPPORT', 'nothing'],
     ['1.12.11', 'warn', 'allowed', 'TALOS_END_OF_SUPPORT'],
     // The next Talos minor was released on 2026-09-03, less than 120 days earlier.
@@ -146,7 +146,7 @@ describe('create', () => {
     'Talos %s with Kubernetes %s gets an end-of-support warning that suggests: %s',
     (talosVersion, kubernetesVersion, remedy) => {
       const { warnings } = checkCreate({ talosVersion, kubernetesVersion }, context(true));
-      expect(warnings).toMatchObject([{ code: 'TALOS_END_OF_SUPPORT', remedy }]);
+      expect(warnings[0]).toMatchObject({ code: 'TALOS_END_OF_SUPPORT', remedy });
     },
   );
 

@@ -17,6 +17,7 @@ import {
   type VersionPair,
   type VersionVerdict,
 } from './version-verdict';
+import { warnOfKubernetesSupport } from './warn-of-kubernetes-support';
 
 export const UPGRADE_STEPS = ['talos', 'kubernetes'] as const;
 export type UpgradeStep = (typeof UPGRADE_STEPS)[number];
@@ -25,6 +26,9 @@ export function checkCreate(pair: VersionPair, context: VersionContext): Version
   const findings = new VersionFindings(context);
   checkTalosVersion({ ...pair, version: pair.talosVersion }, context, findings);
   checkKubernetesVersion(pair, context, findings);
+  if (findings.violations.length === 0) {
+    warnOfKubernetesSupport(pair, context, findings);
+  }
   return findings;
 }
 
