@@ -75,13 +75,16 @@ export class TestCluster {
     return this.follow(started);
   }
 
-  /** Calls Kubernetes through the gateway. Retries only while the API server is unavailable. */
+  /**
+   * Calls Kubernetes through the gateway. Retries only while the API server is unavailable, or answers 403 because it has
+   * just started and has not loaded the role bindings.
+   */
   async kubernetes(method: string, path: string, body?: object): Promise<{ status: number; body: unknown }> {
     this.client ??= new KubeconfigClient(await this.cli('cluster', 'kubeconfig', CLUSTER, '--ttl', '24h'));
     return this.eventually(`Kubernetes to answer ${method} ${path}`, async () => {
       const response = await this.client?.call(method, path, body);
       assert.ok(
-        response && response.status < 500 && response.status !== 429,
+        response && response.status < 500 && ![403, 429].includes(response.status),
         `HTTP status: ${response?.status ?? 'none'}`,
       );
       return response;
