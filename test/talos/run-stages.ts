@@ -1,8 +1,8 @@
 /** Runs stages in order and prints one result line for each. */
 export interface Stage {
   readonly name: string;
-  /** It may return figures for its result line. */
-  readonly run: () => Promise<void> | Promise<string | undefined>;
+  /** If it returns text, its result line shows that. */
+  readonly run: () => Promise<unknown>;
   /** For cleanup. Other stages are skipped after a failure. */
   readonly runsAfterFailure?: () => boolean;
 }
@@ -59,7 +59,7 @@ async function attempt({ name, run }: Stage, { print, diagnose }: Reporter): Pro
   const label = (): string => `${name} (${Math.round((Date.now() - start) / 1000)} s)`;
   try {
     const figures = await run();
-    print(figures ? `PASS ${label()}: ${figures}` : `PASS ${label()}`);
+    print(typeof figures === 'string' ? `PASS ${label()}: ${figures}` : `PASS ${label()}`);
     return 'passed';
   } catch (error) {
     print(`FAIL ${label()}: ${describeError(error)}`);
