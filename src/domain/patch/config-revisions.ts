@@ -9,8 +9,8 @@ import { usesKonnectivity } from '../konnectivity/konnectivity';
 const FIXES = {
   /** The API server trusts the machine's root CAs when it sends audit events. */
   auditTrustsMachineRoots: 1,
-  /** The controller manager and the scheduler start before the API server answers. */
-  toleratesLookupFailure: 1,
+  /** The controller manager and the scheduler do not wait for KubePrism. */
+  usesLocalApiServer: 1,
 } as const;
 
 export const NEWEST_CONFIG_REVISION: number = Math.max(...Object.values(FIXES));

@@ -48,18 +48,23 @@ const patch = (name: string, content: string): WeightedPatch => ({
 });
 
 /**
- * Both components start before KubePrism reaches a new API server, and would exit and back off when they cannot read
- * `extension-apiserver-authentication`. Without it they only ignore front-proxy headers: client certificates and tokens
- * still work, and every request for metrics is still authorized. Source: k8s.io/apiserver, DelegatingAuthenticationOptions.
+ * By default both components use KubePrism, which needs up to a minute of health checks before it forwards to an API
+ * server that has refused connections. So they use their own machine's API server, as under kubeadm.
+ *
+ * Their lookup of `extension-apiserver-authentication` still goes through KubePrism, and they would exit and back off
+ * when it fails. Without it they only ignore front-proxy headers: client certificates and tokens still work, and every
+ * request for metrics is still authorized. Source: k8s.io/apiserver, DelegatingAuthenticationOptions.
  */
-export const TOLERATE_LOOKUP_FAILURE: WeightedPatch = patch(
-  'managed-tolerate-lookup-failure',
+export const LOCAL_API_SERVER_PATCH: WeightedPatch = patch(
+  'managed-local-api-server',
   `cluster:
   controllerManager:
     extraArgs:
+      master: https://localhost:6443
       authentication-tolerate-lookup-failure: "true"
   scheduler:
     extraArgs:
+      master: https://localhost:6443
       authentication-tolerate-lookup-failure: "true"
 `,
 );

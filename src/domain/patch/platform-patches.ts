@@ -8,7 +8,7 @@ import { linkPatches } from '../link/join-configuration';
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { etcdQuotaOf } from '../tiers/size-tiers';
 import { hasConfigFix } from './config-revisions';
-import { managedPatches, TOLERATE_LOOKUP_FAILURE } from './managed-patches';
+import { LOCAL_API_SERVER_PATCH, managedPatches } from './managed-patches';
 
 export interface PlatformPatchesInput {
   readonly spec: ClusterSpec;
@@ -52,7 +52,7 @@ const controlPlaneFixes = ({ spec, managed, configRevision }: PlatformPatchesInp
   ...(spec.features.auditLog && hasConfigFix('auditTrustsMachineRoots', configRevision)
     ? [AUDIT_ROOTS_PATCH]
     : []),
-  ...(managed && hasConfigFix('toleratesLookupFailure', configRevision) ? [TOLERATE_LOOKUP_FAILURE] : []),
+  ...(managed && hasConfigFix('usesLocalApiServer', configRevision) ? [LOCAL_API_SERVER_PATCH] : []),
 ];
 
 /** Orders patches by weight, then by name. A tenant's patches keep their template order. */

@@ -106,7 +106,11 @@ describe('config fixes', () => {
   it("at revision 1, the API server mounts the machine's roots and its clients tolerate a failed lookup", () => {
     const input = machineConfigInput(rowsWith({ configRevision: 1 }), set, machine, settings);
     const text = renderMachineConfig({ ...input, secrets: fixtureSecrets });
-    const extraArgs = { 'bind-address': '0.0.0.0', 'authentication-tolerate-lookup-failure': 'true' };
+    const extraArgs = {
+      'bind-address': '0.0.0.0',
+      master: 'https://localhost:6443',
+      'authentication-tolerate-lookup-failure': 'true',
+    };
     expect(parseConfigDocuments(text)[0]?.['cluster']).toMatchObject({
       apiServer: { extraVolumes: [{ hostPath: '/var/lib/quorate-audit' }, { hostPath: '/etc/ssl/certs' }] },
       controllerManager: { extraArgs },
