@@ -174,3 +174,15 @@ tests:
           - exp_labels: { severity: page, setting: SECRETS_KEY }
             exp_annotations: { summary: 'The public example value of SECRETS_KEY is in use' }
       - { eval_time: 15m, alertname: QuorateExampleCredentials, exp_alerts: [] }
+
+  - name: a member that cannot reach discovery pages until it can
+    interval: 1m
+    input_series:
+      - { series: 'quorate_signal_clusters{signal="no-discovery",instance="a"}', values: '0 2x5 0x10' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: QuorateDiscoveryUnreachable
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations: { summary: 'Control-plane machines of 2 clusters cannot reach discovery' }
+      - { eval_time: 10m, alertname: QuorateDiscoveryUnreachable, exp_alerts: [] }

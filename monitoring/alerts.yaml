@@ -40,6 +40,11 @@ groups:
         for: 5m
         labels: { severity: ticket }
         annotations: { summary: 'Only {{ $value }} gateway ports are free' }
+      - alert: QuorateDiscoveryUnreachable
+        expr: max(quorate_signal_clusters{signal="no-discovery"}) > 0
+        for: 2m
+        labels: { severity: page }
+        annotations: { summary: 'Control-plane machines of {{ $value }} clusters cannot reach discovery' }
       - alert: QuorateLinkDown
         expr: max(quorate_link_replicas{state="active"}) == 0
         for: 1m

@@ -233,3 +233,11 @@ test('the installation is described without its secrets', async () => {
   });
   expect(refused).toBe(403);
 });
+
+test('a cluster whose member cannot reach discovery has the signal no-discovery', async () => {
+  const stuck = [
+    { kind: 'Machine', name: 'cp', waitsFor: 'DiscoveryUnreachable', since: SINCE, message: '' },
+  ];
+  await api.sql.query(`UPDATE clusters SET stuck = $1 WHERE name = 'well'`, [JSON.stringify(stuck)]);
+  expect(await names('signal=no-discovery')).toEqual(['acme/well']);
+});

@@ -78,3 +78,10 @@ test('workload isolation on a running Talos 1.14 needs a reboot, which starts th
   expect(await talos.applyConfig(target, config, 'reboot')).toMatchObject({ outcome: 'applied' });
   await until('the sandbox runs', async () => (await machine.talos.services()).sandboxd === 'Running');
 });
+
+test('a machine that waits for etcd and knows no other machine reports that, until it has a leader', async () => {
+  await machine.install();
+  await until('its own affiliate', async () => (await talos.probe(target)).seesOnlyItself === true);
+  await machine.bootstrap();
+  expect(await talos.probe(target)).not.toHaveProperty('seesOnlyItself');
+});

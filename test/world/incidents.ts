@@ -5,6 +5,7 @@
 import { REQUESTED_REPAIRS } from '../../src/domain/machine/repair';
 import type { Machine } from './universe/machine';
 import { patched, sized, withWorkers } from './universe/orders';
+import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
 import type { LivingCluster, IncidentTarget } from './incident-target';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
@@ -179,6 +180,8 @@ export const INCIDENTS = {
     ({ world }) => (world.center.learnerMs = 3 * MINUTE),
     ({ world }) => (world.center.learnerMs = 10_000),
   ),
+  blockDiscovery,
+  rebootWithoutDiscovery,
   discoveryAway: forAWhile(
     ({ world }) => (world.center.isDiscoveryAway = true),
     ({ world }) => (world.center.isDiscoveryAway = false),
@@ -230,5 +233,7 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'repair',
       'defragment',
       'platformMaintenance',
+      'blockDiscovery',
+      'rebootWithoutDiscovery',
     ].includes(kind),
 );

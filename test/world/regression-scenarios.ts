@@ -43,6 +43,23 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
     clusters: [{ size, workers: 0 }],
     incidents: [{ at: 960_000, kind, luck }],
   })),
+  // Without discovery, a rebooted member stayed out of etcd, and was rebooted again and replaced.
+  ...[true, false].map((isHidden) => ({
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: 0, isHidden }],
+    incidents: [{ at: 600_000, kind: 'rebootWithoutDiscovery' as const, luck: 0 }],
+  })),
+  // A machine that could not join without discovery was replaced.
+  {
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [
+      { at: 600_000, kind: 'blockDiscovery', luck: 0 },
+      { at: 610_000, kind: 'resize', luck: 0.0005 },
+    ],
+  },
   // No restore is advised while the one machine that the platform reaches answers only now and then.
   {
     seed: 9202293,

@@ -23,7 +23,11 @@ export interface Incident {
 export interface Scenario {
   readonly seed: number;
   readonly lagMs: number;
-  readonly clusters: readonly { readonly size: string; readonly workers: number }[];
+  readonly clusters: readonly {
+    readonly size: string;
+    readonly workers: number;
+    readonly isHidden?: boolean;
+  }[];
   readonly incidents: readonly Incident[];
   /** The provider agents have no power operations. */
   readonly oldAgents?: boolean;
@@ -37,7 +41,7 @@ const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
 const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
 
-/** Adds an operator's requests and the platform's maintenance to some scenarios. It is separate from `drawScenario`, whose seeds regression scenarios name. */
+/** Adds an operator's requests, the platform's maintenance and discovery outages to some scenarios. It is separate from `drawScenario`, whose seeds regression scenarios name. */
 export function withOperatorRequests(scenario: Scenario): Scenario {
   const random = new SeededRandom(scenario.seed + 1_000_003);
   const requests = Array.from({ length: random.chance(0.25) ? random.between(1, 6) : 0 }, () => ({
@@ -50,9 +54,14 @@ export function withOperatorRequests(scenario: Scenario): Scenario {
     kind: 'platformMaintenance' as const,
     luck: random.roll(),
   }));
+  const outages = Array.from({ length: random.chance(0.1) ? 1 : 0 }, () => ({
+    at: random.between(MINUTE, 15 * MINUTE),
+    kind: 'blockDiscovery' as const,
+    luck: 0,
+  }));
   return {
     ...scenario,
-    incidents: [...scenario.incidents, ...requests, ...maintenance].sort((a, b) => a.at - b.at),
+    incidents: [...scenario.incidents, ...requests, ...maintenance, ...outages].sort((a, b) => a.at - b.at),
   };
 }
 
@@ -151,14 +160,14 @@ export class Simulation {
     )
       ? 3600
       : 0;
-    scenario.clusters.forEach(({ size, workers }, index) => {
+    scenario.clusters.forEach(({ size, workers, isHidden }, index) => {
       const tenant = world.tenants[index % world.tenants.length];
       if (tenant !== undefined) {
         const name = `c${index}`;
         this.clusters.push({ tenant, name });
         clock.after(
           0,
-          () => void this.order(orders.create(tenant, name, size, workers, backupIntervalSeconds)),
+          () => void this.order(orders.create(tenant, name, size, workers, backupIntervalSeconds, isHidden)),
         );
       }
     });

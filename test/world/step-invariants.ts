@@ -97,6 +97,34 @@ const STEP_INVARIANTS = {
       : undefined;
   },
 
+  /** Neither a reboot nor a new machine helps a machine that lacks discovery. */
+  waitsForDiscovery: (world, step, snapshot) => {
+    const machine = victimOf(world, step, snapshot);
+    if (machine?.isControlPlane !== true || !machine.isUnrouted || !machine.answersPlatform) {
+      return undefined;
+    }
+    const hasPeers = world.center.etcdOf(machine)?.connected.some((m) => m.machineId !== machine.id) === true;
+    return hasPeers && world.clock.now - machine.silentUntil >= LASTING_MS
+      ? `${step.type} on ${step.target}, which only lacks discovery`
+      : undefined;
+  },
+
+  /** KubeSpan would keep routing the machine's address to it, also when another machine gets that address. */
+  removesDiscoveryRecord: ({ center, clock }, step, { cluster, machines }) => {
+    const row = machines.find(
+      ({ requestId }) => step.type === 'ForgetRequest' && requestId === step.requestId,
+    );
+    const isDue =
+      row?.configAppliedAt !== undefined &&
+      cluster.deleteRequestedAt === undefined &&
+      !center.isDiscoveryAway &&
+      clock.now - center.discoveryAwayAt > STALE_PLAN_MS &&
+      center.machines.some(({ id, exists }) => id === row.id && !exists);
+    return isDue && center.affiliates.get(identityOf(cluster.id))?.has(`node-${row.id}`) === true
+      ? `${row.hostname} is forgotten, and its discovery record stays`
+      : undefined;
+  },
+
   keepsServingMachine: (world, step, snapshot) => {
     const machine = machineOf(world, restartedBy(step));
     const isOnly = controlPlaneOf(world, snapshot).length === 1;

@@ -26,7 +26,7 @@ export function declareFleetCommands(program: Command, context: ProgramContext):
     options: [
       option(
         '--signal <name>',
-        'quorum-lost, not-backed-up, stuck, failing, unpublished, due or reconciling',
+        'quorum-lost, no-discovery, not-backed-up, stuck, failing, unpublished, due or reconciling',
       ),
       option('--needs-attention', 'only clusters that are degraded, stuck, failing or not backed up'),
       option('--state <names>', 'filter by state (comma-separated)'),

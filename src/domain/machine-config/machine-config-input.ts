@@ -53,5 +53,10 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly linkArgs?: readonly string[];
   /** The MTU of the machine's link, if KubeSpan must fit into it. */
   readonly linkMtu?: number | undefined;
+  /**
+   * Traffic to a KubeSpan peer that is down leaves the tunnel, so a rebooted etcd member returns without discovery. Only
+   * for hidden control-plane machines: they run no pods, whose traffic would then be unencrypted.
+   */
+  readonly allowDownPeerBypass?: true;
   readonly patches: readonly WeightedPatch[];
 }

@@ -93,6 +93,8 @@ export interface MachineFacts {
   readonly link?: ObservedLink;
   /** The machine's discovery identity, which equals its affiliate ID. */
   readonly nodeId?: string;
+  /** Discovery has shown the machine no other one. Asked only of a control-plane machine whose etcd has no leader. */
+  readonly seesOnlyItself?: true;
   readonly services?: Readonly<Record<string, ServiceFact>>;
   /** The etcd member's status. Absent on workers, or if etcd does not answer. */
   readonly etcd?: EtcdFacts;

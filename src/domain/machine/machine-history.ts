@@ -28,6 +28,8 @@ export interface MachineHistory extends StartupProgress {
   readonly unhealthySince?: Date;
   /** When a probe last failed because the SideroLink server was down. Health timeouts restart from here. */
   readonly linkOutageAt?: Date;
+  /** When a probe last found that it had no etcd leader and knew no other machine. */
+  readonly discoveryOutageAt?: Date;
   /** It answered while its provider's inventory lacked it, so the provider's word that it is absent does not count. */
   readonly contradictsProvider?: true;
 }
@@ -72,6 +74,7 @@ export function remember(
   const unhealthySince = status === 'True' ? undefined : (known ?? began);
   const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
   const returnedAt = hasReturned ? at : history.returnedAt;
+  const discoveryOutageAt = facts.seesOnlyItself ? at : unhealthySince && history.discoveryOutageAt;
   // A wiped machine starts again from the first milestone.
   const isWiped = resetSentAt !== undefined && facts.contact === 'maintenance';
   const isStarting = isWiped || history.healthyAt === undefined || history.milestones !== undefined;
@@ -83,6 +86,7 @@ export function remember(
     ...(isSilent(facts) && { silentSince: history.silentSince ?? at }),
     ...(outages && { outages }),
     ...(history.linkOutageAt && { linkOutageAt: history.linkOutageAt }),
+    ...(discoveryOutageAt && { discoveryOutageAt }),
     ...(returnedAt && { returnedAt }),
     ...(memberId !== undefined && { memberId }),
     ...(schematicId !== undefined && { schematicId }),

@@ -38,6 +38,8 @@ const CHECKS = {
   etcd: ({ etcd }, role) =>
     role === 'control-plane' &&
     (etcd?.leaderId === undefined || etcd.isLearner || etcd.alarms.some((alarm) => alarm !== 'NOSPACE')),
+  /** The etcd member has no leader, and its machine knows no other machine. */
+  discovery: ({ seesOnlyItself }) => seesOnlyItself === true,
   /** Any check fails that the cluster's users cannot make fail through Kubernetes. */
   machine: hasMachineFault,
 } satisfies Readonly<Record<string, Check>>;

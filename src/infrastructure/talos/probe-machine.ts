@@ -20,6 +20,7 @@ import { runningContainers } from './gather-components';
 import { inspectTls } from './inspect-tls';
 import { listContainers } from './list-containers';
 import { readLog } from './read-log';
+import { readAffiliates } from './read-affiliates';
 import { readNetwork, readPeersUp } from './read-network';
 import { schematicFacts } from './read-running-image';
 import { splitEndpoint, observeLink } from '../../platform/network/machine-dialer';
@@ -161,12 +162,13 @@ async function probeAsCluster(
         target.watchesPeers === true ? readPeersUp(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
       ]);
       const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers };
+      const lacksLeader = target.role === 'control-plane' && all.etcd?.leaderId === undefined;
+      const [log, affiliates] = await Promise.all([
+        apiServerLogFacts(connection, all, timeoutMs),
+        lacksLeader ? readAffiliates(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
+      ]);
       return {
-        facts: {
-          ...all,
-          ...(containers && runningContainers(containers, all)),
-          ...(await apiServerLogFacts(connection, all, timeoutMs)),
-        },
+        facts: { ...all, ...(containers && runningContainers(containers, all)), ...log, ...affiliates },
       };
     },
   );

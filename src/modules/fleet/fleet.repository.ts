@@ -4,6 +4,7 @@ import type { ClusterGroup } from '../clusters/cluster.repository';
 /** Reasons why a cluster needs attention. The reconcile runtime's signals come last. */
 export const FLEET_SIGNALS = [
   'inquorate',
+  'no-discovery',
   'not-backed-up',
   'stuck',
   'failing',

@@ -65,6 +65,13 @@ export class DiscoveryClients {
       .map(({ affiliate }) => affiliate);
   }
 
+  /** Talos lists the machine itself also when it cannot reach the service. */
+  listedBy(ref: string, config: NodeConfig): Affiliate[] {
+    const own = config.discoveryEndpoint === undefined ? undefined : this.announced.get(ref)?.affiliate;
+    const others = this.affiliates(config).filter(({ nodeId }) => nodeId !== own?.nodeId);
+    return own === undefined ? others : [own, ...others];
+  }
+
   private decrypt(data: Buffer, secret: string): Affiliate | undefined {
     if (this.decrypted.get(data)?.secret !== secret) {
       this.decrypted.set(data, { secret, affiliate: unseal(data, secret) });

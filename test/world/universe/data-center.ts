@@ -14,6 +14,9 @@ export class DataCenter {
   /** How long a learner needs until it can vote. */
   learnerMs = 10_000;
   isDiscoveryAway = false;
+  discoveryAwayAt = -Infinity;
+  /** Only the machines cannot reach discovery until then. */
+  discoveryBlockedUntil = 0;
   private founded = 0;
   /** By cluster: a counter of observable changes to its machines. */
   private readonly news = new Map<string, number>();
@@ -61,7 +64,21 @@ export class DataCenter {
     etcd.settle();
   }
 
+  private discover(): void {
+    const { now } = this.clock;
+    this.discoveryAwayAt = this.isDiscoveryAway ? now : this.discoveryAwayAt;
+    const isReachable = !this.isDiscoveryAway && now >= this.discoveryBlockedUntil;
+    for (const machine of this.machines) {
+      if (isReachable) {
+        machine.lostPeersAt = undefined;
+      } else if (machine.isOff || now < machine.awayUntil || machine.config === undefined) {
+        machine.lostPeersAt ??= now;
+      }
+    }
+  }
+
   private live(): void {
+    this.discover();
     for (const etcd of this.etcds.values()) {
       etcd.settle();
       const ripe = etcd.members.find((m) => m.isLearner && this.clock.now - m.joinedAt >= this.learnerMs);
@@ -110,7 +127,8 @@ export class DataCenter {
       machine.memberId = undefined;
       machine.etcdEnded = 'removed';
     }
-    if (machine.memberId === undefined && machine.etcdEnded === undefined && !machine.isCutFromPeers) {
+    const findsMembers = !machine.isCutFromPeers && machine.lostPeersAt === undefined;
+    if (machine.memberId === undefined && machine.etcdEnded === undefined && findsMembers) {
       this.join(machine, etcd, config.hostname);
     }
   }

@@ -23,6 +23,9 @@ export const BOOT_MS = 25_000;
 /** Time until its services are ready. */
 export const WARM_UP_MS = 5_000;
 
+/** How long KubeSpan takes a silent peer to be up (`PeerDownInterval` in Talos). */
+const PEER_DOWN_MS = 275_000;
+
 /** Faults this close together can look like one to the probes. */
 const SERIES_GAP_MS = 5 * 60_000;
 
@@ -60,6 +63,8 @@ export class Machine {
   awayBecause: 'asked' | 'fate' | undefined;
   cutFromPlatformUntil = 0;
   cutFromPeersUntil = 0;
+  /** When it went down, if it has not reached discovery since. Talos keeps no peers across boots. */
+  lostPeersAt: number | undefined;
   boots = 1;
   config: Config | undefined;
   kubernetes = new KubernetesParts();
@@ -105,7 +110,15 @@ export class Machine {
   }
 
   get isCutFromPeers(): boolean {
-    return this.clock.now < this.cutFromPeersUntil;
+    return this.clock.now < this.cutFromPeersUntil || this.isUnrouted;
+  }
+
+  /** The others route its address into a tunnel that it no longer knows, unless they may bypass a peer that is down. */
+  get isUnrouted(): boolean {
+    const mayBypass = this.config?.text.includes('allowDownPeerBypass: true') === true;
+    return (
+      this.lostPeersAt !== undefined && !(mayBypass && this.clock.now - this.lostPeersAt >= PEER_DOWN_MS)
+    );
   }
 
   get isControlPlane(): boolean {
@@ -216,9 +229,15 @@ export class Machine {
       etcd: { state: own === undefined ? 'Preparing' : 'Running', healthy: own !== undefined },
       kubelet,
     };
+    const discovery = this.lostPeersAt === undefined ? {} : { seesOnlyItself: true as const };
     if (etcd === undefined || own === undefined) {
       const waits = { ...base, ready: false, unmetConditions: ['services'] };
-      return { ...waits, stage: 'booting', services: { etcd: { state: 'Preparing', healthy: 'unknown' } } };
+      return {
+        ...waits,
+        ...discovery,
+        stage: 'booting',
+        services: { etcd: { state: 'Preparing', healthy: 'unknown' } },
+      };
     }
     const { members, leaderId } = etcd.seenFrom(this.id);
     const hasEtcd = leaderId !== undefined && !own.isLearner;
@@ -227,6 +246,7 @@ export class Machine {
       stage: isWarm ? 'running' : 'booting',
       ...this.readiness(hasEtcd && hasKubernetes),
       services,
+      ...(leaderId === undefined && discovery),
       kubernetesReady: hasEtcd && isWarm && this.kubernetes.isReady('apiServer', now),
       etcd: {
         memberId: own.id,

@@ -43,6 +43,7 @@ export class Orders {
     size: string,
     workers: number,
     backupIntervalSeconds: number,
+    hiddenNodes = false,
   ): Promise<string> {
     const features = { ...A_SPEC.features, backupIntervalSeconds };
     const spec = sized(
@@ -54,7 +55,7 @@ export class Orders {
       const cluster = await this.clusters.create(tx, {
         ...write,
         endpointHost: `${name}.${tenant.name}.test`,
-        hiddenNodes: false,
+        hiddenNodes,
         konnectivityDefault: false,
         configRevision: NEWEST_CONFIG_REVISION,
       });

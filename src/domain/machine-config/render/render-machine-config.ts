@@ -4,6 +4,7 @@
  */
 import { DomainError } from '../../shared/errors';
 import { withKubeSpanMtu } from '../../network/kubespan-mtu';
+import { withKubeSpanSettings } from '../../network/kubespan-settings';
 import { applyPatch } from '../merge/apply-patch';
 import { baseClusterSection } from './base-cluster-section';
 import { baseMachineSection } from './base-machine-section';
@@ -29,7 +30,10 @@ function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const documents = byWeight(input.patches).reduce(applyWeighted, baseDocuments(input));
   const addressed = withPublicIssuer(withEndpoint(documents, input), input.publicIssuer);
   const settled = settleDocuments(withGrubArgs(addressed, input.linkArgs), input);
-  return withKubeSpanMtu(settled, input.linkMtu);
+  const routed = input.allowDownPeerBypass
+    ? withKubeSpanSettings(settled, { allowDownPeerBypass: true })
+    : settled;
+  return withKubeSpanMtu(routed, input.linkMtu);
 }
 
 /** Without `grubUseUKICmdline`, GRUB ignores the image's kernel arguments. With it, Talos refuses `extraKernelArgs`. */

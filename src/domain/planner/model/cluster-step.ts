@@ -132,7 +132,7 @@ export type ClusterStep =
   /** Restarts the kubelet so that it registers its missing Node again. */
   | Of<'RestartKubelet', { readonly machineId: string; readonly viaMachineId: string }>
   /** Deletes a removed machine's Kubernetes Node and discovery record. */
-  | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId: string }>
+  | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId?: string }>
   /** Tries a refused deletion or uncordon of the target Node again. */
   | Of<'CleanUpNode', { readonly viaMachineId: string }>
   | Of<'ResetMachine', { readonly machineId: string }>

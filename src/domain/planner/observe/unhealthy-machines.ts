@@ -13,6 +13,7 @@ import { isUnhealthyFromKubernetes } from './observe-kubernetes';
 import { isUpgrading } from './observe-talos-versions';
 import { currentRejection } from './config-status';
 import type { ConditionReason } from '../../shared/condition-names';
+import { dependsOnDiscovery } from './observe-discovery';
 import { isOutOfSpace } from './observe-etcd-space';
 
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
@@ -105,7 +106,11 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const from = history.healthyAt === undefined ? (configAppliedAt ?? firstSeenAt) : since;
   // Workers cannot be healthy without a control plane, so their health timeout counts from when it became available.
   const served = role === 'worker' ? cluster.availableSince : restartedAt;
-  const began = new Date(Math.max(...[from, served, history.linkOutageAt].map((at) => at?.getTime() ?? 0)));
+  // A machine gets its full time once it can find the other members.
+  const undiscovered = dependsOnDiscovery(snapshot, machine) ? history.discoveryOutageAt : undefined;
+  const began = new Date(
+    Math.max(...[from, served, history.linkOutageAt, undiscovered].map((at) => at?.getTime() ?? 0)),
+  );
   const isLate = isNew
     ? isStartupOverdue(snapshot, machine, began)
     : now.getTime() - began.getTime() >= UNHEALTHY_LIMIT_MS;

@@ -16,7 +16,9 @@ import type {
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { memberOf } from '../observe/leaving-machines';
+import { lacksDiscovery } from '../observe/observe-discovery';
 import { observeMembership } from '../observe/observe-membership';
+import { hasPlannedWork } from '../observe/planned-work';
 import { planRequestedRepair } from './plan-requested-repair';
 import { planRepair, restartingMachine } from './plan-repair';
 import {
@@ -60,9 +62,10 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
     .filter((a) => !a.overdue && a.machine.history.healthyAt !== undefined)
     .map((a) => ({
       on: a.machine.hostname,
-      message: isReplaceable(set, a)
-        ? `${a.message}; the machine will be replaced unless it recovers`
-        : a.message,
+      message:
+        isReplaceable(set, a) && !lacksDiscovery(snapshot, a.machine) && !hasPlannedWork(snapshot)
+          ? `${a.message}; the machine will be replaced unless it recovers`
+          : a.message,
     }));
   const unhealthy = countUnhealthy(set, membership, problems);
   const checked = overdue.map((a) => {

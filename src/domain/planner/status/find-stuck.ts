@@ -6,6 +6,7 @@ import { describeComponentFailure } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
 import { QUORUM_MESSAGES } from '../disruption/membership-change';
 import { isStuck, leavingMachines } from '../observe/leaving-machines';
+import { lacksDiscovery, NO_DISCOVERY, WAITS_FOR_DISCOVERY } from '../observe/observe-discovery';
 import { observeKubernetes } from '../observe/observe-kubernetes';
 import { observeMembership } from '../observe/observe-membership';
 import { observeRollout } from '../observe/observe-talos-versions';
@@ -35,6 +36,7 @@ export function findStuck(
     ...halted(snapshot),
     ...refusing(snapshot),
     ...halfInstalled(snapshot),
+    ...undiscovered(snapshot),
     ...reverted(snapshot),
     ...resetting(snapshot),
     ...unsparable(snapshot),
@@ -194,6 +196,22 @@ function halfInstalled(snapshot: ClusterSnapshot): Draft[] {
       action:
         'Keep the medium attached until you replace the machine: quorate cluster remediate-machine, or in the template. Wipe its disk before you reuse it.',
     }));
+}
+
+function undiscovered(snapshot: ClusterSnapshot): Draft[] {
+  return activeMachines(snapshot).flatMap((machine) => {
+    const outage = machine.history.outages?.discovery;
+    return outage?.confirmed === true && lacksDiscovery(snapshot, machine)
+      ? {
+          kind: 'Machine',
+          name: machine.hostname,
+          waitsFor: WAITS_FOR_DISCOVERY,
+          since: outage.since,
+          message: NO_DISCOVERY,
+          action: "A platform operator must fix the discovery service, or the machines' path to it.",
+        }
+      : [];
+  });
 }
 
 function reverted({ sets, cluster: { name } }: ClusterSnapshot): Draft[] {

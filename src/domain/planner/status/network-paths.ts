@@ -2,6 +2,7 @@
 import type { ObservedLink } from '../../link/link-state';
 import type { Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { lacksDiscovery, NO_DISCOVERY } from '../observe/observe-discovery';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 
@@ -17,7 +18,7 @@ const LINK_PROBLEMS: Readonly<Record<Exclude<ObservedLink, 'Connected'>, string>
 
 export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
   const waiting = activeMachines(snapshot).flatMap((machine) => {
-    const message = brokenPath(snapshot, machine);
+    const message = lacksDiscovery(snapshot, machine) ? NO_DISCOVERY : brokenPath(snapshot, machine);
     return message === undefined ? [] : [{ on: machine.hostname, message }];
   });
   const agents = konnectivityConditions(snapshot)

@@ -33,8 +33,16 @@ export function historyFrom(stored: unknown): MachineHistory {
   const { outages, ...rest } = stored as {
     outages?: Record<string, Omit<Outage, 'since'> & { since: string }>;
   };
-  const { healthyAt, unhealthySince, returnedAt, silentSince, linkOutageAt, progressAt, ...texts } =
-    rest as Record<string, string>;
+  const {
+    healthyAt,
+    unhealthySince,
+    returnedAt,
+    silentSince,
+    linkOutageAt,
+    discoveryOutageAt,
+    progressAt,
+    ...texts
+  } = rest as Record<string, string>;
   return {
     ...texts,
     ...(outages && {
@@ -44,6 +52,7 @@ export function historyFrom(stored: unknown): MachineHistory {
     }),
     ...dated('silentSince', silentSince),
     ...dated('linkOutageAt', linkOutageAt),
+    ...dated('discoveryOutageAt', discoveryOutageAt),
     ...dated('progressAt', progressAt),
     ...dated('returnedAt', returnedAt),
     ...dated('healthyAt', healthyAt),

@@ -1,3 +1,4 @@
+import { WAITS_FOR_DISCOVERY } from '../../../domain/planner/observe/observe-discovery';
 import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
 import { NOT_MACHINE_FAULT } from '../../../domain/planner/remediation/replacement-rules';
 import { Prisma } from '../../../generated/prisma/client';
@@ -42,6 +43,7 @@ const FLEET = Prisma.sql`
          k.finished_at AS "passedAt",
          jsonb_strip_nulls(jsonb_build_object(
            'inquorate', CASE WHEN ${MUST_SERVE} THEN ${since('@.type == "EtcdHealthy" && (@.reason == "QuorumLost" || @.reason == "Lost" || @.reason == "MembershipUnknown")')} END,
+           'no-discovery', jsonb_path_query_first(c.stuck, ${`$[*] ? (@.waitsFor == "${WAITS_FOR_DISCOVERY}")`}::jsonpath) ->> 'since',
            'not-backed-up', ${since('@.reason == "BackupMissed"')},
            'stuck', jsonb_path_query_first(c.stuck, ${`$[*] ? (@.waitsFor != "${NOT_MACHINE_FAULT}")`}::jsonpath) ->> 'since',
            'failing', ${since('@.type == "Reconciling"')},

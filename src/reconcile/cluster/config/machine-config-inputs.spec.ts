@@ -2,6 +2,7 @@ import { A_SPEC } from '../../../../test/support/a-cluster';
 import { fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
 import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
 import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
+import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
 import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
 import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
 import { goodInput, machineConfigInput } from './machine-config-inputs';
@@ -123,3 +124,28 @@ describe('config fixes', () => {
     expect(good).toEqual(machineConfigInput(rowsWith({}), set, machine, settings));
   });
 });
+
+it.each([
+  ['control-plane', true, '1.13.9', true],
+  ['control-plane', true, '1.12.0', true],
+  ['control-plane', false, '1.13.9', false],
+  ['worker', true, '1.13.9', false],
+] as const)(
+  'a %s (hidden nodes: %s, Talos %s) bypasses a KubeSpan peer that is down: %s',
+  (role, hiddenNodes, createdWithTalos, bypasses) => {
+    const cluster = {
+      name: 'demo',
+      spec: A_SPEC,
+      schematics: {},
+      managed: true,
+      configRevision: 1,
+      hiddenNodes,
+      createdWithTalos,
+    };
+    const rows = { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
+    const input = machineConfigInput(rows, { ...set, role }, machine, settings);
+    const text = renderMachineConfig({ ...input, secrets: fixtureSecrets });
+    expect(text.includes('allowDownPeerBypass: true')).toBe(bypasses);
+    expect(validateMachineConfig(text, '1.13.9')).toEqual([]);
+  },
+);

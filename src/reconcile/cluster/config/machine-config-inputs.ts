@@ -4,6 +4,7 @@ import { clusterUrls } from '../../../domain/cluster/cluster-urls';
 import { usesGatewayPort, type ClusterMember, type PortRange } from '../../../domain/cluster/gateway-ports';
 import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
+import { hasConfigFix } from '../../../domain/patch/config-revisions';
 import { inPatchOrder, platformPatches } from '../../../domain/patch/platform-patches';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import { sortKeys } from '../../../domain/shared/sort-keys';
@@ -106,6 +107,7 @@ function inputFrom(
   const { talosVersion, kubernetesVersion } = cluster.spec;
   const endpoint = endpointUrl(cluster, settings.gatewayPort);
   const kubePrismEndpoint = kubePrismEndpointOf(cluster, { ...machine, role: set.role });
+  const isHidden = set.role === 'control-plane' && cluster.hiddenNodes;
   return {
     clusterName: cluster.talosName ?? cluster.name,
     role: set.role,
@@ -127,7 +129,9 @@ function inputFrom(
     ...(settings.imageFactory !== undefined && { imageFactory: settings.imageFactory }),
     certSANs: [cluster.endpointHost],
     discoveryEndpoint: discoveryUrlOf(cluster, settings),
-    skipNodeRegistration: set.role === 'control-plane' && cluster.hiddenNodes,
+    skipNodeRegistration: isHidden,
+    ...(isHidden &&
+      hasConfigFix('bypassesDownPeers', cluster.configRevision) && { allowDownPeerBypass: true }),
     patches: patchesFor(rows, set, machine, settings),
     ...(cluster.secretsRevision > 0 && { secretsRevision: cluster.secretsRevision }),
   };

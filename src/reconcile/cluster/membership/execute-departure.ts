@@ -110,8 +110,10 @@ export async function removeTraces(
   const { store, secrets } = tools;
   const discovery = discoveryOf(tools, rows);
   const machine = findMachine(rows, machineId);
-  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-  const refusal = await changeNode(tools, { via, node: nodeNameOf(machine), action: 'delete' }, lease);
+  const via =
+    viaMachineId === undefined ? undefined : await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const refusal =
+    via && (await changeNode(tools, { via, node: nodeNameOf(machine), action: 'delete' }, lease));
   const left = [
     refusal === undefined ? undefined : `the Kubernetes Node was not removed yet: ${refusal}`,
     await reasonToLeave(async () => {

@@ -45,7 +45,7 @@ async function affiliates(machine: Machine): Promise<ResourceView[]> {
   if (machine.config === undefined) {
     return [];
   }
-  return machine.world.discovery.affiliates(machine.config).map((affiliate) => ({
+  return machine.world.discovery.listedBy(machine.record.ref, machine.config).map((affiliate) => ({
     id: affiliate.nodeId,
     spec: describe(affiliate, { nodename: affiliate.nodename }),
   }));
@@ -55,7 +55,7 @@ async function members(machine: Machine): Promise<ResourceView[]> {
   if (machine.config === undefined) {
     return [];
   }
-  return machine.world.discovery.affiliates(machine.config).map((affiliate) => ({
+  return machine.world.discovery.listedBy(machine.record.ref, machine.config).map((affiliate) => ({
     id: affiliate.nodename || affiliate.hostname,
     spec: describe(affiliate, {}),
   }));
