@@ -186,3 +186,15 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations: { summary: 'Control-plane machines of 2 clusters cannot reach discovery' }
       - { eval_time: 10m, alertname: QuorateDiscoveryUnreachable, exp_alerts: [] }
+
+  - name: a halted fleet upgrade raises a ticket until it is resumed
+    interval: 1m
+    input_series:
+      - { series: 'quorate_fleet_upgrades_halted{instance="a"}', values: '0 1x5 0x10' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: QuorateFleetUpgradeHalted
+        exp_alerts:
+          - exp_labels: { severity: ticket }
+            exp_annotations: { summary: '1 fleet upgrades or platform config rollouts have halted' }
+      - { eval_time: 10m, alertname: QuorateFleetUpgradeHalted, exp_alerts: [] }

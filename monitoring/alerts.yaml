@@ -23,6 +23,10 @@ groups:
         for: 15m
         labels: { severity: ticket }
         annotations: { summary: '{{ $value }} clusters have missed two etcd backups' }
+      - alert: QuorateFleetUpgradeHalted
+        expr: max(quorate_fleet_upgrades_halted) > 0
+        labels: { severity: ticket }
+        annotations: { summary: '{{ $value }} fleet upgrades or platform config rollouts have halted' }
       - alert: QuorateOperationsFail
         expr: |
           sum(max by (kind) (quorate_operations_last_day{outcome="failed"})) >= 3

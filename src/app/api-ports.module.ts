@@ -70,6 +70,9 @@ import { ThreadedTemplateRunner } from '../infrastructure/templates/threaded-tem
 import { EventRepository } from '../modules/events/event.repository';
 import { TimelineRepository } from '../modules/events/timeline.repository';
 import { FleetRepository } from '../modules/fleet/fleet.repository';
+import { PrismaConfigUpgradeRepository } from '../infrastructure/prisma/upgrades/prisma-config-upgrade.repository';
+import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
+import { ConfigUpgradeRepository } from '../modules/fleet-upgrades/config-upgrade.repository';
 import { FleetUpgradeRunRepository } from '../modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { FleetUpgradeRepository } from '../modules/fleet-upgrades/fleet-upgrade.repository';
 import { BreakerRepository } from '../modules/remediation/breaker.repository';
@@ -156,12 +159,13 @@ const acrossTenants: Provider[] = [
   system(FreezeRepository, (prisma) => new PrismaFreezeRepository(prisma)),
   system(FleetRepository, (prisma) => new PrismaFleetRepository(prisma)),
   system(MaintenanceRepository, (prisma) => new PrismaMaintenanceRepository(prisma)),
+  system(ConfigUpgradeRepository, (prisma) => new PrismaConfigUpgradeRepository(prisma)),
   system(FleetUpgradeRunRepository, (prisma) => new PrismaFleetUpgradeRunRepository(prisma)),
   {
     provide: ClusterInspector,
-    inject: [SystemPrisma, Config],
-    useFactory: (prisma: SystemPrisma, { values }: Config) =>
-      new PrismaClusterInspector(prisma, reconcileSettings(values)),
+    inject: [SystemPrisma, Config, StoredPlatformConfigs],
+    useFactory: (prisma: SystemPrisma, { values }: Config, configs: StoredPlatformConfigs) =>
+      new PrismaClusterInspector(prisma, reconcileSettings(values), configs),
   },
   system(StuckRepository, (prisma) => new PrismaStuckRepository(prisma)),
   system(InvitationRepository, (prisma) => new PrismaInvitationRepository(prisma)),

@@ -4,6 +4,9 @@ import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { HttpKubernetesFeed } from '../infrastructure/image-factory/http-kubernetes-feed';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { KUBERNETES_FEED, PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
+import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
+import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
+import { ConfigUpgrades } from '../modules/fleet-upgrades/config-upgrades';
 import { FleetUpgradeRunner } from '../modules/fleet-upgrades/run-fleet-upgrades';
 import { MaintenanceModule } from '../modules/maintenance/maintenance.module';
 import { PatchUpgrades } from '../modules/maintenance/patch-upgrades';
@@ -15,7 +18,7 @@ import { JobsModule } from './jobs.module';
 
 @Module({
   imports: [JobsModule, ApiPortsModule, UpgradesModule, MaintenanceModule],
-  providers: [FleetUpgradeRunner],
+  providers: [FleetUpgradeRunner, ConfigUpgrades],
 })
 export class FleetUpgradeWorkerModule {
   constructor(
@@ -24,9 +27,18 @@ export class FleetUpgradeWorkerModule {
     patches: PatchUpgrades,
     config: Config,
     prisma: SystemPrisma,
+    configs: ConfigUpgrades,
+    stored: StoredPlatformConfigs,
+    exclusive: ExclusiveRuns,
   ) {
     jobs.register('fleetUpgrades', (signal) => runner.poll(new Date(), signal));
     jobs.register('patchUpgrades', () => patches.plan(new Date()));
+    jobs.register('configUpgrades', () =>
+      exclusive.run('configUpgrades', async () => {
+        await stored.declare();
+        await configs.plan(new Date());
+      }),
+    );
     jobs.register('supportWarnings', () => patches.warnOfSupport(new Date()));
     const url = config.values.KUBERNETES_RELEASES_URL;
     if (url !== undefined) {

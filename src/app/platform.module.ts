@@ -15,6 +15,7 @@ import { PrismaTenantUnitOfWork } from '../infrastructure/prisma/prisma-tenant-u
 import { RsaKeyPool } from '../infrastructure/pki/rsa-key-pool';
 import { StoredProviderCa } from '../infrastructure/pki/stored-provider-ca';
 import { StoredTalosProxyCa } from '../infrastructure/pki/stored-talos-proxy-ca';
+import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
 import { PrismaSecretRepository } from '../infrastructure/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../infrastructure/secrets/stored-cluster-secrets';
 import { ProviderCa } from '../modules/providers/provider-ca';
@@ -84,6 +85,12 @@ const providers: Provider[] = [
       const { current, second } = secretKeys(values);
       return new PrismaSecretRepository(prisma, current, second);
     },
+  },
+  {
+    provide: StoredPlatformConfigs,
+    inject: [SystemPrisma, SecretRepository, Config],
+    useFactory: (prisma: SystemPrisma, secrets: SecretRepository, { values }: Config) =>
+      new StoredPlatformConfigs(prisma, secrets, values.MANAGED_CONFIG_PATCH, now()),
   },
   {
     provide: RsaKeyPool,

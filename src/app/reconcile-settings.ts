@@ -17,7 +17,6 @@ export function reconcileSettings(values: ConfigValues): StepTools['settings'] {
     embeddedDiscoveryUrl: values.EMBEDDED_DISCOVERY_URL,
     linkUrl: LINK_URL,
     platformNetworks: values.PLATFORM_NETWORKS,
-    operatorPatch: values.MANAGED_CONFIG_PATCH,
     startupLimitMs: values.MACHINE_STARTUP_MINUTES * 60_000,
     outageLimitMs: values.MACHINE_OUTAGE_SECONDS * 1000,
     ...(LINK_URL !== undefined && url !== undefined && { linkArgs: linkKernelArgs(LINK_URL) }),

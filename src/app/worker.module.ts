@@ -20,6 +20,7 @@ import { ReconcilePool } from '../infrastructure/prisma/reconcile/reconcile-pool
 import { PgStepJournal } from '../infrastructure/prisma/reconcile/pg-step-journal';
 import { KubernetesNodes } from '../infrastructure/kubernetes/kubernetes-nodes';
 import { RsaKeyPool } from '../infrastructure/pki/rsa-key-pool';
+import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
 import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches';
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
@@ -79,12 +80,22 @@ const providers = [
   provide(GrpcTalosMachines, [ClientIdentities], (identities) => new GrpcTalosMachines({ identities })),
   provide(
     ClusterReconciler,
-    [Config, SystemPrisma, ClusterSecrets, ClientIdentities, GrpcTalosMachines, BACKUP_TOOLS, JournalWriter],
-    ({ values }, prisma, secrets, identities, talos, backups, journal) => {
+    [
+      Config,
+      SystemPrisma,
+      ClusterSecrets,
+      ClientIdentities,
+      GrpcTalosMachines,
+      BACKUP_TOOLS,
+      JournalWriter,
+      StoredPlatformConfigs,
+    ],
+    ({ values }, prisma, secrets, identities, talos, backups, journal, platformConfigs) => {
       const { DISCOVERY_URL, IMAGE_FACTORY_URL: url } = values;
       const tools = {
         store: new PrismaClusterStateRepository(prisma, new PrismaFencedWrites(prisma)),
         secrets,
+        platformConfigs,
         talos,
         etcd: new TalosEtcdMaintenance(identities),
         nodes: new KubernetesNodes(identities),

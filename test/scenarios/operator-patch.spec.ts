@@ -1,4 +1,5 @@
 /** MANAGED_CONFIG_PATCH on a running cluster. */
+import { FleetUpgradeWorkerModule } from '../../src/app/fleet-upgrade-worker.module';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
@@ -24,13 +25,37 @@ afterAll(async () => {
   await world.stop();
 }, LIMIT_MS);
 
+async function rollOut(patch: string, state: string): Promise<void> {
+  world.env = { ...world.env, MANAGED_CONFIG_PATCH: patch };
+  await world.restartWorker(undefined, FleetUpgradeWorkerModule);
+  await eventually(
+    `a rollout that is ${state}`,
+    async () =>
+      (await world.sql.query('SELECT FROM fleet_upgrades WHERE state = $1', [state])).rowCount === 1,
+    LIMIT_MS,
+  );
+}
+
 test(
-  'a new patch is rolled out to the control plane, and not to workers',
+  'a patch that crashes the API server halts its rollout, and the cluster is up to date without it',
   async () => {
-    world.env = { ...world.env, MANAGED_CONFIG_PATCH: PATCH };
-    await world.restartWorker();
-    await world.operate(id, 'update');
-    await succeeds('update');
+    await rollOut('cluster: {apiServer: {extraArgs: {feature-gates: NoSuchGate=true}}}', 'Halted');
+    const upToDate = JSON.stringify([{ type: 'ConfigUpToDate', status: 'True' }]);
+    await eventually(
+      'the previous config',
+      async () =>
+        (await world.sql.query(`SELECT FROM clusters WHERE state = 'Ready' AND conditions @> $1`, [upToDate]))
+          .rowCount === 1,
+      LIMIT_MS,
+    );
+  },
+  LIMIT_MS,
+);
+
+test(
+  'a corrected patch is rolled out to the control plane, and not to workers',
+  async () => {
+    await rollOut(PATCH, 'Succeeded');
     const secrets = await world.secrets(id);
     const patched = world.cloud.list().map(async ({ ref, talosEndpoint, kubernetesEndpoint }) => {
       const role = ref.includes('spare') ? 'worker' : 'control-plane';

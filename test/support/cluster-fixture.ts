@@ -1,4 +1,5 @@
 /** The real reconciler, queue, relay and Talos client against simulated machines; the provider is a loop over the request table. */
+import type { Type } from '@nestjs/common';
 import type { TestingModule, TestingModuleBuilder } from '@nestjs/testing';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -148,11 +149,12 @@ export class ClusterFixture {
     this.startProvider();
   }
 
-  /** Restarts the worker, as in a platform upgrade. */
-  async restartWorker(meanwhile?: () => Promise<void>): Promise<void> {
+  /** Restarts the worker, as in a platform upgrade. `more` are further modules of the new one. */
+  async restartWorker(meanwhile?: () => Promise<void>, ...more: readonly Type[]): Promise<void> {
     await stopWorker(this.worker);
     await meanwhile?.();
-    this.worker = await startWorker(this.env, WORKER_OPTIONS);
+    const modules = [...WORKER_OPTIONS.modules, ...more];
+    this.worker = await startWorker(this.env, { ...WORKER_OPTIONS, modules });
   }
 
   private async stopPlatform(): Promise<void> {

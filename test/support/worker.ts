@@ -9,7 +9,13 @@ import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { Metrics } from '../../src/platform/metrics/metrics';
 
 /** Only the jobs that tests wait for are frequent, because every tick costs CPU. */
-const SHORT: Partial<JobIntervals> = { sweep: 1_000, backups: 250, backupCleanup: 1_000, fleetUpgrades: 250 };
+const SHORT: Partial<JobIntervals> = {
+  sweep: 1_000,
+  backups: 250,
+  backupCleanup: 1_000,
+  fleetUpgrades: 250,
+  configUpgrades: 1_000,
+};
 
 interface WorkerOptions {
   /** Further modules of the process. */

@@ -1,13 +1,10 @@
 import type { Condition } from '../shared/condition';
+import { DEGRADED_LIMIT_MS, type FleetMember, type MemberCluster, type MemberState } from './fleet-member';
 import {
   isBehind,
   planFleetUpgrade,
-  DEGRADED_LIMIT_MS,
-  type FleetMember,
   type FleetUpgradeState,
   type FleetUpgradeView,
-  type MemberCluster,
-  type MemberState,
 } from './plan-fleet-upgrade';
 
 const NOW = new Date('2026-06-01T12:00:00Z');

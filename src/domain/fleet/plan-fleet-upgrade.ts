@@ -2,12 +2,23 @@
  * Plans a staged upgrade of all tenants' managed clusters: a few first, the rest if those stay healthy (ADR 25). Progress is
  * derived from the clusters' state.
  */
-import { earliestStart, type PlannedUpgrade, type UpgradeTiming } from '../maintenance/upgrade-start';
+import { earliestStart, type PlannedUpgrade } from '../maintenance/upgrade-start';
 import { HALTS } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import { compareVersions } from '../version/parse-version';
+import { evaluateConfigMember, isConfigParked, isFree, mayBlameConfig } from './evaluate-config-member';
+import {
+  isLongDegraded,
+  unhealthy,
+  type AskedVersions,
+  type FleetMember,
+  type MemberChange,
+  type MemberCluster,
+  type MemberState,
+  type Outcome,
+} from './fleet-member';
 
 export const FLEET_UPGRADE_STATES = ['Running', 'Paused', 'Halted', 'Aborted', 'Succeeded'] as const;
 export type FleetUpgradeState = (typeof FLEET_UPGRADE_STATES)[number];
@@ -23,15 +34,6 @@ export const TRANSITIONS: Readonly<
   abort: { from: ['Running', 'Paused', 'Halted', 'Aborted'], to: 'Aborted' },
 };
 
-export const MEMBER_STATES = ['Waiting', 'Upgrading', 'Done', 'Failed', 'Skipped'] as const;
-export type MemberState = (typeof MEMBER_STATES)[number];
-
-/** The target versions, without `v`. At least one is set. */
-export interface AskedVersions {
-  readonly talosVersion?: string;
-  readonly kubernetesVersion?: string;
-}
-
 export interface FleetUpgradeTerms extends PlannedUpgrade {
   /** Cumulative cluster limit of each stage, `3` or `10%`. The rest follow the last stage. */
   readonly stages: readonly string[];
@@ -41,6 +43,8 @@ export interface FleetUpgradeTerms extends PlannedUpgrade {
   readonly atOnce: number;
   /** The number of failed clusters that halts the fleet upgrade. */
   readonly stopAfter: number;
+  /** Set if it rolls out a platform config instead of versions (ADR 36). */
+  readonly platformConfigId?: string;
 }
 
 export interface FleetUpgradeView extends FleetUpgradeTerms {
@@ -51,38 +55,6 @@ export interface FleetUpgradeView extends FleetUpgradeTerms {
   readonly members: readonly FleetMember[];
 }
 
-export interface FleetMember {
-  readonly clusterId: string;
-  /** The cluster's name, as `TENANT/CLUSTER`. */
-  readonly name: string;
-  readonly state: MemberState;
-  readonly message: string;
-  readonly endedAt?: Date;
-  /** The cluster's current state; absent if it was deleted. */
-  readonly cluster?: MemberCluster;
-}
-
-export interface MemberCluster extends Required<AskedVersions> {
-  readonly state: string;
-  readonly isDeleting: boolean;
-  /** The cluster's status reflects its current spec. */
-  readonly isObserved: boolean;
-  /** Why the tenant or the platform has put the cluster on hold. */
-  readonly held?: string;
-  readonly conditions: readonly Condition[];
-  readonly timing?: UpgradeTiming;
-  /** The cluster no longer follows the minor version, or another release is due. */
-  readonly isNotDue?: boolean;
-}
-
-export interface MemberChange {
-  readonly clusterId: string;
-  readonly state: MemberState;
-  readonly message: string;
-}
-
-type Outcome = Omit<MemberChange, 'clusterId'>;
-
 export interface FleetUpgradePlan {
   readonly state: FleetUpgradeState;
   readonly isOver: boolean;
@@ -90,9 +62,6 @@ export interface FleetUpgradePlan {
   readonly changes: readonly MemberChange[];
   readonly begin: readonly string[];
 }
-
-/** An upgraded cluster that is degraded this long has failed. A reboot takes less. */
-export const DEGRADED_LIMIT_MS = 5 * 60_000;
 
 /** An automatic upgrade can stay open for weeks. Later trouble is not blamed on it. */
 const BLAMED_FOR_MS = 24 * 3_600_000;
@@ -134,16 +103,24 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   }
   const { number, limit, until } = stageOf(run, members, now);
   const parked = upgrading.filter(
-    ({ cluster }) => cluster !== undefined && isParked(run, cluster, now),
+    ({ cluster }) =>
+      cluster !== undefined &&
+      (run.platformConfigId === undefined ? isParked(run, cluster, now) : isConfigParked(cluster, now)),
   ).length;
   const begun = members.length - of('Skipped').length - waiting.length;
   const room = Math.max(0, Math.min(run.atOnce - upgrading.length, limit - begun) + parked);
+  // In the last stage a cluster holds its config for its window itself, so that its tenant or an operator can start it.
+  const skipsWindows = run.platformConfigId !== undefined && limit === begun + waiting.length;
   const pause = until === undefined ? '' : `; the next stage starts at ${formatTime(until)}`;
   return {
     ...stands,
     message: `stage ${number} of ${run.stages.length + 1}: ${progress}${pause}`,
     begin: waiting
-      .filter(({ message }) => message === '')
+      .filter(
+        ({ message, cluster }) =>
+          message === '' || (skipsWindows && cluster !== undefined && isFree(cluster)),
+      )
+      .sort((a, b) => Number(b.cluster?.state === 'Ready') - Number(a.cluster?.state === 'Ready'))
       .slice(0, room)
       .map(({ clusterId }) => clusterId),
   };
@@ -195,6 +172,7 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
     case 'Done':
       return !isGone &&
         hasVersions(run, cluster) &&
+        (run.platformConfigId === undefined || mayBlameConfig(cluster)) &&
         isLongDegraded(cluster, now) &&
         isBlamed(run, member, now)
         ? unhealthy(cluster)
@@ -203,6 +181,9 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
   }
   if (isGone) {
     return { state: 'Skipped', message: 'the cluster was deleted' };
+  }
+  if (run.platformConfigId !== undefined) {
+    return evaluateConfigMember(run, state, cluster, now);
   }
   if (hasVersions(run, cluster)) {
     // The tenant started this upgrade on a degraded cluster, so it does not count as a failure.
@@ -257,18 +238,6 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
     ? { state: 'Done', message: '' }
     : { state: 'Upgrading', message: held ?? missing[0]?.message ?? '' };
 }
-
-const readyOf = ({ conditions }: MemberCluster): Condition | undefined =>
-  conditions.find(({ type }) => type === 'Ready');
-
-const isLongDegraded = (cluster: MemberCluster, now: Date): boolean =>
-  cluster.state === 'Degraded' &&
-  now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '') >= DEGRADED_LIMIT_MS;
-
-const unhealthy = (cluster: MemberCluster): Outcome => ({
-  state: 'Failed',
-  message: `unhealthy since the upgrade: ${readyOf(cluster)?.message ?? ''}`,
-});
 
 const UPGRADED: readonly string[] = ['TalosUpToDate', 'KubernetesUpToDate'];
 

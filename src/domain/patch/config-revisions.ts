@@ -11,8 +11,6 @@ const FIXES = {
   auditTrustsMachineRoots: 1,
   /** The controller manager and the scheduler do not wait for KubePrism. */
   usesLocalApiServer: 1,
-  /** A hidden control-plane machine returns to etcd without discovery. */
-  bypassesDownPeers: 1,
 } as const;
 
 export const NEWEST_CONFIG_REVISION: number = Math.max(...Object.values(FIXES));

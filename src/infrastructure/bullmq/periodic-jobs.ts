@@ -21,6 +21,7 @@ export class JobIntervals {
   kubernetesReleases = 60_000;
   fleetUpgrades = 5_000;
   patchUpgrades = 20_000;
+  configUpgrades = 20_000;
   supportWarnings = 3_600_000;
   standbys = 10_000;
   auditDelivery = 15_000;

@@ -1,8 +1,5 @@
-import type {
-  AskedVersions,
-  FleetUpgradePlan,
-  FleetUpgradeView,
-} from '../../domain/fleet/plan-fleet-upgrade';
+import type { AskedVersions } from '../../domain/fleet/fleet-member';
+import type { FleetUpgradePlan, FleetUpgradeView } from '../../domain/fleet/plan-fleet-upgrade';
 import type { NewMember } from './fleet-upgrade.repository';
 
 export interface Candidate extends NewMember, Required<AskedVersions> {
@@ -32,7 +29,10 @@ export abstract class FleetUpgradeRunRepository {
     clusterIds: readonly string[],
   ): Promise<Pick<Candidate, 'clusterId' | 'tenantId' | 'cluster'>[]>;
   abstract markAnnounced(id: string, clusterIds: readonly string[]): Promise<void>;
-  /** Stores the progress, without overwriting a concurrent pause. The claim ends now, or at `restUntil`. */
+  /**
+   * Stores the progress, without overwriting a concurrent pause, and gives each cluster the platform config that goes
+   * with its state. The claim ends now, or at `restUntil`.
+   */
   abstract record(
     run: ClaimedFleetUpgrade,
     plan: FleetUpgradePlan,

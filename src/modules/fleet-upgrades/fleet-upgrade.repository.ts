@@ -1,4 +1,5 @@
-import type { FleetUpgradeState, MemberState } from '../../domain/fleet/plan-fleet-upgrade';
+import type { MemberState } from '../../domain/fleet/fleet-member';
+import type { FleetUpgradeState } from '../../domain/fleet/plan-fleet-upgrade';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
@@ -20,6 +21,8 @@ export interface FleetUpgradeRow extends FleetUpgradeRequest {
   readonly id: string;
   readonly by: string;
   readonly automatic: boolean;
+  /** It rolls out a platform config instead of versions. */
+  readonly platformConfig: boolean;
   readonly state: FleetUpgradeState;
   readonly message: string;
   readonly startedAt: Date;

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { FLEET_UPGRADE_STATES, MEMBER_STATES } from '../../domain/fleet/plan-fleet-upgrade';
+import { MEMBER_STATES } from '../../domain/fleet/fleet-member';
+import { FLEET_UPGRADE_STATES } from '../../domain/fleet/plan-fleet-upgrade';
 import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -77,7 +78,14 @@ export const FleetUpgradeModel = z
     by: z.string(),
     automatic: z
       .boolean()
-      .describe('It patches the clusters that follow a minor version. Several can be open at once.'),
+      .describe(
+        'The platform started it, for a patch release or a platform config. Several can be open at once.',
+      ),
+    platformConfig: z
+      .boolean()
+      .describe(
+        "It rolls out a change of the platform's machine config, such as MANAGED_CONFIG_PATCH, and no versions.",
+      ),
     overridesWindow: z.boolean(),
     state: z
       .enum(FLEET_UPGRADE_STATES)

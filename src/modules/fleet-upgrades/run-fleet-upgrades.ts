@@ -1,10 +1,7 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
-import {
-  planFleetUpgrade,
-  type FleetUpgradePlan,
-  type MemberChange,
-} from '../../domain/fleet/plan-fleet-upgrade';
+import type { MemberChange } from '../../domain/fleet/fleet-member';
+import { planFleetUpgrade, type FleetUpgradePlan } from '../../domain/fleet/plan-fleet-upgrade';
 import { describePlan, earliestStart } from '../../domain/maintenance/upgrade-start';
 import { DomainError } from '../../domain/shared/errors';
 import { StartUpgrade } from '../upgrades/commands/start-upgrade.command';
@@ -49,7 +46,8 @@ export class FleetUpgradeRunner {
         return;
       }
       done.push(run.id);
-      await this.advance(run.automatic === true ? await this.patches.markNotDue(run) : run, now, signal);
+      const isPatch = run.automatic === true && run.platformConfigId === undefined;
+      await this.advance(isPatch ? await this.patches.markNotDue(run) : run, now, signal);
     }
   }
 
@@ -96,6 +94,10 @@ export class FleetUpgradeRunner {
     clusterIds: readonly string[],
     signal?: AbortSignal,
   ): Promise<MemberChange[]> {
+    if (run.platformConfigId !== undefined) {
+      // Recording this state gives the cluster the config.
+      return clusterIds.map((clusterId) => ({ clusterId, state: 'Upgrading', message: '' }));
+    }
     const changes: MemberChange[] = [];
     for (const { clusterId, tenantId, cluster } of await this.repository.locate(clusterIds)) {
       if (signal?.aborted === true) {

@@ -43,6 +43,9 @@ export function exposeFleet(metrics: Metrics, directory: FleetRepository): void 
         { labels: { kind, outcome: 'failed' }, value: failed },
       ]),
   );
+  metrics.readGauges('fleet_upgrades_halted', 'Fleet upgrades that halted on a failure.', [], async () => [
+    { labels: {}, value: await directory.haltedUpgrades() },
+  ]);
   metrics.readGauges(
     'provider_silence_seconds',
     "Time since a platform provider's last agent heartbeat.",

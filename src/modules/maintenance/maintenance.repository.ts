@@ -1,4 +1,5 @@
-import type { AskedVersions, FleetUpgradeTerms } from '../../domain/fleet/plan-fleet-upgrade';
+import type { AskedVersions } from '../../domain/fleet/fleet-member';
+import type { FleetUpgradeTerms } from '../../domain/fleet/plan-fleet-upgrade';
 import type { PlannedUpgrade } from '../../domain/maintenance/upgrade-start';
 import type { Versions } from '../../domain/version/resolve-versions';
 import type { NewMember } from '../fleet-upgrades/fleet-upgrade.repository';

@@ -9,7 +9,7 @@ import { MaintenanceNotices } from './maintenance-notices';
 import { MaintenanceRepository, type RunningCluster } from './maintenance.repository';
 
 /** Many clusters share a window, so more run at once than in an operator's fleet upgrade. */
-const TERMS = { stages: ['1', '10%'], atOnce: 20, stopAfter: 1 } as const;
+export const AUTOMATIC_TERMS = { stages: ['1', '10%'], atOnce: 20, stopAfter: 1 } as const;
 /** The grace period for a new cluster, whose versions the tenant has just chosen. */
 const NEW_CLUSTER_MS = 24 * 3_600_000;
 
@@ -25,7 +25,11 @@ export class PatchUpgrades {
 
   async plan(now: Date): Promise<void> {
     const { PATCH_UPGRADE_NOTICE_SECONDS: notice, PATCH_UPGRADE_SOAK_SECONDS: soak } = this.config.values;
-    const terms = { ...TERMS, soakMs: soak * 1000, noticeUntil: new Date(now.getTime() + notice * 1000) };
+    const terms = {
+      ...AUTOMATIC_TERMS,
+      soakMs: soak * 1000,
+      noticeUntil: new Date(now.getTime() + notice * 1000),
+    };
     const followers = await this.withRules(await this.repository.followers());
     for (const part of VERSION_PARTS) {
       const due = followers.map(([cluster, context]) => ({

@@ -236,7 +236,7 @@ export const ConfigSchema = z.object({
       return patch;
     })
     .describe(
-      'A [Talos config patch](../how-to/deploy.md#patch-the-managed-machines) for all managed control-plane machines. Use the same value for all `worker` processes.',
+      'A [Talos config patch](../how-to/deploy.md#patch-the-managed-machines) for all managed control-plane machines. A change goes out in stages. Use the same value for all `worker` processes: the one that started last decides.',
     ),
   TENANT_PROVIDERS: flag
     .default(false)

@@ -34,5 +34,7 @@ export const RELEASE_SETTINGS = {
     .describe('How long an automatic patch upgrade is announced on a cluster without a maintenance window.'),
   PATCH_UPGRADE_SOAK_SECONDS: seconds
     .default(3600)
-    .describe('The wait between the stages of an automatic patch upgrade.'),
+    .describe(
+      'The wait between the stages of an automatic patch upgrade, and of a change to `MANAGED_CONFIG_PATCH`.',
+    ),
 };

@@ -12,6 +12,7 @@ import type { Reconciler } from '../runtime/reconciler';
 import { buildSnapshot } from './observe/build-snapshot';
 import { withDrift } from './backups/find-drift';
 import type { ClusterRow, ClusterRows } from './cluster-rows';
+import { withPlatformConfig } from './config/with-platform-config';
 import { executeStep } from './execute-step';
 import type { StepTools } from './step-tools';
 import { probeMachines, withFacts } from './observe/probe-machines';
@@ -34,10 +35,11 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
 
   async observe(id: string, lease: Lease): Promise<ObservedCluster | undefined> {
     const { store, secrets, settings, now } = this.tools;
-    const loaded = await store.load(id);
-    if (loaded === undefined) {
+    const stored = await store.load(id);
+    if (stored === undefined) {
       return undefined;
     }
+    const loaded = await withPlatformConfig(this.tools.platformConfigs, stored);
     const { hasSecrets, secretsRevision } = loaded.cluster;
     const bundle = hasSecrets ? await secrets.load(id, secretsRevision) : undefined;
     const unrecorded = await this.recordSecrets(loaded.cluster);

@@ -4,6 +4,7 @@ import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { MachineMark } from '../../domain/machine/machine-marks';
 import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
+import type { PlatformConfig } from '../../domain/patch/platform-config';
 import type { MachineProjection, StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Presence } from '../../domain/machine/machine-presence';
 import type { Repair } from '../../domain/machine/repair';
@@ -51,6 +52,11 @@ export interface ClusterRow {
   readonly konnectivityDefault: boolean;
   /** The revision of its config fixes; absent if it has none. */
   readonly configRevision?: number | undefined;
+  readonly platformConfigId?: string | undefined;
+  /** The platform config that the status is about. */
+  readonly observedPlatformConfigId?: string;
+  /** What that ID stands for in a managed cluster. Set by `withPlatformConfig`. */
+  readonly platformConfig?: PlatformConfig;
   readonly embeddedDiscovery: boolean;
   /** The Talos version that the cluster was created with, without the `v` prefix. */
   readonly createdWithTalos: string;

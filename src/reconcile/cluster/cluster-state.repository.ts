@@ -60,6 +60,7 @@ export interface StatusWrite {
   readonly explain: Explain;
   readonly stuck: readonly StuckObject[];
   readonly observedGeneration: number;
+  readonly observedPlatformConfigId?: string | undefined;
   /** See `MaintenanceView.settled`. */
   readonly settledChanges: number;
   readonly machines: { readonly put: readonly ProjectionRow[]; readonly remove: readonly string[] };

@@ -8,6 +8,7 @@ import type { ClusterSecrets } from '../ports/cluster-secrets';
 import type { ClusterNodes } from '../ports/cluster-nodes';
 import type { Discovery } from '../ports/discovery';
 import type { KubernetesObjects } from '../ports/kubernetes-objects';
+import type { PlatformConfigs } from '../ports/platform-configs';
 import type { Schematics } from '../ports/schematics';
 import type { TalosMachines } from '../ports/talos-machines';
 import type { ClusterStateRepository } from './cluster-state.repository';
@@ -27,6 +28,7 @@ export interface RestoreTools {
 export interface StepTools extends RestoreTools {
   readonly store: ClusterStateRepository;
   readonly secrets: ClusterSecrets;
+  readonly platformConfigs: PlatformConfigs;
   /** Absent if the installation has no backup store. */
   readonly journal?: Pick<JournalWriter, 'tryFlush'>;
   readonly talos: TalosMachines;

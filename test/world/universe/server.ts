@@ -8,6 +8,7 @@ import { ClusterReconciler, type ObservedCluster } from '../../../src/reconcile/
 import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
 import type { StepTools } from '../../../src/reconcile/cluster/step-tools';
 import type { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
+import { NEWEST_PLATFORM_REVISION } from '../../../src/domain/patch/platform-config';
 import type { Discovery } from '../../../src/reconcile/ports/discovery';
 import type { Lease } from '../../../src/reconcile/runtime/lease';
 import { LOOP_DEFAULTS, ReconcileLoop } from '../../../src/reconcile/runtime/reconcile-loop';
@@ -105,15 +106,19 @@ export class Server {
       discovery: this.withCrashes(discovery),
       backups,
       schematics: { register: async (text) => createHash('sha256').update(text).digest('hex') },
+      // A change reaches all clusters at once here, as it does those of one stage.
+      platformConfigs: {
+        declare: () => Promise.resolve(),
+        assignNewest: () => Promise.resolve(undefined),
+        read: () =>
+          Promise.resolve({ revision: NEWEST_PLATFORM_REVISION, operatorPatch: world.operatorPatch }),
+      },
       settings: {
         publicUrl: 'https://quorate.test',
         gatewayAddress: 'gateway.test:8443',
         gatewayPort: 8443,
         clusterPorts: { first: 20_000, last: 20_099 },
         discoveryUrl: 'https://discovery.test',
-        get operatorPatch() {
-          return world.operatorPatch;
-        },
       },
       now,
     });

@@ -13,8 +13,12 @@ import { Age } from '../../ui/time';
 import { NewFleetUpgrade } from './new-fleet-upgrade';
 
 /** Formats the targets, such as `Talos 1.13.9, Kubernetes 1.36.4`. */
-export const versionsOf = ({ talosVersion, kubernetesVersion }: FleetUpgrade): string =>
-  [talosVersion && `Talos ${talosVersion}`, kubernetesVersion && `Kubernetes ${kubernetesVersion}`]
+export const versionsOf = ({ talosVersion, kubernetesVersion, platformConfig }: FleetUpgrade): string =>
+  [
+    talosVersion && `Talos ${talosVersion}`,
+    kubernetesVersion && `Kubernetes ${kubernetesVersion}`,
+    platformConfig && 'Platform config',
+  ]
     .filter(Boolean)
     .join(', ');
 

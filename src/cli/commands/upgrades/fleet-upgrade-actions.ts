@@ -7,6 +7,7 @@ import { namesFlag, openSession, secondsFlag, type SessionFlags } from '../sessi
 
 interface FleetUpgrade {
   readonly id: string;
+  readonly platformConfig?: boolean;
   readonly talosVersion: string | null;
   readonly kubernetesVersion: string | null;
   readonly state: string;
@@ -32,7 +33,11 @@ const shape = (now: number): ListShape<FleetUpgrade> => ({
     { title: 'TALOS', cell: ({ talosVersion }) => talosVersion },
     { title: 'KUBERNETES', cell: ({ kubernetesVersion }) => kubernetesVersion },
     { title: 'STARTED', cell: ({ startedAt }) => relativeAge(startedAt, now) },
-    { title: 'MESSAGE', cell: ({ message }) => message },
+    {
+      title: 'MESSAGE',
+      cell: ({ message, platformConfig }) =>
+        platformConfig === true ? `platform config: ${message}` : message,
+    },
     { title: 'REASON', cell: ({ reason }) => reason, wide: true },
     { title: 'BY', cell: ({ by }) => by, wide: true },
   ],

@@ -1,6 +1,7 @@
 import { ClusterInspector, type InspectedCluster } from '../../../modules/clusters/ports/cluster-inspector';
 import type { ConfigSettings } from '../../../reconcile/cluster/config/machine-config-inputs';
 import { buildSnapshot } from '../../../reconcile/cluster/observe/build-snapshot';
+import type { PlatformConfigs } from '../../../reconcile/ports/platform-configs';
 import type { SystemPrisma } from '../prisma-clients';
 import { readClusterRecords } from './read-cluster-records';
 import { rowsOf } from './read-cluster-state';
@@ -9,6 +10,7 @@ export class PrismaClusterInspector extends ClusterInspector {
   constructor(
     private readonly prisma: SystemPrisma,
     private readonly settings: ConfigSettings,
+    private readonly configs: Pick<PlatformConfigs, 'read'>,
   ) {
     super();
   }
@@ -23,8 +25,13 @@ export class PrismaClusterInspector extends ClusterInspector {
       select: { id: true, name: true },
     });
     const names = new Map(providers.map(({ id, name }) => [id, name]));
+    const rows = rowsOf(records);
+    const cluster = {
+      ...rows.cluster,
+      platformConfig: await this.configs.read(rows.cluster.platformConfigId),
+    };
     return {
-      snapshot: buildSnapshot(rowsOf(records), this.settings, new Date()),
+      snapshot: buildSnapshot({ ...rows, cluster }, this.settings, new Date()),
       providers: new Map(records.requests.map(({ id, providerId }) => [id, names.get(providerId) ?? ''])),
     };
   }

@@ -143,6 +143,8 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     konnectivityDefault: r.konnectivityDefault,
     ...given('configRevision', r.configRevision),
     ...given('goodConfigRevision', r.goodConfigRevision),
+    ...given('platformConfigId', r.platformConfigId),
+    ...given('observedPlatformConfigId', r.observedPlatformConfigId),
     embeddedDiscovery: r.embeddedDiscovery,
     healthChecks: (r.healthChecks ?? undefined) as HealthCheckRound | undefined,
     nodeCleanup: (r.nodeCleanup ?? undefined) as ClusterRow['nodeCleanup'],

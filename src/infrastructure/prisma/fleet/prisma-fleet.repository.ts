@@ -136,6 +136,10 @@ export class PrismaFleetRepository extends FleetRepository {
     return cutPage(rows, size, (row) => [row.key, row.id]);
   }
 
+  haltedUpgrades(): Promise<number> {
+    return this.prisma.fleetUpgrade.count({ where: { state: 'Halted' } });
+  }
+
   silences(): Promise<ProviderSilence[]> {
     return this.prisma.$queryRaw<ProviderSilence[]>`
       SELECT p.name AS provider, extract(epoch FROM now() - max(a.last_heartbeat_at))::float8 AS seconds

@@ -1,9 +1,5 @@
-import type {
-  FleetMember,
-  FleetUpgradePlan,
-  FleetUpgradeState,
-  MemberCluster,
-} from '../../../domain/fleet/plan-fleet-upgrade';
+import type { FleetMember, MemberCluster } from '../../../domain/fleet/fleet-member';
+import type { FleetUpgradePlan, FleetUpgradeState } from '../../../domain/fleet/plan-fleet-upgrade';
 import {
   FleetUpgradeRunRepository,
   type Candidate,
@@ -11,6 +7,7 @@ import {
 } from '../../../modules/fleet-upgrades/fleet-upgrade-run.repository';
 import type { SystemPrisma } from '../prisma-clients';
 import { holdFrom, upgradeHoldFrom } from '../clusters/json-columns';
+import { moveClusters } from './move-clusters';
 import { describeHold } from '../../../domain/planner/observe/upgrade-hold';
 
 interface ClusterRow extends Omit<MemberCluster, 'held'> {
@@ -73,11 +70,12 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
     if (run === undefined) {
       return undefined;
     }
-    const { talosVersion, kubernetesVersion, soakSeconds, state, ...rest } = run;
+    const { talosVersion, kubernetesVersion, platformConfigId, soakSeconds, state, ...rest } = run;
     return {
       ...rest,
       ...(talosVersion !== null && { talosVersion }),
       ...(kubernetesVersion !== null && { kubernetesVersion }),
+      ...(platformConfigId !== null && { platformConfigId }),
       soakMs: soakSeconds * 1000,
       state: state as FleetUpgradeState,
       ...(await this.members(run.id)),
@@ -90,12 +88,15 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
              CASE WHEN c.id IS NOT NULL THEN jsonb_build_object(
                'talosVersion', c.spec -> 'talosVersion', 'kubernetesVersion', c.spec -> 'kubernetesVersion',
                'state', c.state, 'isDeleting', c.delete_requested_at IS NOT NULL,
-               'isObserved', c.observed_generation = c.generation, 'pause', c.pause, 'upgradeHold', c.upgrade_hold,
+               'isObserved', c.observed_generation = c.generation
+                 AND c.observed_platform_config_id IS NOT DISTINCT FROM c.platform_config_id,
+               'begunAt', m.begun_at, 'hasChanged', coalesce(m.begun_generation <> c.generation, false),
+               'isRestoring', c.restore IS NOT NULL, 'pause', c.pause, 'upgradeHold', c.upgrade_hold,
                'isRecovering', c.recovery IS NOT NULL,
                'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
                  'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
                'conditions', jsonb_path_query_array(c.conditions,
-                 '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate")')) END AS cluster
+                 '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate" || @.type == "ConfigUpToDate")')) END AS cluster
       FROM fleet_upgrade_clusters m LEFT JOIN clusters c ON c.id = m.cluster_id
       WHERE m.fleet_upgrade_id = ${id}::uuid ORDER BY m.position`;
     return {
@@ -122,7 +123,7 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
   }
 
   async record(
-    { id, state: before }: ClaimedFleetUpgrade,
+    { id, state: before, platformConfigId }: ClaimedFleetUpgrade,
     { state, message, isOver, changes }: FleetUpgradePlan,
     now: Date,
     restUntil?: Date,
@@ -135,6 +136,9 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
                             WHEN given.state IN ('Done', 'Failed', 'Skipped') THEN ${now}::timestamptz END
         FROM jsonb_to_recordset(${JSON.stringify(changes)}::jsonb) AS given ("clusterId" uuid, state text, message text)
         WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = given."clusterId"`,
+      ...(platformConfigId === undefined
+        ? []
+        : [this.prisma.$executeRaw(moveClusters(id, platformConfigId, now))]),
       this.prisma.fleetUpgrade.updateMany({
         where: { id, state: before },
         data: { state, message, endedAt: isOver ? now : null },

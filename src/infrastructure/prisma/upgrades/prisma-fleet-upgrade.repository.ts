@@ -1,5 +1,6 @@
 import type { Prisma } from '../../../generated/prisma/client';
-import type { FleetUpgradeState, MemberState } from '../../../domain/fleet/plan-fleet-upgrade';
+import type { MemberState } from '../../../domain/fleet/fleet-member';
+import type { FleetUpgradeState } from '../../../domain/fleet/plan-fleet-upgrade';
 import { DomainError } from '../../../domain/shared/errors';
 import {
   FleetUpgradeRepository,
@@ -19,6 +20,7 @@ const SHOWN = {
   ...{ id: true, talosVersion: true, kubernetesVersion: true, tenants: true, stages: true },
   ...{ soakSeconds: true, atOnce: true, stopAfter: true, reason: true, by: true },
   ...{ state: true, message: true, startedAt: true, endedAt: true, automatic: true, overridesWindow: true },
+  platformConfigId: true,
 } as const satisfies Prisma.FleetUpgradeSelect;
 
 export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {
@@ -117,8 +119,9 @@ async function withCounts(
     where: { fleetUpgradeId: { in: rows.map(({ id }) => id) } },
     _count: true,
   });
-  return rows.map((row) => ({
+  return rows.map(({ platformConfigId, ...row }) => ({
     ...row,
+    platformConfig: platformConfigId !== null,
     state: row.state as FleetUpgradeState,
     clusters: Object.fromEntries(
       groups

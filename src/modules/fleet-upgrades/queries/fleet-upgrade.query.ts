@@ -1,5 +1,5 @@
 import { Query } from '@nestjs/cqrs';
-import type { MemberState } from '../../../domain/fleet/plan-fleet-upgrade';
+import type { MemberState } from '../../../domain/fleet/fleet-member';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { Page, PageRequest } from '../../../platform/http/paging';
 import type {

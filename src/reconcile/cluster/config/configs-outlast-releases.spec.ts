@@ -98,8 +98,8 @@ test.each<[Role, boolean, string]>([
   const input = inputOf(
     role,
     '1.13.9',
-    { spec, managed },
-    { linkUrl: 'https://link.example', operatorPatch: OPERATOR_PATCH },
+    { spec, managed, platformConfig: { revision: 0, operatorPatch: OPERATOR_PATCH } },
+    { linkUrl: 'https://link.example' },
   );
   expect(inputHash(input)).toBe(hash);
 });

@@ -5,9 +5,9 @@ import type { TalosMachines, TalosTarget } from '../../ports/talos-machines';
 import type { ClusterRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 
-export function withOperatorPatchHidden(tools: StepTools, { managed }: ClusterRow): StepTools {
-  const { talos, settings } = tools;
-  const patch = managed ? settings.operatorPatch : undefined;
+export function withOperatorPatchHidden(tools: StepTools, { platformConfig }: ClusterRow): StepTools {
+  const { talos } = tools;
+  const patch = platformConfig?.operatorPatch;
   if (patch === undefined) {
     return tools;
   }

@@ -138,7 +138,7 @@ it.each([
       spec: A_SPEC,
       schematics: {},
       managed: true,
-      configRevision: 1,
+      platformConfig: { revision: 1 },
       hiddenNodes,
       createdWithTalos,
     };

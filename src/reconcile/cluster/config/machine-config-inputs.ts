@@ -4,7 +4,7 @@ import { clusterUrls } from '../../../domain/cluster/cluster-urls';
 import { usesGatewayPort, type ClusterMember, type PortRange } from '../../../domain/cluster/gateway-ports';
 import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
-import { hasConfigFix } from '../../../domain/patch/config-revisions';
+import { hasStagedFix } from '../../../domain/patch/platform-config';
 import { inPatchOrder, platformPatches } from '../../../domain/patch/platform-patches';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import { sortKeys } from '../../../domain/shared/sort-keys';
@@ -28,8 +28,6 @@ export interface ConfigSettings {
   readonly linkUrl?: string | undefined;
   /** The CIDRs in which no worker of a managed cluster may have an address. */
   readonly platformNetworks?: readonly string[];
-  /** The operator's patch for managed control planes. */
-  readonly operatorPatch?: WeightedPatch | undefined;
   /** SideroLink kernel arguments for machine images. Absent without an Image Factory. */
   readonly linkArgs?: readonly string[];
   /** The Image Factory's host[:port]; absent for the public one. */
@@ -107,7 +105,6 @@ function inputFrom(
   const { talosVersion, kubernetesVersion } = cluster.spec;
   const endpoint = endpointUrl(cluster, settings.gatewayPort);
   const kubePrismEndpoint = kubePrismEndpointOf(cluster, { ...machine, role: set.role });
-  const isHidden = set.role === 'control-plane' && cluster.hiddenNodes;
   return {
     clusterName: cluster.talosName ?? cluster.name,
     role: set.role,
@@ -129,9 +126,11 @@ function inputFrom(
     ...(settings.imageFactory !== undefined && { imageFactory: settings.imageFactory }),
     certSANs: [cluster.endpointHost],
     discoveryEndpoint: discoveryUrlOf(cluster, settings),
-    skipNodeRegistration: isHidden,
-    ...(isHidden &&
-      hasConfigFix('bypassesDownPeers', cluster.configRevision) && { allowDownPeerBypass: true }),
+    skipNodeRegistration: set.role === 'control-plane' && cluster.hiddenNodes,
+    ...(set.role === 'control-plane' &&
+      hasStagedFix('bypassesDownPeers', cluster, cluster.platformConfig?.revision) && {
+        allowDownPeerBypass: true,
+      }),
     patches: patchesFor(rows, set, machine, settings),
     ...(cluster.secretsRevision > 0 && { secretsRevision: cluster.secretsRevision }),
   };
@@ -141,7 +140,7 @@ function patchesFor(
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
-  { linkUrl, operatorPatch, publicUrl }: ConfigSettings,
+  { linkUrl, publicUrl }: ConfigSettings,
 ): WeightedPatch[] {
   const { cluster } = rows;
   const stored = rows.patches
@@ -156,7 +155,7 @@ function patchesFor(
     role: set.role,
     contractVersion: cluster.createdWithTalos,
     linkUrl: machine.linked ? linkUrl : undefined,
-    operatorPatch,
+    operatorPatch: cluster.platformConfig?.operatorPatch,
     ...(cluster.spec.features.auditLog && { urls: clusterUrls(publicUrl, cluster.id) }),
   });
   return [...stored, ...platform].sort(inPatchOrder);

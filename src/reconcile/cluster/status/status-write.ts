@@ -36,6 +36,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
     settledChanges === settled &&
     cluster.state === plan.state &&
     cluster.observedGeneration === cluster.generation &&
+    cluster.observedPlatformConfigId === cluster.platformConfigId &&
     isDeepStrictEqual(conditions, cluster.conditions) &&
     isDeepStrictEqual(plan.explain, cluster.explain) &&
     isDeepStrictEqual(plan.stuck, cluster.stuck) &&
@@ -49,6 +50,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
     explain: plan.explain,
     stuck: plan.stuck,
     observedGeneration: cluster.generation,
+    observedPlatformConfigId: cluster.platformConfigId,
     settledChanges,
     machines,
     operations,

@@ -1,0 +1,108 @@
+/**
+ * The state of a cluster in the rollout of a platform config. The cluster has that config while it is `Upgrading` or
+ * `Done`, and returns to its previous one in every other state.
+ */
+import { earliestStart } from '../maintenance/upgrade-start';
+import { CONFIG_HALTS } from '../planner/config/config-conditions';
+import type { Condition } from '../shared/condition';
+import { formatTime } from '../shared/format-time';
+import {
+  isLongDegraded,
+  readyOf,
+  unhealthy,
+  type MemberCluster,
+  type MemberState,
+  type Outcome,
+} from './fleet-member';
+
+/** A config that cuts a machine off is never rolled back. Rebooting five machines in turn takes less than this. */
+export const UNREADY_LIMIT_MS = 30 * 60_000;
+/** A cluster that takes this long makes room for others. */
+const STALLED_MS = 60 * 60_000;
+
+export function evaluateConfigMember(
+  { state: runState }: { readonly state: string },
+  state: MemberState,
+  cluster: MemberCluster,
+  now: Date,
+): Outcome {
+  if (runState === 'Aborted') {
+    return { state: 'Skipped', message: 'the cluster keeps its previous config' };
+  }
+  if (state === 'Waiting') {
+    return { state, message: whyNotNow(cluster, now) ?? '' };
+  }
+  const outcome = checkRollout(cluster, now);
+  return outcome.state === 'Upgrading' && runState === 'Halted'
+    ? { state: 'Waiting', message: 'the rollout has halted' }
+    : outcome;
+}
+
+/** A cluster that is not Ready may need the config to recover, so it only goes after those that are. */
+export const isFree = (cluster: MemberCluster): boolean =>
+  cluster.held === undefined &&
+  cluster.isObserved &&
+  cluster.isRestoring !== true &&
+  pending(cluster).every(({ reason }) => reason === 'Locked');
+
+function whyNotNow(cluster: MemberCluster, now: Date): string | undefined {
+  if (!isFree(cluster)) {
+    return cluster.held ?? 'another change has not finished';
+  }
+  const start = earliestStart({}, cluster.timing ?? {}, now);
+  return start > now ? `not before ${formatTime(start)}` : undefined;
+}
+
+function checkRollout(cluster: MemberCluster, now: Date): Outcome {
+  if (!cluster.isObserved || cluster.held !== undefined) {
+    return { state: 'Upgrading', message: cluster.held ?? '' };
+  }
+  const missing = pending(cluster);
+  const deferred = missing.find(({ reason }) => reason === 'OutsideWindow');
+  if (deferred !== undefined) {
+    return { state: 'Upgrading', message: deferred.message };
+  }
+  const failure = missing.find(
+    ({ type, reason }) => type === 'ConfigUpToDate' && CONFIG_HALTS.includes(reason),
+  );
+  const unreadyMs = becameUnready(cluster)
+    ? now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '')
+    : 0;
+  const isUnhealthy = unreadyMs >= UNREADY_LIMIT_MS || (unreadyMs > 0 && isLongDegraded(cluster, now));
+  if (failure !== undefined || isUnhealthy) {
+    // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
+    if (hasOwnChange(cluster)) {
+      return { state: 'Waiting', message: 'another change has not finished' };
+    }
+    return failure === undefined ? unhealthy(cluster) : { state: 'Failed', message: failure.message };
+  }
+  return missing.length === 0 && !becameUnready(cluster)
+    ? { state: 'Done', message: '' }
+    : { state: 'Upgrading', message: missing[0]?.message ?? '' };
+}
+
+const pending = ({ conditions }: MemberCluster): Condition[] =>
+  conditions.filter(({ type, status }) => type.endsWith('UpToDate') && status === 'False');
+
+const hasOwnChange = ({ hasChanged, isRestoring }: MemberCluster): boolean =>
+  hasChanged === true || isRestoring === true;
+
+/** Whether the cluster was Ready when it got the config, or since, and is not now. */
+function becameUnready(cluster: MemberCluster): boolean {
+  const ready = readyOf(cluster);
+  return (
+    ready !== undefined &&
+    ready.status !== 'True' &&
+    Date.parse(ready.lastTransitionTime) >= Date.parse(cluster.begunAt ?? '')
+  );
+}
+
+export const mayBlameConfig = (cluster: MemberCluster): boolean =>
+  becameUnready(cluster) && !hasOwnChange(cluster);
+
+/** Whether a begun rollout waits for something that the cluster's tenant controls, and so must not keep others waiting. */
+export const isConfigParked = (cluster: MemberCluster, now: Date): boolean =>
+  cluster.held !== undefined ||
+  hasOwnChange(cluster) ||
+  pending(cluster).some(({ reason }) => reason === 'OutsideWindow' || reason === 'Locked') ||
+  now.getTime() - Date.parse(cluster.begunAt ?? '') >= STALLED_MS;

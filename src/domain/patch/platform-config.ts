@@ -1,0 +1,48 @@
+/**
+ * The part of a managed control plane's config that goes out in stages (ADR 36): the operator's patch, and this
+ * release's fixes that restart nothing. Fixes that do restart something are in `config-revisions.ts`.
+ */
+import type { WeightedPatch } from '../machine-config/machine-config-input';
+
+export interface PlatformConfig {
+  readonly revision: number;
+  readonly operatorPatch?: WeightedPatch | undefined;
+}
+
+/** The config of the clusters that are older than staged rollouts: revision 0, and the operator's patch of that time. */
+export const INITIAL_CONFIG_ID = 'initial';
+
+interface ClusterKind {
+  readonly hiddenNodes: boolean;
+}
+
+/** The revision that introduced each fix, and the clusters that it is for. Never add a fix to a released revision. */
+const FIXES = {
+  /** A control-plane machine returns to etcd without discovery. */
+  bypassesDownPeers: { revision: 1, isFor: ({ hiddenNodes }: ClusterKind): boolean => hiddenNodes },
+} as const;
+
+type StagedFix = keyof typeof FIXES;
+
+export const NEWEST_PLATFORM_REVISION: number = Math.max(
+  ...Object.values(FIXES).map(({ revision }) => revision),
+);
+
+export const hasStagedFix = (fix: StagedFix, cluster: ClusterKind, revision: number = 0): boolean =>
+  revision >= FIXES[fix].revision && FIXES[fix].isFor(cluster);
+
+export interface PlatformConfigSummary {
+  readonly revision: number;
+  readonly patchDigest: string | null;
+}
+
+/** Whether the two give the cluster's machines different configs. If not, it would prove nothing in a rollout. */
+export const differsFor = (
+  cluster: ClusterKind,
+  a: PlatformConfigSummary,
+  b: PlatformConfigSummary,
+): boolean =>
+  a.patchDigest !== b.patchDigest ||
+  (Object.keys(FIXES) as StagedFix[]).some(
+    (fix) => hasStagedFix(fix, cluster, a.revision) !== hasStagedFix(fix, cluster, b.revision),
+  );

@@ -1,0 +1,101 @@
+import { createHash } from 'node:crypto';
+import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
+import { operatorPatch } from '../../domain/patch/operator-patch';
+import {
+  INITIAL_CONFIG_ID,
+  NEWEST_PLATFORM_REVISION,
+  type PlatformConfig,
+} from '../../domain/patch/platform-config';
+import { PlatformConfigs, type ConfiguredCluster } from '../../reconcile/ports/platform-configs';
+import type { SecretRepository } from '../../reconcile/ports/secret.repository';
+import type { SystemPrisma } from '../prisma/prisma-clients';
+
+const secretName = (patchDigest: string): string => `operator-patch/${patchDigest}`;
+
+/** The operator's patch can hold credentials, so it is stored as a secret. A config's content never changes. */
+export class StoredPlatformConfigs extends PlatformConfigs {
+  private readonly known = new Map<string, PlatformConfig>();
+  private isDeclared = false;
+
+  constructor(
+    private readonly prisma: SystemPrisma,
+    private readonly secrets: SecretRepository,
+    /** This process's MANAGED_CONFIG_PATCH. */
+    private readonly patch: WeightedPatch | undefined,
+    private readonly startedAt: Date,
+  ) {
+    super();
+  }
+
+  async declare(): Promise<void> {
+    if (this.isDeclared) {
+      return;
+    }
+    const { prisma, startedAt: wantedAt } = this;
+    const patchDigest = await this.storePatch();
+    const { id: tenantId } = await prisma.tenant.findFirstOrThrow({ where: { kind: 'platform' } });
+    const id = `${NEWEST_PLATFORM_REVISION}-${patchDigest ?? 'none'}`;
+    await prisma.platformConfig.createMany({
+      data: [
+        { id: INITIAL_CONFIG_ID, tenantId, revision: 0, patchDigest, wantedAt: new Date(0) },
+        { id, tenantId, revision: NEWEST_PLATFORM_REVISION, patchDigest, wantedAt },
+      ],
+      skipDuplicates: true,
+    });
+    await prisma.platformConfig.updateMany({ where: { id, wantedAt: { lt: wantedAt } }, data: { wantedAt } });
+    this.isDeclared = true;
+  }
+
+  async assignNewest({
+    id,
+    tenantId,
+    platformConfigId: current,
+  }: ConfiguredCluster): Promise<string | undefined> {
+    const { id: newest } = await this.prisma.platformConfig.findFirstOrThrow({
+      select: { id: true },
+      orderBy: [{ stopped: 'asc' }, { wantedAt: 'desc' }],
+    });
+    if (newest === current) {
+      return current;
+    }
+    // A standby that was claimed meanwhile has another tenant, and keeps its config.
+    const { count } = await this.prisma.cluster.updateMany({
+      where: { id, tenantId, platformConfigId: current ?? null },
+      data: { platformConfigId: newest },
+    });
+    return count > 0 ? newest : current;
+  }
+
+  async read(id: string = INITIAL_CONFIG_ID): Promise<PlatformConfig> {
+    const known = this.known.get(id);
+    if (known !== undefined) {
+      return known;
+    }
+    const row = await this.prisma.platformConfig.findUnique({ where: { id } });
+    if (row === null && id === INITIAL_CONFIG_ID) {
+      // No worker of this release has run yet.
+      return { revision: 0, operatorPatch: this.patch };
+    }
+    const text =
+      typeof row?.patchDigest === 'string' ? await this.secrets.get(secretName(row.patchDigest)) : null;
+    if (row === null || text === undefined) {
+      throw new Error("the platform's config of the cluster is not stored");
+    }
+    const config = {
+      revision: row.revision,
+      ...(text && { operatorPatch: operatorPatch(Buffer.from(text).toString()) }),
+    };
+    this.known.set(id, config);
+    return config;
+  }
+
+  /** Returns the patch's digest, or null without a patch. */
+  private async storePatch(): Promise<string | null> {
+    if (this.patch === undefined) {
+      return null;
+    }
+    const digest = createHash('sha256').update(this.patch.content).digest('hex');
+    await this.secrets.putIfAbsent(secretName(digest), Buffer.from(this.patch.content));
+    return digest;
+  }
+}

@@ -1,0 +1,17 @@
+import type { PlatformConfig } from '../../domain/patch/platform-config';
+
+export interface ConfiguredCluster {
+  readonly id: string;
+  readonly tenantId: string;
+  readonly platformConfigId?: string | undefined;
+}
+
+/** The platform configs that managed control planes have or had. */
+export abstract class PlatformConfigs {
+  /** Stores this process's config as the wanted one, unless a process that started later has another. */
+  abstract declare(): Promise<void>;
+  /** Gives the cluster the newest config whose rollout has not stopped, and returns the ID that it then has. */
+  abstract assignNewest(cluster: ConfiguredCluster): Promise<string | undefined>;
+  /** @param id absent for a cluster that is older than staged rollouts. */
+  abstract read(id: string | undefined): Promise<PlatformConfig>;
+}

@@ -1,0 +1,306 @@
+/** Staged rollouts of the platform's config: who gets a changed MANAGED_CONFIG_PATCH, and when. */
+import { ModuleRef } from '@nestjs/core';
+import { WEEKDAYS } from '../../src/domain/maintenance/maintenance-window';
+import { operatorPatch } from '../../src/domain/patch/operator-patch';
+import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { StoredPlatformConfigs } from '../../src/infrastructure/secrets/stored-platform-configs';
+import { ConfigUpgrades } from '../../src/modules/fleet-upgrades/config-upgrades';
+import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
+import { FleetRepository } from '../../src/modules/fleet/fleet.repository';
+import { MaintenanceModule } from '../../src/modules/maintenance/maintenance.module';
+import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
+import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+
+const MINUTE = 60_000;
+const HOLD = JSON.stringify({ by: 'ann', at: new Date(), reason: 'sale' });
+const CLOSED_WINDOW = JSON.stringify({
+  days: [WEEKDAYS[(new Date().getUTCDay() + 3) % 7]],
+  ...{ start: '12:00', timeZone: 'UTC', durationSeconds: 3600, excludedDates: [] },
+});
+
+let api: TestApi;
+let runner: FleetUpgradeRunner;
+let upgrades: ConfigUpgrades;
+let configs: StoredPlatformConfigs;
+let staff: string;
+let now: Date;
+/** The clusters in rollout order. */
+let [a, b, c] = ['', '', ''];
+
+beforeAll(async () => {
+  api = await createTestApi();
+  const modules = api.app.select(MaintenanceModule).get(ModuleRef, { strict: true });
+  [runner, upgrades] = [await modules.create(FleetUpgradeRunner), await modules.create(ConfigUpgrades)];
+  staff = await api.token('platform', 'platform-admin');
+  const token = await api.token('acme', 'operator');
+  for (const name of ['one', 'two', 'three']) {
+    await api.send('POST', 'tenants/acme/templates:sync', {
+      token,
+      body: { template: managedTemplate(name) },
+    });
+  }
+  const { rows } = await api.sql.query<{ name: string }>('SELECT name FROM clusters ORDER BY md5(id::text)');
+  [a = '', b = '', c = ''] = rows.map(({ name }) => name);
+});
+afterAll(() => api.close());
+
+/** Each test starts with three clusters of the previous release, which had the patch `old`. */
+beforeEach(async () => {
+  now = new Date();
+  await api.sql.query(`
+    TRUNCATE fleet_upgrades, fleet_upgrade_clusters, platform_configs, platform_freezes;
+    UPDATE tenants SET suspension = NULL;
+    UPDATE clusters SET platform_config_id = NULL, pause = NULL, restore = NULL, delete_requested_at = NULL,
+      upgrade_retried_at = NULL, hidden_nodes = false, bootstrapped_at = now(), spec = spec - 'maintenanceWindow'`);
+  await report([a, b, c]);
+  await startWorker('old');
+});
+
+async function startWorker(mark: string, startedAt = new Date(now.getTime() + 1)): Promise<void> {
+  const patch = operatorPatch(`machine: {env: {TOKEN: secret-${mark}}}`);
+  configs = new StoredPlatformConfigs(
+    api.app.get(SystemPrisma),
+    api.app.get(SecretRepository),
+    patch,
+    startedAt,
+  );
+  await configs.declare();
+  await tick();
+}
+
+/** Runs both jobs, a while later. */
+async function tick(minutes = 1): Promise<void> {
+  now = new Date(now.getTime() + minutes * MINUTE);
+  await upgrades.plan(now);
+  await runner.poll(now);
+}
+
+/** Writes the status that a reconcile would. */
+async function report(names: string[], reason = 'AllApplied', state = 'Ready'): Promise<void> {
+  const condition = (type: string, isTrue: boolean): object => ({
+    ...{ type, status: isTrue ? 'True' : 'False', reason, message: reason, lastTransitionTime: now },
+  });
+  const conditions = [
+    condition('Ready', state === 'Ready'),
+    condition('ConfigUpToDate', reason === 'AllApplied'),
+  ];
+  await api.sql.query(
+    `UPDATE clusters SET observed_generation = generation, observed_platform_config_id = platform_config_id,
+       state = $2, conditions = $3 WHERE name = ANY ($1)`,
+    [names, state, JSON.stringify(conditions)],
+  );
+}
+
+const change = (name: string, assignment: string, ...values: string[]): Promise<unknown> =>
+  api.sql.query(`UPDATE clusters SET ${assignment} WHERE name = $1`, [name, ...values]);
+
+const markOf = async (id: string | undefined): Promise<string | undefined> =>
+  /secret-(\w+)/.exec((await configs.read(id)).operatorPatch?.content ?? '')?.[1];
+
+/** The patches of the three clusters. */
+async function patches(): Promise<string> {
+  const { rows } = await api.sql.query<{ id: string | null }>(
+    'SELECT platform_config_id AS id FROM clusters ORDER BY md5(id::text)',
+  );
+  return (await Promise.all(rows.map(({ id }) => markOf(id ?? undefined)))).join(' ');
+}
+
+/** The patch that a new cluster would get. */
+async function newest(): Promise<string | undefined> {
+  const { rows } = await api.sql.query<{ id: string; tenantId: string; config: string | null }>(
+    'SELECT id, tenant_id AS "tenantId", platform_config_id AS config FROM clusters WHERE name = $1',
+    [c],
+  );
+  const [{ id, tenantId, config }] = rows as [(typeof rows)[number]];
+  const assigned = await configs.assignNewest({ id, tenantId, platformConfigId: config ?? undefined });
+  await api.sql.query('UPDATE clusters SET platform_config_id = $2 WHERE id = $1', [id, config]);
+  return markOf(assigned);
+}
+
+interface Run {
+  readonly id: string;
+  readonly state: string;
+  readonly message: string;
+}
+const runs = async (): Promise<Run[]> =>
+  (await api.send('GET', 'fleet/upgrades', { token: staff })).body.items as Run[];
+
+async function turn(action: string): Promise<void> {
+  const [run] = await runs();
+  const { status } = await api.send('POST', `fleet/upgrades/${run?.id}:${action}`, {
+    token: staff,
+    body: {},
+  });
+  expect(status).toBe(200);
+}
+
+async function halt(): Promise<void> {
+  await startWorker('bad');
+  await report([a], 'ConfigRolledBack');
+  await tick();
+  await report([a]);
+  await tick();
+}
+
+test('a fix for hidden control planes starts no rollout among registered ones, and goes to a hidden one', async () => {
+  expect(await runs()).toEqual([]);
+  await change(b, 'hidden_nodes = true');
+  await tick();
+  const { rows } = await api.sql.query('SELECT name FROM clusters WHERE platform_config_id IS NOT NULL');
+  expect(rows).toEqual([{ name: b }]);
+});
+
+test('a changed patch goes to one cluster, and to the others after the soak time', async () => {
+  await startWorker('new');
+  expect([await patches(), await newest()]).toEqual(['new old old', 'new']);
+  await tick(10);
+  expect(await runs()).toMatchObject([
+    { platformConfig: true, message: expect.stringContaining('stage 1 of 3: 0 of 3') },
+  ]);
+  await report([a]);
+  await tick();
+  await tick(58);
+  expect(await patches()).toBe('new old old');
+  await tick(3);
+  expect(await patches()).toBe('new new new');
+  await report([b, c]);
+  await tick();
+  expect(await runs()).toMatchObject([{ state: 'Succeeded' }]);
+});
+
+test('a rollback halts the rollout, and neither that cluster nor a new one keeps the patch', async () => {
+  await halt();
+  await tick(120);
+  expect([await patches(), await newest()]).toEqual(['old old old', 'old']);
+  expect(await runs()).toMatchObject([{ state: 'Halted', message: expect.stringContaining(`acme/${a}`) }]);
+  expect(await api.app.get(FleetRepository).haltedUpgrades()).toBe(1);
+});
+
+test('a cluster that stays unready for 30 minutes after the patch halts the rollout', async () => {
+  await startWorker('bad');
+  await report([a], 'Applying', 'Updating');
+  await tick(29);
+  expect(await patches()).toBe('bad old old');
+  await tick(2);
+  expect([await patches(), await runs()]).toMatchObject(['old old old', [{ state: 'Halted' }]]);
+});
+
+test('a corrected patch replaces a halted rollout by itself', async () => {
+  await halt();
+  await startWorker('good');
+  await tick();
+  expect([await patches(), await newest()]).toEqual(['good old old', 'good']);
+  expect(await runs()).toMatchObject([{ state: 'Running' }, { state: 'Aborted' }]);
+});
+
+test('a resumed rollout goes on without the failed cluster, until a retry is requested for it', async () => {
+  await halt();
+  await change(c, 'pause = $2', HOLD);
+  await turn('resume');
+  await tick(61);
+  expect([await patches(), await newest()]).toEqual(['old bad old', 'bad']);
+  await report([b]);
+  await change(a, 'upgrade_retried_at = $2', now.toISOString());
+  await tick();
+  await tick(61);
+  expect(await patches()).toBe('bad bad old');
+  await report([a], 'ConfigRolledBack');
+  await tick();
+  expect(await runs()).toMatchObject([{ state: 'Halted' }]);
+});
+
+test('an aborted rollout does not start again when a worker restarts with the same patch', async () => {
+  await startWorker('new');
+  await turn('abort');
+  await tick();
+  await startWorker('new');
+  expect([await patches(), await newest(), await runs()]).toMatchObject([
+    'old old old',
+    'old',
+    [{ state: 'Aborted' }],
+  ]);
+});
+
+test('a worker that started earlier does not bring its patch back', async () => {
+  await startWorker('new');
+  await startWorker('old', new Date(now.getTime() - 60 * MINUTE));
+  expect(await runs()).toMatchObject([{ state: 'Running' }]);
+  expect(await newest()).toBe('new');
+});
+
+const OBSTACLES: [string, string, string][] = [
+  ['is paused', 'pause = $2', HOLD],
+  ['is being restored', 'restore = $2', HOLD],
+  ['is being deleted', 'delete_requested_at = $2', new Date().toISOString()],
+];
+
+test.each<[string, string, string]>([
+  ...OBSTACLES,
+  ['is outside its window', `spec = jsonb_set(spec, '{maintenanceWindow}', $2)`, CLOSED_WINDOW],
+  ['is degraded', 'state = $2', 'Degraded'],
+])('a cluster that %s lets the next one go first', async (_title, assignment, value) => {
+  await change(a, assignment, value);
+  await startWorker('new');
+  expect(await patches()).toBe('old new old');
+});
+
+test.each(OBSTACLES)(
+  'a cluster that %s after it began does not stall its stage',
+  async (_title, assignment, value) => {
+    await startWorker('new');
+    await change(a, assignment, value);
+    await tick();
+    expect(await patches()).toMatch(/ new old$/);
+  },
+);
+
+test('in the last stage, a cluster outside its window gets the patch to hold, and loses it at a halt', async () => {
+  await change(c, `spec = jsonb_set(spec, '{maintenanceWindow}', $2)`, CLOSED_WINDOW);
+  await startWorker('new');
+  await report([a]);
+  await tick();
+  await tick(61);
+  expect(await patches()).toBe('new new new');
+  await report([c], 'OutsideWindow');
+  await report([b], 'ConfigRejected');
+  await tick();
+  await tick();
+  expect(await patches()).toBe('new old old');
+});
+
+test("a rollback after the tenant's own change halts nothing, and the next cluster goes", async () => {
+  await startWorker('new');
+  await change(a, 'generation = generation + 1');
+  await report([a], 'ConfigRolledBack');
+  await tick();
+  expect([await patches(), await runs()]).toMatchObject(['old new old', [{ state: 'Running' }]]);
+});
+
+test("a freeze holds the rollout, and a tenant's suspension does not", async () => {
+  const freeze = { token: staff, body: { reason: 'incident' } };
+  expect((await api.send('PUT', 'freeze', freeze)).status).toBe(200);
+  expect((await api.send('POST', 'tenants/acme:suspend', freeze)).status).toBe(200);
+  await startWorker('new');
+  expect(await patches()).toBe('old old old');
+  await api.sql.query('TRUNCATE platform_freezes');
+  await tick();
+  expect(await patches()).toBe('new old old');
+});
+
+test('the patch is stored only encrypted', async () => {
+  await halt();
+  const tables = [
+    'secrets',
+    'platform_configs',
+    'fleet_upgrades',
+    'fleet_upgrade_clusters',
+    'clusters',
+    'events',
+  ];
+  const { rows } = await api.sql.query(
+    tables.map((name) => `SELECT to_jsonb(t) FROM ${name} t`).join(' UNION ALL '),
+  );
+  expect(JSON.stringify(rows)).not.toMatch(
+    new RegExp(`secret-bad|${Buffer.from('secret-bad').toString('hex')}`),
+  );
+});
