@@ -16,7 +16,7 @@ import {
 } from './fleet-member';
 
 /** A config that cuts a machine off is never rolled back. Rebooting five machines in turn takes less than this. */
-export const UNREADY_LIMIT_MS = 30 * 60_000;
+const UNREADY_LIMIT_MS = 30 * 60_000;
 /** A cluster that takes this long makes room for others. */
 const STALLED_MS = 60 * 60_000;
 
