@@ -112,6 +112,8 @@ export interface MachineFacts {
   readonly kubernetesReady?: boolean;
   /** The components whose leader lease is not held. Read only until the cluster is first Ready. */
   readonly leaderless?: readonly string[];
+  /** Whether kube-root-ca.crt has the current CA in every namespace. Read only during a restore. */
+  readonly rootCa?: 'current' | 'stale' | 'unknown';
   /** How many workers have a connected konnectivity agent, as this machine's API server reports it. */
   readonly konnectivityAgents?: number;
   /** CoreDNS and flannel, as this machine's API server reports them. `coreDns` is absent if the cluster has none. */

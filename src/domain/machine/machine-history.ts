@@ -30,6 +30,8 @@ export interface MachineHistory extends StartupProgress {
   readonly linkOutageAt?: Date;
   /** When a probe last found that it had no etcd leader and knew no other machine. */
   readonly discoveryOutageAt?: Date;
+  /** When its API server last had a kube-root-ca.crt that a restore had brought back from before a CA rotation. */
+  readonly staleRootCaAt?: Date;
   /** It answered while its provider's inventory lacked it, so the provider's word that it is absent does not count. */
   readonly contradictsProvider?: true;
 }
@@ -73,6 +75,7 @@ export function remember(
   const known = history.unhealthySince && leaveOutUnseen(history.unhealthySince, unobservedMs, at);
   const unhealthySince = status === 'True' ? undefined : (known ?? began);
   const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
+  const staleRootCaAt = facts.rootCa === 'stale' ? at : history.staleRootCaAt;
   const returnedAt = hasReturned ? at : history.returnedAt;
   const discoveryOutageAt = facts.seesOnlyItself ? at : unhealthySince && history.discoveryOutageAt;
   // A wiped machine starts again from the first milestone.
@@ -88,6 +91,7 @@ export function remember(
     ...(history.linkOutageAt && { linkOutageAt: history.linkOutageAt }),
     ...(discoveryOutageAt && { discoveryOutageAt }),
     ...(returnedAt && { returnedAt }),
+    ...(staleRootCaAt && { staleRootCaAt }),
     ...(memberId !== undefined && { memberId }),
     ...(schematicId !== undefined && { schematicId }),
     ...(overlay && { overlay }),

@@ -1,10 +1,16 @@
+import type { RestartStage } from '../../domain/kubernetes/restart-stages';
 import { isDeepStrictEqual } from 'node:util';
 import { inApplyOrder } from '../../domain/manifest/apply-order';
 import { isSystemNamespace } from '../../domain/manifest/deleted-objects';
 import { isSameObject, type KubernetesObject, type ObjectRef } from '../../domain/manifest/read-manifest';
 import { RENEWING, renewObject, type RenewedObject } from '../../domain/manifest/renew-object';
 import { DomainError } from '../../domain/shared/errors';
-import { KubernetesObjects, type JobState, type Renewal } from '../../reconcile/ports/kubernetes-objects';
+import {
+  KubernetesObjects,
+  type JobState,
+  type Renewal,
+  type StartedRestart,
+} from '../../reconcile/ports/kubernetes-objects';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
@@ -80,8 +86,12 @@ export class RestKubernetesObjects extends KubernetesObjects {
     return runJob(await this.open(via), job, run);
   }
 
-  async restartSystemWorkloads(via: ConfiguredTarget, stamp: Date): Promise<readonly string[]> {
-    return restartSystemWorkloads(await this.open(via), via.secrets.certs.k8s.crt, stamp);
+  async restartSystemWorkloads(
+    via: ConfiguredTarget,
+    stamp: Date,
+    stage: RestartStage,
+  ): Promise<StartedRestart> {
+    return restartSystemWorkloads(await this.open(via), via.secrets.certs.k8s.crt, stamp, stage);
   }
 
   async delete(via: ConfiguredTarget, refs: readonly ObjectRef[], kept: readonly ObjectRef[]): Promise<void> {

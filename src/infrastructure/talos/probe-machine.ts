@@ -27,6 +27,7 @@ import { splitEndpoint, observeLink } from '../../platform/network/machine-diale
 import { TalosConnection } from './talos-connection';
 import { countKonnectivityAgents } from '../kubernetes/count-konnectivity-agents';
 import { readNetworkAddons } from '../kubernetes/read-network-addons';
+import { hasStaleRootCa } from '../kubernetes/read-root-ca';
 import type { ClientIdentities } from './client-identities';
 import { withConnection } from './shared-connections';
 
@@ -195,10 +196,20 @@ async function apiServerLogFacts(
 
 async function kubernetesFacts(
   connection: TalosConnection,
-  { role, kubernetesEndpoint, secrets, konnectivity, hasWorkers, watchesLeaders }: ConfiguredTarget,
+  {
+    role,
+    kubernetesEndpoint,
+    secrets,
+    konnectivity,
+    hasWorkers,
+    watchesLeaders,
+    watchesRootCa,
+  }: ConfiguredTarget,
   timeoutMs: number,
   identities: ClientIdentities,
-): Promise<Pick<MachineFacts, 'kubernetesReady' | 'konnectivityAgents' | 'networkAddons' | 'leaderless'>> {
+): Promise<
+  Pick<MachineFacts, 'kubernetesReady' | 'konnectivityAgents' | 'networkAddons' | 'leaderless' | 'rootCa'>
+> {
   if (role !== 'control-plane') {
     return {};
   }
@@ -210,10 +221,18 @@ async function kubernetesFacts(
     konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,
     hasWorkers === true ? readNetworkAddons(asked, deadline) : undefined,
   ]);
+  const rootCa =
+    kubernetesReady && watchesRootCa === true
+      ? await hasStaleRootCa(asked, secrets.certs.k8s.crt, deadline).then(
+          (isStale) => (isStale ? ('stale' as const) : ('current' as const)),
+          () => 'unknown' as const,
+        )
+      : undefined;
   return {
     kubernetesReady,
     ...(konnectivityAgents !== undefined && { konnectivityAgents }),
     ...(networkAddons && { networkAddons }),
+    ...(rootCa && { rootCa }),
     ...(kubernetesReady && watchesLeaders === true && (await findLeaderless(connection, asked, deadline))),
   };
 }

@@ -1,3 +1,4 @@
+import type { RestartStage } from '../../domain/kubernetes/restart-stages';
 import type { KubernetesObject, ObjectRef } from '../../domain/manifest/read-manifest';
 import type { ConfiguredTarget } from './talos-machines';
 
@@ -6,6 +7,14 @@ export interface Renewal {
   /** Fields left unchanged because other field managers own them. */
   readonly kept: readonly string[];
   readonly failures: readonly string[];
+}
+
+/** Workloads are given by kind and name. */
+export interface StartedRestart {
+  /** Workloads that do not roll by themselves: paused, or with the OnDelete strategy. */
+  readonly manual: readonly string[];
+  /** DaemonSets that the next stage should wait for. */
+  readonly rolling: readonly string[];
 }
 
 export type JobState = 'running' | 'passed' | 'failed';
@@ -41,11 +50,14 @@ export abstract class KubernetesObjects {
   abstract runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState>;
 
   /**
-   * Starts a rolling restart of every DaemonSet, Deployment and StatefulSet in kube-system; once per `stamp`.
-   * @returns the workloads that do not roll by themselves: paused, or with the OnDelete strategy.
+   * Starts a rolling restart of one stage of the workloads in kube-system; once per `stamp`.
    * @throws DomainError while new pods would not get the signing CA of `via`, or if a workload was refused.
    */
-  abstract restartSystemWorkloads(via: ConfiguredTarget, stamp: Date): Promise<readonly string[]>;
+  abstract restartSystemWorkloads(
+    via: ConfiguredTarget,
+    stamp: Date,
+    stage: RestartStage,
+  ): Promise<StartedRestart>;
 
   /** Deletes the objects, except missing ones and those in `kept`. @throws as `apply`. */
   abstract delete(

@@ -33,6 +33,8 @@ export interface TalosTarget {
   readonly watchesContainers?: boolean;
   /** Whether a probe of a control-plane machine also reads the leader leases. */
   readonly watchesLeaders?: boolean;
+  /** Whether a probe of a control-plane machine also checks the CA that pods get. */
+  readonly watchesRootCa?: boolean;
   /** Hints that the machine is in maintenance mode, which makes a probe cheaper. */
   readonly expectsMaintenance?: boolean;
   /** If the Talos API does not answer, a probe waits longer than usual for the API server. */

@@ -1,10 +1,12 @@
 import { until } from '../../support/simulated-cloud';
 import { doc, objectsOf, type TestCluster } from './test-cluster';
 import { konnectivityManifests } from '../../../src/domain/konnectivity/agent-manifests';
+import type { RestartStage } from '../../../src/domain/kubernetes/restart-stages';
+import { hasStaleRootCa } from '../../../src/infrastructure/kubernetes/read-root-ca';
 import { toObjects, type KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import { readNetworkAddons } from '../../../src/infrastructure/kubernetes/read-network-addons';
 import { renewBootstrapObjects } from '../../../src/reconcile/cluster/manifests/renew-bootstrap-objects';
-import type { Renewal } from '../../../src/reconcile/ports/kubernetes-objects';
+import type { Renewal, StartedRestart } from '../../../src/reconcile/ports/kubernetes-objects';
 import { createManifests } from '../../../src/simulator/control-plane/cluster-manifests';
 import { bootstrapManifests } from '../../../src/simulator/kubernetes/bootstrap-manifests';
 
@@ -17,8 +19,8 @@ const workload = (id: string, spec = '', container = 'image: old'): string =>
   );
 
 export function describeSystemWorkloads(cluster: TestCluster): void {
-  const restart = (stamp: number): Promise<readonly string[]> =>
-    cluster.objects.restartSystemWorkloads(cluster.via, new Date(stamp));
+  const restart = (stamp: number, stage: RestartStage): Promise<StartedRestart> =>
+    cluster.objects.restartSystemWorkloads(cluster.via, new Date(stamp), stage);
   const publish = (ca: string): Promise<void> =>
     cluster.apply(doc('v1 ConfigMap kube-system/kube-root-ca.crt', `data: {ca.crt: ${JSON.stringify(ca)}}`));
   const generation = (path: string): Promise<unknown> => cluster.get(path, 'metadata.generation');
@@ -133,20 +135,62 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
       konnectivityManifests({ agents: 'gateway.test:8443', serverName: 'demo.test' }, true)[0]?.content ?? '',
     );
     await publish('the old CA');
-    await expect(restart(0)).rejects.toThrow('has not published the new CA');
+    await expect(restart(0, 'daemons')).rejects.toThrow('has not published the new CA');
     expect(await generation(`${APPS}/daemonsets/proxy`)).toBe(1);
     await publish(cluster.server.secrets.certs.k8s.crt);
-    expect(await restart(0)).toEqual(['StatefulSet manual']);
-    await restart(0);
+    expect((await restart(0, 'rest')).manual).toEqual(['StatefulSet manual']);
+    await restart(0, 'daemons');
+    await restart(0, 'daemons');
     await cluster.apply(manifest);
     expect(await generation(`${APPS}/daemonsets/proxy`)).toBe(2);
     expect(await generation('/apis/apps/v1/namespaces/default/deployments/web')).toBe(1);
     expect(await generation(`${APPS}/daemonsets/konnectivity-agent`)).toBe(1);
   });
 
+  test('the first stage restarts only kube-proxy, and reports it until its new pods are available', async () => {
+    const path = `${APPS}/daemonsets/kube-proxy`;
+    await cluster.apply(workload('DaemonSet kube-system/cni'));
+    await cluster.server.admin.call(
+      'POST',
+      `${APPS}/daemonsets`,
+      objectsOf(workload('DaemonSet kube-system/kube-proxy'))[0]?.body,
+    );
+    const rollingWith = async (
+      observedGeneration: unknown,
+      updatedNumberScheduled: number,
+      numberAvailable: number,
+    ) => {
+      const status = {
+        observedGeneration,
+        desiredNumberScheduled: 2,
+        updatedNumberScheduled,
+        numberAvailable,
+      };
+      await cluster.server.admin.call('PATCH', `${path}/status`, { status });
+      return (await restart(2, 'proxy')).rolling;
+    };
+    expect(await rollingWith(await generation(path), 2, 2)).toEqual(['DaemonSet kube-proxy']);
+    const current = await generation(path);
+    expect(await rollingWith(current, 1, 2)).toEqual(['DaemonSet kube-proxy']);
+    expect(await rollingWith(current, 2, 1)).toEqual(['DaemonSet kube-proxy']);
+    expect(await rollingWith(current, 2, 2)).toEqual([]);
+    expect(await generation(`${APPS}/daemonsets/cni`)).toBe(1);
+  });
+
+  test('a kube-root-ca.crt without the current CA is found in any namespace', async () => {
+    const ca = cluster.server.secrets.certs.k8s.crt;
+    const isStaleWith = async (published: string): Promise<boolean> => {
+      await cluster.apply(
+        doc('v1 ConfigMap default/kube-root-ca.crt', `data: {ca.crt: ${JSON.stringify(published)}}`),
+      );
+      return hasStaleRootCa(await cluster.target(), ca, Date.now() + 30_000);
+    };
+    expect([await isStaleWith('the old CA'), await isStaleWith(ca)]).toEqual([true, false]);
+  });
+
   test('a denied restart does not hold back other workloads', async () => {
     const guarded = workload('DaemonSet kube-system/guarded');
-    await cluster.apply(guarded + workload('Deployment kube-system/other'));
+    await cluster.apply(guarded + workload('DaemonSet kube-system/other'));
     await cluster.deny('guarded', 'daemonsets');
     await until('the policy applies', () =>
       cluster.apply(guarded).then(
@@ -154,7 +198,7 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
         () => true,
       ),
     );
-    await expect(restart(1)).rejects.toThrow('DaemonSet guarded');
-    expect(await generation(`${APPS}/deployments/other`)).toBe(2);
+    await expect(restart(1, 'daemons')).rejects.toThrow('DaemonSet guarded');
+    expect(await generation(`${APPS}/daemonsets/other`)).toBe(2);
   });
 }

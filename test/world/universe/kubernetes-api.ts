@@ -2,7 +2,7 @@
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { ClusterNodes } from '../../../src/reconcile/ports/cluster-nodes';
-import type { Renewal } from '../../../src/reconcile/ports/kubernetes-objects';
+import type { Renewal, StartedRestart } from '../../../src/reconcile/ports/kubernetes-objects';
 import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
 import type { Machine } from './machine';
 import type { Surroundings } from './talos-api';
@@ -48,9 +48,9 @@ export class FakeKubernetesApi extends ClusterNodes {
     return { kept: [], failures: [] };
   }
 
-  async restartSystemWorkloads(via: ConfiguredTarget): Promise<readonly string[]> {
+  async restartSystemWorkloads(via: ConfiguredTarget): Promise<StartedRestart> {
     await this.serve(via);
-    return [];
+    return { manual: [], rolling: [] };
   }
 
   async readMetrics(via: ConfiguredTarget): Promise<string> {

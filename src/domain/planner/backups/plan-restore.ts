@@ -4,12 +4,13 @@
  */
 import { confirmedPower } from '../../machine/machine-presence';
 import { formatTime } from '../../shared/format-time';
-import { type Decision, NOTHING } from '../model/cluster-plan';
+import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { stayingMachines } from '../observe/leaving-machines';
 import { nodeNameOf } from '../../machine/reported-names';
 import { unwipedMachines } from '../observe/observe-restore';
+import { CURRENT_CA_LIMIT_MS, whoLacksCurrentCa } from './await-current-ca';
 import { awaitUndoBackup } from './await-undo-backup';
 
 /** A machine's reset call is considered lost, and is repeated, if the machine is still up after this time. */
@@ -80,7 +81,8 @@ const isSince = ({ resetSentAt }: MachineView, begunAt: Date | undefined): boole
   resetSentAt !== undefined && begunAt !== undefined && resetSentAt >= begunAt;
 
 /** Ends the restore by removing the Nodes of deleted machines, which the backup brought back. */
-function planRestoreEnd({ machines, cluster }: ClusterSnapshot): Decision {
+function planRestoreEnd(snapshot: ClusterSnapshot): Decision {
+  const { machines, cluster, now } = snapshot;
   const via = machines.find(
     (m) => !m.gone && m.role === 'control-plane' && m.facts?.kubernetesReady === true,
   );
@@ -88,8 +90,15 @@ function planRestoreEnd({ machines, cluster }: ClusterSnapshot): Decision {
   if (via === undefined) {
     return NOTHING;
   }
+  const lacking = whoLacksCurrentCa(snapshot, via);
+  if (
+    lacking !== undefined &&
+    now.getTime() - (cluster.bootstrappedAt ?? now).getTime() < CURRENT_CA_LIMIT_MS
+  ) {
+    return waitingFor(cluster.name, `the restore is waiting for ${lacking} to get the current CA`);
+  }
   const staleNodes = (cluster.restore?.formerNodes ?? []).filter((name) => !living.has(name));
-  const fields = { viaMachineId: via.id, staleNodes };
+  const fields = { viaMachineId: via.id, staleNodes, ...(lacking !== undefined && { lacksCa: lacking }) };
   return {
     ...NOTHING,
     followUps: [step('EndRestore', cluster.name, 'the Kubernetes API is available again', fields)],

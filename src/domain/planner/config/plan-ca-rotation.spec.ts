@@ -57,9 +57,17 @@ it.each([
 
 describe('kube-system', () => {
   const { restart: _, ...hold } = asked;
-  const pending = (turnsLeft: number, triedAt?: Date): SnapshotBuilder =>
+  const pending = (
+    turnsLeft: number,
+    triedAt?: Date,
+    last: object = { failure: 'denied' },
+  ): SnapshotBuilder =>
     rotating().with({
-      caRotation: { ...hold, turnsLeft, ...(triedAt && { restart: { since: T0, triedAt, done: false } }) },
+      caRotation: {
+        ...hold,
+        turnsLeft,
+        ...(triedAt && { restart: { since: T0, triedAt, done: false, ...last } }),
+      },
     });
 
   it.each([
@@ -68,6 +76,16 @@ describe('kube-system', () => {
     ['is restarted before the last phase', pending(1), ['RestartSystemWorkloads']],
     ['does not wait for workers', pending(1).marked('w', { configHash: 'old' }), ['RestartSystemWorkloads']],
     ['is not restarted again right after a failure', pending(1, later(10 * MINUTE)), []],
+    [
+      'is not checked again at once while a stage rolls',
+      pending(1, later(10 * MINUTE), { rolling: ['DaemonSet a'] }),
+      [],
+    ],
+    [
+      'goes on to its next stage at once',
+      pending(1, later(10 * MINUTE), { stage: 'rest' }),
+      ['RestartSystemWorkloads'],
+    ],
     ['is restarted again 10 minutes after a failure', pending(1, T0), ['RestartSystemWorkloads']],
   ])('%s', (_what, given, steps) => {
     expect(turnsOf(given)).toEqual(steps);

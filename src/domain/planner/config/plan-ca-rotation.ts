@@ -93,10 +93,11 @@ function planWorkloadRestart(snapshot: ClusterSnapshot): Contribution | undefine
     return undefined;
   }
   const via = findApiServer(snapshot);
-  const isDue =
-    restart === undefined || snapshot.now.getTime() - restart.triedAt.getTime() >= RESTART_RETRY_MS;
+  const isWaiting = restart !== undefined && (restart.failure ?? restart.rolling) !== undefined;
+  const isDue = !isWaiting || snapshot.now.getTime() - restart.triedAt.getTime() >= RESTART_RETRY_MS;
   if (via === undefined || !isDue) {
-    const message = `waiting to restart the kube-system workloads: ${restart?.failure ?? 'no API server is ready'}`;
+    const rolling = restart?.rolling && `${firstFew(restart.rolling)} must finish restarting first`;
+    const message = `waiting to restart the kube-system workloads: ${restart?.failure ?? rolling ?? 'no API server is ready'}`;
     return { steps: [], waiting: [{ on: name, message }] };
   }
   const because = 'running pods trust only the old CA';

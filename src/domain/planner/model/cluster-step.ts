@@ -57,7 +57,15 @@ export type ClusterStep =
   | Of<'AskForBackup', { readonly occasion: 'upgrade' | 'deletion' | 'request' | 'restore' }>
   /** Starts a restore, and clears the recorded state of the etcd that it replaces. */
   | Of<'BeginRestore'>
-  | Of<'EndRestore', { readonly viaMachineId: string; readonly staleNodes: readonly string[] }>
+  | Of<
+      'EndRestore',
+      {
+        readonly viaMachineId: string;
+        readonly staleNodes: readonly string[];
+        /** What still lacked the current CA when the wait for it ended. */
+        readonly lacksCa?: string;
+      }
+    >
   /** Ends a restore that restored nothing, because the new machines joined the previous etcd. */
   | Of<'AbandonRestore'>
   /** Starts a CA rotation and records its number of phases. */

@@ -41,6 +41,7 @@ export function historyFrom(stored: unknown): MachineHistory {
     linkOutageAt,
     discoveryOutageAt,
     progressAt,
+    staleRootCaAt,
     ...texts
   } = rest as Record<string, string>;
   return {
@@ -55,6 +56,7 @@ export function historyFrom(stored: unknown): MachineHistory {
     ...dated('discoveryOutageAt', discoveryOutageAt),
     ...dated('progressAt', progressAt),
     ...dated('returnedAt', returnedAt),
+    ...dated('staleRootCaAt', staleRootCaAt),
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),
   };

@@ -172,7 +172,7 @@ const NODES_LIMIT_MS = 60 * 60_000;
 /** Ends a restore, with an event that reports the period whose writes were lost. */
 export async function endRestore(
   tools: StepTools,
-  { viaMachineId, staleNodes }: StepOf<'EndRestore'>,
+  { viaMachineId, staleNodes, lacksCa }: StepOf<'EndRestore'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -189,6 +189,7 @@ export async function endRestore(
     }
   }
   const others = left.length === 0 ? '' : `; not removed yet: ${firstFew(left)}`;
+  const oldCa = lacksCa === undefined ? '' : `; ${lacksCa} may still have an old CA`;
   const isInPlace = cluster.restore?.clusterId === cluster.id;
   // The old etcd served until its last machine was wiped, unless its only machine was destroyed first.
   const isWiped = isInPlace && cluster.restore.replaces === undefined;
@@ -196,7 +197,7 @@ export async function endRestore(
   if (isInPlace || cluster.spec.features.backupIntervalSeconds > 0) {
     await store.askForBackup(lease, cluster, 'schedule', now());
   }
-  const message = `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(lostUntil)} are lost${others}`;
+  const message = `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(lostUntil)} are lost${others}${oldCa}`;
   await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster);
 }
 

@@ -1,46 +1,91 @@
+import type { RestartStage } from '../../../domain/kubernetes/restart-stages';
 import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
 import { step } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
+import type { StartedRestart } from '../../ports/kubernetes-objects';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { ClusterEvent } from '../cluster-state.repository';
 import { executeStep } from '../execute-step';
 import type { StepTools } from '../step-tools';
 
-const denied = (): Promise<string[]> =>
+const denied = (): Promise<StartedRestart> =>
   Promise.reject(new DomainError('refused', 'KUBERNETES_REFUSED', 'denied'));
+const started = async (more: Partial<StartedRestart> = {}): Promise<StartedRestart> => ({
+  manual: [],
+  rolling: [],
+  ...more,
+});
 
-test.each<[string, () => Promise<string[]>, number, string[]]>([
-  ['succeeds', async () => [], 0, ['SystemWorkloadsRestarted']],
-  ['skips a paused workload', async () => ['Deployment a'], 0, ['SystemWorkloadsNotRestarted']],
-  ['is retried after a denial', denied, 4, []],
-  ['stops blocking the rotation after 5 minutes', denied, 5, ['SystemWorkloadsNotRestarted']],
-])('the restart of kube-system %s', async (_, restartSystemWorkloads, minute, reasons) => {
-  const [since, now] = [new Date(0), new Date(minute * 60_000)];
-  const seen = { reasons: [] as string[], records: [] as WorkloadRestart[] };
+type Cluster = (stage: RestartStage, minute: number) => Promise<StartedRestart>;
+
+/** Runs the step once a minute until the restart is done. Returns the stage of each try, and the events. */
+async function restart(cluster: Cluster): Promise<{ tries: string; reasons: string[] }> {
+  const [tries, reasons]: [string[], string[]] = [[], []];
+  const caRotation: { at: Date; restart?: WorkloadRestart } = { at: new Date(0) };
   const store = {
     withEvent({ reason }: ClusterEvent): unknown {
-      seen.reasons.push(reason);
+      reasons.push(reason);
       return this;
     },
-    recordWorkloadRestart: async (...args: [Lease, string, WorkloadRestart]) => seen.records.push(args[2]),
-  };
-  const tools = {
-    store,
-    now: () => now,
-    secrets: { load: async () => ({}) },
-    kubernetes: { restartSystemWorkloads },
+    recordWorkloadRestart: async (...args: [Lease, string, WorkloadRestart]) =>
+      (caRotation.restart = args[2]),
   };
   const rows = {
-    cluster: { id: 'c', caRotation: { at: since, restart: { since, triedAt: since, done: false } } },
+    cluster: { id: 'c', caRotation },
     sets: [{ id: 's', role: 'control-plane' }],
     machines: [{ id: 'a', setId: 's' }],
   } as unknown as ClusterRows;
-  await executeStep(
-    tools as unknown as StepTools,
-    step('RestartSystemWorkloads', 'c', '', { viaMachineId: 'a' }),
-    rows,
-    {} as Lease,
-  );
-  expect(seen).toMatchObject({ reasons, records: [{ since, triedAt: now, done: reasons.length > 0 }] });
+  for (let minute = 0; minute < 30 && caRotation.restart?.done !== true; minute++) {
+    const restartSystemWorkloads = (
+      ...[, , stage]: [unknown, Date, RestartStage]
+    ): Promise<StartedRestart> => {
+      tries.push(stage);
+      return cluster(stage, minute);
+    };
+    const tools = {
+      store,
+      now: () => new Date(minute * 60_000),
+      secrets: { load: async () => ({}) },
+      kubernetes: { restartSystemWorkloads },
+    };
+    const next = step('RestartSystemWorkloads', 'c', '', { viaMachineId: 'a' });
+    await executeStep(tools as unknown as StepTools, next, rows, {} as Lease);
+  }
+  return { tries: tries.join(' '), reasons };
+}
+
+const rolls = (stage: RestartStage): Promise<StartedRestart> =>
+  started({ rolling: stage === 'proxy' ? ['DaemonSet a'] : [] });
+const [RESTARTED, NOT_RESTARTED] = ['SystemWorkloadsRestarted', 'SystemWorkloadsNotRestarted'];
+
+test.each<[string, Cluster, string, string]>([
+  ['goes through its stages in order', () => started(), 'proxy daemons rest', RESTARTED],
+  [
+    'waits for a stage that still rolls',
+    (stage, minute) => (minute < 1 ? rolls(stage) : started()),
+    'proxy proxy daemons rest',
+    RESTARTED,
+  ],
+  ['waits 2 minutes for a stage that never finishes', rolls, 'proxy proxy proxy daemons rest', RESTARTED],
+  [
+    'gives a stage its 2 minutes although it was denied at first',
+    (stage, minute) => (minute < 2 ? denied() : rolls(stage)),
+    'proxy proxy proxy proxy proxy daemons rest',
+    RESTARTED,
+  ],
+  [
+    'warns of a workload of an early stage that does not roll by itself',
+    (stage) => started({ manual: stage === 'proxy' ? ['DaemonSet a'] : [] }),
+    'proxy daemons rest',
+    NOT_RESTARTED,
+  ],
+  [
+    'stops blocking the rotation after 5 minutes of denials',
+    denied,
+    `${'proxy '.repeat(6)}daemons rest`,
+    NOT_RESTARTED,
+  ],
+])('the restart of kube-system %s', async (_, cluster, tries, reason) => {
+  expect(await restart(cluster)).toEqual({ tries, reasons: [reason] });
 });

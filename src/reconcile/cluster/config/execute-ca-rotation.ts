@@ -1,8 +1,11 @@
 /** Executes the phases of a CA rotation. */
+import { RESTART_STAGES } from '../../../domain/kubernetes/restart-stages';
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
+import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
+import type { StartedRestart } from '../../ports/kubernetes-objects';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { ClusterEvent } from '../cluster-state.repository';
@@ -44,6 +47,8 @@ async function understands(
 
 /** How long a CA rotation tries to restart workloads, so that an admission webhook cannot keep a leaked CA trusted. */
 const RESTART_TIMEOUT_MS = 5 * 60_000;
+/** How long a stage may roll before the next one starts anyway, because its pods cannot reach the API until then. */
+const ROLLOUT_TIMEOUT_MS = 2 * 60_000;
 
 export async function restartSystemWorkloads(
   tools: StepTools,
@@ -57,35 +62,61 @@ export async function restartSystemWorkloads(
     return;
   }
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-  const result = await kubernetes.restartSystemWorkloads(via, caRotation.at).then(
-    (manual) => ({ manual }),
-    (error: unknown) => {
+  const last: Partial<WorkloadRestart> = caRotation.restart ?? {};
+  const { stage = RESTART_STAGES[0], skipped = [] } = last;
+  const result = await kubernetes
+    .restartSystemWorkloads(via, caRotation.at, stage)
+    .catch((error: unknown) => {
       if (!(error instanceof DomainError)) {
         throw error;
       }
       return { failure: oneLine(error.message) };
-    },
-  );
+    });
   const triedAt = now();
-  const since = caRotation.restart?.since ?? triedAt;
-  if ('failure' in result && triedAt.getTime() - since.getTime() < RESTART_TIMEOUT_MS) {
-    return store.recordWorkloadRestart(lease, id, { since, triedAt, done: false, ...result });
+  const hasFailed = 'failure' in result;
+  const since = (hasFailed || last.rolling !== undefined ? last.since : undefined) ?? triedAt;
+  const waitedMs = triedAt.getTime() - since.getTime();
+  const open = {
+    stage,
+    since,
+    triedAt,
+    done: false,
+    skipped,
+    ...(last.rolling && { rolling: last.rolling }),
+  };
+  if (hasFailed && waitedMs < RESTART_TIMEOUT_MS) {
+    return store.recordWorkloadRestart(lease, id, { ...open, ...result });
   }
-  await store
-    .withEvent(restartEvent(result))
-    .recordWorkloadRestart(lease, id, { since, triedAt, done: true });
+  if (!hasFailed && result.rolling.length > 0 && waitedMs < ROLLOUT_TIMEOUT_MS) {
+    return store.recordWorkloadRestart(lease, id, { ...open, rolling: result.rolling });
+  }
+  const reasons = [...new Set([...skipped, ...whySkipped(result)])];
+  const next = RESTART_STAGES[RESTART_STAGES.indexOf(stage) + 1];
+  if (next === undefined) {
+    return store
+      .withEvent(restartEvent(reasons))
+      .recordWorkloadRestart(lease, id, { since, triedAt, done: true });
+  }
+  // After a stage that failed for the whole timeout, the next one gets a single try.
+  const begun = { stage: next, since: hasFailed ? since : triedAt, triedAt, done: false, skipped: reasons };
+  return store.recordWorkloadRestart(lease, id, begun);
 }
 
-function restartEvent(result: { manual: readonly string[] } | { failure: string }): ClusterEvent {
+function whySkipped(result: StartedRestart | { failure: string }): readonly string[] {
+  if ('failure' in result) {
+    return [result.failure];
+  }
+  return result.manual.length === 0 ? [] : [oneLine(`paused or OnDelete: ${firstFew(result.manual)}`)];
+}
+
+function restartEvent(reasons: readonly string[]): ClusterEvent {
   const next = 'Restart pods in other namespaces that use the Kubernetes API now.';
-  if ('manual' in result && result.manual.length === 0) {
+  if (reasons.length === 0) {
     return normal(
       'SystemWorkloadsRestarted',
       `Started a rolling restart of kube-system for the new CA. ${next}`,
     );
   }
-  const why =
-    'failure' in result ? result.failure : oneLine(`paused or OnDelete: ${firstFew(result.manual)}`);
-  const message = `Could not restart all kube-system workloads (${why}); delete their pods yourself. ${next}`;
+  const message = `Could not restart all kube-system workloads (${reasons.join('; ')}); delete their pods yourself. ${next}`;
   return { type: 'Warning', reason: 'SystemWorkloadsNotRestarted', message };
 }

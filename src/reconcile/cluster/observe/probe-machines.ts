@@ -72,6 +72,7 @@ export async function probeMachines(
           ...(observers.includes(machine.id) && { watchesPeers: true }),
           ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
           ...(!wasReady(cluster) && { watchesLeaders: true }),
+          ...(cluster.restore !== undefined && { watchesRootCa: true }),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
         const facts = refuseImpostor(machine.id, found);
