@@ -73,6 +73,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   readonly latencyMs: number;
   podSyncMs: number;
   kubeletAuthCacheMs = 5 * 60_000;
+  promotionDelayMs = 0;
   readonly kubernetes: MachineEnvironment['kubernetes'];
   readonly backendFor: MachineEnvironment['backendFor'];
   readonly binaries: BinaryResolver;

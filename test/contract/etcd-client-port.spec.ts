@@ -1,16 +1,18 @@
-/** Metrics and compaction on a real etcd that requires client certificates, as under Talos. */
+/** Metrics, compaction and promotion on a real etcd that requires client certificates, as under Talos. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import type { MachineFacts } from '../../src/domain/machine/machine-facts';
+import { etcdAt, requestComponent } from '../../src/infrastructure/monitoring/component-request';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { TalosEtcdMaintenance } from '../../src/infrastructure/talos/talos-etcd-maintenance';
 import { freePort } from '../support/free-port';
 import { newSecrets, temporaryDirectory, until } from '../support/simulated-cloud';
 
-test('reads the quota, and compacts twice without an error', async () => {
+test('reads the quota, compacts twice without an error, and promotes no learner that lags', async () => {
   const { dir, remove } = temporaryDirectory();
   const [secrets, clientPort, peerPort] = [await newSecrets(), await freePort(), await freePort()];
   const ca = await CertificateAuthority.load(secrets.certs.etcd);
@@ -41,7 +43,8 @@ test('reads the quota, and compacts twice without an error', async () => {
   );
   const exited = once(etcd, 'exit');
   try {
-    const maintenance = new TalosEtcdMaintenance(new ClientIdentities(() => new Date()));
+    const identities = new ClientIdentities(() => new Date());
+    const maintenance = new TalosEtcdMaintenance(identities);
     const target = {
       talosEndpoint: `127.0.0.1:${clientPort}`,
       kubernetesEndpoint: '',
@@ -55,6 +58,23 @@ test('reads the quota, and compacts twice without an error', async () => {
     expect(await until('etcd serves', () => maintenance.readQuota(target, facts))).toBe(5_000_000);
     await until('etcd compacts', () => maintenance.compact(target, facts).then(() => true));
     await expect(maintenance.compact(target, facts)).resolves.toBeUndefined();
+
+    const { body } = await requestComponent(
+      etcdAt(target.talosEndpoint, { clientPort }, await identities.etcdClient(secrets)),
+      {
+        path: '/v3/cluster/member/add',
+        body: { peerURLs: [`http://127.0.0.1:${await freePort()}`], isLearner: true },
+        signal: AbortSignal.timeout(15_000),
+      },
+    );
+    const { header, member } = (await json(body)) as {
+      header: { member_id: string };
+      member: { ID: string };
+    };
+    const promote = (id: string): Promise<void> =>
+      maintenance.promote(target, facts, BigInt(id).toString(16));
+    await expect(promote(member.ID)).rejects.toThrow();
+    await expect(promote(header.member_id)).resolves.toBeUndefined();
   } finally {
     etcd.kill('SIGKILL');
     await exited;

@@ -1,4 +1,4 @@
-/** etcd maintenance through the Talos API. Talos cannot compact, so that goes to etcd's JSON gateway. */
+/** etcd maintenance through the Talos API. Talos cannot compact or promote, so those go to etcd's JSON gateway. */
 import { z } from 'zod';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import {
@@ -22,6 +22,8 @@ const CALL_MS = 15_000;
 /** The timeout for calls that rewrite the etcd database. */
 const REWRITE_MS = 5 * 60_000;
 const MAX_RESPONSE_BYTES = 64 * 1024;
+/** The closing quote matters: the error for a learner that lags begins with the same words. */
+const ALREADY_VOTER = 'can only promote a learner member"';
 const Status = z.object({ header: z.object({ revision: z.string() }) });
 
 export class TalosEtcdMaintenance extends EtcdMaintenance {
@@ -50,6 +52,16 @@ export class TalosEtcdMaintenance extends EtcdMaintenance {
       );
       if (status !== 200 && !text.includes('has been compacted')) {
         throw new Error(`compaction returned ${status}`);
+      }
+    });
+  }
+
+  promote(target: ConfiguredTarget, facts: MachineFacts | undefined, memberId: string): Promise<void> {
+    return this.withEtcd(target, facts, async (etcd) => {
+      const ID = BigInt(`0x${memberId}`).toString();
+      const { status, text } = await post(etcd, '/v3/cluster/member/promote', { ID }, CALL_MS);
+      if (status !== 200 && !text.includes(ALREADY_VOTER)) {
+        throw new Error(`promotion returned ${status}`);
       }
     });
   }

@@ -14,6 +14,7 @@ import {
   removeMember,
   removeTraces,
 } from './membership/execute-departure';
+import { promoteLearner } from './membership/execute-promotion';
 import { restartSystemWorkloads, advanceCaRotation } from './config/execute-ca-rotation';
 import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
@@ -135,6 +136,8 @@ export async function executeStep(
       return store.recordLeft(lease, step.machineId, now());
     case 'BeginEtcdUpkeep':
       return beginEtcdUpkeep(tools, step, lease);
+    case 'PromoteLearner':
+      return promoteLearner(tools, step, rows);
     case 'CompactEtcd':
       return compactEtcd(tools, step, rows, lease);
     case 'DefragmentEtcd':

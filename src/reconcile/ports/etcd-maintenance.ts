@@ -7,6 +7,12 @@ export abstract class EtcdMaintenance {
   abstract readQuota(target: ConfiguredTarget, facts: MachineFacts | undefined): Promise<number>;
   /** Discards the history of all members up to the current revision. Current values are kept. */
   abstract compact(target: ConfiguredTarget, facts: MachineFacts | undefined): Promise<void>;
+  /** Makes a learner a voter, unless it is one. etcd refuses if the learner has not caught up. */
+  abstract promote(
+    target: ConfiguredTarget,
+    facts: MachineFacts | undefined,
+    memberId: string,
+  ): Promise<void>;
   /** The member serves no requests during defragmentation. */
   abstract defragment(target: ConfiguredTarget): Promise<void>;
   /** Clears the etcd alarms of all members. Refuses if any alarm is not NOSPACE. */

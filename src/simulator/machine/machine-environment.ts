@@ -25,6 +25,8 @@ export interface MachineEnvironment {
   readonly podSyncMs: number;
   /** How long the kubelet keeps serving pod statuses to Talos when no API server can authorize the request. */
   readonly kubeletAuthCacheMs: number;
+  /** How long Talos takes to promote a new etcd learner. */
+  readonly promotionDelayMs: number;
   /** The backend of new clusters. `auto` is real where binaries can be found. */
   readonly kubernetes: 'auto' | 'simulated';
   /** Overrides the choice of backend, for a machine that has a host of its own. */

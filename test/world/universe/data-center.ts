@@ -1,6 +1,6 @@
 /** All machines that exist, the etcd clusters that they form, and what they do by themselves: boot, join, promote. */
 import type { Clock } from './clock';
-import { Etcd } from './etcd';
+import { Etcd, type Member } from './etcd';
 import type { Machine } from './machine';
 
 export const LOOK_MS = 5_000;
@@ -77,15 +77,23 @@ export class DataCenter {
     }
   }
 
+  /** Makes a learner a voter if it is in touch with the leader. Returns whether it is a voter now. */
+  promote(etcd: Etcd, member: Member): boolean {
+    const machine = this.machines.find((m) => m.id === member.machineId);
+    if (machine?.isUp === true && !machine.isCutFromPeers && etcd.isAvailable) {
+      member.isLearner = false;
+      etcd.settle();
+    }
+    return !member.isLearner;
+  }
+
   private live(): void {
     this.discover();
     for (const etcd of this.etcds.values()) {
       etcd.settle();
       const ripe = etcd.members.find((m) => m.isLearner && this.clock.now - m.joinedAt >= this.learnerMs);
-      const learner = this.machines.find((m) => m.id === ripe?.machineId);
-      if (ripe !== undefined && learner?.isUp === true && !learner.isCutFromPeers && etcd.isAvailable) {
-        ripe.isLearner = false;
-        etcd.settle();
+      if (ripe !== undefined) {
+        this.promote(etcd, ripe);
       }
     }
     this.machines.filter((m) => m.isUp && m.config !== undefined).forEach((m) => this.boot(m));

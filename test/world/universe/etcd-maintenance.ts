@@ -20,6 +20,15 @@ export class FakeEtcdMaintenance extends EtcdMaintenance {
     await this.reach(target);
   }
 
+  async promote(target: ConfiguredTarget, _facts: unknown, memberId: string): Promise<void> {
+    const { center } = this.world;
+    const etcd = center.etcdOf(await this.reach(target));
+    const member = etcd?.members.find(({ id }) => id === memberId);
+    if (etcd === undefined || member === undefined || !center.promote(etcd, member)) {
+      throw new DomainError('unavailable', 'MACHINE_UNREACHABLE', 'the learner has not caught up');
+    }
+  }
+
   async defragment(target: ConfiguredTarget): Promise<void> {
     await this.reach(target);
   }

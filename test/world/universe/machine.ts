@@ -252,6 +252,7 @@ export class Machine {
         memberId: own.id,
         members: members.map(({ id, name, isLearner }) => ({ id, hostname: name, isLearner })),
         isLearner: own.isLearner,
+        clientPort: 2379,
         alarms: this.clock.now < this.hasAlarmUntil ? ['NOSPACE'] : [],
         ...(leaderId !== undefined && { leaderId }),
       },

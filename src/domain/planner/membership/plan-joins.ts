@@ -1,6 +1,6 @@
 /**
  * Adds machines to a running control plane one at a time: each gets its config once the previous one is a voter.
- * During creation all configs go out together, and Talos serializes the joins.
+ * During creation all configs go out together, and etcd admits one learner at a time.
  */
 import { mayAdd } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING } from '../model/cluster-plan';
@@ -11,10 +11,14 @@ import { observeMembership } from '../observe/observe-membership';
 import { isSettling, mayTryConfig } from '../observe/config-status';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { joiningMachines } from '../observe/joining-machines';
+import { planPromotion } from './plan-promotion';
 
 export function planJoins(snapshot: ClusterSnapshot): Decision {
-  if (!isInService(snapshot) || !snapshot.cluster.hasSecrets) {
+  if (!snapshot.cluster.hasSecrets) {
     return NOTHING;
+  }
+  if (!isInService(snapshot)) {
+    return planPromotion(snapshot);
   }
   const [joining] = joiningMachines(snapshot);
   const waiting = stayingMachines(snapshot)

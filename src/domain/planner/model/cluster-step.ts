@@ -88,6 +88,8 @@ export type ClusterStep =
   | Of<'RemoveMember', { readonly memberId: string; readonly viaMachineId: string }>
   | Of<'RecordLeft', { readonly machineId: string }>
   | Of<'BeginEtcdUpkeep', { readonly cause: EtcdUpkeep['cause'] }>
+  /** Makes an etcd learner a voter, as Talos would some time later. */
+  | Of<'PromoteLearner', { readonly viaMachineId: string; readonly memberId: string }>
   /** Discards etcd's history before the current revision. */
   | Of<'CompactEtcd', { readonly machineId: string } & WithoutBackup>
   | Of<'DefragmentEtcd', { readonly machineId: string; readonly memberId: string }>
@@ -269,6 +271,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   LeaveEtcd: 5 * MINUTE,
   RemoveMember: 2 * MINUTE,
   RecordLeft: 10 * SECOND,
+  PromoteLearner: 30 * SECOND,
   BeginEtcdUpkeep: 10 * SECOND,
   CompactEtcd: 6 * MINUTE,
   DefragmentEtcd: 6 * MINUTE,

@@ -223,11 +223,12 @@ export class EtcdService {
   }
 
   private async becomeVoter(member: RunningEtcdMember, signal: AbortSignal): Promise<void> {
+    const from = Date.now() + this.world.promotionDelayMs;
     // A status call that times out on a busy host must not end the boot.
     while (await this.isLearner(member).catch(() => this.member === member)) {
       try {
         const promoter = this.promoter(member);
-        if (promoter !== undefined) {
+        if (promoter !== undefined && Date.now() >= from) {
           await promoter.promote(member.memberId);
           continue;
         }
