@@ -13,10 +13,10 @@ import type {
   MachineKubernetes,
   MachineSetView,
   MembershipChange,
-  SentComponent,
   ResetAttempts,
   SentUpgrade,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { SentComponent } from '../../domain/planner/model/sent-component';
 import type { Drain } from '../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
 import type { WorkloadRestart } from '../../domain/planner/model/ca-rotation-view';

@@ -2,8 +2,7 @@
 import type { CaRotationView } from './ca-rotation-view';
 import type { ManifestView } from './manifest-view';
 import type { ClusterSpec } from '../../cluster/cluster-spec';
-import type { ComponentVersions, KubernetesComponent } from '../../kubernetes/components';
-import type { ComponentInstances } from '../../machine/component-instances';
+import type { ComponentVersions } from '../../kubernetes/components';
 import type { ConfigChange } from '../../machine/config-change';
 import type { MachineFacts } from '../../machine/machine-facts';
 import type { Presence } from '../../machine/machine-presence';
@@ -18,6 +17,7 @@ import type { EtcdUpkeep } from './etcd-upkeep-view';
 import type { MaintenanceView } from './maintenance-view';
 import type { UpgradeHold } from './upgrade-hold-view';
 import type { NodeCleanup } from './node-cleanup';
+import type { SentComponent } from './sent-component';
 import type { RecoveryView } from './recovery-view';
 import type { HealthCheckRound } from './health-check-round';
 
@@ -284,21 +284,6 @@ export interface PulledImages {
   /** APIs that the target Kubernetes version removes but clients still use, and when that was first seen. */
   readonly dropped?: { readonly names: readonly string[]; readonly since: Date };
 }
-
-export interface SentComponent {
-  readonly component: KubernetesComponent;
-  /** The other components that the same config upgrades. */
-  readonly others?: readonly KubernetesComponent[];
-  /** What ran before the upgrade. Absent if an earlier release sent it. */
-  readonly baseline?: ComponentInstances;
-  readonly target: string;
-  readonly sentAt: Date;
-  /** Identifies the kubelet process from before the upgrade, by when it became healthy. Absent if it is not restarted. */
-  readonly replaces?: string;
-  readonly failure?: ComponentFailure;
-}
-
-export type ComponentFailure = 'ComponentTimedOut' | 'ComponentRefused';
 
 /** When a control-plane machine's removal reached each stage that probes cannot show. */
 export interface Removal {

@@ -3,7 +3,7 @@ import type { KubernetesComponent } from '../../kubernetes/components';
 import type { Repair } from '../../machine/repair';
 import type { MachineShape } from '../../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
-import type { ComponentFailure } from './cluster-snapshot';
+import type { ComponentFailure } from './sent-component';
 import type { Step } from './plan';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
 

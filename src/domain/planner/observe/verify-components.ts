@@ -9,7 +9,8 @@ import {
 } from '../../machine/component-instances';
 import type { MachineFacts } from '../../machine/machine-facts';
 import { sameVersion } from '../../version/parse-version';
-import type { MachineView, SentComponent } from '../model/cluster-snapshot';
+import type { MachineView } from '../model/cluster-snapshot';
+import type { SentComponent } from '../model/sent-component';
 import { isMachineReady } from './machine-health';
 
 type Sent = Pick<SentComponent, 'component' | 'others'>;
