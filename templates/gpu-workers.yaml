@@ -4,9 +4,9 @@
 kind: Cluster
 name: demo-gpu
 kubernetes:
-  version: v1.34.3
+  version: v1.36.8
 talos:
-  version: v1.13.9
+  version: v1.14.0
 ---
 kind: ControlPlane
 managed:

@@ -8,7 +8,7 @@ labels: # strings; keys with the prefix omni.sidero.dev/ are reserved
 annotations:
   contact: platform@example.com
 kubernetes:
-  version: v1.34.3 # required; the v prefix is optional
+  version: v1.36.8 # required; the v prefix is optional
   manifests: # applied to the cluster
     - name: namespaces
       mode: full # full: kept in sync with the template; one-time: applied once
@@ -34,7 +34,7 @@ kubernetes:
                   image: registry.k8s.io/e2e-test-images/agnhost:2.53
                   command: [nslookup, kubernetes.default]
 talos:
-  version: v1.13.9 # required, with v
+  version: v1.14.0 # required, with v
 features:
   diskEncryption: false
   enableWorkloadProxy: false

@@ -4,9 +4,9 @@
 kind: Cluster
 name: demo-restored
 kubernetes:
-  version: v1.34.3 # as in the backup, or one minor above
+  version: v1.36.8 # as in the backup, or one minor above
 talos:
-  version: v1.13.9
+  version: v1.14.0
 ---
 kind: ControlPlane
 managed:

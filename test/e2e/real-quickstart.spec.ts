@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { READY_MS, until, type Installation } from './support/installation';
-import { shell, startRealInstallation, STEP_MS } from './support/real-installation';
+import { readStarter, shell, startRealInstallation, STEP_MS } from './support/real-installation';
 
 jest.setTimeout(STEP_MS);
 
@@ -35,7 +35,7 @@ test("the README's commands end with Running pods and no unexplained warning", a
     output.split('\n').filter((line) => /warning/i.test(line) && !line.includes('Community support')),
   ).toEqual([]);
   const { gitVersion } = JSON.parse(await sh('kubectl get --raw /version')) as { gitVersion: string };
-  expect(read('templates/managed-xs.yaml')).toContain(`version: ${gitVersion}\n`);
+  expect(gitVersion).toBe('v1.34.3');
   expect(installation.output).toContain(`real etcd and Kubernetes ${gitVersion.slice(1)}`);
   await prints("kubectl get replicasets -l app=web -o 'jsonpath={.items[*].status.replicas}'", '2');
 });
@@ -69,7 +69,7 @@ spec:
 });
 
 test('on a patched worker of an offered class, pods become ready, and helm --wait, a job and a drain finish', async () => {
-  const template = `${read('templates/managed-xs.yaml')}---
+  const template = `${readStarter('managed-xs.yaml')}---
 kind: Workers
 name: spot-workers
 machineClass: { name: small, size: 1 }

@@ -46,6 +46,13 @@ const options = async (): Promise<{
   };
 };
 
+test('the options name the default versions of a new cluster', async () => {
+  expect((await read('options')).body.defaultVersions).toEqual({
+    talosVersion: '1.14.0',
+    kubernetesVersion: '1.36.8',
+  });
+});
+
 test('the versions in the options are those that validation accepts', async () => {
   const { body } = await read('options');
   type Range = { min: string; max: string };

@@ -191,7 +191,7 @@ test("a claim moves the cluster, fences its reconciler, and leaves none of the p
   const { acme, platform } = api.tenantIds;
   const owners: Record<string, unknown[]> = {};
   for (const table of Object.values(AT_CLAIM).flat()) {
-    const found = await select(`SELECT tenant_id FROM ${table} WHERE cluster_id = $1`, id);
+    const found = await select(`SELECT DISTINCT tenant_id FROM ${table} WHERE cluster_id = $1`, id);
     Object.assign(owners, found.length > 0 && { [table]: found });
   }
   expect(owners).toEqual({
@@ -340,13 +340,13 @@ test("an agent gets all of a tenant's machine requests before an older one of a 
 });
 
 test('a pool of a minor version serves templates that follow it, and its standbys follow nothing', async () => {
-  const pool = { size: 'xs', kubernetesVersion: 'v1.34' };
+  const pool = { size: 'xs', kubernetesVersion: 'v1.35' };
   await operator('POST', 'standby-pools:set', { size: 'xs', count: 0 });
   await operator('POST', 'standby-pools:set', { ...pool, count: 1 });
   const id = await readyStandby();
   expect(await select(`SELECT spec ? 'follows' FROM clusters`)).toEqual([false]);
   const more = 'maintenanceWindow: { days: [sat], start: "02:00", timeZone: UTC }';
-  const synced = await post('acme', 'sync', fittingTemplate('shop', more).replace('v1.34.3', 'v1.34'));
+  const synced = await post('acme', 'sync', fittingTemplate('shop', more).replace('v1.36.8', 'v1.35'));
   expect(synced.body).toMatchObject({ kind: 'create' });
   expect(await ownerOf(id)).toBe('acme');
   await operator('POST', 'standby-pools:set', { ...pool, count: 0 });

@@ -134,7 +134,7 @@ test(
     expect((await log()).filter((at) => at < claimedAt)).toEqual([]);
 
     await until('the first backup exists', async () => (await world.backups(id)).length > 0);
-    await call('acme', 'POST', 'clusters/shop/upgrade:start', { kubernetesVersion: '1.34.4' });
+    await call('acme', 'POST', 'clusters/shop/upgrade:start', { kubernetesVersion: '1.36.9' });
     await settled();
     expect(await log()).not.toEqual([]);
 

@@ -17,7 +17,7 @@ export function declareScaleCommands(cluster: Command, { terminal }: ProgramCont
       option('--workers <count>', 'number of workers; pods need at least one', '0'),
       option('--class <name>', "the workers' machine class (default: the smallest that the platform offers)"),
       option('--talos <version>', "Talos version (default: the starter templates')"),
-      option('--kubernetes <version>', "Kubernetes version (default: the starter templates')"),
+      option('--kubernetes <version>', "Kubernetes version (default: the installation's)"),
       option('--dry-run', 'show the changes without applying them'),
       ...WAIT(),
     ],

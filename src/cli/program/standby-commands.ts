@@ -21,10 +21,7 @@ export function declareStandbyCommands(platform: Command, { terminal }: ProgramC
       required('--count <count>', 'standbys to keep; 0 removes the pool'),
       option('--provider <name>', 'provider as templates name it; "default" if omitted'),
       option('--talos <version>', "Talos version or minor version (default: the starter templates')"),
-      option(
-        '--kubernetes <version>',
-        "Kubernetes version or minor version (default: the starter templates')",
-      ),
+      option('--kubernetes <version>', "Kubernetes version or minor version (default: the installation's)"),
     ],
     run: (_, flags: actions.StandbyFlags) => load().set(terminal, flags),
   });

@@ -61,7 +61,7 @@ describe.each(shipped)('templates/%s', (file) => {
   test('uses versions that are allowed for a new cluster', () => {
     const spec = read(file);
     const managed = spec.controlPlane.source.kind === 'managed';
-    const now = new Date('2026-10-01T00:00:00Z');
+    const now = new Date('2027-03-01T00:00:00Z');
     const { violations, warnings } = checkCreate(spec, {
       catalogue: SHIPPED_RELEASES,
       policy: DEFAULT_VERSION_POLICY,

@@ -18,10 +18,25 @@ test('without versions, a cluster gets those of the starter template', () => {
   );
 });
 
-test("a policy that excludes the starter's Talos gives the newest one", () => {
-  const policy = { ...DEFAULT_VERSION_POLICY, managedMinimum: '1.14.0' };
-  expect(chooseStarterVersions({}, { ...context, policy }).talosVersion).toBe('1.14.0');
+test("a policy that excludes the starter's Talos gives the newest one that it allows", () => {
+  const policy = { ...DEFAULT_VERSION_POLICY, talosVersions: ['1.13.8', '1.13.9'] };
+  expect(chooseStarterVersions({}, { ...context, policy }).talosVersion).toBe('1.13.9');
 });
+
+test.each([
+  [undefined, [], '1.34.3'],
+  ['1.10.9', [], '1.33.4'],
+  [undefined, ['1.34.3'], '1.33.4'],
+])(
+  'with Talos %s and the withdrawn releases %j, the newest usable preferred Kubernetes is %s',
+  (talosVersion, withdrawn, expected) => {
+    const releases = withdrawn.map((version) => ({ version, source: 'operator' as const, withdrawn: 'bad' }));
+    const catalogue = { ...SHIPPED_RELEASES, kubernetes: { releases, preferred: ['1.34.3', '1.33.4'] } };
+    expect(chooseStarterVersions({ talosVersion }, { ...context, catalogue }).kubernetesVersion).toBe(
+      expected,
+    );
+  },
+);
 
 test("a Talos that cannot run the starter's Kubernetes gets its own default", () => {
   expect(chooseStarterVersions({ talosVersion: 'v1.8.1' }, context)).toEqual({

@@ -1,5 +1,6 @@
-import { listRemedies, runs } from './offer-talos';
-import { minorOf } from './parse-version';
+import { latestKubernetes } from '../releases/kubernetes-releases';
+import { listRemedies, runs, type Offer } from './offer-talos';
+import { compareVersions, minorOf } from './parse-version';
 import type { VersionContext } from './version-verdict';
 
 interface Versions {
@@ -7,10 +8,13 @@ interface Versions {
   readonly kubernetesVersion: string;
 }
 
-/** The versions of the shipped templates. Talos 1.13 is the newest minor version that has run on real machines. */
-const STARTER_VERSIONS: Versions = { talosVersion: '1.13.9', kubernetesVersion: '1.34.3' };
+/** The versions of the shipped templates. Talos 1.13 runs this Kubernetes too. */
+const STARTER_VERSIONS: Versions = { talosVersion: '1.14.0', kubernetesVersion: '1.36.8' };
 
-/** Fills in the versions of a new cluster: the starters' where they are allowed, else the newest Talos and its Kubernetes. */
+/**
+ * Fills in the versions of a new cluster: the starters' where they are allowed, else the newest Talos and its Kubernetes.
+ * An installation with preferred Kubernetes releases gets the newest of those, because it may have no others.
+ */
 export function chooseStarterVersions(
   wanted: { readonly [K in keyof Versions]?: string | undefined },
   context: VersionContext,
@@ -25,8 +29,18 @@ export function chooseStarterVersions(
     offer !== undefined && !runs(offer, STARTER_VERSIONS.kubernetesVersion)
       ? release?.defaultKubernetes
       : undefined;
+  const preferred = offer && newestPreferred(offer, context);
   return {
     talosVersion,
-    kubernetesVersion: wanted.kubernetesVersion ?? fallback ?? STARTER_VERSIONS.kubernetesVersion,
+    kubernetesVersion:
+      wanted.kubernetesVersion ?? preferred ?? fallback ?? STARTER_VERSIONS.kubernetesVersion,
   };
+}
+
+function newestPreferred(offer: Offer, { catalogue: { kubernetes } }: VersionContext): string | undefined {
+  return (kubernetes?.preferred ?? [])
+    .filter((version) => runs(offer, version))
+    .flatMap((version) => latestKubernetes(minorOf(version), kubernetes) ?? [])
+    .sort(compareVersions)
+    .at(-1);
 }

@@ -1,4 +1,4 @@
-/** Finds etcd and the starter templates' Kubernetes before the first cluster needs them. */
+/** Finds etcd and the default Kubernetes of `npm start` before the first cluster needs them. */
 import { BinaryResolver } from '../../simulator/binaries/binary-resolver';
 import { readBinarySettings } from '../../simulator/binaries/binary-settings';
 import { findEtcd } from '../../simulator/etcd/real-etcd';

@@ -42,6 +42,9 @@ export const getOptions = declareRoute({
           }),
         )
         .describe('Versions available for new clusters, oldest first. All known releases are in /releases.'),
+      defaultVersions: z
+        .strictObject({ talosVersion: z.string(), kubernetesVersion: z.string() })
+        .describe('What a new cluster gets unless it names versions; a size tier may restrict it further.'),
       versionPolicy: z
         .strictObject({
           managedMinimum: z.string(),

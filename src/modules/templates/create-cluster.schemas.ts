@@ -30,7 +30,9 @@ export const createCluster = declareRoute({
     talosVersion: Version.describe(
       'Defaults to that of the starter templates, or to the newest if the version policy excludes it.',
     ),
-    kubernetesVersion: Version,
+    kubernetesVersion: Version.describe(
+      'Defaults to `defaultVersions` of the options, if the Talos version runs it.',
+    ),
   }),
   status: 202,
   response: SyncedView,

@@ -27,7 +27,7 @@ export const RELEASE_SETTINGS = {
     )
     .transform((v) => v.filter(isKubernetesRelease).map(canonicalVersion))
     .describe(
-      'Comma-separated releases whose images you have. A cluster that follows the minor version of one gets only these, and those that operators add.',
+      'Comma-separated releases whose images you have. A cluster that follows the minor version of one gets only these, and those that operators add. The newest is the default for new clusters.',
     ),
   PATCH_UPGRADE_NOTICE_SECONDS: seconds
     .default(86_400)

@@ -37,6 +37,9 @@ export function describeClusters(): void {
     const page = await enter();
     await page.getByRole('link', { name: 'New cluster' }).first().click();
     await page.getByRole('button', { name: 'managed-ha' }).click();
+    // The installation's default, not the template's. A later test upgrades Talos.
+    expect(await page.getByRole('textbox', { name: 'Kubernetes' }).inputValue()).toBe('v1.34.3');
+    await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13.9');
     await page.getByRole('button', { name: 'Create demo-ha' }).click();
     await page.getByRole('list', { name: 'Steps' }).getByText('Starting etcd').waitFor(LONG);
     await isReady(page);

@@ -1,6 +1,6 @@
 /** An installation with real control planes, and a user's shell beside it. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Installation } from './installation';
 
@@ -9,11 +9,18 @@ const root = resolve(__dirname, '../../..');
 /** A timeout for hangs only, because real control planes are slow on a loaded machine. */
 export const STEP_MS = 15 * 60_000;
 
+/** A shipped template, with the Kubernetes whose binaries the suites have. */
+export const readStarter = (name: string): string =>
+  readFileSync(join(root, 'templates', name), 'utf8').replace(/^(kubernetes:\n +version: )\S+/m, '$1v1.34.3');
+
 export async function startRealInstallation(env: NodeJS.ProcessEnv = {}): Promise<Installation> {
   // Unset, so that the default of `npm start` applies.
   const installation = await Installation.start({ SIMULATOR_KUBERNETES: undefined, ...env });
-  mkdirSync(join(installation.dir, 'home'));
-  symlinkSync(join(root, 'templates'), join(installation.dir, 'home/templates'));
+  const templates = join(installation.dir, 'home/templates');
+  mkdirSync(templates, { recursive: true });
+  for (const name of readdirSync(join(root, 'templates'))) {
+    writeFileSync(join(templates, name), readStarter(name));
+  }
   return installation;
 }
 

@@ -44,9 +44,7 @@ export function VersionsPage() {
       </Section>
       <p className="q-dim">
         Community support for a Talos minor version ends when the next one is released. Its releases still
-        work, and the version policy decides whether tenants get a warning or a refusal. The starter templates
-        use the newest minor version that Quorate has been tested with on real machines, even if its community
-        support has ended.
+        work, and the version policy decides whether tenants get a warning or a refusal.
       </p>
       {releases.data !== undefined && <Patches all={releases.data.items} minor={shown} show={setShown} />}
       <KubernetesReleases />

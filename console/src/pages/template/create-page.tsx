@@ -2,15 +2,16 @@ import { UnstyledButton } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link, useNavigate, useParams } from 'react-router';
+import type { Schemas } from '../../api/client';
 import { useTenantMutation } from '../../api/mutation';
 import { ORIGIN, type Origin } from '../../api/backups';
 import { useRefusals } from '../../api/permissions';
 import type { Violation } from '../../api/problem';
-import { quotaQuery, syncTemplate, type Draft } from '../../api/templates';
+import { optionsQuery, quotaQuery, syncTemplate, type Draft } from '../../api/templates';
 import { ActionButton } from '../../ui/action-button';
 import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
-import { Page, Section } from '../../ui/page';
+import { Loading, Page, Section } from '../../ui/page';
 import { useUrlState } from '../../ui/use-url-state';
 import { beginFrom } from './backup-field';
 import { Outcome } from './effects';
@@ -26,6 +27,20 @@ import classes from './template.module.css';
 const isOrigin = (url: Partial<Origin>): url is Origin => ORIGIN.every((name) => url[name] !== undefined);
 
 const NAME = { kind: 'Cluster', path: ['name'] } as const;
+const TALOS = { kind: 'Cluster', path: ['talos', 'version'] } as const;
+const KUBERNETES = { kind: 'Cluster', path: ['kubernetes', 'version'] } as const;
+
+type Versions = Schemas['Options']['defaultVersions'];
+
+/** The installation's defaults can differ from the versions in the bundled templates, as under `npm start`. */
+const withVersions = (text: string, versions: Versions | undefined): string =>
+  versions === undefined
+    ? text
+    : writeField(
+        writeField(text, TALOS, `v${versions.talosVersion}`),
+        KUBERNETES,
+        `v${versions.kubernetesVersion}`,
+      );
 
 /** Increments a name's suffix: demo, demo-2, demo-3. */
 const nextName = (name: string): string =>
@@ -43,7 +58,7 @@ export function CreatePage() {
   const refused = useRefusals(tenant)('template', 'sync');
   // Roles that cannot create clusters cannot load the form's options either.
   return refused === undefined ? (
-    <CreateCluster tenant={tenant} />
+    <CreateWithDefaults tenant={tenant} />
   ) : (
     <Page title="New cluster" back={<Back tenant={tenant} />}>
       <Notice tone="idle">{refused}</Notice>
@@ -53,12 +68,26 @@ export function CreatePage() {
 
 const Back = ({ tenant }: { tenant: string }) => <Link to={`/t/${tenant}/clusters`}>Clusters</Link>;
 
-function CreateCluster({ tenant }: { tenant: string }) {
+/** The first draft is written once, so it waits for the default versions. */
+function CreateWithDefaults({ tenant }: { tenant: string }) {
+  const { data: options, isFetched } = useQuery(optionsQuery);
+  return isFetched ? (
+    <CreateCluster tenant={tenant} versions={options?.defaultVersions} />
+  ) : (
+    <Page title="New cluster" back={<Back tenant={tenant} />}>
+      <Loading />
+    </Page>
+  );
+}
+
+function CreateCluster({ tenant, versions }: { tenant: string; versions: Versions | undefined }) {
   const navigate = useNavigate();
   const [{ template: chosen = 'managed-xs', ...url }, choose] = useUrlState(['template', ...ORIGIN]);
   const starter = STARTERS.find(({ name }) => name === chosen) ?? STARTERS[0];
   const [begun, setBegun] = useState<Draft>(() => ({
-    template: isOrigin(url) ? beginFrom(starter?.text ?? '', url) : (starter?.text ?? ''),
+    template: isOrigin(url)
+      ? beginFrom(starter?.text ?? '', url)
+      : withVersions(starter?.text ?? '', versions),
     files: {},
   }));
   const [draft, write] = useState(begun);
@@ -133,7 +162,7 @@ function CreateCluster({ tenant }: { tenant: string }) {
                   ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])),
                   template: one.name,
                 });
-                begin(one.text);
+                begin(withVersions(one.text, versions));
                 scrollTo({ top: 0 });
               }}
             >

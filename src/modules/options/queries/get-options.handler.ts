@@ -1,5 +1,6 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { offeredTiers, type SizeTier } from '../../../domain/tiers/size-tiers';
+import { chooseStarterVersions } from '../../../domain/version/choose-starter-versions';
 import { compareVersions } from '../../../domain/version/parse-version';
 import { listOffers, type Offer } from '../../../domain/version/offer-talos';
 import type { VersionPolicy } from '../../../domain/version/version-policy';
@@ -35,6 +36,7 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
         offeredTiers(await this.sizes.list()).map((tier) => this.sizeOf(tenantId, tier)),
       ),
       talosVersions: versionsOf(listOffers(undefined, own), managed),
+      defaultVersions: chooseStarterVersions({}, { ...own, managed: isOffered }),
       versionPolicy: presentPolicy(own.policy),
     };
   }
