@@ -53,7 +53,7 @@ test.each<[string, RequestListener, string]>([
   ['no response before the timeout', () => undefined, 'timeout'],
 ])('%s from the factory is reported as unavailable', async (_name, listener, message) => {
   answer = listener;
-  await expect(list({ timeoutMs: 300 })).rejects.toMatchObject({
+  await expect(list(message === 'timeout' ? { timeoutMs: 300 } : {})).rejects.toMatchObject({
     kind: 'unavailable',
     code: 'IMAGE_FACTORY_UNAVAILABLE',
     message: expect.stringContaining(message),
