@@ -11,7 +11,7 @@ export async function requestCertificate(
   machine: Machine,
   config: NodeConfig,
   names: readonly string[],
-): Promise<KeyPairPem> {
+): Promise<KeyPairPem & { readonly ca: string }> {
   const { csrPem, keyPem } = await apidCertificateRequest(machine.hostname, names);
   const { hostname } = config.endpoint;
   const tls = credentials.createSsl(
@@ -30,7 +30,7 @@ export async function requestCertificate(
   );
   const metadata = new Metadata();
   metadata.set('token', config.token);
-  const { crt } = await retry(machine, 'trustd', () =>
+  const { ca, crt } = await retry(machine, 'trustd', () =>
     callOnce(
       dial(new URL(`https://${hostname}:50001`), tls),
       SecurityServiceService.certificate,
@@ -38,5 +38,5 @@ export async function requestCertificate(
       metadata,
     ),
   );
-  return { certPem: crt.toString(), keyPem };
+  return { certPem: crt.toString(), keyPem, ca: ca.toString() };
 }

@@ -305,7 +305,7 @@ export class FakeTalosApi extends TalosMachines {
     });
   }
 
-  /** A worker has its certificate signed by whichever control plane answers it. */
+  /** A worker gets its certificate, and the CAs that it trusts, from whichever control plane answers it. */
   private trustOf({ secrets, role }: TalosTarget): Pick<Config, 'authority' | 'trusted'> {
     if (secrets === undefined) {
       return { authority: '', trusted: '' };
@@ -316,7 +316,7 @@ export class FakeTalosApi extends TalosMachines {
     );
     return {
       authority: signer?.config?.authority ?? secrets.certs.os.crt,
-      trusted: trustedBundle(secrets, 'os'),
+      trusted: signer?.config?.trusted ?? trustedBundle(secrets, 'os'),
     };
   }
 

@@ -6,6 +6,13 @@ import { acceptedCas, base64Pem, keyPair } from './pem-fields';
 import type { TalosContract } from '../talos-contract';
 import { talosHas } from '../../version/talos-capabilities';
 
+/**
+ * A worker stops trusting the old Kubernetes CA one phase before the control plane. Only that makes Talos renew the
+ * kubelet's certificate, which the API server rejects in the last phase.
+ */
+const dropsFormerCa = ({ role, secrets }: MachineConfigBase): boolean =>
+  role === 'worker' && secrets.former !== undefined;
+
 export function baseClusterSection(input: MachineConfigBase, contract: TalosContract): ConfigMap {
   const { secrets } = input;
   const isControlPlane = input.role === 'control-plane';
@@ -17,7 +24,7 @@ export function baseClusterSection(input: MachineConfigBase, contract: TalosCont
     network: { dnsDomain: 'cluster.local', ...subnets(input.endpoint) },
     token: secrets.bootstrapToken,
     ca: isControlPlane ? keyPair(secrets.certs.k8s) : { crt: base64Pem(secrets.certs.k8s.crt), key: '' },
-    ...acceptedCas(secrets, 'k8s'),
+    ...(dropsFormerCa(input) ? {} : acceptedCas(secrets, 'k8s')),
     ...(isControlPlane ? controlPlaneOnly(input, contract) : {}),
     discovery: discovery(input),
     ...(isControlPlane ? { etcd: { ca: keyPair(secrets.certs.etcd) } } : {}),

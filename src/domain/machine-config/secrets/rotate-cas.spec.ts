@@ -55,7 +55,8 @@ it.each(['control-plane', 'worker'] as const)('a %s has accepted CAs only during
   expect(accepted).toEqual([
     [undefined, undefined],
     [crt('new os'), crt('new k8s')],
-    [crt(old.crt), crt(fixtureSecrets.certs.k8s.crt)],
+    // A worker renews its kubelet's certificate only when it drops the old Kubernetes CA.
+    [crt(old.crt), role === 'worker' ? undefined : crt(fixtureSecrets.certs.k8s.crt)],
     [undefined, undefined],
   ]);
 });

@@ -140,36 +140,34 @@ it('configures workers after the control plane, which signs their certificates',
   expect(targets(given)).toEqual(['w']);
 });
 
-describe('in the last phase', () => {
-  const outdated = (): SnapshotBuilder =>
+describe.each([2, 1, 0])('with %i phases left, a worker', (turnsLeft) => {
+  const outdated = (...updated: string[]): SnapshotBuilder =>
     ['a', 'b', 'c', 'w'].reduce(
-      (cluster, name) => cluster.marked(name, { desiredConfigHash: 'next' }),
-      rotating(0),
+      (cluster, name) =>
+        cluster.marked(name, {
+          desiredConfigHash: 'next',
+          ...(updated.includes(name) && { configHash: 'next' }),
+        }),
+      rotating(turnsLeft),
     );
+  const joining = (given: SnapshotBuilder): SnapshotBuilder =>
+    given
+      .set({ id: 'new', name: 'new', role: 'worker', replicas: 1 })
+      .machine('x', 'maintenance', { setId: 'new' });
   const configured = (given: SnapshotBuilder): string[] =>
     planCluster(given.build()).steps.flatMap(({ type, target }) => (type === 'ApplyConfig' ? [target] : []));
 
   it.each([
-    ['a worker with the old CA goes before the control plane', outdated(), ['w']],
-    ['the control plane follows the last worker', outdated().marked('w', { configHash: 'next' }), ['a']],
+    ['waits for the control plane', outdated(), ['a']],
+    ['follows the last control-plane machine', outdated('a', 'b', 'c'), ['w']],
     [
-      'an unreachable worker does not block the control plane',
-      outdated().seen('w', { contact: 'unreachable' }),
-      ['a'],
+      'waits for an unreachable control-plane machine, which may return with the old CAs',
+      outdated('a', 'b').seen('c', { contact: 'unreachable' }),
+      [],
     ],
-    [
-      'a control-plane machine whose API server is down does not wait',
-      outdated().seen('b', { kubernetesReady: false }),
-      ['w', 'b'],
-    ],
+    ['that is new waits for the control plane', joining(outdated()), ['a']],
+    ['that is new joins after the control plane', joining(outdated('a', 'b', 'c', 'w')), ['x']],
   ])('%s', (_what, given, hostnames) => {
-    expect(configured(given).sort()).toEqual(hostnames.sort());
-  });
-
-  it('the control plane names the worker that it waits for', () => {
-    expect(planCluster(outdated().build()).explain.waiting).toContainEqual({
-      on: 'a',
-      message: 'the config change is waiting for w to get a kubelet certificate from the new CA',
-    });
+    expect(configured(given)).toEqual(hostnames);
   });
 });

@@ -24,6 +24,7 @@ import {
   describeRejection,
   haltedRollouts,
   needsLiveConfig,
+  workersAwaitIssuers,
 } from '../observe/config-status';
 import { awaitedWindow, describeWindow } from '../observe/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
@@ -115,39 +116,13 @@ function planControlPlane(
     return joinContributions(queued);
   }
   const disruptive = !isDisrupted(next);
-  const awaited = disruptive ? findAwaited(snapshot, all, next) : undefined;
+  const down = disruptive ? unreadyApiServer(snapshot, next) : undefined;
   const first =
-    awaited === undefined
+    down === undefined
       ? { steps: [{ ...applyStep(next), disruptive }], waiting: [] }
-      : waitingFor(next.hostname, `the config change is waiting for ${awaited}`);
+      : waitingFor(next.hostname, `the config change is waiting for the API server of ${down.hostname}`);
   return joinContributions([first, ...queued]);
 }
-
-/** Names what must happen before a serving control-plane machine gets its config. */
-function findAwaited(
-  snapshot: ClusterSnapshot,
-  outdated: readonly MachineView[],
-  next: MachineView,
-): string | undefined {
-  const down = unreadyApiServer(snapshot, next);
-  if (down !== undefined) {
-    return `the API server of ${down.hostname}`;
-  }
-  if (!dropsOldCas(snapshot)) {
-    return undefined;
-  }
-  const leaving = new Set(snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set)));
-  const worker = [...outdated, ...activeMachines(snapshot).filter((m) => isChangeInFlight(snapshot, m))].find(
-    (m) => m.role === 'worker' && !leaving.has(m),
-  );
-  return worker && `${worker.hostname} to get a kubelet certificate from the new CA`;
-}
-
-/**
- * Whether a CA rotation is in its last phase, in which workers go first. Talos renews a kubelet's certificate only when
- * its own machine stops trusting the old CA, and an API server that has stopped would reject that certificate.
- */
-const dropsOldCas = ({ cluster }: ClusterSnapshot): boolean => cluster.caRotation?.turnsLeft === 0;
 
 /** Whether the machine's API server is already down or restarting, so that a new config adds no disruption. */
 const isDisrupted = ({ facts, kubernetes: { sent }, configChange }: MachineView): boolean =>
@@ -165,7 +140,7 @@ function planWorkers(
   if (outdated.length === 0) {
     return NOTHING;
   }
-  const able = awaitsNewIssuers(snapshot, all) ? [] : candidates(snapshot, outdated);
+  const able = workersAwaitIssuers(snapshot) ? [] : candidates(snapshot, outdated);
   const changing = activeMachines(snapshot).filter((m) => m.setId === set.id && m.configChange !== undefined);
   // During a machine replacement no healthy machine gets a new config: one that cuts it off cannot be rolled back.
   const isRepairing = snapshot.remediations.some((r) => r.setId === set.id && r.endedAt === undefined);
@@ -178,14 +153,6 @@ function planWorkers(
     outdated.map((m) => (next.has(m) ? { steps: [applyStep(m)], waiting: [] } : describeWait(snapshot, m))),
   );
 }
-
-/** Before a CA rotation's last phase, workers wait for the control plane, which signs with the old CA until updated. */
-const awaitsNewIssuers = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): boolean =>
-  snapshot.cluster.caRotation !== undefined &&
-  !dropsOldCas(snapshot) &&
-  activeMachines(snapshot).some(
-    (m) => m.role === 'control-plane' && (outdated.includes(m) || m.configChange !== undefined),
-  );
 
 /** Lists the machines to reconfigure, unhealthy first. In a halted set, only the machine that caused the halt is retried. */
 const candidates = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): MachineView[] =>

@@ -21,6 +21,7 @@ import {
   mayTryConfig,
   needsLiveConfig,
   waitsForReboot,
+  workersAwaitIssuers,
 } from '../observe/config-status';
 import { awaitsUpgrade } from '../observe/observe-talos-versions';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
@@ -67,7 +68,7 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
   if (machine.awaitsImage === true) {
     return { steps: [], waiting: [{ on: hostname, message: 'no installer image yet' }] };
   }
-  const unfit = whyNotInstall(snapshot, machine);
+  const unfit = whyNotInstall(snapshot, machine) ?? whyNotJoin(snapshot, machine);
   if (unfit !== undefined) {
     return { steps: [], waiting: [{ on: hostname, message: `config not applied: ${unfit}` }] };
   }
@@ -84,6 +85,11 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
   }
   return awaitsUpgrade(snapshot, machine) ? NOTHING : planChange(snapshot, machine);
 }
+
+const whyNotJoin = (snapshot: ClusterSnapshot, { role, facts }: MachineView): string | undefined =>
+  role === 'worker' && facts?.contact === 'maintenance' && workersAwaitIssuers(snapshot)
+    ? 'the control plane is changing its CAs'
+    : undefined;
 
 function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
   const { id: machineId, hostname, setId } = machine;

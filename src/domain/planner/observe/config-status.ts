@@ -107,3 +107,16 @@ export const needsLiveConfig = (snapshot: ClusterSnapshot, machine: MachineView)
   !isHeldByLock(machine) &&
   !waitsForReboot(machine) &&
   !awaitsUpgrade(snapshot, machine);
+
+/**
+ * Whether workers wait for the control plane to finish a phase of a CA rotation. A worker's Talos API gets its
+ * certificate, and the CAs that it trusts, from any control-plane machine, and keeps them for up to 12 hours.
+ */
+export const workersAwaitIssuers = (snapshot: ClusterSnapshot): boolean =>
+  snapshot.cluster.caRotation?.turnsLeft !== undefined &&
+  activeMachines(snapshot).some(
+    (m) =>
+      m.role === 'control-plane' &&
+      m.configAppliedAt !== undefined &&
+      (m.configHash !== m.desiredConfigHash || m.configChange !== undefined),
+  );

@@ -5,7 +5,10 @@ import type { ProxyKeys } from '../api/apid';
 import { clusterTopic, type Machine } from '../machine-environment';
 import { requestCertificate } from '../../link/trustd-client';
 
-/** On a worker, waits until a control plane of its cluster is up. */
+/**
+ * On a worker, waits until a control plane of its cluster is up. As in Talos, a worker accepts clients of the CAs that
+ * trustd names, whatever its own config says.
+ */
 export async function obtainProxyKeys(
   machine: Machine,
   config: NodeConfig,
@@ -13,25 +16,29 @@ export async function obtainProxyKeys(
 ): Promise<ProxyKeys> {
   const { link, hostname } = machine;
   const names = ['127.0.0.1', 'localhost', hostname, ...config.certSans, ...(link?.addresses ?? [])];
-  const pair =
-    link !== undefined && config.role === 'worker'
-      ? await requestCertificate(machine, config, names)
-      : await apidCertificate(await findIssuer(machine, config, signal), hostname, names);
-  return { ...pair, clientCas: [config.osCa.crt, ...config.acceptedCas].filter((crt) => crt !== '') };
+  if (link !== undefined && config.role === 'worker') {
+    const { ca, ...pair } = await requestCertificate(machine, config, names);
+    return { ...pair, clientCas: ca.split(/(?=-----BEGIN )/) };
+  }
+  const { accepted, ...issuer } = await findIssuer(machine, config, signal);
+  return { ...(await apidCertificate(issuer, hostname, names)), clientCas: [issuer.crt, ...accepted] };
 }
 
-async function findIssuer(machine: Machine, config: NodeConfig, signal: AbortSignal): Promise<Issuer> {
+async function findIssuer(
+  machine: Machine,
+  config: NodeConfig,
+  signal: AbortSignal,
+): Promise<Issuer & { readonly accepted: readonly string[] }> {
   const { key } = config.osCa;
   if (config.role === 'controlplane' && key !== undefined) {
-    return { crt: config.osCa.crt, key };
+    return { crt: config.osCa.crt, key, accepted: config.acceptedCas };
   }
   const { notifier } = machine.world;
   for (;;) {
     const seen = notifier.version(clusterTopic(config));
-    for (const peer of machine.world.controlPlanes(config, machine)) {
-      const ca = peer.config?.osCa;
-      if (peer.config?.token === config.token && ca?.key !== undefined) {
-        return { crt: ca.crt, key: ca.key };
+    for (const { config: peer } of machine.world.controlPlanes(config, machine)) {
+      if (peer?.token === config.token && peer.osCa.key !== undefined) {
+        return { crt: peer.osCa.crt, key: peer.osCa.key, accepted: peer.acceptedCas };
       }
     }
     await notifier.wait(clusterTopic(config), seen, signal);
