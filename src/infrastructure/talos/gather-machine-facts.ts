@@ -44,7 +44,7 @@ const FIXED_FACTS = ['bootId', 'talosVersion', 'nodeId', 'uuid', 'schematicId'] 
 const RARE_FACTS = ['overlay', 'lacksBootLoader'] as const;
 const factsOfBoot = new WeakMap<TalosConnection, Gathered>();
 
-/** Makes all calls at once. A fact whose call fails is absent. */
+/** Makes the calls at once, except that etcd's follow the list of services. A fact whose call fails is absent. */
 export async function gatherMachineFacts(
   connection: TalosConnection,
   role: 'control-plane' | 'worker',
@@ -58,18 +58,23 @@ export async function gatherMachineFacts(
       : [talosVersion, identity, hardware, schematicFacts, inspectBootPartition].map((read) =>
           read(connection, deadline),
         );
+  const listed = services(connection, deadline).catch((): Gathered => ({}));
   const parts = await Promise.all(
     [
       machineStatus(connection, deadline),
       ...fixed,
       networkOf(connection, boot, deadline),
       hostname(connection, deadline),
-      services(connection, deadline),
+      listed,
       nodeStatus(connection, deadline),
       kubeletSpec(connection, deadline),
       nodeName(connection, deadline),
       ...(role === 'control-plane'
-        ? [etcd(connection, deadline), staticPods(connection, deadline), staticPodSpecs(connection, deadline)]
+        ? [
+            listed.then((facts) => (isEtcdStopped(facts) ? {} : etcd(connection, deadline))),
+            staticPods(connection, deadline),
+            staticPodSpecs(connection, deadline),
+          ]
         : []),
     ].map((part) => part.catch((): Gathered => ({}))),
   );
@@ -200,6 +205,12 @@ async function nodeName(connection: TalosConnection, deadline: number): Promise<
   );
   return { nodeName: Nodename.parse(spec).nodename };
 }
+
+const STOPPED_STATES = ['Initialized', 'Starting', 'Waiting', 'Preparing', 'Finished', 'Failed'];
+
+/** While etcd does not run, Talos holds every etcd call until its deadline, which would delay the whole probe. */
+const isEtcdStopped = ({ services: listed }: Gathered): boolean =>
+  STOPPED_STATES.includes(listed?.['etcd']?.state ?? '');
 
 async function etcd({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
   const [list, status, alarms] = await Promise.all([

@@ -175,6 +175,17 @@ describe('GrpcTalosMachines', () => {
       expect(received.filter((r) => r.method.startsWith('etcd'))).toEqual([]);
     });
 
+    it.each(['Preparing', 'Waiting', 'Finished'])(
+      'makes no etcd call while the service is %s',
+      async (state) => {
+        const serviceList = { messages: [{ services: [{ id: 'etcd', state }] }] };
+        const { endpoint, received } = await cluster({ ...configured, serviceList });
+        const facts = await talos.probe(target(endpoint, 'control-plane'));
+        expect([facts.services?.['etcd']?.state, facts.etcd]).toEqual([state, undefined]);
+        expect(received.filter((r) => r.method.startsWith('etcd'))).toEqual([]);
+      },
+    );
+
     it('reads the version once per boot', async () => {
       const answers = {
         ...configured,
