@@ -6,6 +6,7 @@ import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
+import { deleteFormerRecords } from '../membership/execute-discovery';
 import { registerOwnSchematic } from '../provision/prepare-installer';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { renderForMachine, type RenderedConfig } from './render-for-machine';
@@ -32,6 +33,9 @@ export async function applyConfig(
   const { versions } = kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
   if (mode === 'maintenance') {
     await registerOwnSchematic(tools, rows, machine, mode, lease);
+    if ((rows.cluster.restore ?? machine.resetSentAt ?? machine.configAppliedAt) !== undefined) {
+      await deleteFormerRecords(tools, rows, machine);
+    }
   }
   const fencedAt = now();
   if (mode === 'maintenance' || !isDeepStrictEqual(versions, machine.kubernetes?.versions)) {

@@ -1,10 +1,11 @@
 /** Reads and deletes a cluster's discovery records. An unavailable service blocks nothing. */
+import { reportedHostname } from '../../../domain/machine/reported-names';
 import { findStaleAffiliates } from '../../../domain/planner/membership/find-stale-affiliates';
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import { counted } from '../../../domain/shared/counted';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
-import type { ClusterRows } from '../cluster-rows';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 
 const UNAVAILABLE = 'the discovery service is unreachable; stale records expire within 30 minutes';
@@ -69,6 +70,28 @@ export async function cleanAffiliates(tools: StepTools, rows: ClusterRows, lease
   if (done === 'unavailable') {
     await store.recordEvent(lease, { type: 'Warning', reason: 'AffiliatesLeft', message: UNAVAILABLE });
   }
+}
+
+/**
+ * Deletes the records that a wiped machine left, before it gets a new identity. Talos withdraws its record only during
+ * a reset, and only if discovery answers then. KubeSpan would give the machine's addresses to either record.
+ */
+export async function deleteFormerRecords(
+  tools: StepTools,
+  rows: ClusterRows,
+  wiped: MachineRow,
+): Promise<void> {
+  const discovery = discoveryOf(tools, rows);
+  const { cluster } = await tools.secrets.load(rows.cluster.id);
+  const names = [wiped.hostname, reportedHostname(wiped)];
+  const others = rows.machines.filter(({ id }) => id !== wiped.id);
+  await unlessUnavailable(async () => {
+    const named = (await discovery.list(cluster.id, cluster.secret)).filter(({ hostname = '' }) =>
+      names.includes(hostname),
+    );
+    const former = findStaleAffiliates(others, named, [], tools.now());
+    await Promise.all(former.map(({ affiliateId }) => discovery.delete(cluster.id, affiliateId)));
+  });
 }
 
 async function unlessUnavailable<T>(work: () => Promise<T>): Promise<T | 'unavailable'> {
