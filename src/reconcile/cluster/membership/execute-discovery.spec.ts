@@ -1,0 +1,57 @@
+import { DomainError } from '../../../domain/shared/errors';
+import type { Affiliate } from '../../ports/discovery';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import type { StepTools } from '../step-tools';
+import { deleteFormerRecords } from './execute-discovery';
+
+const machine = (hostname: string, facts: object, history = {}): MachineRow =>
+  ({ id: hostname, hostname, gone: false, facts, history }) as unknown as MachineRow;
+const record = (id: string, hostname: string): Affiliate => ({ id, nodeId: id, hostname });
+
+/** Returns the IDs of the records that are deleted before `wiped` gets its config. */
+async function deletedFor(wiped: MachineRow, other: MachineRow, list: () => Promise<Affiliate[]>) {
+  const deleted: string[] = [];
+  const tools = {
+    settings: {},
+    now: () => new Date(0),
+    secrets: { load: async () => ({ cluster: { id: 'id', secret: 'secret' } }) },
+    discovery: { list, delete: async (_: string, id: string) => void deleted.push(id) },
+  } as unknown as StepTools;
+  const rows = { cluster: { id: 'c' }, machines: [wiped, other] } as unknown as ClusterRows;
+  await deleteFormerRecords(tools, rows, wiped);
+  return deleted;
+}
+
+const maintenance = { contact: 'maintenance' };
+const renamed = { hostname: 'shared' };
+
+test.each([
+  [
+    'the record with its hostname is deleted',
+    machine('a', maintenance),
+    machine('b', { contact: 'unreachable' }),
+    [record('old-a', 'a'), record('new-b', 'b')],
+    ['old-a'],
+  ],
+  [
+    "another machine's record with the same patched hostname is kept",
+    machine('a', maintenance, renamed),
+    machine('b', { contact: 'configured', nodeId: 'new-b' }, renamed),
+    [record('old-a', 'shared'), record('new-b', 'shared')],
+    ['old-a'],
+  ],
+  [
+    'a record that an unreachable machine may own is kept',
+    machine('a', maintenance, renamed),
+    machine('b', { contact: 'unreachable' }, renamed),
+    [record('either', 'shared')],
+    [],
+  ],
+])('before a wiped machine gets its config, %s', async (_what, wiped, other, records, deleted) => {
+  expect(await deletedFor(wiped, other, async () => records)).toEqual(deleted);
+});
+
+test('an unavailable discovery service does not hold back the config of a wiped machine', async () => {
+  const down = () => Promise.reject(new DomainError('unavailable', 'DISCOVERY_UNAVAILABLE', 'down'));
+  expect(await deletedFor(machine('a', maintenance), machine('b', maintenance), down)).toEqual([]);
+});
