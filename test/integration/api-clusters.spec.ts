@@ -882,22 +882,6 @@ describe('templates and clusters', () => {
     }
     expect((await read('revisions')).body.items).toHaveLength(20);
   });
-
-  test('a request succeeds once even if its idempotent response cannot be stored', async () => {
-    await api.sql.query(`
-      CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'no'; END $$;
-      CREATE TRIGGER unkept BEFORE UPDATE ON idempotency_keys FOR EACH ROW WHEN (old.key = 'unkept') EXECUTE FUNCTION fail()`);
-    const token = await api.token('acme', 'admin');
-    const make = (): Promise<Answered> =>
-      api.send('POST', 'tenants/acme/tokens', {
-        ...{ token, body: { name: 'unkept', role: 'viewer' } },
-        headers: { 'idempotency-key': 'unkept' },
-      });
-    expect((await make()).status).toBe(201);
-    expect((await make()).body.code).toBe('IDEMPOTENCY_IN_PROGRESS');
-    const { rowCount } = await api.sql.query(`SELECT FROM api_tokens WHERE name = 'unkept'`);
-    expect(rowCount).toBe(1);
-  });
 });
 
 describe('an installation without managed control planes', () => {

@@ -1,7 +1,8 @@
+import { Prisma } from '../../generated/prisma/client';
 import {
   IdempotencyRepository,
+  type HeldKey,
   type IdempotencyClaim,
-  type IdempotencyScope,
 } from '../../modules/idempotency/idempotency.repository';
 import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
 import { clientOf } from './prisma-tenant-unit-of-work';
@@ -9,25 +10,24 @@ import { clientOf } from './prisma-tenant-unit-of-work';
 const KEPT_MS = 24 * 3_600_000;
 /** An idempotency key with no response after this long was claimed by a crashed process. */
 const ABANDONED_MS = 60_000;
+/** Stands in for the response between a request's commit and its end. */
+const COMMITTED = { committed: true };
+const UNCOMMITTED = { response: { equals: Prisma.DbNull } };
 
 export class PrismaIdempotencyRepository extends IdempotencyRepository {
-  async claim(
-    tx: TenantTx,
-    scope: IdempotencyScope,
-    requestHash: Uint8Array<ArrayBuffer>,
-    now: Date,
-  ): Promise<IdempotencyClaim> {
+  async claim(tx: TenantTx, held: HeldKey, requestHash: Uint8Array<ArrayBuffer>): Promise<IdempotencyClaim> {
     const client = clientOf(tx);
+    const { createdAt: now, ...scope } = held;
     const before = (ms: number): Date => new Date(now.getTime() - ms);
     await client.idempotencyKey.deleteMany({
       where: {
         OR: [
           { createdAt: { lt: before(KEPT_MS) } },
-          { ...scope, status: null, createdAt: { lt: before(ABANDONED_MS) } },
+          { ...scope, ...UNCOMMITTED, createdAt: { lt: before(ABANDONED_MS) } },
         ],
       },
     });
-    const row = { tenantId: tx.tenantId, ...scope, requestHash, createdAt: now };
+    const row = { tenantId: tx.tenantId, ...held, requestHash };
     const { count } = await client.idempotencyKey.createMany({ data: [row], skipDuplicates: true });
     if (count === 1) {
       return { kind: 'first' };
@@ -40,18 +40,32 @@ export class PrismaIdempotencyRepository extends IdempotencyRepository {
       return { kind: 'mismatch' };
     }
     return found.status === null
-      ? { kind: 'running' }
+      ? { kind: found.createdAt < before(ABANDONED_MS) ? 'lost' : 'running' }
       : { kind: 'done', status: found.status, response: found.response };
   }
 
-  async complete(tx: TenantTx, scope: IdempotencyScope, status: number, response: unknown): Promise<void> {
+  async markCommitted(tx: TenantTx, held: HeldKey): Promise<boolean> {
+    const { count } = await clientOf(tx).idempotencyKey.updateMany({
+      where: { ...held },
+      data: { response: COMMITTED },
+    });
+    return count === 1;
+  }
+
+  async complete(tx: TenantTx, held: HeldKey, status: number, response: unknown): Promise<void> {
     await clientOf(tx).idempotencyKey.updateMany({
-      where: { ...scope },
+      where: { ...held },
       data: { status, response: response as object },
     });
   }
 
-  async release(tx: TenantTx, scope: IdempotencyScope): Promise<void> {
-    await clientOf(tx).idempotencyKey.deleteMany({ where: { ...scope, status: null } });
+  async release(
+    tx: TenantTx,
+    held: HeldKey,
+    { evenIfCommitted }: { readonly evenIfCommitted: boolean },
+  ): Promise<void> {
+    await clientOf(tx).idempotencyKey.deleteMany({
+      where: { ...held, status: null, ...(!evenIfCommitted && UNCOMMITTED) },
+    });
   }
 }

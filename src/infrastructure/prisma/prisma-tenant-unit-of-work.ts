@@ -1,4 +1,5 @@
 import { Prisma, type PrismaClient } from '../../generated/prisma/client';
+import { currentBeforeCommit, type BeforeCommit } from '../../modules/tenancy/before-commit';
 import { currentReach, type ClusterReach } from '../../modules/tenancy/cluster-reach';
 import {
   TenantUnitOfWork,
@@ -56,15 +57,37 @@ export async function inTenant<T>(
   work: (tx: TenantTx) => Promise<T>,
 ): Promise<T> {
   const scope = scopeOf(tenantId);
+  const hook = currentBeforeCommit();
   try {
     return await prisma.$transaction(async (client) => {
       await client.$executeRaw(scope);
-      const tx = { tenantId } as TenantTx;
-      clients.set(tx, client);
-      return work(tx);
+      const result = await work(txOf(client, tenantId));
+      if (hook !== undefined) {
+        await runBeforeCommit(client, hook);
+      }
+      return result;
     });
   } catch (error) {
     throw refusalOf(error);
+  }
+}
+
+function txOf(client: Prisma.TransactionClient, tenantId: string): TenantTx {
+  const tx = { tenantId } as TenantTx;
+  clients.set(tx, client);
+  return tx;
+}
+
+/** PostgreSQL gives a transaction its ID at the first write or row lock. */
+async function runBeforeCommit(
+  client: Prisma.TransactionClient,
+  { tenantId, run }: BeforeCommit,
+): Promise<void> {
+  const [row] = await client.$queryRaw<{ wrote: boolean }[]>`
+    SELECT pg_current_xact_id_if_assigned() IS NOT NULL AS wrote,
+           set_config('app.tenant_id', ${tenantId}, true) AS tenant, set_config('role', 'none', true) AS role`;
+  if (row?.wrote === true) {
+    await run(txOf(client, tenantId));
   }
 }
 

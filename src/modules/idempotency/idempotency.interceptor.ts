@@ -6,8 +6,9 @@ import { DomainError } from '../../domain/shared/errors';
 import { DerivedKeys } from '../../platform/http/derived-keys';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
-import { IdempotencyRepository, type IdempotencyScope } from './idempotency.repository';
+import { withBeforeCommit } from '../tenancy/before-commit';
+import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
+import { IdempotencyRepository, type HeldKey } from './idempotency.repository';
 
 const HEADERS = ['location', 'operation-id'] as const;
 const PURPOSE = 'idempotent-answer';
@@ -36,23 +37,45 @@ export class IdempotencyInterceptor implements NestInterceptor {
       return next.handle();
     }
     const { principal, tenant } = requestContext(request);
-    const scope = { principal: principal.tokenId, route: `POST ${request.url}`, key: keyOf(header) };
-    const replay = await this.claim(tenant.id, scope, request.body);
+    const held = {
+      principal: principal.tokenId,
+      route: `POST ${request.url}`,
+      key: keyOf(header),
+      createdAt: new Date(),
+    };
+    const replay = await this.claim(tenant.id, held, request.body);
     if (replay !== undefined) {
       return of(this.replay(reply, replay));
     }
-    return next.handle().pipe(
-      catchError((error: unknown) => from(this.release(tenant.id, scope, error))),
-      concatMap((body: unknown) =>
+    let isActive = true;
+    const hook = {
+      tenantId: tenant.id,
+      isActive: () => isActive,
+      run: (tx: TenantTx) => this.markCommitted(tx, held),
+    };
+    // Nest runs the handler in the context in which handle() was called.
+    return withBeforeCommit(hook, () => next.handle()).pipe(
+      catchError((error: unknown) => {
+        isActive = false;
+        return from(this.release(tenant.id, held, error));
+      }),
+      concatMap((body: unknown) => {
+        isActive = false;
         // Ignore a failure to store the response: the request succeeded, and an error would make the client repeat it.
-        from(this.complete(tenant.id, scope, reply, body).catch(() => body)),
-      ),
+        return from(this.complete(tenant.id, held, reply, body).catch(() => body));
+      }),
     );
+  }
+
+  private async markCommitted(tx: TenantTx, held: HeldKey): Promise<void> {
+    if (!(await this.store.markCommitted(tx, held))) {
+      throw inProgress();
+    }
   }
 
   private async claim(
     tenantId: string,
-    scope: IdempotencyScope,
+    held: HeldKey,
     body: unknown,
   ): Promise<{ status: number; response: unknown } | undefined> {
     const hash = new Uint8Array(
@@ -60,7 +83,7 @@ export class IdempotencyInterceptor implements NestInterceptor {
         .update(JSON.stringify(body ?? null))
         .digest(),
     );
-    const claim = await this.work.run(tenantId, (tx) => this.store.claim(tx, scope, hash, new Date()));
+    const claim = await this.work.run(tenantId, (tx) => this.store.claim(tx, held, hash));
     switch (claim.kind) {
       case 'first':
         return undefined;
@@ -69,7 +92,9 @@ export class IdempotencyInterceptor implements NestInterceptor {
       case 'mismatch':
         throw new DomainError('invalid', 'IDEMPOTENCY_MISMATCH', '');
       case 'running':
-        throw new DomainError('refused', 'IDEMPOTENCY_IN_PROGRESS', '', { retryAfterMs: 1000 });
+        throw inProgress();
+      case 'lost':
+        throw new DomainError('refused', 'IDEMPOTENCY_RESPONSE_LOST', '');
     }
   }
 
@@ -82,7 +107,7 @@ export class IdempotencyInterceptor implements NestInterceptor {
 
   private async complete(
     tenantId: string,
-    scope: IdempotencyScope,
+    held: HeldKey,
     reply: FastifyReply,
     body: unknown,
   ): Promise<unknown> {
@@ -91,15 +116,20 @@ export class IdempotencyInterceptor implements NestInterceptor {
     );
     const kept: Kept = { body: body ?? null, headers };
     const sealed = this.keys.seal(PURPOSE, JSON.stringify(kept));
-    await this.work.run(tenantId, (tx) => this.store.complete(tx, scope, reply.statusCode, { sealed }));
+    await this.work.run(tenantId, (tx) => this.store.complete(tx, held, reply.statusCode, { sealed }));
     return body;
   }
 
-  private async release(tenantId: string, scope: IdempotencyScope, error: unknown): Promise<never> {
-    await this.work.run(tenantId, (tx) => this.store.release(tx, scope));
+  private async release(tenantId: string, held: HeldKey, error: unknown): Promise<never> {
+    // A refused request may be tried again. After an outage or a bug, what it committed must not be repeated.
+    const evenIfCommitted = error instanceof DomainError && error.kind !== 'unavailable';
+    await this.work.run(tenantId, (tx) => this.store.release(tx, held, { evenIfCommitted }));
     throw error;
   }
 }
+
+const inProgress = (): DomainError =>
+  new DomainError('refused', 'IDEMPOTENCY_IN_PROGRESS', '', { retryAfterMs: 1000 });
 
 function keyOf(header: string | readonly string[]): string {
   const key = typeof header === 'string' ? header.trim() : '';

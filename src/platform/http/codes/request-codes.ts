@@ -42,6 +42,11 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The idempotency key was used for another body',
     help: 'Use a new key for a new request.',
   },
+  IDEMPOTENCY_RESPONSE_LOST: {
+    status: 409,
+    title: 'The request with this idempotency key was carried out, but its response was lost',
+    help: 'Read the object to see the result. Send a new key only if the change is missing.',
+  },
   IDEMPOTENCY_IN_PROGRESS: {
     status: 409,
     title: 'A request with this idempotency key is still in progress',
