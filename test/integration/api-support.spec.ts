@@ -224,7 +224,7 @@ describe('a support session', () => {
       expect(ofSession).toEqual(
         ofSession.map((row) => ({
           ...row,
-          actor: expect.stringMatching(/^(support|token):platform-support-/),
+          actor: expect.stringMatching(/^(support|platform):platform-support-/),
         })),
       );
       return ofSession.map(({ action, object, outcome }) => `${outcome} ${action} ${object}`);

@@ -164,6 +164,42 @@ describe('suspension', () => {
     expect([(await sync('blog')).status, (await accept(invited)).status]).toEqual([202, 201]);
   });
 
+  test("an operator terminates a suspended tenant's cluster, and no other", async () => {
+    const admin = await onboard('unpaid');
+    await admin('POST', 'tenants/unpaid/templates:sync', { template: managedTemplate('shop') });
+    const terminate = (call: Call): Promise<Answered> =>
+      call('POST', 'tenants/unpaid/clusters/shop:terminate', { reason: 'the contract ended' });
+    expect((await terminate(staff)).body.code).toBe('TENANT_NOT_SUSPENDED');
+    await staff('POST', 'tenants/unpaid:suspend', { reason: 'unpaid' });
+    expect((await terminate(admin)).body.code).toBe('FORBIDDEN');
+
+    const { body: operation } = await terminate(staff);
+    expect(operation).toMatchObject({ kind: 'delete' });
+    expect((await terminate(staff)).body.id).toBe(operation.id);
+    expect((await staff('GET', `tenants/unpaid/operations/${operation.id}`)).status).toBe(200);
+    expect((await admin('GET', 'tenants/unpaid/clusters/shop')).body.state).toBe('Deleting');
+    expect((await admin('GET', 'tenants/unpaid/audit?action=cluster.terminate')).body.items).toMatchObject([
+      { object: 'cluster/shop', detail: { reason: 'the contract ended' } },
+    ]);
+    expect((await admin('GET', 'tenants/unpaid/events')).text).toContain(
+      'a platform operator requested the deletion of the cluster: the contract ended',
+    );
+  });
+
+  test.each([
+    { hold: 'protect', body: {}, code: 'CLUSTER_PROTECTED' },
+    { hold: 'pause', body: { reason: 'mine' }, code: 'CLUSTER_PAUSED' },
+  ])('after $hold, a termination is refused with $code unless it is forced', async ({ hold, body, code }) => {
+    const admin = await onboard(hold);
+    const cluster = `tenants/${hold}/clusters/shop`;
+    await admin('POST', `tenants/${hold}/templates:sync`, { template: managedTemplate('shop') });
+    await admin('POST', `${cluster}:${hold}`, body);
+    await staff('POST', `tenants/${hold}:suspend`, { reason: 'unpaid' });
+    expect((await staff('POST', `${cluster}:terminate`, { reason: 'unpaid' })).body.code).toBe(code);
+    expect((await staff('POST', `${cluster}:terminate`, { reason: 'unpaid', force: true })).status).toBe(202);
+    expect((await admin('GET', cluster)).body).toMatchObject({ state: 'Deleting', pause: null });
+  });
+
   test('the platform tenant can be neither suspended nor deleted', async () => {
     const answers = [
       await staff('POST', 'tenants/platform:suspend', { reason: 'oops' }),
@@ -229,5 +265,28 @@ describe('deletion', () => {
     await waiting(2);
     await api.sql.query(`SELECT pg_advisory_unlock(${lock})`);
     expect([(await deleting).status, (await creating).body.code]).toEqual([204, 'TENANT_DELETED']);
+  });
+});
+
+describe('the audit log', () => {
+  test("tells a platform token from a tenant's token of the same name", async () => {
+    const { body } = await staff('POST', 'tenants/platform/tokens', {
+      name: 'admin',
+      role: 'platform-admin',
+    });
+    const namesake = as(body.token as string);
+    const created = await namesake('POST', 'tenants', { name: 'twins' });
+    const admin = as((await accept(created.body.invitation.url as string)).body.token as string);
+    await admin('POST', 'tenants/twins/providers', { name: 'rack' });
+    await namesake('POST', 'tenants/twins:suspend', { reason: 'unpaid' });
+    const actions = async (call: Call, tenant: string, actor: string): Promise<string[]> => {
+      const { items } = (await call('GET', `tenants/${tenant}/audit?actor=${actor}`)).body;
+      return (items as { action: string }[]).map(({ action }) => action).reverse();
+    };
+    const byStaff = ['tenant.create', 'invitation.create', 'tenant.suspend'];
+    expect(await actions(admin, 'twins', 'platform:admin')).toEqual(byStaff);
+    expect(await actions(admin, 'twins', 'token:admin')).toEqual(['invitation.accept', 'provider.create']);
+    expect(await actions(staff, 'platform', 'token:admin')).toEqual(expect.arrayContaining(byStaff));
+    expect((await admin('GET', 'tenants/twins/audit:verify')).body.intact).toBe(true);
   });
 });

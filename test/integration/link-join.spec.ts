@@ -70,6 +70,22 @@ it('keeps the address of a rebooted machine after its token is revoked, until th
   await expect(world.provision(rebooted)).rejects.toThrow('PERMISSION_DENIED');
 });
 
+it('refuses a new machine while its tenant is suspended, and still admits one that had joined', async () => {
+  const own = await world.token();
+  const known = await world.join(booted(own.token));
+  const newcomer = booted(own.token);
+  const suspend = (suspension: object | null): Promise<unknown> =>
+    world.api.sql.query('UPDATE tenants SET suspension = $1', [suspension]);
+  await suspend({ by: 'platform:operator', at: new Date(), reason: 'unpaid' });
+  try {
+    await expect(world.provision(newcomer)).rejects.toThrow('is suspended');
+    await world.provision({ ...known, nodePublicKey: newKey() });
+  } finally {
+    await suspend(null);
+  }
+  await world.provision(newcomer);
+});
+
 it('refuses bad calls and floods, and leaves no rows', async () => {
   const [revoked, expired] = [await world.token(), await world.token()];
   await world.send('DELETE', `machine-join-tokens/${revoked.id}`);

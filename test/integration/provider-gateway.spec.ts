@@ -554,3 +554,16 @@ describe('agents', () => {
     expect(await next.offered()).toEqual([]);
   });
 });
+
+it('registers no new or revoked agent of a suspended tenant, but one that lost its certificate', async () => {
+  await world.join(provider, 'known');
+  await world.join(provider, 'revoked');
+  await world.sql(`UPDATE provider_agents SET revoked_at = now() WHERE name = 'revoked'`);
+  await world.sql('UPDATE tenants SET suspension = $2 WHERE id = $1', [
+    provider.tenantId,
+    { by: 'platform:operator', at: new Date(), reason: 'unpaid' },
+  ]);
+  await expect(world.join(provider, 'new')).rejects.toThrow('is suspended');
+  await expect(world.join(provider, 'revoked')).rejects.toThrow('is suspended');
+  await world.join(provider, 'known');
+});

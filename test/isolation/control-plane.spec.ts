@@ -114,10 +114,33 @@ test('repeating a repair returns its operation, and another is refused while it 
   expect((await post('managed/machines/cp-1:power-cycle')).body.code).toBe('CLUSTER_PAUSED');
 });
 
+test("a tenant neither ends nor replaces an operator's pause", async () => {
+  const answers = [
+    await post('managed:resume', admin),
+    await post('managed:resume?dryRun=true', admin),
+    await api.send('POST', 'tenants/acme/clusters/managed:pause', { token: admin, body: { reason: 'mine' } }),
+  ];
+  expect(answers.map(({ body }) => body.code as string)).toEqual(['FORBIDDEN', 'FORBIDDEN', 'FORBIDDEN']);
+  const { pause, allowedActions } = (await get('managed', admin)).body;
+  expect(pause).toMatchObject({ by: 'a platform operator', reason });
+  expect(allowedActions).not.toContain('resume');
+});
+
 test("an operator ends an operator's pause, but neither ends nor replaces the tenant's", async () => {
   const send = async (token: string, verb: string, body: object = {}) =>
     (await api.send('POST', `tenants/acme/clusters/managed:${verb}`, { token, body })).status;
   expect([await send(staff, 'pause', { reason }), await send(staff, 'resume')]).toEqual([200, 200]);
   await send(admin, 'pause', { reason: 'a migration' });
   expect([await send(staff, 'pause', { reason }), await send(staff, 'resume')]).toEqual([403, 403]);
+});
+
+test("an operator sees the replacements that operators requested, and not the tenant's", async () => {
+  await api.sql.query("UPDATE operations SET state = 'Failed', finished_at = now()");
+  const started = await post('managed/machines/worker-1:remediate', admin);
+  const id = started.body.id as string;
+  const read = await api.send('GET', `tenants/acme/operations/${id}`, { token: staff });
+  expect([started.status, read.body.code]).toEqual([202, 'OPERATION_NOT_FOUND']);
+  const { text, body } = await get('managed/control-plane');
+  expect(text).not.toContain(id);
+  expect(body.operations).toContainEqual(expect.objectContaining({ kind: 'remediate' }));
 });

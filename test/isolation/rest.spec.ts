@@ -100,6 +100,7 @@ const BODIES: Readonly<Record<string, object>> = {
   '{name}:rotate': {},
   '{tenant}:suspend': { reason: 'made-by-the-walk' },
   '{tenant}:resume': {},
+  '{cluster}:terminate': { reason: 'made-by-the-walk' },
   invitations: { name: 'made-by-the-walk', role: 'viewer', method: 'token' },
   'invitations:inspect': { code: 'made-by-the-walk' },
   'invitations:accept': { code: 'made-by-the-walk' },

@@ -36,6 +36,19 @@ export function declareClusterControlCommands(cluster: Command, { terminal }: Pr
       load().defragment(terminal, name, flags),
   });
   leaf(cluster, {
+    usage: 'terminate <name>',
+    about: "Delete a suspended tenant's cluster with all its machines (platform operators)",
+    examples: ['quorate cluster terminate shop --tenant acme --reason "the contract ended" --wait'],
+    options: [
+      required('--reason <text>', 'reason, visible to the tenant'),
+      option('--force', 'also delete a cluster that is protected or paused'),
+      ...CONFIRM(),
+      ...WAIT(),
+    ],
+    run: ([name = ''], flags: Parameters<typeof actions.terminate>[2]) =>
+      load().terminate(terminal, name, flags),
+  });
+  leaf(cluster, {
     usage: 'protect <name>',
     about: 'Protect a cluster from deletion',
     examples: ['quorate cluster protect shop'],

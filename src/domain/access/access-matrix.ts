@@ -112,6 +112,8 @@ export const ACCESS_MATRIX = [
   // A check creates pods in the cluster.
   { resource: 'cluster', verb: 'check', reach: clusterOperators },
   { resource: 'cluster', verb: 'delete', reach: clusterOperators },
+  // Only while the tenant is suspended, when its members cannot delete a cluster.
+  { resource: 'cluster', verb: 'terminate', reach: { 'platform-admin': 'any' } },
   { resource: 'cluster', verb: 'protect', reach: clusterOperators },
   { resource: 'cluster', verb: 'unprotect', reach: clusterOperators },
   { resource: 'cluster-machine', verb: 'list', reach: readers },
@@ -205,7 +207,7 @@ export const ACCESS_MATRIX = [
   { resource: 'freeze', verb: 'set', reach: { 'platform-admin': 'own' } },
   { resource: 'freeze', verb: 'end', reach: { 'platform-admin': 'own' } },
   { resource: 'operation', verb: 'list', reach: readers },
-  // Of a tenant's operations, platform admins may read only replacements, repairs and defragmentations.
+  // Of a tenant's operations, platform admins may read only those that one of them requested.
   { resource: 'operation', verb: 'get', reach: readers, managed: { ...readers, ...managedAdmins } },
   { resource: 'event', verb: 'list', reach: readers },
   // Only the tenant's admins and the platform can read the audit log.

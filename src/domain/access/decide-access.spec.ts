@@ -41,14 +41,14 @@ describe('decideAccess', () => {
     expect(beyond).toEqual([]);
   });
 
-  test('platform roles have no access to clusters, templates, kubeconfigs or operations', () => {
+  test('of clusters, templates, kubeconfigs and operations, platform roles can only terminate a cluster', () => {
     const inside = rows.filter((row) =>
       ['cluster', 'template', 'kubeconfig', 'operation'].includes(row.resource),
     );
     const reached = inside.filter(
       (row) => row.reach['platform-admin'] !== undefined || row.reach['platform-support'] !== undefined,
     );
-    expect(reached).toEqual([]);
+    expect(reached).toEqual([{ resource: 'cluster', verb: 'terminate', reach: { 'platform-admin': 'any' } }]);
   });
 });
 

@@ -6,7 +6,8 @@ export interface AuditFilter {
   readonly from?: Date | undefined;
   /** The end of the period, exclusive. */
   readonly to?: Date | undefined;
-  readonly actor?: string | undefined;
+  /** Matches any of these actors. */
+  readonly actors?: readonly string[] | undefined;
   readonly action?: string | undefined;
   readonly object?: string | undefined;
   readonly outcome?: string | undefined;

@@ -1,5 +1,6 @@
 import { Controller, Req, Res } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { asStaff } from '../../domain/access/staff-actor';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { Readable } from 'node:stream';
 import { DomainError } from '../../domain/shared/errors';
@@ -31,7 +32,10 @@ export class AuditController {
   async list(@Checked() call: Call<typeof listAudit>): Promise<ResponseOf<typeof listAudit>> {
     const { from, to, actor, action, object, outcome } = call.query;
     const scope = [call.tenant.id, 'audit', from, to, actor, action, object, outcome];
-    const filter = { from: timeFrom(from), to: timeFrom(to), actor, action, object, outcome };
+    // The platform's log has copies of what its staff did in other tenants.
+    const isPlatformLog = call.principal.isPlatform && call.tenant.id === call.principal.tenantId;
+    const actors = actor === undefined ? undefined : [actor, ...(isPlatformLog ? [asStaff(actor)] : [])];
+    const filter = { from: timeFrom(from), to: timeFrom(to), actors, action, object, outcome };
     const query = new ListAudit(call.tenant.id, filter, this.pages.read(scope, call.query));
     const page = await this.queries.execute(query);
     return this.pages.write(scope, { ...page, items: page.items.map(presentAudit) });

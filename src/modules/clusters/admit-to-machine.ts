@@ -5,6 +5,7 @@ import { isPlatformRole, type AccessRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import type { RequestContext } from '../../platform/http/request-context';
 import type { ClusterMachineRow, ClusterOverview } from './cluster.repository';
+import { refuseOthersPause } from './evaluate-cluster-actions';
 
 export interface Caller {
   readonly role: AccessRole;
@@ -30,14 +31,14 @@ export function admitToCluster(caller: Caller, access: AccessKey, { managed, nam
   }
 }
 
-/** The author of a platform operator's pause. The audit log names the operator. */
-export const PLATFORM_OPERATOR = 'a platform operator';
-
-/** A tenant's pause may hold back a deletion or a change, so an operator cannot end or replace it. Throws FORBIDDEN. */
-export function admitToPause({ role }: Caller, { name, pause }: ClusterOverview): void {
-  if (isPlatformRole(role) && pause !== null && pause.by !== PLATFORM_OPERATOR) {
-    throw new DomainError('forbidden', 'FORBIDDEN', `cluster ${name} was paused by its tenant`, {
-      help: 'Ask the tenant to resume it, or open an elevated support session.',
+/** Throws FORBIDDEN if the cluster's pause is not the caller's to end or replace. */
+export function admitToPause({ role }: Caller, cluster: ClusterOverview): void {
+  const refusal = refuseOthersPause(cluster, role);
+  if (refusal !== undefined) {
+    throw new DomainError('forbidden', refusal.code, refusal.reason, {
+      help: isPlatformRole(role)
+        ? 'Ask the tenant to resume it, or open an elevated support session.'
+        : 'Ask the platform operator to resume it.',
     });
   }
 }

@@ -1,7 +1,13 @@
 import { DomainError } from '../../domain/shared/errors';
 import type { OperationRow } from '../operations/operation.repository';
 import type { ClusterMachineRow, ClusterRow } from './cluster.repository';
-import { refuse, refuseReplacement, refuseWhileDeleting, type Refusal } from './evaluate-cluster-actions';
+import {
+  refuse,
+  refuseReplacement,
+  refuseWhileDeleting,
+  refuseWhilePaused,
+  type Refusal,
+} from './evaluate-cluster-actions';
 
 export function refuseUnlessForceable({ stuck }: ClusterRow, { name }: ClusterMachineRow): void {
   if (!stuck.some((one) => one.forceable && one.name === name)) {
@@ -31,13 +37,10 @@ export function refuseMaintenance(
   cluster: ClusterRow,
   running: OperationRow | undefined,
 ): Refusal | undefined {
-  const { name, pause } = cluster;
+  const { name } = cluster;
   if (running !== undefined) {
     const what = running.kind === 'repair' ? 'repair' : 'defragmentation';
     return { code: 'ACTION_PENDING', reason: `a ${what} of cluster ${name} has not finished` };
   }
-  return (
-    refuseWhileDeleting(cluster) ??
-    (pause === null ? undefined : { code: 'CLUSTER_PAUSED', reason: `cluster ${name} is paused` })
-  );
+  return refuseWhileDeleting(cluster) ?? refuseWhilePaused(cluster);
 }

@@ -11,12 +11,14 @@ import {
   protectCluster,
   resumeCluster,
   rotateCa,
+  terminateCluster,
   unprotectCluster,
 } from './cluster-control.schemas';
 import { presentCluster } from './clusters.schemas';
 import { RotateCa } from './commands/rotate-ca.command';
 import { SetClusterPause } from './commands/set-cluster-pause.command';
 import { SetDeletionProtection } from './commands/set-deletion-protection.command';
+import { TerminateCluster } from './commands/terminate-cluster.command';
 import { presentDryRun } from './dry-run.schemas';
 import { PreviewResume } from './queries/preview-change.query';
 
@@ -60,6 +62,17 @@ export class ClusterControlController {
   ): Promise<ResponseOf<typeof unprotectCluster>> {
     const command = new SetDeletionProtection(invocationOf(call), call.params.cluster, false);
     return presentCluster(await this.commands.execute(command), call);
+  }
+
+  @Route(terminateCluster)
+  async terminate(
+    @Checked() call: Call<typeof terminateCluster>,
+  ): Promise<HttpResponse<ResponseOf<typeof terminateCluster>>> {
+    const command = new TerminateCluster(invocationOf(call), callerOf(call), call.params.cluster, call.body);
+    const operation = await this.commands.execute(command);
+    return new HttpResponse(presentOperation(operation), {
+      headers: operationHeaders(call.tenant, operation),
+    });
   }
 
   @Route(rotateCa)

@@ -91,3 +91,20 @@ export const unprotectCluster = declareRoute({
   status: 200,
   response: ClusterView,
 });
+
+export const terminateCluster = declareRoute({
+  id: 'terminateCluster',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}:terminate',
+  tag: 'Clusters',
+  summary: "Operators only: deletes a suspended tenant's cluster with all its machines",
+  description: 'Repeating the request returns the running operation.',
+  access: { resource: 'cluster', verb: 'terminate' },
+  params: ClusterParams,
+  body: z.strictObject({
+    reason: Reason.describe('Visible to the tenant.'),
+    force: z.boolean().default(false).describe('Also deletes a cluster that is protected or paused.'),
+  }),
+  status: 202,
+  response: OperationView,
+});

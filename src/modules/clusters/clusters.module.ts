@@ -14,6 +14,7 @@ import { RestoreClusterHandler } from './commands/restore-cluster.handler';
 import { RotateCaHandler } from './commands/rotate-ca.handler';
 import { SetClusterPauseHandler } from './commands/set-cluster-pause.handler';
 import { SetDeletionProtectionHandler } from './commands/set-deletion-protection.handler';
+import { TerminateClusterHandler } from './commands/terminate-cluster.handler';
 import { ControlPlaneController } from './control-plane.controller';
 import { MachineControlController } from './machine-control.controller';
 import { OperatorNotices } from './operator-notices';
@@ -52,6 +53,7 @@ import { WindowOverrides } from './window-overrides';
     ReplaceMachineHandler,
     SetClusterPauseHandler,
     SetDeletionProtectionHandler,
+    TerminateClusterHandler,
     CountClustersHandler,
     ListClustersHandler,
     GetClusterHandler,

@@ -2,6 +2,7 @@
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { decideAccess } from '../../domain/access/decide-access';
 import { explainRefusal } from '../../domain/access/explain-refusal';
+import { isOperatorPause, mayChangePause, PLATFORM_OPERATOR } from '../../domain/access/pause-owner';
 import { roleOn, type Principal, type TenantRef } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterMachineRow, ClusterOverview } from './cluster.repository';
@@ -45,6 +46,16 @@ export function refuseUpgradeHold(
   return input === 'aborted' && !isUpgradeOpen(cluster)
     ? { code: 'NOTHING_TO_ABORT', reason: `no upgrade of cluster ${name} is in progress` }
     : undefined;
+}
+
+export function refuseOthersPause(
+  { name, pause }: ClusterOverview,
+  role: Principal['role'],
+): Refusal | undefined {
+  const owner = isOperatorPause(pause) ? PLATFORM_OPERATOR : 'its tenant';
+  return mayChangePause(role, pause)
+    ? undefined
+    : { code: 'FORBIDDEN', reason: `cluster ${name} was paused by ${owner}` };
 }
 
 export function refuseUpgradeRetry(cluster: ClusterOverview): Refusal | undefined {
@@ -101,6 +112,10 @@ export function refuseWhileDeleting({ name, deleteRequestedAt }: ClusterOverview
     : { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
 }
 
+export function refuseWhilePaused({ name, pause }: ClusterOverview): Refusal | undefined {
+  return pause === null ? undefined : { code: 'CLUSTER_PAUSED', reason: `cluster ${name} is paused` };
+}
+
 export function refuseDeletion({ name, deletionProtection }: ClusterOverview): Refusal | undefined {
   return deletionProtection
     ? { code: 'CLUSTER_PROTECTED', reason: `cluster ${name} is protected from deletion` }
@@ -133,8 +148,8 @@ export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined 
 const ofCluster = {
   scale: refuseWhileDeleting,
   'rotate-ca': refuseCaRotation,
-  pause: () => undefined,
-  resume: () => undefined,
+  pause: refuseOthersPause,
+  resume: refuseOthersPause,
   'pause-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'paused'),
   'resume-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'resumed'),
   'abort-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'aborted'),
@@ -158,7 +173,7 @@ export function evaluateClusterActions(
   return judged(CLUSTER_ACTIONS, (action) =>
     action === 'kubeconfig'
       ? (refuseRole(viewer, role, { resource: 'kubeconfig', verb: 'create' }) ?? refuseKubeconfig(row))
-      : (refuseRole(viewer, role, { resource: 'cluster', verb: action }) ?? ofCluster[action](row)),
+      : (refuseRole(viewer, role, { resource: 'cluster', verb: action }) ?? ofCluster[action](row, role)),
   );
 }
 

@@ -9,7 +9,7 @@ import type { PowerState } from '../../domain/provider/power';
 import { headcount } from '../../domain/quorum/etcd-membership';
 import { optionalTimeOf } from '../../platform/http/names';
 import { presentBackup } from '../backups/backups.schemas';
-import type { OperationKind, OperationRow } from '../operations/operation.repository';
+import { isVisibleToStaff, type OperationKind, type OperationRow } from '../operations/operation.repository';
 import { presentOperation } from '../operations/operations.schemas';
 import { refuseMaintenance, refuseSecondReplacement } from './check-machine-end';
 import type { ClusterMachineRow } from './cluster.repository';
@@ -18,6 +18,7 @@ import { type ControlPlaneView, PLANE_ACTIONS, PLANE_MACHINE_ACTIONS } from './c
 import {
   judged,
   refuseBackup,
+  refuseOthersPause,
   refuseRole,
   refuseWhileDeleting,
   type Refusal,
@@ -41,14 +42,14 @@ export function presentControlPlane(state: ControlPlaneState, viewer: Viewer): C
         refusalOf('ACTION_REFUSED', checkDefragmentation(snapshot)))
       : action === 'back-up'
         ? refuseBackup(row)
-        : undefined;
+        : refuseOthersPause(row, viewer.principal.role);
   return {
     tenant: viewer.tenant.name,
     cluster: presentCluster(row, viewer),
     machines: machines.map((machine) => presentMachine(state, machine, viewer)),
     etcd: presentEtcd(snapshot),
     explain: presentExplain(state, viewer),
-    operations: operations.map(presentOperation),
+    operations: operations.filter(isVisibleToStaff).map(presentOperation),
     backups: backups.map(presentBackup),
     ...judged(
       PLANE_ACTIONS,

@@ -1,5 +1,6 @@
 /** Admits machines to the tunnel: known ones by their identity token, new ones by a join token. */
 import { randomUUID } from 'node:crypto';
+import { suspensionOf } from '../../domain/access/check-tenant-state';
 import { decideJoin } from '../../domain/link/decide-join';
 import { linkAddressOf, relayAddressOf } from '../../domain/link/link-addresses';
 import { refuseBeyondQuota } from '../../domain/quota/check-quota';
@@ -116,13 +117,17 @@ export class LinkProvisioning {
 
   private async createLink(
     tx: TenantTx,
-    { labels, ...grant }: JoinGrant,
+    { labels, tenant, ...grant }: JoinGrant,
     call: ProvisionCall,
     old: Link | undefined,
   ): Promise<string> {
     const { links, quotas, audit, outbox } = this.parts;
     const { machineId } = call;
     if (grant.joinTokenId !== null && old === undefined) {
+      const suspended = tenant && suspensionOf(tenant);
+      if (suspended !== undefined) {
+        throw suspended;
+      }
       refuseBeyondQuota(
         'machines',
         (await links.countJoinedMachines(tx)) + 1,

@@ -1,3 +1,4 @@
+import type { TenantRef } from '../../domain/access/principal';
 import type { JoinClaim } from '../../domain/link/decide-join';
 import type { MachineHardware } from '../../domain/link/machine-hardware';
 import type { Labels } from '../../domain/machine/select-machines';
@@ -29,6 +30,8 @@ export interface Peer extends Link {
 /** What a valid join token or request token allows. */
 export interface JoinGrant extends Pick<Link, 'tenantId' | 'requestId' | 'joinTokenId'> {
   readonly labels: Labels;
+  /** Set for a join token. A request's machine joins in a suspended tenant too, because repairs continue. */
+  readonly tenant?: TenantRef;
 }
 
 export interface Claimed {

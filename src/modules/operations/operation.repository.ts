@@ -1,3 +1,4 @@
+import { isStaff } from '../../domain/access/staff-actor';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
@@ -18,7 +19,7 @@ export const OPERATION_KINDS = [
 ] as const;
 export type OperationKind = (typeof OPERATION_KINDS)[number];
 
-/** The kinds that platform operators start on a managed control plane, and may read. */
+/** The kinds that platform operators start on a managed control plane. */
 export const MAINTENANCE_KINDS: readonly OperationKind[] = ['remediate', 'repair', 'defragment'];
 
 export interface OperationStep {
@@ -43,6 +44,12 @@ export interface OperationRow {
   readonly createdAt: Date;
   readonly finishedAt: Date | null;
 }
+
+/** Platform operators see only what one of them requested. Tenants can request neither repairs nor defragmentations. */
+export const isVisibleToStaff = ({ kind, requestedBy }: OperationRow): boolean =>
+  kind === 'remediate' || kind === 'delete'
+    ? isStaff(requestedBy)
+    : kind === 'repair' || kind === 'defragment';
 
 export interface NewOperation {
   readonly clusterId: string;

@@ -24,9 +24,9 @@ export class OperationsController {
 
   @Route(getOperation)
   async get(@Checked() call: Call<typeof getOperation>): Promise<ResponseOf<typeof getOperation>> {
-    const maintenanceOnly = isPlatformRole(call.principal.role);
+    const forStaff = isPlatformRole(call.principal.role);
     return presentOperation(
-      await this.queries.execute(new GetOperation(call.tenant.id, call.params.operation, maintenanceOnly)),
+      await this.queries.execute(new GetOperation(call.tenant.id, call.params.operation, forStaff)),
     );
   }
 }

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { suspensionOf } from '../../domain/access/check-tenant-state';
 import { evaluateHeartbeat } from '../../domain/provider/evaluate-heartbeat';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken } from '../access/api-token';
@@ -62,8 +63,13 @@ export class AgentRegistration {
         `the agent does not support provider contract ${CONTRACT_VERSION}, which this server requires`,
       );
     }
-    const { providerId, tenantId } = owner;
-    return this.work.run(tenantId, async (tx) => {
+    const { providerId, tenant } = owner;
+    return this.work.run(tenant.id, async (tx) => {
+      // Repairs continue during a suspension, so a known agent may replace its lost or expired certificate.
+      const suspended = suspensionOf(tenant);
+      if (suspended !== undefined && !(await this.agents.isRegistered(tx, providerId, name))) {
+        throw suspended;
+      }
       const agentId = await this.agents.register(tx, { providerId, name, softwareVersion });
       const certificate = await this.ca.signAgentCertificate(certificateRequestPem, providerId, agentId);
       const object = `provider/${providerId}/agent/${name}`;

@@ -14,6 +14,8 @@ export interface AgentAbilities {
 export abstract class ProviderAgentRepository {
   /** Returns the new agent's ID. It replaces any agent of the same name, whose certificate stops working. */
   abstract register(tx: TenantTx, agent: NewAgent): Promise<string>;
+  /** False for a revoked agent too. */
+  abstract isRegistered(tx: TenantTx, providerId: string, name: string): Promise<boolean>;
   /** Returns the time of the provider's previous heartbeat. */
   abstract recordHeartbeat(
     tx: TenantTx,

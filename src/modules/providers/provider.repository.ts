@@ -1,8 +1,9 @@
+import type { TenantRef } from '../../domain/access/principal';
 import type { ProviderAgent } from './provider-agent';
 
 export interface ProviderOwner {
   readonly providerId: string;
-  readonly tenantId: string;
+  readonly tenant: TenantRef;
 }
 
 /** Resolves an agent's credential to its tenant. This is the gateway's only cross-tenant lookup. */

@@ -1,3 +1,4 @@
+import { isOperatorPause } from '../../domain/access/pause-owner';
 import { changesMachines } from '../../domain/maintenance/maintenance-record';
 import type { Violation } from '../../domain/shared/errors';
 import type { ClusterRow } from '../clusters/cluster.repository';
@@ -19,7 +20,9 @@ export function warnOfHolds(cluster: ClusterRow | undefined): Violation[] {
       path: '',
       code: 'CLUSTER_PAUSED',
       reason,
-      remedy: `They wait for: quorate cluster ${command} ${cluster.name}`,
+      remedy: isOperatorPause(cluster.pause)
+        ? 'They wait until the operator resumes the cluster.'
+        : `They wait for: quorate cluster ${command} ${cluster.name}`,
     },
   ];
 }

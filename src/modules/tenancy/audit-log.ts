@@ -1,7 +1,7 @@
 import type { TenantTx } from './tenant-unit-of-work';
 
 export interface AuditEntry {
-  /** The actor: `token:<name>`, `agent:<name>` or `reconciler`. */
+  /** The actor, such as `token:<name>`, `platform:<name>`, `agent:<name>` or `reconciler`. */
   readonly actor: string;
   /** An action, such as `cluster.create` or `token.revoke`. */
   readonly action: string;

@@ -1,6 +1,13 @@
+import { asStaff } from '../../domain/access/staff-actor';
 import { actorOf, type RequestContext } from '../../platform/http/request-context';
 import type { Invocation } from './invocation';
 
-export function invocationOf({ tenant, principal, requestId }: RequestContext): Invocation {
-  return { tenantId: tenant.id, actor: actorOf(principal), requestId };
+/** Only platform staff can act in a tenant other than their own. */
+export function invocationOf({
+  tenant,
+  principal,
+  requestId,
+}: Omit<RequestContext, 'tenant'> & { readonly tenant: { readonly id: string } }): Invocation {
+  const actor = actorOf(principal);
+  return { tenantId: tenant.id, actor: tenant.id === principal.tenantId ? actor : asStaff(actor), requestId };
 }

@@ -48,7 +48,7 @@ export class TenantsController {
     const invocation = invocationOf(call);
     const { id } = await this.commands.execute(new CreateTenant(invocation, name, displayName ?? name));
     const invited = await this.commands.execute(
-      new CreateInvitation({ ...invocation, tenantId: id }, 'visitor', invocation.tenantId, {
+      new CreateInvitation(invocationOf({ ...call, tenant: { id } }), 'visitor', invocation.tenantId, {
         ...firstAdmin,
         method,
         role: 'admin',

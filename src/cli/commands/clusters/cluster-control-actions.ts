@@ -53,6 +53,18 @@ export async function defragment(
     : finishOperation(session, await session.api.post<Operation>(path, { reason }), flags);
 }
 
+export async function terminate(
+  terminal: Terminal,
+  name: string,
+  { reason, force, ...flags }: ReasonFlags & WaitFlags & Confirmation & { readonly force?: boolean },
+): Promise<void> {
+  durationFlag('--timeout', flags.timeout);
+  const session = await openSession(terminal, { ...flags, asOperator: true });
+  await confirmName(terminal, name, flags);
+  const path = clusterPath(session, name, ':terminate');
+  return finishOperation(session, await session.api.post<Operation>(path, { reason, force }), flags);
+}
+
 export async function setProtection(
   terminal: Terminal,
   name: string,

@@ -7,14 +7,15 @@ import { clientOf } from '../prisma-tenant-unit-of-work';
 export class PrismaAuditTrail extends AuditTrail {
   async list(
     tx: TenantTx,
-    { from, to, actor, action, object, outcome }: AuditFilter,
+    { from, to, actors, action, object, outcome }: AuditFilter,
     { size, after }: PageRequest,
   ): Promise<Page<AuditRow>> {
     const at = { ...(from === undefined ? {} : { gte: from }), ...(to === undefined ? {} : { lt: to }) };
-    const equal = Object.entries({ actor, action, object, outcome }).filter(([, text]) => text !== undefined);
+    const equal = Object.entries({ action, object, outcome }).filter(([, text]) => text !== undefined);
     const rows = await clientOf(tx).auditEvent.findMany({
       where: {
         at,
+        ...(actors && { actor: { in: [...actors] } }),
         ...Object.fromEntries(equal),
         ...(after?.[0] === undefined ? {} : { seq: { lt: BigInt(after[0]) } }),
       },

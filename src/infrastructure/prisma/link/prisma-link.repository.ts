@@ -15,6 +15,7 @@ import { json } from '../clusters/json-columns';
 import { announceMachines } from '../machines/announce-machines';
 import type { SystemPrisma } from '../prisma-clients';
 import { clientOf } from '../prisma-tenant-unit-of-work';
+import { readTenantRef } from '../tenancy/read-tenant-ref';
 import { translateUnique } from '../translate-unique';
 
 /** WireGuard identifies a peer by its key, so a second link with the same key would cut off the first. */
@@ -40,7 +41,13 @@ export class PrismaLinkRepository extends LinkRepository {
     });
     return token === null
       ? undefined
-      : { tenantId: token.tenantId, requestId: null, joinTokenId: id, labels: token.labels as Labels };
+      : {
+          tenantId: token.tenantId,
+          requestId: null,
+          joinTokenId: id,
+          labels: token.labels as Labels,
+          tenant: await readTenantRef(this.prisma, token.tenantId),
+        };
   }
 
   listPeers(id?: string): Promise<readonly Peer[]> {

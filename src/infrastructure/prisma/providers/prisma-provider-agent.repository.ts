@@ -21,6 +21,10 @@ export class PrismaProviderAgentRepository extends ProviderAgentRepository {
     return id;
   }
 
+  async isRegistered(tx: TenantTx, providerId: string, name: string): Promise<boolean> {
+    return (await clientOf(tx).providerAgent.count({ where: { providerId, name, revokedAt: null } })) > 0;
+  }
+
   async recordHeartbeat(
     tx: TenantTx,
     providerId: string,

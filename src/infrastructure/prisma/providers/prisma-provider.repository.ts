@@ -1,6 +1,7 @@
 import type { ProviderAgent } from '../../../modules/providers/provider-agent';
 import { ProviderRepository, type ProviderOwner } from '../../../modules/providers/provider.repository';
 import type { SystemPrisma } from '../prisma-clients';
+import { readTenantRef } from '../tenancy/read-tenant-ref';
 import { batched } from '../../../platform/batching';
 
 export class PrismaProviderRepository extends ProviderRepository {
@@ -22,7 +23,9 @@ export class PrismaProviderRepository extends ProviderRepository {
     const token = await this.prisma.providerJoinToken.findUnique({ where: { hash } });
     const isUsable =
       token !== null && token.revokedAt === null && (token.expiresAt === null || token.expiresAt > now);
-    return isUsable ? { providerId: token.providerId, tenantId: token.tenantId } : undefined;
+    return isUsable
+      ? { providerId: token.providerId, tenant: await readTenantRef(this.prisma, token.tenantId) }
+      : undefined;
   }
 
   async findAgent(providerId: string, agentId: string): Promise<ProviderAgent | undefined> {

@@ -1,8 +1,9 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { PLATFORM_OPERATOR } from '../../../domain/access/pause-owner';
 import { isPlatformRole } from '../../../domain/access/roles';
 import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
-import { admitToCluster, admitToPause, PLATFORM_OPERATOR } from '../admit-to-machine';
+import { admitToCluster, admitToPause } from '../admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository, type ClusterRow } from '../cluster.repository';
 import { existing } from '../existing-cluster';

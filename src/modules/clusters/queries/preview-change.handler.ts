@@ -11,7 +11,7 @@ import {
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
-import { admitToCluster, admitToMachine } from '../admit-to-machine';
+import { admitToCluster, admitToMachine, admitToPause } from '../admit-to-machine';
 import { ClusterRepository } from '../cluster.repository';
 import { existing, existingMachine } from '../existing-cluster';
 import { refuseMaintenance, refuseUnlessForceable, refuseUnlessReplaceable } from '../check-machine-end';
@@ -33,6 +33,7 @@ export class PreviewResumeHandler implements IQueryHandler<PreviewResume> {
     return this.work.run(tenantId, async (tx) => {
       const cluster = existing(await this.clusters.find(tx, name), name);
       admitToCluster(caller, { resource: 'cluster', verb: 'resume' }, cluster);
+      admitToPause(caller, cluster);
       return previewResume(cluster.explain.refused ?? [], cluster.deleteRequestedAt !== null);
     });
   }

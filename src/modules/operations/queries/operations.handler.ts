@@ -3,7 +3,7 @@ import { DomainError } from '../../../domain/shared/errors';
 import { isUuid } from '../../../platform/http/names';
 import type { Page } from '../../../platform/http/paging';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
-import { MAINTENANCE_KINDS, OperationRepository, type OperationRow } from '../operation.repository';
+import { isVisibleToStaff, OperationRepository, type OperationRow } from '../operation.repository';
 import { GetOperation, ListOperations } from './operations.query';
 
 @QueryHandler(ListOperations)
@@ -25,11 +25,11 @@ export class GetOperationHandler implements IQueryHandler<GetOperation> {
     private readonly operations: OperationRepository,
   ) {}
 
-  async execute({ tenantId, id, maintenanceOnly }: GetOperation): Promise<OperationRow> {
+  async execute({ tenantId, id, forStaff }: GetOperation): Promise<OperationRow> {
     const found = isUuid(id)
       ? await this.work.run(tenantId, (tx) => this.operations.find(tx, id))
       : undefined;
-    if (found === undefined || (maintenanceOnly && !MAINTENANCE_KINDS.some((kind) => kind === found.kind))) {
+    if (found === undefined || (forStaff && !isVisibleToStaff(found))) {
       throw new DomainError('not-found', 'OPERATION_NOT_FOUND', `there is no operation ${id}`);
     }
     return found;

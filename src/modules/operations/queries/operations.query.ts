@@ -16,8 +16,8 @@ export class GetOperation extends Query<OperationRow> {
   constructor(
     readonly tenantId: string,
     readonly id: string,
-    /** Platform admins can start remediations in a tenant, so they may view only those operations. */
-    readonly maintenanceOnly: boolean,
+    /** The caller is a platform operator, who sees only the operations that operators requested. */
+    readonly forStaff: boolean,
   ) {
     super();
   }

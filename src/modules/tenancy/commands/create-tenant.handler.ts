@@ -1,4 +1,5 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { asStaff } from '../../../domain/access/staff-actor';
 import { AuditLog } from '../audit-log';
 import { TenantRepository } from '../tenant.repository';
 import { TenantUnitOfWork } from '../tenant-unit-of-work';
@@ -19,6 +20,7 @@ export class CreateTenantHandler implements ICommandHandler<CreateTenant> {
       await this.work.run(tenantId, (tx) =>
         this.audit.append(tx, {
           ...invocation,
+          ...(tenantId === id && { actor: asStaff(invocation.actor) }),
           action: 'tenant.create',
           object: `tenant/${name}`,
           outcome: 'allowed',

@@ -51,6 +51,11 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The tenant name is already in use',
     help: 'Choose another name.',
   },
+  TENANT_NOT_SUSPENDED: {
+    status: 409,
+    title: 'The tenant is not suspended',
+    help: 'Ask the tenant to delete the cluster, or suspend it first: quorate tenant suspend NAME.',
+  },
   TENANT_SUSPENDED: {
     status: 409,
     title: 'The tenant is suspended',
@@ -64,7 +69,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   TENANT_HAS_CLUSTERS: {
     status: 409,
     title: 'The tenant still has clusters',
-    help: 'Its members must delete them first. If the tenant is suspended, resume it for that.',
+    help: 'Its members must delete them first. If the tenant is suspended, run quorate cluster terminate for each.',
   },
   TENANT_IS_PLATFORM: {
     status: 409,

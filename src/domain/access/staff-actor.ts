@@ -1,0 +1,8 @@
+/** How platform staff are named in another tenant's records, where a token or user may have the same name. */
+
+const PREFIX = 'platform:';
+
+/** Turns `token:olga` into `platform:olga`, and `user:olga` into `platform:user:olga`. */
+export const asStaff = (actor: string): string => PREFIX + actor.replace(/^token:/, '');
+
+export const isStaff = (actor: string): boolean => actor.startsWith(PREFIX);
