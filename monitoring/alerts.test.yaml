@@ -187,6 +187,19 @@ tests:
             exp_annotations: { summary: 'Control-plane machines of 2 clusters cannot reach discovery' }
       - { eval_time: 10m, alertname: QuorateDiscoveryUnreachable, exp_alerts: [] }
 
+  - name: a stalled fleet upgrade raises a ticket after 5 minutes, until it makes progress
+    interval: 1m
+    input_series:
+      - { series: 'quorate_fleet_upgrades_stalled{instance="a"}', values: '0 1x8 0x10' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: QuorateFleetUpgradeStalled, exp_alerts: [] }
+      - eval_time: 8m
+        alertname: QuorateFleetUpgradeStalled
+        exp_alerts:
+          - exp_labels: { severity: ticket }
+            exp_annotations: { summary: '1 fleet upgrades or platform config rollouts make no progress' }
+      - { eval_time: 12m, alertname: QuorateFleetUpgradeStalled, exp_alerts: [] }
+
   - name: a halted fleet upgrade raises a ticket until it is resumed
     interval: 1m
     input_series:

@@ -27,6 +27,11 @@ groups:
         expr: max(quorate_fleet_upgrades_halted) > 0
         labels: { severity: ticket }
         annotations: { summary: '{{ $value }} fleet upgrades or platform config rollouts have halted' }
+      - alert: QuorateFleetUpgradeStalled
+        expr: max(quorate_fleet_upgrades_stalled) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations: { summary: '{{ $value }} fleet upgrades or platform config rollouts make no progress' }
       - alert: QuorateOperationsFail
         expr: |
           sum(max by (kind) (quorate_operations_last_day{outcome="failed"})) >= 3

@@ -7,6 +7,8 @@ import { CONFIG_HALTS } from '../planner/config/config-conditions';
 import type { Condition } from '../shared/condition';
 import { formatTime } from '../shared/format-time';
 import {
+  hasOwnChange,
+  hasTenantCause,
   isLongDegraded,
   readyOf,
   unhealthy,
@@ -43,6 +45,8 @@ export const isFree = (cluster: MemberCluster): boolean =>
   cluster.held === undefined &&
   cluster.isObserved &&
   cluster.isRestoring !== true &&
+  cluster.isRotating !== true &&
+  readyOf(cluster)?.reason !== 'NoSpace' &&
   pending(cluster).every(({ reason }) => reason === 'Locked');
 
 function whyNotNow(cluster: MemberCluster, now: Date): string | undefined {
@@ -71,7 +75,8 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   const isUnhealthy = unreadyMs >= UNREADY_LIMIT_MS || (unreadyMs > 0 && isLongDegraded(cluster, now));
   if (failure !== undefined || isUnhealthy) {
     // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
-    if (hasOwnChange(cluster)) {
+    // The platform's config reaches only managed machines, so it cannot have failed on others.
+    if (hasTenantCause(cluster) || (!isUnhealthy && cluster.failedOn?.includes('managed') === false)) {
       return { state: 'Waiting', message: 'another change has not finished' };
     }
     return failure === undefined ? unhealthy(cluster) : { state: 'Failed', message: failure.message };
@@ -84,9 +89,6 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
 const pending = ({ conditions }: MemberCluster): Condition[] =>
   conditions.filter(({ type, status }) => type.endsWith('UpToDate') && status === 'False');
 
-const hasOwnChange = ({ hasChanged, isRestoring }: MemberCluster): boolean =>
-  hasChanged === true || isRestoring === true;
-
 /** Whether the cluster was Ready when it got the config, or since, and is not now. */
 function becameUnready(cluster: MemberCluster): boolean {
   const ready = readyOf(cluster);
@@ -98,11 +100,12 @@ function becameUnready(cluster: MemberCluster): boolean {
 }
 
 export const mayBlameConfig = (cluster: MemberCluster): boolean =>
-  becameUnready(cluster) && !hasOwnChange(cluster);
+  becameUnready(cluster) && !hasTenantCause(cluster);
 
 /** Whether a begun rollout waits for something that the cluster's tenant controls, and so must not keep others waiting. */
 export const isConfigParked = (cluster: MemberCluster, now: Date): boolean =>
   cluster.held !== undefined ||
   hasOwnChange(cluster) ||
+  cluster.failsHealthCheck === true ||
   pending(cluster).some(({ reason }) => reason === 'OutsideWindow' || reason === 'Locked') ||
   now.getTime() - Date.parse(cluster.begunAt ?? '') >= STALLED_MS;

@@ -1,5 +1,6 @@
 /** A cluster in a fleet upgrade, and its health. */
 import type { UpgradeTiming } from '../maintenance/upgrade-start';
+import { UPGRADES } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 
 export const MEMBER_STATES = ['Waiting', 'Upgrading', 'Done', 'Failed', 'Skipped'] as const;
@@ -18,6 +19,10 @@ export interface FleetMember {
   readonly state: MemberState;
   readonly message: string;
   readonly endedAt?: Date;
+  /** When its state or message last changed. */
+  readonly progressedAt?: Date;
+  /** It failed on machines that its tenant controls, or for a cause that its tenant set. */
+  readonly isTenantFailure?: boolean | undefined;
   /** The cluster's current state; absent if it was deleted. */
   readonly cluster?: MemberCluster;
 }
@@ -33,17 +38,28 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly timing?: UpgradeTiming;
   /** The cluster no longer follows the minor version, or another release is due. */
   readonly isNotDue?: boolean;
-  /** When the cluster got the upgrade's platform config, in ISO 8601. */
+  /** When the fleet upgrade gave the cluster its versions or platform config, in ISO 8601. */
   readonly begunAt?: string | null;
   /** Its spec has changed since then. */
   readonly hasChanged?: boolean;
   readonly isRestoring?: boolean;
+  readonly isRotating?: boolean;
+  /** The cluster got the target versions in another way than from this fleet upgrade. */
+  readonly isStartedByTenant?: boolean;
+  /** Its control plane runs on the tenant's machines. */
+  readonly isSelfHosted?: boolean;
+  readonly failsHealthCheck?: boolean;
+  /** Set once the control plane has the versions. `blocked` means that a worker is down and none is being upgraded. */
+  readonly remainingWorkers?: 'upgrading' | 'blocked' | null;
+  /** The kinds of machines on which an upgrade or a config has failed. */
+  readonly failedOn?: readonly ('managed' | 'offered' | 'tenant')[] | null;
 }
 
 export interface MemberChange {
   readonly clusterId: string;
   readonly state: MemberState;
   readonly message: string;
+  readonly isTenantFailure?: boolean | undefined;
 }
 
 export type Outcome = Omit<MemberChange, 'clusterId'>;
@@ -51,12 +67,29 @@ export type Outcome = Omit<MemberChange, 'clusterId'>;
 /** An upgraded cluster that is degraded this long has failed. A reboot takes less. */
 export const DEGRADED_LIMIT_MS = 5 * 60_000;
 
+export const countTenants = (members: readonly Pick<FleetMember, 'name'>[]): number =>
+  new Set(members.map(({ name }) => name.split('/')[0])).size;
+
 export const readyOf = ({ conditions }: MemberCluster): Condition | undefined =>
   conditions.find(({ type }) => type === 'Ready');
 
 export const isLongDegraded = (cluster: MemberCluster, now: Date): boolean =>
   cluster.state === 'Degraded' &&
   now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '') >= DEGRADED_LIMIT_MS;
+
+export const unfinishedUpgrades = ({ conditions }: MemberCluster): Condition[] =>
+  conditions.filter(({ type, status }) => UPGRADES.includes(type) && status !== 'True');
+
+export const isOutsideWindow = (cluster: MemberCluster): boolean =>
+  unfinishedUpgrades(cluster).some(({ reason }) => reason === 'OutsideWindow');
+
+/** Whether the tenant has changed the cluster since the rollout reached it. */
+export const hasOwnChange = ({ hasChanged, isRestoring, isRotating }: MemberCluster): boolean =>
+  hasChanged === true || isRestoring === true || isRotating === true;
+
+/** Whether the tenant's own change, or the data that filled etcd, explains why the cluster is unhealthy. */
+export const hasTenantCause = (cluster: MemberCluster): boolean =>
+  hasOwnChange(cluster) || readyOf(cluster)?.reason === 'NoSpace';
 
 export const unhealthy = (cluster: MemberCluster): Outcome => ({
   state: 'Failed',

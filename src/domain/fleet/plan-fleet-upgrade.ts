@@ -4,13 +4,16 @@
  */
 import { earliestStart, type PlannedUpgrade } from '../maintenance/upgrade-start';
 import { HALTS } from '../planner/status/condition-queries';
-import type { Condition } from '../shared/condition';
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import { compareVersions } from '../version/parse-version';
 import { evaluateConfigMember, isConfigParked, isFree, mayBlameConfig } from './evaluate-config-member';
 import {
+  countTenants,
+  hasTenantCause,
   isLongDegraded,
+  isOutsideWindow,
+  unfinishedUpgrades,
   unhealthy,
   type AskedVersions,
   type FleetMember,
@@ -19,6 +22,7 @@ import {
   type MemberState,
   type Outcome,
 } from './fleet-member';
+import { hasStalled, isParked } from './park-member';
 
 export const FLEET_UPGRADE_STATES = ['Running', 'Paused', 'Halted', 'Aborted', 'Succeeded'] as const;
 export type FleetUpgradeState = (typeof FLEET_UPGRADE_STATES)[number];
@@ -49,8 +53,12 @@ export interface FleetUpgradeTerms extends PlannedUpgrade {
 
 export interface FleetUpgradeView extends FleetUpgradeTerms {
   readonly state: FleetUpgradeState;
-  /** The number of failed clusters that an operator acknowledged by resuming. */
+  /** The number of failed clusters that an operator acknowledged by resuming, without the failures of tenants. */
   readonly forgiven: number;
+  /** The number of tenants whose own failures an operator acknowledged. */
+  readonly forgivenTenants?: number | null;
+  /** An operator has frozen the installation, so no cluster begins or makes progress. */
+  readonly isFrozen?: boolean;
   /** The clusters, in rollout order. */
   readonly members: readonly FleetMember[];
 }
@@ -58,6 +66,8 @@ export interface FleetUpgradeView extends FleetUpgradeTerms {
 export interface FleetUpgradePlan {
   readonly state: FleetUpgradeState;
   readonly isOver: boolean;
+  /** A cluster that holds a place in the stage makes no progress. The message names it. */
+  readonly isStalled: boolean;
   readonly message: string;
   readonly changes: readonly MemberChange[];
   readonly begin: readonly string[];
@@ -65,33 +75,43 @@ export interface FleetUpgradePlan {
 
 /** An automatic upgrade can stay open for weeks. Later trouble is not blamed on it. */
 const BLAMED_FOR_MS = 24 * 3_600_000;
-/** An automatic upgrade that takes this long, as behind a failing health check, makes room for other clusters. */
-const STALLED_MS = 6 * 3_600_000;
+/** Failures on tenants' own machines point to the release once this many tenants have them. */
+const FAILED_TENANTS = 2;
 
 export const NOT_DUE = 'the cluster no longer needs this release';
 
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const members = run.members.map((member): FleetMember => {
     const outcome = evaluateMember(run, member, now);
-    return { ...member, ...outcome, ...(outcome.state !== member.state && { endedAt: now }) };
+    return {
+      ...member,
+      ...outcome,
+      ...(outcome.state !== member.state && { endedAt: now }),
+      ...((outcome.state !== member.state || outcome.message !== member.message) && { progressedAt: now }),
+    };
   });
   const changes = members
     .filter(({ state, message }, index) => {
       const before = run.members[index];
       return state !== before?.state || message !== before.message;
     })
-    .map(({ clusterId, state, message }) => ({ clusterId, state, message }));
+    .map(({ clusterId, state, message, isTenantFailure }) => ({
+      clusterId,
+      state,
+      message,
+      isTenantFailure,
+    }));
   const of = (state: MemberState): readonly FleetMember[] => members.filter((m) => m.state === state);
   const [waiting, upgrading, failed] = [of('Waiting'), of('Upgrading'), of('Failed')];
   const progress = `${of('Done').length} of ${counted(members.length - of('Skipped').length, 'cluster')} upgraded`;
   const isOver = waiting.length + upgrading.length === 0;
-  const stands = { state: run.state, isOver: false, message: progress, changes, begin: [] };
+  const stands = { state: run.state, isOver: false, isStalled: false, message: progress, changes, begin: [] };
 
   if (run.state === 'Aborted') {
     return { ...stands, isOver };
   }
   const [newest] = [...failed].sort((a, b) => Number(b.endedAt) - Number(a.endedAt));
-  const isTooMuch = run.state === 'Running' && failed.length - run.forgiven >= run.stopAfter;
+  const isTooMuch = run.state === 'Running' && countFailures(run, failed) >= run.stopAfter;
   if (newest !== undefined && (isTooMuch || run.state === 'Halted')) {
     return { ...stands, state: 'Halted', message: `${progress}; ${newest.name}: ${newest.message}` };
   }
@@ -102,29 +122,54 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     return { ...stands, state: 'Succeeded', isOver };
   }
   const { number, limit, until } = stageOf(run, members, now);
-  const parked = upgrading.filter(
-    ({ cluster }) =>
-      cluster !== undefined &&
-      (run.platformConfigId === undefined ? isParked(run, cluster, now) : isConfigParked(cluster, now)),
-  ).length;
+  const active = upgrading.filter(
+    (member) =>
+      member.cluster === undefined ||
+      !(run.platformConfigId === undefined
+        ? isParked(run, member, member.cluster, now)
+        : isConfigParked(member.cluster, now)),
+  );
+  const parked = upgrading.length - active.length;
   const begun = members.length - of('Skipped').length - waiting.length;
-  const room = Math.max(0, Math.min(run.atOnce - upgrading.length, limit - begun) + parked);
+  const room = Math.max(0, Math.min(run.atOnce, limit - members.filter(hasEnded).length) - active.length);
   // In the last stage a cluster holds its config for its window itself, so that its tenant or an operator can start it.
   const skipsWindows = run.platformConfigId !== undefined && limit === begun + waiting.length;
-  const pause = until === undefined ? '' : `; the next stage starts at ${formatTime(until)}`;
+  const stalled = active.find((member) => run.isFrozen !== true && hasStalled(member, now));
+  const notes = [
+    ...(parked === 0 ? [] : [counted(parked, 'cluster is parked', 'clusters are parked')]),
+    ...(until === undefined ? [] : [`the next stage starts at ${formatTime(until)}`]),
+    ...(stalled === undefined ? [] : [describeStall(stalled, now)]),
+  ];
   return {
     ...stands,
-    message: `stage ${number} of ${run.stages.length + 1}: ${progress}${pause}`,
+    isStalled: stalled !== undefined,
+    message: [`stage ${number} of ${run.stages.length + 1}: ${progress}`, ...notes].join('; '),
     begin: waiting
       .filter(
         ({ message, cluster }) =>
           message === '' || (skipsWindows && cluster !== undefined && isFree(cluster)),
       )
       .sort((a, b) => Number(b.cluster?.state === 'Ready') - Number(a.cluster?.state === 'Ready'))
-      .slice(0, room)
+      .slice(0, run.isFrozen === true ? 0 : room)
       .map(({ clusterId }) => clusterId),
   };
 }
+
+/** Counts the failures since the last resume. Those of tenants count once for each tenant, and never for one alone. */
+function countFailures(run: FleetUpgradeView, failed: readonly FleetMember[]): number {
+  const ofTenants = failed.filter(({ isTenantFailure }) => isTenantFailure === true);
+  const tenants = countTenants(ofTenants) - (run.forgivenTenants ?? 0);
+  return (
+    Math.max(0, failed.length - ofTenants.length - run.forgiven) + (tenants >= FAILED_TENANTS ? tenants : 0)
+  );
+}
+
+/** A cluster that failed for its tenant's reasons says nothing about the release, so another takes its place. */
+const hasEnded = ({ state, isTenantFailure }: FleetMember): boolean =>
+  state === 'Done' || (state === 'Failed' && isTenantFailure !== true);
+
+const describeStall = ({ name, message, progressedAt }: FleetMember, now: Date): string =>
+  `${name} has made no progress since ${formatTime(progressedAt ?? now)}${message === '' ? '' : `: ${message}`}`;
 
 interface Stage {
   /** The stage number, from 1. */
@@ -139,7 +184,7 @@ interface Stage {
 function stageOf({ stages, soakMs }: FleetUpgradeView, members: readonly FleetMember[], now: Date): Stage {
   const total = members.filter(({ state }) => state !== 'Skipped').length;
   const ends = members
-    .filter(({ state }) => state === 'Done' || state === 'Failed')
+    .filter(hasEnded)
     .map(({ endedAt = now }) => endedAt.getTime())
     .sort((a, b) => a - b);
   for (const [index, share] of stages.entries()) {
@@ -175,7 +220,7 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
         (run.platformConfigId === undefined || mayBlameConfig(cluster)) &&
         isLongDegraded(cluster, now) &&
         isBlamed(run, member, now)
-        ? unhealthy(cluster)
+        ? degraded(cluster)
         : stays;
     default:
   }
@@ -185,11 +230,19 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
   if (run.platformConfigId !== undefined) {
     return evaluateConfigMember(run, state, cluster, now);
   }
-  if (hasVersions(run, cluster)) {
+  const awaitsOverride = state === 'Waiting' && run.overridesWindow === true && isOutsideWindow(cluster);
+  if (hasVersions(run, cluster) && !awaitsOverride) {
     // The tenant started this upgrade on a degraded cluster, so it does not count as a failure.
-    return state === 'Waiting' && message === DEGRADED
-      ? { state: 'Skipped', message: 'the cluster was already degraded, and its tenant is upgrading it' }
-      : checkUpgrade(cluster, now);
+    if (state === 'Waiting' && message === DEGRADED) {
+      return {
+        state: 'Skipped',
+        message: 'the cluster was already degraded, and its tenant is upgrading it',
+      };
+    }
+    const outcome = checkUpgrade(cluster, now);
+    return outcome.state === 'Upgrading' && run.state === 'Aborted' && isParked(run, member, cluster, now)
+      ? { state: 'Skipped', message: 'the cluster keeps the target versions, and finishes by itself' }
+      : outcome;
   }
   if (state === 'Upgrading') {
     return { state: 'Skipped', message: 'the tenant has since requested other versions' };
@@ -205,43 +258,43 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
 const isBlamed = ({ automatic }: FleetUpgradeView, { endedAt }: FleetMember, now: Date): boolean =>
   automatic !== true || now.getTime() - (endedAt ?? now).getTime() < BLAMED_FOR_MS;
 
-const unfinished = ({ conditions }: MemberCluster): Condition[] =>
-  conditions.filter(({ type, status }) => UPGRADED.includes(type) && status !== 'True');
-
-/** Whether a begun upgrade waits for something that its tenant controls, and so must not keep other tenants waiting. */
-const isParked = ({ automatic }: FleetUpgradeView, cluster: MemberCluster, now: Date): boolean =>
-  unfinished(cluster).some(({ reason, lastTransitionTime }) => {
-    const isStalled = now.getTime() - Date.parse(lastTransitionTime) >= STALLED_MS;
-    const isHeld = cluster.held !== undefined || reason === 'Locked' || isStalled;
-    return reason === 'OutsideWindow' || (automatic === true && isHeld);
-  });
-
 /** Evaluates a cluster whose spec has the target versions. */
 function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
   const { isObserved, held } = cluster;
-  const missing = unfinished(cluster);
+  const missing = unfinishedUpgrades(cluster);
   const failure = missing.find(({ reason }) => HALTS.includes(reason));
   const aborted = missing.find(({ reason }) => reason === 'Aborted');
   if (!isObserved) {
     return { state: 'Upgrading', message: '' };
   }
   if (failure !== undefined) {
-    return { state: 'Failed', message: failure.message };
+    return { state: 'Failed', message: failure.message, isTenantFailure: failsOnOwnMachines(cluster) };
   }
   if (aborted !== undefined) {
     return { state: 'Skipped', message: aborted.message };
   }
   if (isLongDegraded(cluster, now)) {
-    return unhealthy(cluster);
+    return degraded(cluster);
   }
-  return missing.length === 0 && cluster.state === 'Ready'
+  return missing.length === 0 && SERVING.includes(cluster.state)
     ? { state: 'Done', message: '' }
     : { state: 'Upgrading', message: held ?? missing[0]?.message ?? '' };
 }
 
-const UPGRADED: readonly string[] = ['TalosUpToDate', 'KubernetesUpToDate'];
+const SERVING: readonly string[] = ['Ready', 'Scaling'];
 
-const hasVersions = ({ talosVersion, kubernetesVersion }: AskedVersions, cluster: MemberCluster): boolean =>
+const failsOnOwnMachines = ({ isSelfHosted, failedOn }: MemberCluster): boolean =>
+  isSelfHosted === true || failedOn?.every((kind) => kind === 'tenant') === true;
+
+const degraded = (cluster: MemberCluster): Outcome => ({
+  ...unhealthy(cluster),
+  isTenantFailure: cluster.isSelfHosted === true || hasTenantCause(cluster),
+});
+
+export const hasVersions = (
+  { talosVersion, kubernetesVersion }: AskedVersions,
+  cluster: Required<AskedVersions>,
+): boolean =>
   (talosVersion ?? cluster.talosVersion) === cluster.talosVersion &&
   (kubernetesVersion ?? cluster.kubernetesVersion) === cluster.kubernetesVersion;
 
@@ -253,7 +306,7 @@ function whyNotNow(run: FleetUpgradeView, cluster: MemberCluster, now: Date): st
   if (cluster.held !== undefined || cluster.state !== 'Ready') {
     return cluster.held ?? wordsFor(cluster.state);
   }
-  const isBusy = !cluster.isObserved || unfinished(cluster).some(({ reason }) => reason !== 'Locked');
+  const isBusy = !cluster.isObserved || unfinishedUpgrades(cluster).some(({ reason }) => reason !== 'Locked');
   if (run.automatic === true && isBusy) {
     return 'another change has not finished';
   }

@@ -37,4 +37,5 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: SUPPORT_SESSION_OPENED, subject: 'tenant', type: 'support_session.opened', summary: 'has a new support session' },
   { reason: 'FleetUpgradeSucceeded', subject: 'platform', type: 'fleet_upgrade.finished', summary: 'A fleet upgrade finished' },
   { reason: 'FleetUpgradeHalted', subject: 'platform', type: 'fleet_upgrade.halted', summary: 'A fleet upgrade halted' },
+  { reason: 'FleetUpgradeStalled', subject: 'platform', type: 'fleet_upgrade.stalled', summary: 'A fleet upgrade makes no progress' },
 ];

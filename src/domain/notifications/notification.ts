@@ -13,7 +13,11 @@ export const TENANT_NOTIFICATION_TYPES = [
 ] as const;
 
 /** Only the platform's own webhooks receive these. */
-export const PLATFORM_NOTIFICATION_TYPES = ['fleet_upgrade.finished', 'fleet_upgrade.halted'] as const;
+export const PLATFORM_NOTIFICATION_TYPES = [
+  'fleet_upgrade.finished',
+  'fleet_upgrade.halted',
+  'fleet_upgrade.stalled',
+] as const;
 
 /** The types that a webhook can subscribe to. */
 export const NOTIFICATION_TYPES = [...TENANT_NOTIFICATION_TYPES, ...PLATFORM_NOTIFICATION_TYPES] as const;

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
-import { isBehind } from '../../domain/fleet/plan-fleet-upgrade';
+import { hasVersions, isBehind } from '../../domain/fleet/plan-fleet-upgrade';
 import { DomainError } from '../../domain/shared/errors';
 import { PlanUpgrade } from '../upgrades/queries/plan-upgrade.query';
 import { FleetUpgradeRunRepository, type Candidate } from './fleet-upgrade-run.repository';
@@ -36,7 +36,10 @@ export class ClusterChoice {
   /** Selects the clusters to upgrade. Throws FLEET_UPGRADE_EMPTY, or the refusal of the first clusters tried. */
   async choose(input: FleetUpgradeRequest): Promise<Candidate[]> {
     const versions = versionsOf(input);
-    const chosen = (await this.repository.candidates(input.tenants)).filter((one) => isBehind(versions, one));
+    const chosen = (await this.repository.candidates(input.tenants)).filter(
+      (one) =>
+        isBehind(versions, one) || (input.overridesWindow && one.awaitsWindow && hasVersions(versions, one)),
+    );
     if (chosen.length === 0) {
       throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', 'no cluster is eligible for these versions');
     }

@@ -6,6 +6,8 @@ export interface Candidate extends NewMember, Required<AskedVersions> {
   readonly tenantId: string;
   /** The cluster name, without the tenant. */
   readonly cluster: string;
+  /** An earlier upgrade of the cluster waits for its maintenance window. */
+  readonly awaitsWindow: boolean;
 }
 
 export interface ClaimedFleetUpgrade extends FleetUpgradeView {
@@ -28,6 +30,8 @@ export abstract class FleetUpgradeRunRepository {
   abstract locate(
     clusterIds: readonly string[],
   ): Promise<Pick<Candidate, 'clusterId' | 'tenantId' | 'cluster'>[]>;
+  /** Recorded before the cluster's upgrade starts, so that it keeps its place in the stage after a crash. */
+  abstract markBegun(id: string, clusterId: string, now: Date): Promise<void>;
   abstract markAnnounced(id: string, clusterIds: readonly string[]): Promise<void>;
   /**
    * Stores the progress, without overwriting a concurrent pause, and gives each cluster the platform config that goes

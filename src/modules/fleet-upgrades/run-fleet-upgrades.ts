@@ -1,13 +1,14 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
 import type { MemberChange } from '../../domain/fleet/fleet-member';
-import { planFleetUpgrade, type FleetUpgradePlan } from '../../domain/fleet/plan-fleet-upgrade';
+import { hasVersions, planFleetUpgrade, type FleetUpgradePlan } from '../../domain/fleet/plan-fleet-upgrade';
 import { describePlan, earliestStart } from '../../domain/maintenance/upgrade-start';
 import { DomainError } from '../../domain/shared/errors';
 import { StartUpgrade } from '../upgrades/commands/start-upgrade.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
 import { MaintenanceNotices } from '../maintenance/maintenance-notices';
 import { PatchUpgrades } from '../maintenance/patch-upgrades';
+import { WaitingWork } from '../maintenance/waiting-work';
 import { NO_TERMS, whyRefused } from './choose-clusters';
 import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
 
@@ -36,6 +37,7 @@ export class FleetUpgradeRunner {
     private readonly freezes: FreezeRepository,
     private readonly patches: PatchUpgrades,
     private readonly notices: MaintenanceNotices,
+    private readonly waitingWork: WaitingWork,
   ) {}
 
   async poll(now: Date, signal?: AbortSignal): Promise<void> {
@@ -52,10 +54,10 @@ export class FleetUpgradeRunner {
   }
 
   private async advance(run: ClaimedFleetUpgrade, now: Date, signal?: AbortSignal): Promise<void> {
-    const plan = planFleetUpgrade(run, now);
+    const isFrozen = (await this.freezes.current()) !== undefined;
+    const plan = planFleetUpgrade({ ...run, isFrozen }, now);
     await this.announce(run, plan, now);
-    const isFrozen = plan.begin.length > 0 && (await this.freezes.current()) !== undefined;
-    const begun = isFrozen ? [] : await this.begin(run, plan.begin, signal);
+    const begun = await this.begin(run, plan.begin, now, signal);
     const others = plan.changes.filter((c) => !begun.some(({ clusterId }) => clusterId === c.clusterId));
     const changes = [...others, ...begun];
     const isIdle = run.automatic === true && changes.length === 0;
@@ -92,6 +94,7 @@ export class FleetUpgradeRunner {
   private async begin(
     run: ClaimedFleetUpgrade,
     clusterIds: readonly string[],
+    now: Date,
     signal?: AbortSignal,
   ): Promise<MemberChange[]> {
     if (run.platformConfigId !== undefined) {
@@ -109,7 +112,11 @@ export class FleetUpgradeRunner {
         const isImmediate = run.overridesWindow === true;
         const overrideReason = isImmediate ? run.reason : undefined;
         const platform = { isPatch: run.automatic === true, isImmediate, overrideReason };
-        await this.commands.execute(new StartUpgrade(invocation, cluster, run, { ...NO_TERMS, platform }));
+        const current = run.members.find((member) => member.clusterId === clusterId)?.cluster;
+        await this.repository.markBegun(run.id, clusterId, now);
+        await (current !== undefined && hasVersions(run, current)
+          ? this.waitingWork.overrideWindow(invocation, cluster, run.reason)
+          : this.commands.execute(new StartUpgrade(invocation, cluster, run, { ...NO_TERMS, platform })));
         changes.push({ clusterId, state: 'Upgrading', message: '' });
       } catch (error) {
         if (error instanceof DomainError) {

@@ -47,6 +47,12 @@ export function exposeFleet(metrics: Metrics, directory: FleetRepository): void 
     { labels: {}, value: await directory.haltedUpgrades() },
   ]);
   metrics.readGauges(
+    'fleet_upgrades_stalled',
+    'Fleet upgrades whose stage makes no progress.',
+    [],
+    async () => [{ labels: {}, value: await directory.stalledUpgrades() }],
+  );
+  metrics.readGauges(
     'provider_silence_seconds',
     "Time since a platform provider's last agent heartbeat.",
     ['provider'],

@@ -104,6 +104,7 @@ export interface ProviderSilence {
 
 export abstract class FleetRepository {
   abstract haltedUpgrades(): Promise<number>;
+  abstract stalledUpgrades(): Promise<number>;
   abstract count(): Promise<FleetFigures>;
   abstract clusters(page: PageRequest, input: FleetFilter): Promise<Page<FleetCluster>>;
   /** Lists operations that ended within the last day, slowest first. */

@@ -5,6 +5,7 @@ import { MaintenanceNotices } from './maintenance-notices';
 import { MaintenanceController } from './maintenance.controller';
 import { PatchUpgrades } from './patch-upgrades';
 import { GetMaintenanceHandler } from './queries/get-maintenance.handler';
+import { WaitingWork } from './waiting-work';
 
 @Module({
   imports: [ClustersModule],
@@ -12,10 +13,11 @@ import { GetMaintenanceHandler } from './queries/get-maintenance.handler';
   providers: [
     PatchUpgrades,
     MaintenanceNotices,
+    WaitingWork,
     GetMaintenanceHandler,
     StartMaintenanceHandler,
     PostponeMaintenanceHandler,
   ],
-  exports: [MaintenanceNotices, PatchUpgrades],
+  exports: [MaintenanceNotices, PatchUpgrades, WaitingWork],
 })
 export class MaintenanceModule {}

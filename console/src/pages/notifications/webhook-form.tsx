@@ -23,6 +23,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'support_session.opened': 'Support session was opened',
   'fleet_upgrade.finished': 'Fleet upgrade finished',
   'fleet_upgrade.halted': 'Fleet upgrade halted',
+  'fleet_upgrade.stalled': 'Fleet upgrade makes no progress',
 };
 
 const FORMATS = [

@@ -140,6 +140,10 @@ export class PrismaFleetRepository extends FleetRepository {
     return this.prisma.fleetUpgrade.count({ where: { state: 'Halted' } });
   }
 
+  stalledUpgrades(): Promise<number> {
+    return this.prisma.fleetUpgrade.count({ where: { state: 'Running', stalled: true } });
+  }
+
   silences(): Promise<ProviderSilence[]> {
     return this.prisma.$queryRaw<ProviderSilence[]>`
       SELECT p.name AS provider, extract(epoch FROM now() - max(a.last_heartbeat_at))::float8 AS seconds

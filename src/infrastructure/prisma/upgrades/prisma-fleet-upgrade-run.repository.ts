@@ -7,6 +7,7 @@ import {
 } from '../../../modules/fleet-upgrades/fleet-upgrade-run.repository';
 import type { SystemPrisma } from '../prisma-clients';
 import { holdFrom, upgradeHoldFrom } from '../clusters/json-columns';
+import { MEMBER_CLUSTER } from './member-cluster';
 import { moveClusters } from './move-clusters';
 import { describeHold } from '../../../domain/planner/observe/upgrade-hold';
 
@@ -16,7 +17,8 @@ interface ClusterRow extends Omit<MemberCluster, 'held'> {
   readonly isRecovering: boolean;
 }
 
-interface MemberRow extends Omit<FleetMember, 'cluster' | 'endedAt'> {
+interface MemberRow extends Omit<FleetMember, 'cluster' | 'endedAt' | 'progressedAt'> {
+  readonly progressedAt: Date | null;
   readonly endedAt: Date | null;
   readonly announced: boolean;
   readonly cluster: ClusterRow | null;
@@ -41,7 +43,9 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
   candidates(tenants: readonly string[]): Promise<Candidate[]> {
     return this.prisma.$queryRaw<Candidate[]>`
       SELECT c.id::text AS "clusterId", c.tenant_id::text AS "tenantId", c.name AS cluster, t.name || '/' || c.name AS name,
-             c.spec ->> 'talosVersion' AS "talosVersion", c.spec ->> 'kubernetesVersion' AS "kubernetesVersion"
+             c.spec ->> 'talosVersion' AS "talosVersion", c.spec ->> 'kubernetesVersion' AS "kubernetesVersion",
+             c.conditions @> '[{"type": "TalosUpToDate", "reason": "OutsideWindow"}]'
+               OR c.conditions @> '[{"type": "KubernetesUpToDate", "reason": "OutsideWindow"}]' AS "awaitsWindow"
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id
       WHERE t.kind <> 'standby' AND c.managed AND c.delete_requested_at IS NULL AND c.bootstrapped_at IS NOT NULL
         AND (${tenants.length === 0} OR t.name = ANY (${[...tenants]}::text[]))
@@ -85,24 +89,15 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
   private async members(id: string): Promise<Pick<ClaimedFleetUpgrade, 'members' | 'unannounced'>> {
     const rows = await this.prisma.$queryRaw<MemberRow[]>`
       SELECT m.cluster_id::text AS "clusterId", m.name, m.state, m.message, m.ended_at AS "endedAt", m.announced,
-             CASE WHEN c.id IS NOT NULL THEN jsonb_build_object(
-               'talosVersion', c.spec -> 'talosVersion', 'kubernetesVersion', c.spec -> 'kubernetesVersion',
-               'state', c.state, 'isDeleting', c.delete_requested_at IS NOT NULL,
-               'isObserved', c.observed_generation = c.generation
-                 AND c.observed_platform_config_id IS NOT DISTINCT FROM c.platform_config_id,
-               'begunAt', m.begun_at, 'hasChanged', coalesce(m.begun_generation <> c.generation, false),
-               'isRestoring', c.restore IS NOT NULL, 'pause', c.pause, 'upgradeHold', c.upgrade_hold,
-               'isRecovering', c.recovery IS NOT NULL,
-               'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
-                 'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
-               'conditions', jsonb_path_query_array(c.conditions,
-                 '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate" || @.type == "ConfigUpToDate")')) END AS cluster
+             m.progressed_at AS "progressedAt", m.tenant_failure IS TRUE AS "isTenantFailure",
+             CASE WHEN c.id IS NOT NULL THEN ${MEMBER_CLUSTER} END AS cluster
       FROM fleet_upgrade_clusters m LEFT JOIN clusters c ON c.id = m.cluster_id
       WHERE m.fleet_upgrade_id = ${id}::uuid ORDER BY m.position`;
     return {
-      members: rows.map(({ endedAt, cluster, announced: _, ...member }) => ({
+      members: rows.map(({ endedAt, progressedAt, cluster, announced: _, ...member }) => ({
         ...member,
         ...(endedAt && { endedAt }),
+        ...(progressedAt && { progressedAt }),
         ...(cluster && { cluster: memberCluster(cluster) }),
       })),
       unannounced: rows.filter(({ announced }) => !announced).map(({ clusterId }) => clusterId),
@@ -116,6 +111,13 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
     });
   }
 
+  async markBegun(id: string, clusterId: string, now: Date): Promise<void> {
+    // The upgrade itself raises the generation by one.
+    await this.prisma.$executeRaw`
+      UPDATE fleet_upgrade_clusters m SET begun_at = ${now}, begun_generation = c.generation + 1
+      FROM clusters c WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = ${clusterId}::uuid AND c.id = m.cluster_id`;
+  }
+
   locate(clusterIds: readonly string[]): ReturnType<FleetUpgradeRunRepository['locate']> {
     return this.prisma.$queryRaw`
       SELECT id::text AS "clusterId", tenant_id::text AS "tenantId", name AS cluster
@@ -124,24 +126,26 @@ export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
 
   async record(
     { id, state: before, platformConfigId }: ClaimedFleetUpgrade,
-    { state, message, isOver, changes }: FleetUpgradePlan,
+    { state, message, isOver, isStalled, changes }: FleetUpgradePlan,
     now: Date,
     restUntil?: Date,
   ): Promise<void> {
     await this.prisma.$transaction([
       this.prisma.$executeRaw`
         UPDATE fleet_upgrade_clusters m
-        SET state = given.state, message = given.message,
+        SET state = given.state, message = given.message, progressed_at = ${now},
+            tenant_failure = given."isTenantFailure",
             ended_at = CASE WHEN given.state = m.state THEN m.ended_at
                             WHEN given.state IN ('Done', 'Failed', 'Skipped') THEN ${now}::timestamptz END
-        FROM jsonb_to_recordset(${JSON.stringify(changes)}::jsonb) AS given ("clusterId" uuid, state text, message text)
+        FROM jsonb_to_recordset(${JSON.stringify(changes)}::jsonb)
+          AS given ("clusterId" uuid, state text, message text, "isTenantFailure" boolean)
         WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = given."clusterId"`,
       ...(platformConfigId === undefined
         ? []
         : [this.prisma.$executeRaw(moveClusters(id, platformConfigId, now))]),
       this.prisma.fleetUpgrade.updateMany({
         where: { id, state: before },
-        data: { state, message, endedAt: isOver ? now : null },
+        data: { state, message, stalled: isStalled, endedAt: isOver ? now : null },
       }),
       this.prisma.fleetUpgrade.updateMany({ where: { id }, data: { claimedUntil: restUntil ?? null } }),
     ]);

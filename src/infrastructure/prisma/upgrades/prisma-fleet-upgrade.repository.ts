@@ -1,5 +1,5 @@
 import type { Prisma } from '../../../generated/prisma/client';
-import type { MemberState } from '../../../domain/fleet/fleet-member';
+import { countTenants, type MemberState } from '../../../domain/fleet/fleet-member';
 import type { FleetUpgradeState } from '../../../domain/fleet/plan-fleet-upgrade';
 import { DomainError } from '../../../domain/shared/errors';
 import {
@@ -95,12 +95,8 @@ export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {
     from: readonly FleetUpgradeState[],
     to: FleetUpgradeState,
   ): Promise<void> {
-    const { fleetUpgrade, fleetUpgradeCluster } = clientOf(tx);
-    const forgiven =
-      to === 'Running'
-        ? { forgiven: await fleetUpgradeCluster.count({ where: { fleetUpgradeId: id, state: 'Failed' } }) }
-        : {};
-    const { count } = await fleetUpgrade.updateMany({
+    const forgiven = to === 'Running' ? await failuresOf(tx, id) : {};
+    const { count } = await clientOf(tx).fleetUpgrade.updateMany({
       where: { id, state: { in: [...from] } },
       data: { state: to, ...forgiven },
     });
@@ -108,6 +104,18 @@ export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {
       throw new DomainError('refused', 'FLEET_UPGRADE_OVER', 'the fleet upgrade has ended');
     }
   }
+}
+
+async function failuresOf(
+  tx: TenantTx,
+  fleetUpgradeId: string,
+): Promise<{ forgiven: number; forgivenTenants: number }> {
+  const failed = await clientOf(tx).fleetUpgradeCluster.findMany({
+    select: { name: true, tenantFailure: true },
+    where: { fleetUpgradeId, state: 'Failed' },
+  });
+  const ofTenants = failed.filter(({ tenantFailure }) => tenantFailure === true);
+  return { forgiven: failed.length - ofTenants.length, forgivenTenants: countTenants(ofTenants) };
 }
 
 async function withCounts(
