@@ -161,6 +161,19 @@ describe('host capacity', () => {
     ]);
     expect(made.map(({ status }) => status)).toEqual(['fulfilled', 'rejected']);
   });
+
+  it('is not exceeded by two agents that both found it free, and a retry gets it', async () => {
+    const made = await Promise.allSettled([
+      agent().provision(workOf()),
+      agent({ site: 'other' }).provision(workOf({ id: OTHER_ID })),
+    ]);
+    const started = made.filter(({ status }) => status === 'fulfilled').length;
+    expect(started).toBeLessThan(2);
+    expect([left().domains.length, left().files.length]).toEqual([started, started]);
+    await agent({ site: 'other' }).deprovision(workOf({ id: OTHER_ID }));
+    await agent().provision(workOf({ attempt: 2 }));
+    expect(left()).toEqual(ONE_MACHINE);
+  });
 });
 
 describe('several sites on one host', () => {

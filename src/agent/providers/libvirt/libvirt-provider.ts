@@ -48,7 +48,7 @@ export class LibvirtProvider implements InfraProvider {
   readonly powerControl: LibvirtPower;
   private readonly host: LibvirtHost;
   private readonly files: MachineFiles;
-  /** Serializes capacity checks and allocation. */
+  /** Serializes this agent's capacity checks and allocation. */
   private making: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: LibvirtProviderOptions) {
@@ -138,7 +138,10 @@ export class LibvirtProvider implements InfraProvider {
       const xml = domainXml({ name: ref, id, shape, network, diskFile, imageFile });
       await this.host.run(signal, 'define', await this.files.writeDefinition(id, xml));
     }
-    await this.files.removeDefinition(id);
+    if (await this.files.hasDefinition(id)) {
+      await this.confirmRoom(request, signal);
+      await this.files.removeDefinition(id);
+    }
     // After an earlier attempt the machine may listen only in its tunnel. A restart undoes that: it has no config.
     if (this.options.link === true && (await this.host.isOn(id, signal))) {
       await this.host.run(signal, 'destroy', id);
@@ -147,6 +150,23 @@ export class LibvirtProvider implements InfraProvider {
       // Autostart the machine after a host reboot.
       await this.host.run(signal, 'autostart', id);
       await this.host.run(signal, 'start', id);
+    }
+  }
+
+  /**
+   * Another agent on this host may have found the same room free. Each checks again once its machine is defined, and so at
+   * least one sees the other's. The definition file stays until this check has passed.
+   */
+  private async confirmRoom({ id, shape }: WorkRequest, signal: AbortSignal): Promise<void> {
+    const memory = await this.host.memory(signal);
+    const promisedMemoryBytes = memory.promisedMemoryBytes - shape.memoryBytes;
+    const freeDiskBytes = await this.files.freeBytes(id);
+    try {
+      requireRoom(shape, { ...memory, promisedMemoryBytes, freeDiskBytes });
+    } catch (error) {
+      await this.host.run(signal, 'undefine', id);
+      await this.files.remove(id);
+      throw error;
     }
   }
 

@@ -1,5 +1,6 @@
 /** Machine files, all in one directory. Disks are sparse. */
-import { open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { open, readdir, rename, rm, statfs, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ProviderError } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
@@ -21,7 +22,10 @@ export class MachineFiles {
       const disks = (await readdir(this.directory)).filter(
         (file) => file !== own && /^quorate-.*\.raw$/.test(file),
       );
-      const stats = await Promise.all(disks.map((disk) => stat(path.join(this.directory, disk))));
+      // Another agent may remove a disk meanwhile.
+      const stats = disks.flatMap(
+        (disk) => statSync(path.join(this.directory, disk), { throwIfNoEntry: false }) ?? [],
+      );
       return stats.reduce((free, { size, blocks }) => free - (size - blocks * BLOCK_BYTES), bavail * bsize);
     });
   }
@@ -39,6 +43,11 @@ export class MachineFiles {
     const file = this.definitionOf(id);
     await this.mapErrors(() => writeFile(file, xml));
     return file;
+  }
+
+  async hasDefinition(id: string): Promise<boolean> {
+    const files = await this.mapErrors(() => readdir(this.directory));
+    return files.includes(path.basename(this.definitionOf(id)));
   }
 
   async removeDefinition(id: string): Promise<void> {
