@@ -567,3 +567,20 @@ it('registers no new or revoked agent of a suspended tenant, but one that lost i
   await expect(world.join(provider, 'revoked')).rejects.toThrow('is suspended');
   await world.join(provider, 'known');
 });
+
+it('stops renewing the lease on a booting machine that is to be removed, and then offers its removal', async () => {
+  const requestId = await world.request(provider);
+  const held = { requestId, fencingToken: await agent.claimToken(requestId) };
+  await world.sql(
+    'UPDATE machine_requests SET deprovision_requested_at = now(), gate_opened_at = now() WHERE id = $1',
+    [requestId],
+  );
+  // Until the provider has named the machine, it might be unable to remove it.
+  await agent.call('renewLease', held);
+  await agent.call('reportProgress', progress(requestId, held.fencingToken, 'vm-booting'));
+  expect((await agent.refusal('renewLease', held)).code).toBe('LEASE_STALE');
+  await world.lapse(requestId);
+  const { request, lease } = await agent.claim(requestId);
+  expect(request).toMatchObject({ action: 2, machineRef: 'vm-booting' });
+  await agent.call('renewLease', { requestId, fencingToken: lease?.fencingToken ?? 0n });
+});

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '../../src/generated/proto/quorate/provider/v1/provider';
 import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
+import { adoptMachine } from '../../src/infrastructure/prisma/providers/adopt-machine';
 import { newId } from '../../src/platform/ids';
 import {
   createProviderFixture,
@@ -76,4 +77,43 @@ it('does not deadlock with a transaction that writes machines in another order',
     await write(low);
   });
   expect(await inventory).toEqual({ warnings: [] });
+});
+
+describe('a machine that is adopted after a platform restore', () => {
+  async function adopt(requestId: string): Promise<string | null | undefined> {
+    const reference = `vm-${newId()}`;
+    const id = newId();
+    await world.request(provider);
+    await report([known, machine(reference, id, { requestId })]);
+    const { tenantId, clusterId, id: providerId } = provider;
+    const found = { id, tenantId, providerId, reference, talosEndpoint: '', kubernetesEndpoint: '' };
+    await world.sql(`UPDATE machine_sets SET role = 'control-plane' WHERE cluster_id = $1`, [clusterId]);
+    await adoptMachine(
+      world.system,
+      clusterId,
+      { ...found, role: 'control-plane' },
+      { contact: 'configured' },
+    );
+    return (await world.machines(provider)).find((one) => one.id === id)?.request_id;
+  }
+
+  it('keeps the request ID by which its provider knows it', async () => {
+    const requestId = newId();
+    expect(await adopt(requestId)).toBe(requestId);
+  });
+
+  it('completes its request if the backup has that as pending', async () => {
+    const requestId = await world.request(provider);
+    expect(await adopt(requestId)).toBe(requestId);
+    expect(await world.requestRow(requestId)).toMatchObject({ phase: 'Provisioned' });
+  });
+
+  it("gets a new request ID if its provider names none, or another tenant's", async () => {
+    const foreign = await world.request(await world.provider(await world.tenant('tenant')));
+    for (const requestId of ['', foreign]) {
+      const given = await adopt(requestId);
+      expect([typeof given, given === requestId]).toEqual(['string', false]);
+    }
+    expect(await world.requestRow(foreign)).toMatchObject({ phase: 'Pending' });
+  });
 });

@@ -184,6 +184,7 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
 
   return {
     sql,
+    system,
     ca,
     caAt,
     platformId,

@@ -169,7 +169,10 @@ export function readInventory(machines: readonly Machine[]): { items: ListedMach
     try {
       return machine.linked === true || (machine.addresses.length === 0 && machine.talosEndpoint === '')
         ? identity
-        : readMachine(path, machine);
+        : {
+            ...readMachine(path, machine),
+            ...(UUID.test(machine.requestId) && { reportedRequestId: machine.requestId }),
+          };
     } catch (error) {
       warnings.push(`${identity.ref}: ${warningOf(error)}`);
       return identity;

@@ -74,7 +74,7 @@ export abstract class MachineRequestRepository {
     requestId: string,
     leaseMs: number,
   ): Promise<ClaimedRequest | undefined>;
-  /** Extends an unexpired lease, and returns its new expiry. */
+  /** Extends an unexpired lease, and returns its new expiry. Does not extend the provisioning of an unwanted machine. */
   abstract renewLease(tx: TenantTx, held: HeldRequest, leaseMs: number): Promise<Date | undefined>;
   /** Finds a machine request, but only among this provider's. */
   abstract find(tx: TenantTx, providerId: string, requestId: string): Promise<RequestRow | undefined>;

@@ -43,7 +43,7 @@ export class LibvirtPower implements PowerControl {
     await this.host.run(signal, 'start', requestId);
   }
 
-  /** Matches by name too: a machine adopted after a platform restore has a new request ID. */
+  /** Matches by name too: an older server gave a machine a new request ID when it adopted it. */
   private async isListed(id: string, name: string, signal: AbortSignal): Promise<boolean> {
     const domains = await this.host.domains(signal);
     return domains.has(id) || [...domains.values()].includes(name);

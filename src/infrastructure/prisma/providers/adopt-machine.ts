@@ -42,7 +42,7 @@ export function adoptMachine(
     if (!set || !sibling) {
       return false;
     }
-    const requestId = newId();
+    const requestId = await chooseRequestId(tx, machine, set.id);
     const { count } = await tx.machine.updateMany({
       where: { id: machineId, tenantId, clusterId: null, requestId: null },
       data: {
@@ -55,22 +55,34 @@ export function adoptMachine(
       return false;
     }
     const { spec, orderedBy, leaseExpiresAt, fencingToken } = sibling;
-    await tx.machineRequest.create({
-      data: {
-        ...{
-          id: requestId,
-          tenantId,
-          orderedBy,
-          clusterId,
-          providerId,
-          requestSetId: set.id,
-          name: hostname,
-          machineId,
-        },
-        ...{ phase: 'Provisioned', providerMachineRef: reference, leaseExpiresAt, fencingToken },
+    const provisioned = { name: hostname, machineId, phase: 'Provisioned', providerMachineRef: reference };
+    await tx.machineRequest.upsert({
+      where: { id: requestId },
+      update: provisioned,
+      create: {
+        ...{ id: requestId, tenantId, orderedBy, clusterId, providerId, requestSetId: set.id },
+        ...{ ...provisioned, leaseExpiresAt, fencingToken },
         spec: spec as Prisma.InputJsonValue,
       },
     });
     return true;
   });
+}
+
+/**
+ * Providers find a machine by its request ID, so it keeps the one that its provider reported. The backup may have that
+ * request as still unfulfilled. Any other request with that ID belongs to another machine.
+ */
+async function chooseRequestId(
+  tx: Prisma.TransactionClient,
+  { id, tenantId }: UnknownMachine,
+  requestSetId: string,
+): Promise<string> {
+  const [reported] = await tx.$queryRaw<{ id: string }[]>`
+    SELECT m.reported_request_id::text AS id
+    FROM machines m LEFT JOIN machine_requests r ON r.id = m.reported_request_id
+    WHERE m.tenant_id = ${tenantId}::uuid AND m.id = ${id}::uuid AND m.reported_request_id IS NOT NULL
+      AND (r.id IS NULL OR
+           (r.request_set_id = ${requestSetId}::uuid AND r.machine_id IS NULL AND r.deprovision_requested_at IS NULL))`;
+  return reported?.id ?? newId();
 }

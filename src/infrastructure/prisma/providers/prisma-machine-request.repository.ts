@@ -51,6 +51,10 @@ const PEERS = Prisma.sql`machine_requests p WHERE p.request_set_id = machine_req
 const IS_OUTDATED = Prisma.sql`p.spec -> 'shape' <> machine_requests.spec -> 'shape' AND
   (SELECT count(*) FROM ${PEERS}) > (SELECT replicas FROM machine_request_sets s WHERE s.id = p.request_set_id)`;
 
+/** A machine that is still being provisioned, but is to be removed. Its reference lets the provider find it for that. */
+const AWAITS_REMOVAL = Prisma.sql`phase <> 'Deprovisioning' AND deprovision_requested_at IS NOT NULL
+  AND gate_opened_at IS NOT NULL AND provider_machine_ref IS NOT NULL`;
+
 const ENDED = { leaseHolder: null, leaseExpiresAt: null, step: Prisma.DbNull } as const;
 
 export class PrismaMachineRequestRepository extends MachineRequestRepository {
@@ -94,7 +98,7 @@ export class PrismaMachineRequestRepository extends MachineRequestRepository {
     const [row] = await clientOf(tx).$queryRaw<{ lease_expires_at: Date }[]>`
       UPDATE machine_requests SET lease_expires_at = ${inMs(leaseMs)}
       WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND lease_holder = ${agentId}::uuid
-        AND fencing_token = ${fencingToken} AND lease_expires_at > now()
+        AND fencing_token = ${fencingToken} AND lease_expires_at > now() AND NOT (${AWAITS_REMOVAL})
       RETURNING lease_expires_at`;
     return row?.lease_expires_at;
   }

@@ -246,11 +246,11 @@ async function insertAppeared(
   }
   await clientOf(tx).$executeRaw`
     INSERT INTO machines (id, tenant_id, provider_id, provider_machine_ref, addresses, talos_endpoint,
-                          kubernetes_endpoint, failure_domain, last_seen_at)
+                          kubernetes_endpoint, failure_domain, reported_request_id, last_seen_at)
     SELECT i."machineId", ${tx.tenantId}::uuid, ${providerId}::uuid, i.ref, i.addresses, i."talosEndpoint",
-           i."kubernetesEndpoint", i."failureDomain", ${now}
+           i."kubernetesEndpoint", i."failureDomain", i."reportedRequestId", ${now}
     FROM jsonb_to_recordset(${JSON.stringify(items)}::jsonb)
       AS i("machineId" uuid, ref text, addresses jsonb, "talosEndpoint" text, "kubernetesEndpoint" text,
-           "failureDomain" text)
+           "failureDomain" text, "reportedRequestId" uuid)
     ORDER BY i."machineId" ON CONFLICT DO NOTHING`;
 }
