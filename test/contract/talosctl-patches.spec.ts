@@ -16,8 +16,8 @@ import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
 import { generatePatches } from './patches/generate-patches';
 
 const POLICY = ['PATCH_RESERVED_FIELD', 'CONFIG_BREAKS_CLUSTER', 'IMAGE_VERSION_MISMATCH'];
-/** Also policy: Talos truncates a fraction silently, and finds an unknown file operation only at boot. */
-const STRICTER = /must be an integer|must be one of create/;
+/** Also policy: Talos truncates a fraction and erases a CEL expression silently, and finds an unknown file operation only at boot. */
+const STRICTER = /must be an integer|must be one of create|erases it in talosctl/;
 /** talosctl crashes on some deletions and merges, or writes a config that it cannot read. That is no verdict. */
 const TALOSCTL_BUG = /^panic: |^duplicate document \/v1alpha1\/|InstallDiskSelector\.Size/;
 const [first = 0, last = first] = (process.env['PATCH_SEEDS'] ?? '0-79').split('-').map(Number);

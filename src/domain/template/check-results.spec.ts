@@ -127,8 +127,13 @@ test.each([
 
 test.each([
   ['HostnameConfig', 'auto: stable', "auto: ''", 'auto'],
-  ['LinkAliasConfig', 'name: a, selector: {match: "true"}', 'name: a, selector: {}', 'selector'],
-  ['LinkAliasConfig', 'name: a, selector: {match: "true"}', "name: a, selector: {match: ''}", 'selector'],
+  ['LinkAliasConfig', 'name: a, selector: {match: "true"}', 'name: a, selector: {}', 'selector.match'],
+  [
+    'LinkAliasConfig',
+    'name: a, selector: {match: "true"}',
+    "name: a, selector: {match: ''}",
+    'selector.match',
+  ],
 ])('refuses %s with {%s} and then {%s}, unless it is stored', (kind, first, later, field) => {
   const documents = [first, later].map((fields) => `{apiVersion: v1alpha1, kind: ${kind}, ${fields}}`);
   const text = HEAD() + OWN + patches(...documents);

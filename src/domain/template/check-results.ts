@@ -11,7 +11,14 @@ import type { Violation } from '../shared/errors';
 import { inMib, MIB } from '../yaml/yaml-limits';
 import type { Place } from '../yaml/yaml-tree';
 import { checkLeftRunning, checkWorkerPatch } from './check-idle-patches';
-import { checkImageTags, checkRename, networkChanges, sharedHostnames } from './cluster-rules';
+import { checkWorkerNode } from './check-worker-node';
+import {
+  checkImageTags,
+  checkRename,
+  checkWorkloadIdentity,
+  networkChanges,
+  sharedHostnames,
+} from './cluster-rules';
 import {
   counterpartsIn,
   isUsed,
@@ -90,6 +97,10 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): ResultV
       found.filter((finding) => known.has(keyOf(finding))),
     );
     warnings.addIdlePatches(target);
+    if (target.set.role === 'worker') {
+      const running = context.isRunning === true && old?.machines ? old.top.documents : undefined;
+      warnings.add(target, ({ documents }) => checkWorkerNode(documents, spec.talosVersion, running));
+    }
     if (old !== undefined && context.isRunning === true) {
       violations.add(target, ({ documents }) => checkNetwork(documents, old.top.documents));
       if (target.set.role === 'control-plane') {
@@ -113,6 +124,7 @@ function inspector(spec: ClusterSpec, targets: readonly ConfigTarget[]): Inspect
     const further = [
       ...admitDocuments(config, spec.talosVersion),
       ...checkImageTags(config, spec),
+      ...checkWorkloadIdentity(config, spec),
       ...checkHostname(config),
       ...layersOf(layer).flatMap(({ findings = [] }) => findings),
     ];

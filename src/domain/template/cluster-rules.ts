@@ -146,3 +146,22 @@ export function checkRename(config: Config, before: Config): Finding[] {
         },
       ];
 }
+
+/** Quorate sets the public issuer in `cluster.apiServer`, which Talos refuses together with the documents that replace it. */
+export function checkWorkloadIdentity(config: Config, { features }: ClusterSpec): Finding[] {
+  const path = 'cluster.apiServer';
+  const isIgnored =
+    features.workloadIdentity === true &&
+    readField(config, 'machine.type') !== 'worker' &&
+    readField(config, path) === undefined;
+  return isIgnored
+    ? [
+        {
+          path,
+          code: 'CONFIG_CONFLICT',
+          reason: 'is removed, so features.workloadIdentity has no effect',
+          remedy: 'Configure the API server in cluster.apiServer, or turn workload identity off.',
+        },
+      ]
+    : [];
+}

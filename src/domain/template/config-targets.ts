@@ -7,6 +7,7 @@ import { readPatch } from '../machine-config/merge/apply-patch';
 import { PLACEHOLDER_HOSTNAME, placeholderDocuments } from '../machine-config/render/placeholder-documents';
 import { installDiskPatch, settleDocuments } from '../machine-config/render/render-machine-config';
 import { checkEmptyValues } from '../machine-config/validate/check-empty-values';
+import { checkKeptExpressions } from '../machine-config/validate/check-kept-expressions';
 import type { Finding } from '../machine-config/validate/config-rules';
 import { DomainError } from '../shared/errors';
 
@@ -38,12 +39,18 @@ function withPatch(below: Layer, content: string, path?: string): Layer {
   const layer = { path, below, content, characters: below.characters + content.length };
   try {
     const patch = readPatch(content);
+    const documents = patch(below.documents);
     const findings = (patch.documents ?? []).flatMap((document) => {
-      const earlier = below.documents.find((other) => sameDocument(identityOf(other), identityOf(document)));
-      return earlier === undefined ? [] : checkEmptyValues(document, earlier);
+      const isSame = (other: ConfigMap): boolean => sameDocument(identityOf(other), identityOf(document));
+      return below.documents.some(isSame)
+        ? [
+            ...checkEmptyValues(document),
+            ...(path === undefined ? [] : checkKeptExpressions(document, documents.find(isSame) ?? {})),
+          ]
+        : [];
     });
     const characters = layer.characters + (patch.aliasCharacters ?? 0);
-    return { ...layer, characters, documents: patch(below.documents), findings };
+    return { ...layer, characters, documents, findings };
   } catch (error) {
     if (!(error instanceof DomainError)) {
       throw error;

@@ -31,6 +31,8 @@ const SINCE = {
   lifecycleService: '1.13.0',
   /** Every change is accepted without a reboot, although some fields still take effect only at boot. */
   appliesWithoutReboot: '1.14',
+  /** The kubelet registers its Node with the config's taints. */
+  registersNodeTaints: '1.14',
   hardenedDefaults: '1.14',
   standardBase64ClusterId: '1.14',
   etcdHttpPort: '1.14',
