@@ -340,11 +340,11 @@ export class ClusterFixture {
     return this.worker.get(ClusterSecrets).load(clusterId);
   }
 
-  /** Reads or merge-patches a Kubernetes object; undefined if it does not exist. */
+  /** Reads, merge-patches or deletes a Kubernetes object; undefined if it does not exist. */
   async kubernetes(
     clusterId: string,
     path: string,
-    patch?: object,
+    patch?: object | 'DELETE',
   ): Promise<Record<string, unknown> | undefined> {
     const { rows } = await this.sql.query<{ at: string }>(
       `SELECT kubernetes_endpoint AS at FROM machines WHERE cluster_id = $1 AND facts ->> 'kubernetesReady' = 'true'`,
@@ -353,9 +353,10 @@ export class ClusterFixture {
     const secrets = await this.secrets(clusterId);
     const identity = await new ClientIdentities(() => new Date()).kubernetesAdmin(secrets);
     const target = { ...splitEndpoint(rows[0]?.at ?? ''), identity };
-    const call = patch
-      ? ({ method: 'PATCH', path, type: 'application/merge-patch+json', body: patch } as const)
-      : ({ method: 'GET', path } as const);
+    const call =
+      typeof patch === 'object'
+        ? ({ method: 'PATCH', path, type: 'application/merge-patch+json', body: patch } as const)
+        : ({ method: patch ?? 'GET', path } as const);
     const { status, body } = await callKubernetes(target, call, Date.now() + 5_000);
     return status === 200 ? (JSON.parse(body) as Record<string, unknown>) : undefined;
   }

@@ -71,7 +71,7 @@ afterAll(async () => {
   await api.close();
 });
 
-test('the simulated API reports flannel and two ready CoreDNS pods', async () => {
+test('the simulated API reports flannel, two ready CoreDNS pods and no node-local DNS', async () => {
   const target = {
     host: '127.0.0.1',
     port: api.port,
@@ -80,6 +80,7 @@ test('the simulated API reports flannel and two ready CoreDNS pods', async () =>
   expect(await readNetworkAddons(target, Date.now() + 30_000)).toEqual({
     hasFlannel: true,
     coreDns: { readyPods: 2 },
+    lacksLocalDns: true,
   });
 });
 

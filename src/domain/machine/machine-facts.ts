@@ -120,6 +120,8 @@ export interface MachineFacts {
   readonly networkAddons?: {
     readonly hasFlannel: boolean;
     readonly coreDns?: { readonly readyPods: number };
+    /** The cluster has Talos's CoreDNS Deployment, but no node-local DaemonSet. */
+    readonly lacksLocalDns?: true;
   };
   /** For operators only, if the machine is the platform's. */
   readonly network?: MachineNetwork;

@@ -37,7 +37,11 @@ export function readNetworkAddons(
     ([central, local, flannel]) => {
       const readyPods = (central?.status.readyReplicas ?? 0) + (local?.status.numberReady ?? 0);
       const isUsed = (central?.spec.replicas ?? 0) > 0 || local !== undefined;
-      return { hasFlannel: flannel !== undefined, ...(isUsed && { coreDns: { readyPods } }) };
+      return {
+        hasFlannel: flannel !== undefined,
+        ...(isUsed && { coreDns: { readyPods } }),
+        ...(central !== undefined && local === undefined && { lacksLocalDns: true as const }),
+      };
     },
     () => undefined,
   );

@@ -29,6 +29,7 @@ import {
   upgradeKubeProxy,
 } from './upgrades/execute-kubernetes-upgrade';
 import { applyManifest, removeManifest } from './manifests/execute-manifest';
+import { restoreNodeLocalDns } from './manifests/restore-node-local-dns';
 import { recordBootstrapped, syncBootstrapManifests } from './manifests/execute-bootstrap-manifests';
 import { beginRestore, createSecrets, abandonRestore, endRestore, recover } from './backups/execute-restore';
 import { endRequest, repairMachine } from './remediation/execute-repair';
@@ -204,6 +205,8 @@ export async function executeStep(
       return applyManifest(tools, step, rows, lease);
     case 'RemoveManifest':
       return removeManifest(tools, step, rows, lease);
+    case 'RestoreNodeLocalDns':
+      return restoreNodeLocalDns(tools, step, rows, lease);
     case 'SyncBootstrapManifests':
       return syncBootstrapManifests(tools, step, rows, lease);
     case 'LookAtAffiliates':

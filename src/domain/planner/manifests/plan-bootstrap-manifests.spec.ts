@@ -129,6 +129,32 @@ test.each([
   expect(planCluster(snapshot).steps.map(({ type }) => type)).toEqual(steps);
 });
 
+describe('a deleted node-local DNS DaemonSet', () => {
+  const networkAddons = { hasFlannel: true, lacksLocalDns: true } as const;
+  const stepsOf = (state: Partial<BootstrapManifests>, more: Partial<ClusterView> = {}): unknown[] => {
+    const record = made({ nodeLocalDns: true, at: later(-LATEST_AGAIN_MS), ...state });
+    const built = given(record, { konnectivity: true, ...more }).build();
+    const machines = built.machines.map((m) =>
+      m.role === 'control-plane' && m.facts ? { ...m, facts: { ...m.facts, networkAddons } } : m,
+    );
+    return planCluster({ ...built, machines }).steps.map(({ type }) => type);
+  };
+
+  test('is created again', () => expect(stepsOf({})).toEqual(['RestoreNodeLocalDns']));
+
+  test('is created again while an upgrade is paused, which holds back the other manifests', () =>
+    expect(stepsOf({ talosVersion: '1.12.4' }, held('paused'))).toEqual(['RestoreNodeLocalDns']));
+
+  test('is not, while the cluster is paused', () =>
+    expect(stepsOf({}, { pause: { by: 'ann', at: T0, reason: 'an audit' } })).toEqual([]));
+
+  test('is not, if the probe is older than the last attempt', () =>
+    expect(stepsOf({ at: later(1) })).toEqual([]));
+
+  test('is not, if Talos renders no CoreDNS for the cluster', () =>
+    expect(stepsOf({ withoutCoreDns: true })).toEqual([]));
+});
+
 test('the condition names fields owned by other managers, and failures', () => {
   const told = (view: Partial<ClusterView>): string | undefined =>
     planCluster(given(view).build()).conditions.find(({ type }) => type === 'BootstrapManifestsUpToDate')

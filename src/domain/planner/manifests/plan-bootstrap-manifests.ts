@@ -5,8 +5,13 @@
 import type { ConditionDraft } from '../../shared/condition';
 import { firstFew } from '../../shared/first-few';
 import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { step } from '../model/cluster-step';
+import {
+  activeMachines,
+  type BootstrapManifests,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step, type ClusterStep } from '../model/cluster-step';
 import { isMachineReady } from '../observe/machine-health';
 import { talosVersionState } from '../observe/observe-talos-versions';
 import type { ConditionReason } from '../../shared/condition-names';
@@ -46,19 +51,47 @@ const isUpgraded = (snapshot: ClusterSnapshot): boolean =>
 export const awaitsManifests = (snapshot: ClusterSnapshot): boolean =>
   areOld(snapshot) && rolloutHoldOf(snapshot) === undefined;
 
+function mayTryAgain({ at, failure }: BootstrapManifests, now: Date): boolean {
+  const failedFor = failure === undefined ? 0 : at.getTime() - failure.since.getTime();
+  return now.getTime() - at.getTime() >= Math.min(LATEST_AGAIN_MS, Math.max(SOONEST_AGAIN_MS, failedFor));
+}
+
 export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution {
+  const sync = planSync(snapshot);
+  return sync.steps.length > 0 ? sync : { ...sync, steps: planDnsRestore(snapshot) };
+}
+
+/** Pods may have no DNS without the DaemonSet, so this waits for no upgrade and no maintenance window. */
+function planDnsRestore(snapshot: ClusterSnapshot): ClusterStep[] {
+  const { name, konnectivity, bootstrapManifests: made } = snapshot.cluster;
+  const isExpected = konnectivity === true && made?.nodeLocalDns === true && made.withoutCoreDns !== true;
+  const via = activeMachines(snapshot).find(
+    ({ facts, factsAt }) =>
+      facts?.networkAddons?.lacksLocalDns === true &&
+      factsAt !== undefined &&
+      factsAt > (made?.at ?? factsAt),
+  );
+  return isExpected && via !== undefined && mayTryAgain(made, snapshot.now)
+    ? [
+        step('RestoreNodeLocalDns', name, 'the DaemonSet of node-local DNS was deleted', {
+          viaMachineId: via.id,
+        }),
+      ]
+    : [];
+}
+
+function planSync(snapshot: ClusterSnapshot): Contribution {
   const { now, cluster } = snapshot;
-  const { failure, at = now } = cluster.bootstrapManifests ?? {};
+  const made = cluster.bootstrapManifests;
+  const failure = made?.failure;
   const isOld = areOld(snapshot);
   const isDue = isOld || failure !== undefined || isDnsOutdated(snapshot);
   const hold = rolloutHoldOf(snapshot)?.kind;
   if (!isDue || hold === 'paused' || (hold === 'window' && isUpgraded(snapshot))) {
     return NOTHING;
   }
-  const failedFor = failure === undefined ? 0 : at.getTime() - failure.since.getTime();
-  const pause = Math.min(LATEST_AGAIN_MS, Math.max(SOONEST_AGAIN_MS, failedFor));
-  if (!isOld && failure !== undefined && now.getTime() - at.getTime() < pause) {
-    return waitingFor(WHAT, failure.message);
+  if (!isOld && made?.failure !== undefined && !mayTryAgain(made, now)) {
+    return waitingFor(WHAT, made.failure.message);
   }
   // Update the bootstrap manifests without waiting for workers, which tolerate a newer kube-proxy and may stay down.
   const controlPlane = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');

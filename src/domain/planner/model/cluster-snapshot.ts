@@ -120,6 +120,8 @@ export interface BootstrapManifests {
   readonly kept: readonly string[];
   /** CoreDNS was set up to run on every node. */
   readonly nodeLocalDns?: true;
+  /** Talos renders no CoreDNS, so there is no node-local DaemonSet to restore. */
+  readonly withoutCoreDns?: true;
   /** The error of the first bootstrap manifest object that failed to apply. */
   readonly failure?: { readonly since: Date; readonly message: string };
 }

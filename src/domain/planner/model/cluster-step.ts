@@ -209,6 +209,8 @@ export type ClusterStep =
   | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>
   /** Applies the bootstrap manifests, such as CoreDNS, as the given control-plane machine now renders them. */
   | Of<'SyncBootstrapManifests', { readonly viaMachineId: string }>
+  /** Creates the deleted DaemonSet of node-local DNS again, and changes nothing else. */
+  | Of<'RestoreNodeLocalDns', { readonly viaMachineId: string }>
   | Of<'LookAtAffiliates'>
   /** Deletes the discovery records of machines that no longer exist. */
   | Of<'DeleteAffiliates', { readonly affiliateIds: readonly string[] }>
@@ -309,6 +311,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   RemoveManifest: 60 * SECOND,
   // The bootstrap manifests have about thirty objects, with a few API calls each.
   SyncBootstrapManifests: 3 * MINUTE,
+  RestoreNodeLocalDns: MINUTE,
   LookAtAffiliates: 30 * SECOND,
   DeleteAffiliates: 30 * SECOND,
   BeginTeardown: 10 * SECOND,
