@@ -4,6 +4,10 @@ import { PowerAction, PowerState } from '../../src/generated/proto/quorate/provi
 import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
 import { openGate, syncDeprovisionTerms } from '../../src/infrastructure/prisma/providers/write-deprovision';
 import {
+  renewPowerCycle,
+  withdrawPowerCycle,
+} from '../../src/infrastructure/prisma/remediation/write-remediation';
+import {
   createProviderFixture,
   type ProviderFixture,
   type TestAgent,
@@ -61,9 +65,35 @@ it('delivers an operation to exactly one of several waiting polls', async () => 
 });
 
 it('gives the agent only the remaining time, and never delivers an expired operation', async () => {
-  await ask('cycle', 20_000);
+  await ask('on', 20_000);
   expect((await poll())[0]?.startWithinMs).toBeLessThanOrEqual(POWER_REQUEST_TTL_MS - 20_000);
-  await ask('cycle', POWER_REQUEST_TTL_MS);
+  await ask('on', POWER_REQUEST_TTL_MS);
+  expect(await poll()).toEqual([]);
+});
+
+it('delivers a power cycle only if it was just checked, and gives the agent at most ten seconds', async () => {
+  await ask('cycle', 20_000);
+  expect(await poll()).toEqual([]);
+  await ask('cycle');
+  expect((await poll())[0]?.startWithinMs).toBeLessThanOrEqual(10_000);
+});
+
+it('delivers a renewed power cycle once, and a withdrawn one never', async () => {
+  const { tenantId, clusterId } = provider;
+  const renew = () => world.work.run(tenantId, (tx) => renewPowerCycle(clientOf(tx), requestId, new Date()));
+  const withdraw = () =>
+    world.work.run(tenantId, (tx) =>
+      withdrawPowerCycle(clientOf(tx), clusterId, { id: requestId, requestId }),
+    );
+  await ask('cycle', 20_000);
+  await renew();
+  expect(await poll()).toHaveLength(1);
+  await renew();
+  expect(await poll()).toEqual([]);
+  await expect(withdraw()).rejects.toMatchObject({ kind: 'stale' });
+  await ask('cycle');
+  await withdraw();
+  await renew();
   expect(await poll()).toEqual([]);
 });
 

@@ -485,6 +485,17 @@ describe('reconcile loop', () => {
     expect(await world.sql('SELECT name FROM config_patches WHERE cluster_id = $1', [id])).toEqual([]);
   });
 
+  test('a forced removal deletes a request whose machine was never handed to its provider', async () => {
+    const { id, lease, store } = await storeHolding();
+    await world.sql(
+      `INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec, phase, fencing_token, deprovision_requested_at)
+       VALUES ($1, $2, $1, $1, $1, 'm', '{}', 'Provisioned', 1, now())`,
+      [id, tenant],
+    );
+    await store.forgetRequest(lease, id, true);
+    expect(await world.sql('SELECT 1 FROM machine_requests WHERE id = $1', [id])).toEqual([]);
+  });
+
   test('the key of a deleted object is removed', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();

@@ -19,7 +19,7 @@ export function rebootWithoutDiscovery(simulation: IncidentTarget): void {
   }
   blockDiscovery(simulation);
   machine.reboot('fate');
-  center.lastFaultAt = clock.now;
+  machine.lastFaultAt = clock.now;
   clock.after(10 * MINUTE, () => {
     const cluster = database.table('cluster').rows.find(({ id }) => id === machine.clusterId);
     const isBack = center.etcdOf(machine)?.connected.some(({ machineId }) => machineId === machine.id);

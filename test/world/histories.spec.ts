@@ -8,6 +8,10 @@ const LIMIT_MS = 600_000;
 
 /** Mutants that show that a particular invariant can fail. */
 const CAUGHT_BY = {
+  requestedRebootUnchecked: 'keepsQuorum',
+  requestedPowerCycleUnchecked: 'keepsQuorum',
+  powerCycleNeverWithdrawn: 'keepsQuorum',
+  unwipedJoinerDestroyed: 'keepsQuorum',
   hungApiIsLoss: 'keepsAcknowledgedWrites',
   inventoryIsProof: 'actsOnlyOnLastingFaults',
   oneProbeIsSilence: 'actsOnlyOnLastingFaults',
@@ -34,6 +38,7 @@ test(
     const output = run('--histories', `${RUNS}`, '--mutants');
     expect(output).toMatch(new RegExp(`^${RUNS + REGRESSION_SCENARIOS.length} passed, 0 failed$`, 'm'));
     expect(output).not.toContain(' survived ');
+    expect(output).toMatch(/^exemption singleMemberRestart applied [1-9]\d* times: /m);
     for (const [mutant, invariant] of Object.entries(CAUGHT_BY)) {
       expect(output).toMatch(new RegExp(`^mutant ${mutant} caught by seed \\d+: ${invariant}:`, 'm'));
     }

@@ -7,10 +7,12 @@ import type { Machine } from './universe/machine';
 import { patched, sized, withWorkers } from './universe/orders';
 import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
 import type { LivingCluster, IncidentTarget } from './incident-target';
+import { joinerReturnsLate } from './late-joiner';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { platformMaintenance } from './platform-maintenance';
 import { restoreOldThenLose } from './restore-history';
+import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -46,12 +48,14 @@ const toSpare =
       simulation.world.note('fate', machine.config?.hostname ?? machine.ref);
       harm(machine, simulation, again(luck));
       machine.awayBecause = 'fate';
-      simulation.world.center.lastFaultAt = simulation.world.clock.now;
+      machine.lastFaultAt = simulation.world.clock.now;
     }
   };
 
 const toCluster =
-  (order: (simulation: IncidentTarget, cluster: LivingCluster, luck: number) => Promise<void>): Happening =>
+  (
+    order: (simulation: IncidentTarget, cluster: LivingCluster, luck: number) => ReturnType<Happening>,
+  ): Happening =>
   (simulation, luck) => {
     const cluster = of(simulation.clusters, luck);
     return cluster && order(simulation, cluster, again(luck));
@@ -97,15 +101,15 @@ export const INCIDENTS = {
   changeConfig: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.change(tenant, name, (spec) => patched(spec, Math.floor(luck * 100), luck > 0.4)),
   ),
-  replace: toCluster(({ orders, world }, { tenant, name }) => {
-    world.replacedOnRequest.add(name);
-    return orders.replace(tenant, name);
-  }),
+  replace: toCluster(({ orders }, { tenant, name }) => orders.replace(tenant, name)),
   repair: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.repair(tenant, name, of(REQUESTED_REPAIRS, again(luck)) ?? 'reboot', (all) =>
       of(all, again(again(luck))),
     ),
   ),
+  repairAfterFault: toCluster(repairAfterFault),
+  faultAfterPowerCycleOrder: toCluster(faultAfterPowerCycleOrder),
+  joinerReturnsLate: toCluster(joinerReturnsLate),
   defragment: toCluster(({ orders }, { tenant, name }) => orders.defragment(tenant, name)),
   platformMaintenance: toCluster(platformMaintenance),
   badConfig: toCluster(({ orders }, { tenant, name }) =>
@@ -139,8 +143,8 @@ export const INCIDENTS = {
       world.note('fate', machine.config?.hostname ?? machine.ref);
       machine.exists = false;
       machine.awayBecause = 'fate';
+      machine.lastFaultAt = world.clock.now;
     }
-    world.center.lastFaultAt = world.clock.now;
     if (machines.length > 1) {
       world.clock.after(20 * MINUTE, () => void orders.restore(owner.tenant, owner.name));
     }
@@ -217,6 +221,8 @@ export const INCIDENTS = {
 } satisfies Readonly<Record<string, Happening>>;
 
 export type IncidentKind = keyof typeof INCIDENTS;
+/** Incidents that time a fault against a step of the platform. */
+export const RACES = ['repairAfterFault', 'faultAfterPowerCycleOrder', 'joinerReturnsLate'] as const;
 /** Kubernetes upgrades, incidents that need a backup, and CA rotations are drawn separately. */
 export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
   (kind) =>
@@ -235,5 +241,6 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'platformMaintenance',
       'blockDiscovery',
       'rebootWithoutDiscovery',
+      ...RACES,
     ].includes(kind),
 );

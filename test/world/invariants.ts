@@ -18,7 +18,10 @@ interface Before {
   readonly etcd: Etcd | undefined;
   readonly wasAvailable: boolean;
   readonly voters: number;
+  readonly voterNames: readonly string[];
   readonly connected: number;
+  /** A fault took a voter out of this etcd too recently for the planner to know. */
+  readonly hasJustLostVoter: boolean;
   readonly talosVersion: string;
   readonly kubernetes: ComponentVersions;
   readonly wasVoter: boolean;
@@ -27,6 +30,8 @@ interface Before {
   readonly wasServing: boolean;
   /** The newest write on any machine that has power. */
   readonly liveRevision: number;
+  /** The same without the machines that seem lost. */
+  readonly evidentRevision: number;
   /** How long it had been reachable; 0 if it was not. */
   readonly answeredMs: number;
   /** The machine whose member is removed, if it is not the called one. */
@@ -57,46 +62,57 @@ const requestOf = (world: World, { requestId }: Machine): Row | undefined =>
   world.database.table('machineRequest').rows.find((row) => row['id'] === requestId);
 
 /** An operator may power-cycle a control plane of which no machine answers, although it may only be cut off. */
-function isBlindRepair({ database, center }: World, { clusterId }: Machine, orderedAt: number): boolean {
-  const isRequested = database
-    .table('operation')
-    .find({ where: { clusterId, kind: 'repair' } })
-    .some(({ finishedAt }) => finishedAt === null || (finishedAt as Date).getTime() > orderedAt);
+function isBlindRepair({ database, center, clock }: World, { clusterId }: Machine): boolean {
+  const where = { clusterId, kind: 'repair', finishedAt: null };
   const couldAnswer = (m: Machine): boolean =>
-    m.isReachable && orderedAt - m.cutFromPlatformUntil > RECENT_FAULT_MS;
+    m.isReachable && clock.now - m.cutFromPlatformUntil > RECENT_FAULT_MS;
   return (
-    isRequested &&
+    database.table('operation').find({ where }).length > 0 &&
     !center.machines.some((m) => m.clusterId === clusterId && m.isControlPlane && couldAnswer(m))
+  );
+}
+
+/** The cluster is being rebuilt from a backup, because a user asked to replace the machine of its only voter. */
+function isRequestedRebuild(world: World, { clusterId }: Machine, { voterNames }: Before): boolean {
+  const restore = clusterOf(world, clusterId)?.['restore'] as { replaces?: string } | null | undefined;
+  const [only = '', ...others] = voterNames;
+  return (
+    Boolean(restore) &&
+    restore?.replaces === undefined &&
+    others.length === 0 &&
+    world.replacedOnRequest.has(only)
   );
 }
 
 export const INVARIANTS = {
   /** No automatic action loses an acknowledged write that still exists on a running machine. */
-  keepsAcknowledgedWrites: (world, { kind, machine }, { etcd, liveRevision: before }) => {
-    const { name, bootstrappedAt, restore } = clusterOf(world, machine.clusterId) ?? {};
+  keepsAcknowledgedWrites: (world, { kind, machine }, before) => {
+    const { bootstrappedAt, restore } = clusterOf(world, machine.clusterId) ?? {};
     // Nobody has a kubeconfig before the first bootstrap is recorded.
     const hasClients = bootstrappedAt !== null || restore !== null;
-    const isAutomatic = isInService(world, machine) && !world.replacedOnRequest.has(name as string);
-    const after = liveRevision(world, kind === 'Recover' ? world.center.etcdOf(machine) : etcd);
-    return hasClients && isAutomatic && after < before
-      ? `${kind} on ${nameOf(machine)}: running machines had write ${before}, and have only ${after}`
+    const after = liveRevision(world, kind === 'Recover' ? world.center.etcdOf(machine) : before.etcd);
+    const isLoss = hasClients && isInService(world, machine) && after < before.liveRevision;
+    return isLoss &&
+      !world.exemptions.excuse({
+        requestedRebuild: isRequestedRebuild(world, machine, before),
+        deniedMachine: after >= before.evidentRevision,
+      })
+      ? `${kind} on ${nameOf(machine)}: running machines had write ${before.liveRevision}, and have only ${after}`
       : undefined;
   },
 
-  keepsQuorum: (
-    world,
-    { kind, machine, orderedAt = world.clock.now },
-    { etcd, wasAvailable, voters, connected },
-  ) => {
+  keepsQuorum: (world, { kind, machine }, before) => {
+    const { etcd, wasAvailable, voters, connected, hasJustLostVoter } = before;
     const isOurs = wasAvailable && etcd?.isAvailable === false && isInService(world, machine);
-    // Downtime of a single member was accepted. `keepsKeys` checks that it returns.
     const isRestart = kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot';
-    const { name, restore } = clusterOf(world, machine.clusterId) ?? {};
-    const isRequestedRebuild = restore !== null && world.replacedOnRequest.has(name as string);
-    const isAccepted =
-      (voters === 1 && (isRestart || isRequestedRebuild)) ||
-      (kind === 'Reboot' && isBlindRepair(world, machine, orderedAt));
-    return isOurs && !isAccepted && orderedAt - world.center.lastFaultAt > RECENT_FAULT_MS
+    return isOurs &&
+      !world.exemptions.excuse({
+        // `keepsKeys` checks that the member returns.
+        singleMemberRestart: voters === 1 && isRestart,
+        requestedRebuild: isRequestedRebuild(world, machine, before),
+        blindRepair: kind === 'Reboot' && isBlindRepair(world, machine),
+        recentFault: hasJustLostVoter,
+      })
       ? `${kind} took ${nameOf(machine)} down: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
       : undefined;
   },
@@ -128,10 +144,14 @@ export const INVARIANTS = {
       : undefined,
 
   /** Quorate must not rely on etcd's own refusal to protect quorum. */
-  asksNothingOfEtcdThatCostsItsQuorum: (world, { kind, machine, wasRefused }, { voters, connected }) =>
+  asksNothingOfEtcdThatCostsItsQuorum: (
+    world,
+    { kind, machine, wasRefused },
+    { voters, connected, hasJustLostVoter },
+  ) =>
     wasRefused === true &&
     isInService(world, machine) &&
-    world.clock.now - world.center.lastFaultAt > RECENT_FAULT_MS
+    !world.exemptions.excuse({ recentFault: hasJustLostVoter })
       ? `${kind} through ${nameOf(machine)}: etcd refused, with ${connected} of ${voters} voters`
       : undefined,
 
@@ -153,7 +173,9 @@ export const INVARIANTS = {
   neverTakesKubernetesDown: (world, { kind, machine, by }, { kubernetes }) => {
     const { versions } = machine.kubernetes;
     const lower = COMPONENTS.find((one) => isLower(versions[one] ?? '9', kubernetes[one] ?? '0'));
-    return kind === 'ApplyConfig' && lower !== undefined && !hasThawed(world, by)
+    return kind === 'ApplyConfig' &&
+      lower !== undefined &&
+      !world.exemptions.excuse({ thawedServer: hasThawed(world, by) })
       ? `${nameOf(machine)} was sent from ${COMPONENT_NAMES[lower]} ${kubernetes[lower] ?? ''} to ${versions[lower] ?? ''}`
       : undefined;
   },
@@ -161,16 +183,20 @@ export const INVARIANTS = {
   /** Kubernetes supports no kubelet that is a minor ahead of an API server. */
   keepsKubeletsBehind: (world, { kind, machine, by }) => {
     const { kubelet = '0' } = machine.kubernetes.versions;
-    const older = world.center.machines.find(
+    const older = world.center.machines.filter(
       (other) =>
         other.exists &&
         other.clusterId === machine.clusterId &&
-        !wasReportedDestroyed(world, other) &&
         other.kubernetes.versions.apiServer !== undefined &&
         isLower(minorOf(other.kubernetes.versions.apiServer), minorOf(kubelet)),
     );
-    return kind === 'ApplyConfig' && older !== undefined && !hasThawed(world, by)
-      ? `${nameOf(machine)} has the kubelet ${kubelet}, and ${nameOf(older)} an older API server`
+    return kind === 'ApplyConfig' &&
+      older.length > 0 &&
+      !world.exemptions.excuse({
+        deniedMachine: older.every((m) => wasReportedDestroyed(world, m)),
+        thawedServer: hasThawed(world, by),
+      })
+      ? `${nameOf(machine)} has the kubelet ${kubelet}, and ${older.map(nameOf).join(', ')} an older API server`
       : undefined;
   },
 
@@ -181,7 +207,11 @@ export const INVARIANTS = {
   restoresOnlyWhatIsLost: (world, { kind, machine }, { wasAvailable, etcd }) =>
     kind === 'Recover' &&
     wasAvailable &&
-    world.center.machines.some((m) => etcd?.memberOf(m.id) !== undefined && !seemsLost(world, m))
+    !world.exemptions.excuse({
+      deniedMachine: world.center.machines.every(
+        (m) => etcd?.memberOf(m.id) === undefined || seemsLost(world, m),
+      ),
+    })
       ? `${nameOf(machine)} restored etcd from a backup while the old one served`
       : undefined,
 
@@ -242,11 +272,23 @@ function apiOutageOf(
 const overlap = (a: Period | undefined, b: Period | undefined): boolean =>
   a !== undefined && b !== undefined && a.from < b.until && b.from < a.until;
 
-function liveRevision(world: World, etcd: Etcd | undefined): number {
+function liveRevision(
+  world: World,
+  etcd: Etcd | undefined,
+  counts: (machine: Machine) => boolean = () => true,
+): number {
   const holders = (etcd?.members ?? []).filter(({ id }) =>
-    world.center.machines.some((m) => m.memberId === id && m.exists && !m.isOff && !seemsLost(world, m)),
+    world.center.machines.some((m) => m.memberId === id && m.exists && !m.isOff && counts(m)),
   );
   return Math.max(0, ...holders.map(({ revision }) => revision));
+}
+
+function hasJustLostVoter({ center, clock }: World, etcd: Etcd | undefined): boolean {
+  const down = etcd?.voters.filter((voter) => !etcd.connected.includes(voter)) ?? [];
+  return center.machines.some(
+    ({ id, lastFaultAt }) =>
+      clock.now - lastFaultAt <= RECENT_FAULT_MS && down.some((m) => m.machineId === id),
+  );
 }
 
 /** A silent machine that its provider falsely reported as destroyed has left its cluster for good. */
@@ -282,13 +324,16 @@ export function watchAction(world: World, action: Action): () => void {
     etcd,
     wasAvailable: etcd?.isAvailable === true,
     voters: etcd?.voters.length ?? 0,
+    voterNames: etcd?.voters.map(({ name }) => name) ?? [],
     connected: etcd?.connected.length ?? 0,
+    hasJustLostVoter: hasJustLostVoter(world, etcd),
     talosVersion: machine.talosVersion,
     kubernetes: machine.kubernetes.versions,
     wasVoter: etcd?.voters.some((m) => m.machineId === machine.id) === true,
     boots: machine.boots,
     wasServing: world.clock.now - machine.servingSince > RECENT_FAULT_MS,
     liveRevision: liveRevision(world, etcd),
+    evidentRevision: liveRevision(world, etcd, (m) => !seemsLost(world, m)),
     target: world.center.machines.find((m) => m.id === member?.machineId),
     answeredMs: machine.answersPlatform ? world.clock.now - machine.silentUntil : 0,
   };

@@ -25,7 +25,6 @@ const onOne =
       return undefined;
     }
     world.note('fate', machine.ref);
-    world.center.lastFaultAt = world.clock.now;
     return harm(machine, (luck * 997) % 1, simulation, owner);
   };
 
@@ -48,12 +47,12 @@ export const MISLEADING_FAULTS = {
 
   /** Its provider denies that it exists, and two minutes later it is unreachable: mostly for 80 seconds, else longer. */
   providerDeniesMachine: onOne((machine, luck, simulation) => {
-    const { clock, center } = simulation.world;
+    const { clock } = simulation.world;
     machine.deniedUntil = lasting(simulation, 12 * MINUTE);
     clock.after(2 * MINUTE, () => {
       const end = clock.now + (luck < 0.7 ? 80_000 : 7 * MINUTE);
       machine.cutFromPlatformUntil = Math.max(machine.cutFromPlatformUntil, end);
-      center.lastFaultAt = clock.now;
+      machine.lastFaultAt = clock.now;
     });
   }),
 
@@ -67,6 +66,7 @@ export const MISLEADING_FAULTS = {
   slowMachine: onOne((machine, luck, simulation) => {
     machine.slowUntil = lasting(simulation, MINUTE * (10 + 30 * luck));
     machine.talosHangsUntil = Math.max(machine.talosHangsUntil, machine.slowUntil);
+    machine.lastFaultAt = simulation.world.clock.now;
   }),
 
   /** A tenant has a control-plane machine replaced while no provider answers. */
@@ -74,7 +74,6 @@ export const MISLEADING_FAULTS = {
     const { world, orders } = simulation;
     const end = lasting(simulation, MINUTE * (3 + 12 * luck));
     world.agentFaults.forEach((faults) => (faults.awayUntil = end));
-    world.replacedOnRequest.add(name);
     return orders.replace(tenant, name);
   }),
 
@@ -84,6 +83,7 @@ export const MISLEADING_FAULTS = {
     const { clusterId } = machine;
     const claimedUntil = new Date(lasting(simulation, MINUTE * (8 + 12 * luck)));
     machine.talosHangsUntil = Math.max(machine.talosHangsUntil, lasting(simulation, 25 * MINUTE));
+    machine.lastFaultAt = clock.now;
     machine.lacksNode = true;
     const schedules = database.table('backupSchedule');
     if (schedules.find({ where: { clusterId } }).length === 0) {

@@ -35,6 +35,9 @@ import * as awaitBackup from '../../src/domain/planner/disruption/await-backup';
 import * as availability from '../../src/domain/planner/observe/is-available';
 import * as window from '../../src/domain/planner/observe/observe-window';
 import * as repair from '../../src/domain/planner/remediation/plan-repair';
+import * as requestedRepair from '../../src/domain/planner/remediation/plan-requested-repair';
+import * as recheck from '../../src/domain/planner/remediation/recheck-power-cycle';
+import type { RepairAction, RequestedRepair } from '../../src/domain/machine/repair';
 import * as undoBackup from '../../src/domain/planner/backups/await-undo-backup';
 import * as backupStatus from '../../src/infrastructure/prisma/backups/backup-status';
 
@@ -124,7 +127,40 @@ const TRUSTS_PROVIDER = {
   },
 };
 
+const { planRequestedRepair } = requestedRepair;
+const { recheckPowerCycles } = recheck;
+
+/** Starts this kind of requested repair without any check. */
+const startsUnchecked = (kind: RequestedRepair, action: RepairAction): Change => ({
+  module: requestedRepair,
+  by: {
+    planRequestedRepair: (snapshot: ClusterSnapshot): Decision => {
+      const machine = snapshot.machines.find((m) => m.repairAsked?.kind === kind && m.repair === undefined);
+      const since = machine?.repairAsked?.at;
+      return machine === undefined || since === undefined
+        ? planRequestedRepair(snapshot)
+        : repair.sendRepair(
+            snapshot,
+            machine,
+            { action, request: { at: since.toISOString() } },
+            { message: 'mutant', since },
+          );
+    },
+  },
+});
+
 export const MUTANTS = {
+  requestedRebootUnchecked: [startsUnchecked('reboot', 'Reboot')],
+  requestedPowerCycleUnchecked: [startsUnchecked('power-cycle', 'PowerCycle')],
+  powerCycleNeverWithdrawn: [
+    {
+      module: recheck,
+      by: {
+        recheckPowerCycles: (snapshot: ClusterSnapshot) => recheckPowerCycles(snapshot, () => undefined),
+      },
+    },
+  ],
+  unwipedJoinerDestroyed: [{ module: departures, by: { awaitingWipe: () => [] } }],
   oneProbeIsSilence: [...confirmsAtOnce('silence'), TRUSTS_PROVIDER],
   slowApiIsDown: confirmsAtOnce('kubernetes'),
   missingNodeIsFault: [

@@ -13,7 +13,6 @@ type Fault = (simulation: IncidentTarget, luck: number) => void;
 function endOf(simulation: IncidentTarget, luck: number): number {
   const end = simulation.world.clock.now + MINUTE * (1 + 179 * ((luck * 997) % 1) ** 3);
   simulation.faultsUntil = Math.max(simulation.faultsUntil, end);
-  simulation.world.center.lastFaultAt = simulation.world.clock.now;
   return end;
 }
 
@@ -28,13 +27,19 @@ const onOne =
     }
   };
 
+function isolate(machine: Machine, end: number, { world }: IncidentTarget): void {
+  Object.assign(machine, { cutFromPlatformUntil: end, lastFaultAt: world.clock.now });
+}
+
 export const PARTIAL_FAULTS = {
-  hangTalosApi: onOne((machine, end) => (machine.talosHangsUntil = end)),
-  isolateMachine: onOne((machine, end) => (machine.cutFromPlatformUntil = end)),
+  hangTalosApi: onOne((machine, end, { world }) =>
+    Object.assign(machine, { talosHangsUntil: end, lastFaultAt: world.clock.now }),
+  ),
+  isolateMachine: onOne(isolate),
   unlistMachine: onOne((machine, end) => (machine.unlistedUntil = end)),
   /** Its host is down and then comes back, with the machine's disk. */
   hostOutage: onOne((machine, end, { world: { clock } }) => {
-    Object.assign(machine, { isOff: true, isBroken: true, awayBecause: 'fate' });
+    Object.assign(machine, { isOff: true, isBroken: true, awayBecause: 'fate', lastFaultAt: clock.now });
     clock.after(end - clock.now, () => {
       machine.isBroken = false;
       machine.powerOn();
@@ -42,7 +47,7 @@ export const PARTIAL_FAULTS = {
   }),
   isolatePlatform: (simulation, luck) => {
     const end = endOf(simulation, luck);
-    simulation.world.center.machines.forEach((machine) => (machine.cutFromPlatformUntil = end));
+    simulation.world.center.machines.forEach((machine) => isolate(machine, end, simulation));
   },
   emptyInventory: (simulation, luck) => {
     const end = endOf(simulation, luck);

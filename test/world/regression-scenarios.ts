@@ -12,6 +12,27 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       { at: 1_200_000, kind: 'changeKubernetes', luck: 0.0009 },
     ],
   },
+  // A power cycle still ran after another voter had failed.
+  {
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [{ at: 600_000, kind: 'faultAfterPowerCycleOrder', luck: 0 }],
+  },
+  // No scenario had an operator ask for a reboot or a power cycle that would cost quorum.
+  ...[0, 0.9].map((luck) => ({
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [{ at: 600_000, kind: 'repairAfterFault' as const, luck: luck / 997 }],
+  })),
+  // An unwiped machine joined a one-member etcd while its provider destroyed it.
+  ...[0, 0.9].map((luck) => ({
+    seed: 1,
+    lagMs: 30_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [{ at: 600_000, kind: 'joinerReturnsLate' as const, luck: luck / 997 }],
+  })),
   // A live one-machine control plane was rebuilt from an older backup on one signal.
   ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform'] as const).map((kind) => ({
     seed: 1,

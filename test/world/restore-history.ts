@@ -1,6 +1,7 @@
 /** Incidents and invariants for the backups around a restore. */
 import type { Row } from './database/match-row';
 import type { IncidentTarget, LivingCluster } from './incident-target';
+import type { Machine } from './universe/machine';
 import type { Action } from './universe/talos-api';
 import type { World } from './universe/world';
 
@@ -41,8 +42,7 @@ export async function restoreOldThenLose(
     const { controlPlane } = find()?.['spec'] as { controlPlane: { source: { size: string } } };
     if (machines.length === 1 && controlPlane.source.size === 'xs') {
       world.note('fate', name);
-      Object.assign(machines[0]!, { exists: false, awayBecause: 'fate' });
-      world.center.lastFaultAt = world.clock.now;
+      Object.assign(machines[0]!, { exists: false, awayBecause: 'fate', lastFaultAt: world.clock.now });
     }
   };
   simulation.faultsUntil = Math.max(simulation.faultsUntil, world.clock.now + 21 * MINUTE);
@@ -69,13 +69,17 @@ export const RESTORE_INVARIANTS = {
   ): string | undefined => {
     const restore = restoreOf(world, machine.clusterId);
     const since = Date.parse(restore?.at ?? '');
-    const isCalm = wasAvailable && world.center.lastFaultAt < since - 15 * MINUTE;
+    const isTroubled = (m: Machine): boolean =>
+      m.clusterId === machine.clusterId &&
+      m.config?.role !== 'worker' &&
+      m.lastFaultAt >= since - 15 * MINUTE;
     return kind === 'Reset' &&
       restore?.by === 'tenant' &&
       restore.begunAt !== undefined &&
       wasVoter &&
-      isCalm &&
-      !world.backups.wasTriedSince(machine.clusterId, since)
+      wasAvailable &&
+      !world.backups.wasTriedSince(machine.clusterId, since) &&
+      !world.exemptions.excuse({ faultBeforeRestore: world.center.machines.some(isTroubled) })
       ? `${machine.ref} was wiped for a restore without a backup of its healthy etcd`
       : undefined;
   },

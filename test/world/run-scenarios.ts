@@ -1,5 +1,6 @@
 /** `npm run test:world`: runs many simulations, reports their speed, and prints the first failing one step by step. */
 import { parseArgs } from 'node:util';
+import { Exemptions } from './exemptions';
 import { runFleetOutage } from './fleet-outage';
 import { drawScenario, withOperatorRequests, Simulation, type Scenario } from './scenario';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
@@ -76,9 +77,11 @@ function* draw(seed: number, histories: number): Generator<Scenario> {
 async function runAll({ scenarios, goesOn }: Wanted): Promise<number> {
   const [started, used] = [performance.now(), process.cpuUsage()];
   let runs = 0;
+  const exemptions = new Exemptions();
   const failures: string[] = [];
   for (const scenario of scenarios) {
-    const { broken } = await Simulation.run(scenario);
+    const { broken, world } = await Simulation.run(scenario);
+    exemptions.add(world.exemptions);
     runs += 1;
     if (broken !== undefined) {
       failures.push(`seed ${scenario.seed}: ${broken}`);
@@ -92,6 +95,7 @@ async function runAll({ scenarios, goesOn }: Wanted): Promise<number> {
   const { user, system } = process.cpuUsage(used);
   const perCore = Math.round((runs * 60e6) / (user + system));
   const seconds = (performance.now() - started) / 1000;
+  console.log(exemptions.describe());
   console.log(`${runs} runs in ${seconds.toFixed(1)} s: ${perCore} per minute and core`);
   console.log(`${runs - failures.length} passed, ${failures.length} failed`);
   return failures.length === 0 ? 0 : 1;
@@ -102,6 +106,10 @@ const MAX_MUTANT_RUNS = 60;
 
 /** The incident or seed that is known to expose a mutant. It only saves time: the other scenarios are tried after it. */
 const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number>> = {
+  requestedRebootUnchecked: 'repairAfterFault',
+  requestedPowerCycleUnchecked: 'repairAfterFault',
+  powerCycleNeverWithdrawn: 'faultAfterPowerCycleOrder',
+  unwipedJoinerDestroyed: 'joinerReturnsLate',
   windowIgnored: 'platformMaintenance',
   oneProbeIsSilence: 'providerDeniesMachine',
   slowApiIsDown: 'slowMachine',

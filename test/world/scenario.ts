@@ -2,7 +2,7 @@
 import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
 import type { Condition } from '../../src/domain/shared/condition';
 import type { Row } from './database/match-row';
-import { INCIDENTS, TROUBLES, type IncidentKind } from './incidents';
+import { INCIDENTS, RACES, TROUBLES, type IncidentKind } from './incidents';
 import { watchAction } from './invariants';
 import { MISLEADING_FAULTS, type MisleadingFault } from './misleading-faults';
 import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
@@ -59,9 +59,16 @@ export function withOperatorRequests(scenario: Scenario): Scenario {
     kind: 'blockDiscovery' as const,
     luck: 0,
   }));
+  const races = Array.from({ length: random.chance(0.1) ? 1 : 0 }, () => ({
+    at: random.between(4 * MINUTE, 15 * MINUTE),
+    kind: random.pick(RACES) ?? 'repairAfterFault',
+    luck: random.roll(),
+  }));
   return {
     ...scenario,
-    incidents: [...scenario.incidents, ...requests, ...maintenance, ...outages].sort((a, b) => a.at - b.at),
+    incidents: [...scenario.incidents, ...requests, ...maintenance, ...outages, ...races].sort(
+      (a, b) => a.at - b.at,
+    ),
   };
 }
 
@@ -136,7 +143,11 @@ export class Simulation {
   private constructor(private readonly scenario: Scenario) {
     this.world = new World(scenario.seed, watchAction, scenario.oldAgents);
     this.world.lagMs = scenario.lagMs;
-    this.orders = new Orders(this.world.database, (name) => this.world.windows.delete(name));
+    this.orders = new Orders(
+      this.world.database,
+      (name) => this.world.windows.delete(name),
+      (hostname) => this.world.replacedOnRequest.add(hostname),
+    );
   }
 
   static async run(scenario: Scenario): Promise<Simulation> {
@@ -193,15 +204,19 @@ export class Simulation {
 
   /** Some states wait for a person by design. Tenants act only when `explain` reports one. */
   private async intervene(): Promise<void> {
-    const { database, clock } = this.world;
+    const { database, clock, exemptions } = this.world;
     const requests = this.clusters.flatMap(({ tenant, name }) => {
       const row = database.table('cluster').rows.find((r) => r['name'] === name);
       const explain = JSON.stringify(row?.['explain'] ?? {});
-      if (explain.includes('blocked by a halted Talos upgrade')) {
+      if (
+        exemptions.excuse({ tenantRetriedUpgrade: explain.includes('blocked by a halted Talos upgrade') })
+      ) {
         return [this.orders.retryUpgrade(tenant, name)];
       }
       const worker = /"target":"([^"]+-workers-\w+)","reason":"TooManyUnhealthy"/.exec(explain)?.[1];
-      return worker === undefined ? [] : [this.orders.replace(tenant, name, worker)];
+      return exemptions.excuse({ tenantReplacedWorker: worker !== undefined })
+        ? [this.orders.replace(tenant, name, worker)]
+        : [];
     });
     requests.forEach((request) => void this.order(request));
     if (requests.length > 0) {

@@ -130,7 +130,10 @@ const STEP_INVARIANTS = {
     const isOnly = controlPlaneOf(world, snapshot).length === 1;
     // An operator may accept the downtime, but only with a backup.
     const isAccepted = isRequested(step) && snapshot.cluster.backup?.newest !== undefined;
-    return machine !== undefined && isOnly && !isAccepted && hasServedFor(world, machine, STALE_PLAN_MS)
+    return machine !== undefined &&
+      isOnly &&
+      hasServedFor(world, machine, STALE_PLAN_MS) &&
+      !world.exemptions.excuse({ acceptedDowntime: isAccepted })
       ? `${step.target}, the only control-plane machine, is restarted while it serves`
       : undefined;
   },

@@ -8,6 +8,8 @@ import { advanceStartup, type StartupProgress } from './startup-progress';
 export interface MachineHistory extends StartupProgress {
   /** The last reported etcd member ID (16 hex digits), which identifies the member while the machine is unreachable. */
   readonly memberId?: string;
+  /** The last reported boot ID, which shows whether an unreachable machine has restarted when it returns. */
+  readonly bootId?: string;
   /** The last reported schematic, so that the config stays stable while the machine is unreachable. */
   readonly schematicId?: string;
   /** The board overlay of that schematic, which every new image must keep. */
@@ -66,6 +68,7 @@ export function remember(
     return { ...rest, ...(outages && { outages }), unhealthySince: at, linkOutageAt: at };
   }
   const memberId = facts.etcd?.memberId ?? history.memberId;
+  const bootId = facts.bootId ?? history.bootId;
   const schematicId = facts.schematicId ?? history.schematicId;
   // Early in a boot a machine lists no extensions, which does not mean that its overlay is gone.
   const { overlay } = (facts.schematicId ?? '') === '' ? history : facts;
@@ -93,6 +96,7 @@ export function remember(
     ...(returnedAt && { returnedAt }),
     ...(staleRootCaAt && { staleRootCaAt }),
     ...(memberId !== undefined && { memberId }),
+    ...(bootId !== undefined && { bootId }),
     ...(schematicId !== undefined && { schematicId }),
     ...(overlay && { overlay }),
     ...rememberNode(history, facts),

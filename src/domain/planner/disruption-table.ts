@@ -14,6 +14,7 @@ import { holdForReplacement } from './membership/await-replacement';
 import { planJoins } from './membership/plan-joins';
 import { planMachineRemoval } from './membership/plan-machine-removal';
 import { planMembershipRepair } from './membership/plan-membership-repair';
+import { planUnwipedMachines } from './membership/plan-unwiped-machines';
 import { planRemediation } from './remediation/plan-remediation';
 import { planRestoreStart, planRestoreWipe } from './backups/plan-restore';
 import { planTalosUpgrade } from './upgrades/plan-talos-upgrade';
@@ -34,6 +35,7 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'Join', decide: planJoins },
   // A voter that waits for its replacement must not block the planners that supply one.
   { name: 'Replacement', decide: holdForReplacement },
+  { name: 'UnwipedMachine', decide: planUnwipedMachines },
   { name: 'ConfigRollout', decide: planConfigRollout },
   {
     name: 'TalosUpgrade',

@@ -9,8 +9,17 @@ export type PowerState = 'running' | 'stopped' | 'absent' | 'unknown';
 /** A power operation that no agent takes within this time is dropped, because it may no longer be needed. */
 export const POWER_REQUEST_TTL_MS = 60_000;
 
+/** An agent may take a power cycle for this long after the planner last checked that it is needed and safe. */
+export const CYCLE_DELIVERY_MS = 5_000;
+
+/** How long after its request, or its latest check, an agent may start a power operation. */
+export const startLimitMs = (action: PowerAction): number =>
+  action === 'cycle' ? 2 * CYCLE_DELIVERY_MS : POWER_REQUEST_TTL_MS;
+
 export interface MachinePower {
   readonly askedAt?: Date;
+  /** The operation that was requested at `askedAt`, if no agent has taken it. */
+  readonly undelivered?: PowerAction;
   /** The last reported power state. `at` is the time of the request, so the state is at least that recent. */
   readonly report?: { readonly state: PowerState; readonly at: Date };
 }

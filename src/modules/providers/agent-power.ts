@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { POWER_REQUEST_TTL_MS } from '../../domain/provider/power';
+import { startLimitMs } from '../../domain/provider/power';
 import { Outbox } from '../tenancy/outbox';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { requestNotFound } from './agent-work';
@@ -37,13 +37,11 @@ export class AgentPower {
   ): Promise<readonly DeliveredOperation[]> {
     const polledAt = Date.now();
     const taken = await longPoll(this.signal, { providerId, kind: 'power' }, waitMs, gone, () =>
-      this.work.run(tenantId, (tx) =>
-        this.operations.take(tx, providerId, new Date(Date.now() - POWER_REQUEST_TTL_MS), limit),
-      ),
+      this.work.run(tenantId, (tx) => this.operations.take(tx, providerId, new Date(), limit)),
     );
     return taken.map((one) => ({
       ...one,
-      startWithinMs: Math.max(0, one.askedAt.getTime() + POWER_REQUEST_TTL_MS - polledAt),
+      startWithinMs: Math.max(0, one.askedAt.getTime() + startLimitMs(one.action) - polledAt),
     }));
   }
 

@@ -13,11 +13,11 @@ export interface PowerReport extends Pick<PowerOperation, 'requestId' | 'askedAt
 }
 
 export abstract class PowerOperationRepository {
-  /** Removes and returns pending power operations. Each goes to only one of several concurrent callers. */
+  /** Removes and returns unexpired power operations. Each goes to only one of several concurrent callers. */
   abstract take(
     tx: TenantTx,
     providerId: string,
-    askedAfter: Date,
+    now: Date,
     limit: number,
   ): Promise<readonly PowerOperation[]>;
   /** Returns false if the report is no newer than the stored one, or its operation has not been delivered yet. */

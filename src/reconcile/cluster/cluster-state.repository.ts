@@ -214,8 +214,12 @@ export abstract class ClusterStateRepository {
   ): Promise<void>;
   abstract recordLeft(lease: Lease, machineId: string, at: Date): Promise<void>;
   abstract checkPower(lease: Lease, requestId: string, at: Date): Promise<void>;
-  /** Records a machine's repair action. A power action is queued for its provider in the same transaction. */
-  abstract recordRepair(lease: Lease, machine: MachineRow, repair: Repair): Promise<void>;
+  /** Records a machine's repair action. A power action is queued for its provider in the same transaction, as of `checkedAt`. */
+  abstract recordRepair(lease: Lease, machine: MachineRow, repair: Repair, checkedAt: Date): Promise<void>;
+  /** Lets agents take a power cycle again. Does nothing if one has taken it. */
+  abstract renewPowerCycle(lease: Lease, requestId: string, checkedAt: Date): Promise<void>;
+  /** Deletes a power cycle and the record of its repair. Throws `stale` if an agent has taken it. */
+  abstract withdrawPowerCycle(lease: Lease, machine: MachineRow): Promise<void>;
   /** Cancels an automatic rebuild. Throws `unavailable` while a provider agent is working on the lost machine. */
   abstract cancelRebuild(lease: Lease, cluster: ClusterRow, at: Date): Promise<void>;
   /** Replaces a machine request with a new one and records why. Does nothing if the old one is already being removed. */

@@ -32,7 +32,7 @@ import { applyManifest, removeManifest } from './manifests/execute-manifest';
 import { restoreNodeLocalDns } from './manifests/restore-node-local-dns';
 import { recordBootstrapped, syncBootstrapManifests } from './manifests/execute-bootstrap-manifests';
 import { beginRestore, createSecrets, abandonRestore, endRestore, recover } from './backups/execute-restore';
-import { endRequest, repairMachine } from './remediation/execute-repair';
+import { endRequest, repairMachine, withdrawPowerCycle } from './remediation/execute-repair';
 import { rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
@@ -151,6 +151,10 @@ export async function executeStep(
       return store.checkPower(lease, step.requestId, now());
     case 'RepairMachine':
       return repairMachine(tools, step, rows, lease);
+    case 'RenewPowerCycle':
+      return store.renewPowerCycle(lease, step.requestId, step.checkedAt);
+    case 'WithdrawPowerCycle':
+      return withdrawPowerCycle(tools, step, rows, lease);
     case 'EndRequest':
       return endRequest(tools, step, rows, lease);
     case 'CancelRebuild':

@@ -67,6 +67,11 @@ export class Agent {
     repeat(INVENTORY_MS, () => this.takeInventory());
   }
 
+  /** Stands in for the long poll of a real agent, which returns as soon as a power cycle is ordered. */
+  notify(): void {
+    this.world.clock.after(100, () => void this.pollPower().catch(() => undefined), this.actor);
+  }
+
   /** The machines that the provider can see. */
   private get machines(): readonly Machine[] {
     const { providerId } = this.identity;
@@ -86,11 +91,7 @@ export class Agent {
   private async poll(): Promise<void> {
     const { call, serverPorts } = this;
     serverPorts.heard(this.identity.providerId, call.supportsPower);
-    for (const operation of call.supportsPower
-      ? await serverPorts.power.poll(call, 100, 0, nobodyLeaves)
-      : []) {
-      void this.operate(operation).catch(() => undefined);
-    }
+    await this.pollPower();
     const open = await serverPorts.work.poll(call, 5, 0, nobodyLeaves);
     for (const { requestId } of open.filter((one) => !this.inHand.has(one.requestId))) {
       const claimed = await serverPorts.work.claim(call, requestId);
@@ -98,6 +99,15 @@ export class Agent {
       void this.handle(claimed)
         .catch(() => undefined)
         .then(() => this.inHand.delete(requestId));
+    }
+  }
+
+  private async pollPower(): Promise<void> {
+    const { call, serverPorts } = this;
+    for (const operation of call.supportsPower
+      ? await serverPorts.power.poll(call, 100, 0, nobodyLeaves)
+      : []) {
+      void this.operate(operation).catch(() => undefined);
     }
   }
 
@@ -116,9 +126,7 @@ export class Agent {
     }
     const machine = this.find(requestId, machineRef);
     if (machine !== undefined && action === 'cycle' && !machine.isOff) {
-      world.do({ kind: 'Reboot', machine, by: this.actor, orderedAt: askedAt.getTime() }, () =>
-        machine.reboot('asked'),
-      );
+      world.do({ kind: 'Reboot', machine, by: this.actor }, () => machine.reboot('asked'));
     } else if (action !== 'status') {
       machine?.powerOn();
     }
@@ -198,7 +206,7 @@ export class Agent {
       missed.isOrphan = true;
       world.clock.after(ORPHAN_LIFE_MS, () => {
         missed.exists = false;
-        world.center.lastFaultAt = world.clock.now;
+        missed.lastFaultAt = world.clock.now;
       });
     }
     await this.tell(() => this.serverPorts.reports.deprovisioned(this.call, held));

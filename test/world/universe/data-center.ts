@@ -21,8 +21,6 @@ export class DataCenter {
   /** By cluster: a counter of observable changes to its machines. */
   private readonly news = new Map<string, number>();
   private readonly sights = new Map<string, string>();
-  /** The time of the last fault. */
-  lastFaultAt = 0;
 
   constructor(private readonly clock: Clock) {}
 

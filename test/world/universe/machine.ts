@@ -61,6 +61,8 @@ export class Machine {
   awayUntil = 0;
   /** The cause of its last outage: a requested reboot, or a fault. */
   awayBecause: 'asked' | 'fate' | undefined;
+  /** When a fault last stopped it or cut it off. */
+  lastFaultAt = 0;
   cutFromPlatformUntil = 0;
   cutFromPeersUntil = 0;
   /** When it went down, if it has not reached discovery since. Talos keeps no peers across boots. */

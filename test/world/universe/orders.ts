@@ -33,6 +33,8 @@ export class Orders {
     database: MemoryDatabase,
     /** Is told when a tenant asks for a cluster's machines to be upgraded or reconfigured. */
     private readonly asked: (name: string) => unknown = () => undefined,
+    /** Is told the hostname of a machine whose replacement is requested. */
+    private readonly replaced: (hostname: string) => unknown = () => undefined,
   ) {
     this.work = new PrismaTenantUnitOfWork(database.app);
   }
@@ -134,6 +136,7 @@ export class Orders {
         hostname === undefined ? m.role === 'control-plane' : m.name === hostname,
       );
       if (machine !== undefined) {
+        this.replaced(machine.name);
         await this.clusters.mark(tx, machine, 'replace', { by: 'tenant', at: new Date(), reason: 'asked' });
         await this.operations.start(tx, cluster, 'remediate', 'tenant');
       }
@@ -145,7 +148,7 @@ export class Orders {
     tenant: Tenant,
     name: string,
     kind: RequestedRepair,
-    choose: <T>(all: readonly T[]) => T | undefined,
+    choose: <T extends { readonly name: string }>(all: readonly T[]) => T | undefined,
   ): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       const { items } = await this.clusters.listMachines(tx, cluster.id, { size: 50, after: undefined });

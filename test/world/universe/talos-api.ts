@@ -14,6 +14,7 @@ import {
   type TalosTarget,
   type TalosUpgrade,
 } from '../../../src/reconcile/ports/talos-machines';
+import type { Exemptions } from '../exemptions';
 import type { Actor, Clock } from './clock';
 import type { DataCenter } from './data-center';
 import type { SeededRandom } from './seeded-random';
@@ -50,8 +51,6 @@ export interface Action {
   wasRefused?: boolean;
   /** When the API server will be down because its pod is replaced. */
   apiRestart?: Period | undefined;
-  /** When the server ordered it, if an agent carries it out later. */
-  readonly orderedAt?: number;
 }
 
 export interface Surroundings {
@@ -60,6 +59,7 @@ export interface Surroundings {
   /** Randomness for everything outside the scenario. */
   readonly random: SeededRandom;
   readonly faultRates: FaultRates;
+  readonly exemptions: Exemptions;
   /** The maintenance windows that bind the platform, by cluster name. */
   readonly windows: Map<string, { readonly opensAt: number; readonly closesAt: number }>;
   operatorPatch: WeightedPatch | undefined;

@@ -12,6 +12,7 @@ import { newId } from '../../../src/platform/ids';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { MemoryDatabase } from '../database/memory-database';
 import { MemoryLeases } from '../database/memory-leases';
+import { Exemptions } from '../exemptions';
 import { Agent, type AgentFaults, type ServerPorts } from './agent';
 import { Backups } from './backups';
 import { Clock, NATURE, type Actor } from './clock';
@@ -55,10 +56,14 @@ export class World implements Surroundings {
   readonly platformId = newId();
   /** How late a wake-up may come. */
   lagMs = 5_000;
-  /** Names of the clusters in which someone has asked for a control-plane machine to be replaced. */
   readonly windows: Surroundings['windows'] = new Map();
   operatorPatch: Surroundings['operatorPatch'];
+  /** Hostnames of the machines whose replacement someone has asked for. */
   readonly replacedOnRequest = new Set<string>();
+  readonly exemptions = new Exemptions();
+  private readonly agents = new Map<string, Agent>();
+  /** The power-cycle orders that have woken an agent. */
+  private readonly announced = new Set<string>();
   readonly log: string[] = [];
   private readonly leases = new MemoryLeases(this.database);
   private servers: Server[] = [];
@@ -148,7 +153,15 @@ export class World implements Surroundings {
     this.agentFaults.set(providerId, faults);
     const agentId = newId();
     const identity = { agentId, agentName: 'agent', providerId, tenantId, ofPlatform: about.hidden === true };
-    new Agent(this, { ...NATURE, name: `agent-of-${about.name}` }, identity, serverPorts, faults).start();
+    const agent = new Agent(
+      this,
+      { ...NATURE, name: `agent-of-${about.name}` },
+      identity,
+      serverPorts,
+      faults,
+    );
+    this.agents.set(providerId, agent);
+    agent.start();
     return providerId;
   }
 
@@ -235,6 +248,14 @@ export class World implements Surroundings {
     const outbox = this.database.table('outbox');
     const keys = outbox.rows.flatMap(({ hintKey }) => (hintKey === null ? [] : [hintKey as string]));
     outbox.rows = [];
+    for (const { id, providerId, powerAction, powerAskedAt } of this.database.table('machineRequest').rows) {
+      const order =
+        powerAction === 'cycle' ? `${id as string} ${(powerAskedAt as Date).getTime()}` : undefined;
+      if (order !== undefined && !this.announced.has(order)) {
+        this.announced.add(order);
+        this.agents.get(providerId as string)?.notify();
+      }
+    }
     for (const key of keys) {
       this.clock.after(
         this.random.between(10, 1_000),

@@ -118,6 +118,24 @@ export function planMachineTeardown(
       };
 }
 
+export const AWAITS_WIPE =
+  'the machine must be wiped before it is destroyed: if it joined etcd just before, etcd would lose quorum';
+
+/** Plans the teardown of a machine whose reset must not be skipped. A forced removal leaves the machine running. */
+export function planWipe(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  request: MachineRequestView,
+  requestedAt: Date,
+): Contribution {
+  if (request.endForced !== undefined) {
+    return forget(request, `removal was forced without a wipe: ${request.endForced.reason}`, true);
+  }
+  return checkEnd(snapshot.now, machine, requestedAt) === 'reset'
+    ? planMachineTeardown(snapshot, machine, request, requestedAt)
+    : { steps: [], waiting: [{ on: machine.hostname, message: AWAITS_WIPE }] };
+}
+
 /** Whether a machine request's provider is offline. The request then makes no progress until an agent reconnects. */
 export const isProviderOffline = ({ providerHealth }: MachineRequestView): boolean =>
   providerHealth === 'Offline' || providerHealth === 'NeverSeen';

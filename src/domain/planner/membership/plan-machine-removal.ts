@@ -3,22 +3,24 @@
  * and deprovisioned, and its record is deleted. Resumable at any point, and never removes two members at once.
  */
 import { hasOutage } from '../../machine/machine-outages';
-import type { Membership } from '../../quorum/etcd-membership';
+import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
-import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
+import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import {
+  awaitingWipe,
   awaitsReplacement,
+  doomedJoiners,
   removalUnderWay,
   memberOf,
   leavingMachines,
   type LeavingMachine,
 } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
-import { planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
+import { planMachineTeardown, planRequestTeardown, planWipe } from '../disruption/plan-machine-teardown';
 import { drainFirst } from '../disruption/plan-drain';
 import { planScaleDown } from './plan-scale-down';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
@@ -82,7 +84,11 @@ function planTeardownAfterLeave(
     const because = 'the machine is no longer an etcd member';
     return { steps: [step('RecordLeft', hostname, because, { machineId })], waiting: [] };
   }
-  const ofMachine = planMachineTeardown(snapshot, machine, request, removal?.leftAt ?? requestedAt);
+  const since = removal?.leftAt ?? requestedAt;
+  if (request !== undefined && awaitingWipe(snapshot).some((one) => one.machine === machine)) {
+    return withNodeCleanup(snapshot, machine, planWipe(snapshot, machine, request, since));
+  }
+  const ofMachine = planMachineTeardown(snapshot, machine, request, since);
   const ofRequest = request === undefined ? NOTHING : planRequestTeardown(request, true);
   const end = {
     steps: [...ofMachine.steps, ...ofRequest.steps],
@@ -158,6 +164,13 @@ function leave(
   const isLearner = membership.members.some((m) => m.id === memberId && m.isLearner);
   const triedSince = removal?.leaveAskedAt ?? now;
   const answers = !machine.gone && facts?.contact === 'configured' && facts.etcd !== undefined;
+  const doomed = doomedJoiners(snapshot).map((one) => one.machine.hostname);
+  if (answers && !isLearner && headcount(membership.members).n - 1 <= doomed.length) {
+    return waitingFor(
+      hostname,
+      `the machine stays in etcd until the provider has destroyed ${doomed.join(', ')}, which could still join`,
+    );
+  }
   if (answers && !isLearner && now.getTime() - triedSince.getTime() < LEAVE_LIMIT_MS) {
     // Drain the machine before it leaves etcd, while its kubelet can still reach an API server.
     const drain = drainFirst(snapshot, machine, requestedAt);

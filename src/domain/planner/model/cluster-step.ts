@@ -14,6 +14,11 @@ export interface WithoutBackup {
   readonly skippedBackup?: string;
 }
 
+interface Checked {
+  /** When the planner found the step safe. A power cycle expires from then, however late the step runs. */
+  readonly checkedAt: Date;
+}
+
 export type ClusterStep =
   | Of<'CreateSecrets'>
   | Of<'AssignGatewayPort'>
@@ -97,7 +102,11 @@ export type ClusterStep =
   | Of<'DisarmEtcdAlarm', { readonly machineId: string }>
   | Of<'EndEtcdUpkeep', { readonly outcome: NonNullable<EtcdUpkeep['outcome']> }>
   | Of<'CheckPower', { readonly requestId: string }>
-  | Of<'RepairMachine', { readonly machineId: string } & Omit<Repair, 'at'> & WithoutBackup>
+  | Of<'RepairMachine', { readonly machineId: string } & Omit<Repair, 'at'> & Checked & WithoutBackup>
+  /** Lets agents take a power cycle for a few more seconds, because it is still needed and safe. */
+  | Of<'RenewPowerCycle', { readonly requestId: string } & Checked>
+  /** Cancels a power cycle that no agent has taken. It then does not count as tried. */
+  | Of<'WithdrawPowerCycle', { readonly machineId: string }>
   /** Ends an operator's request for a repair or a defragmentation, and its operation. */
   | Of<
       'EndRequest',
@@ -281,6 +290,8 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   EndEtcdUpkeep: 10 * SECOND,
   CheckPower: 10 * SECOND,
   RepairMachine: 4 * MINUTE,
+  RenewPowerCycle: 10 * SECOND,
+  WithdrawPowerCycle: 10 * SECOND,
   CancelRebuild: 10 * SECOND,
   Remediate: 10 * SECOND,
   RefuseReplacement: 10 * SECOND,

@@ -54,6 +54,43 @@ function hasJoinedLate(snapshot: ClusterSnapshot, { id, gone, facts }: MachineVi
 }
 
 /**
+ * Lists the departing machines that are outside etcd but still have their config. Talos makes such a machine a voter
+ * by itself whenever it returns, which may be just before its provider destroys it. A restore discards that etcd.
+ */
+function possibleJoiners(snapshot: ClusterSnapshot): readonly LeavingMachine[] {
+  const { bootstrappedAt, restore } = snapshot.cluster;
+  const membership = observeMembership(snapshot);
+  if (!membership.known || bootstrappedAt === undefined || restore !== undefined) {
+    return [];
+  }
+  return leavingMachines(snapshot).filter(({ machine, request }) => {
+    const { id, gone, facts, resetSentAt } = machine;
+    const isWiped =
+      resetSentAt === undefined ? facts?.contact === 'maintenance' : facts?.contact !== 'configured';
+    return (
+      request !== undefined &&
+      !gone &&
+      hasConfig(machine) &&
+      !isWiped &&
+      memberOf(membership, id) === undefined
+    );
+  });
+}
+
+/** Lists the unwiped machines that their provider may destroy at any moment. etcd needs more voters than these. */
+export const doomedJoiners = (snapshot: ClusterSnapshot): readonly LeavingMachine[] =>
+  possibleJoiners(snapshot).filter(({ handedOver }) => handedOver);
+
+/** Lists the machines that must not be destroyed unwiped, because etcd would lose quorum if they joined just before. */
+export const awaitingWipe = oncePer((snapshot: ClusterSnapshot): readonly LeavingMachine[] => {
+  const membership = observeMembership(snapshot);
+  const voters = membership.known ? headcount(membership.members).n : 0;
+  return possibleJoiners(snapshot)
+    .filter(({ handedOver, machine }) => !handedOver && machine.removal?.leftAt !== undefined)
+    .slice(Math.max(0, voters - 1 - doomedJoiners(snapshot).length));
+});
+
+/**
  * Whether a machine's removal would break quorum because another etcd voter is down. Such a removal must not block that
  * voter's repair, or the two would deadlock.
  */
@@ -116,6 +153,7 @@ export function removalUnderWay(
       !d.handedOver &&
       !isStuck(snapshot, membership, d) &&
       !awaitsOnlyReset(snapshot, membership, d) &&
+      !awaitingWipe(snapshot).includes(d) &&
       !awaitsReplacement(snapshot, membership, d),
   );
 }

@@ -8,6 +8,8 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { awaitingWipe, isVoter, stayingMachines } from './leaving-machines';
+import { observeMembership } from './observe-membership';
 import { isChangeInFlight } from './observe-config-change';
 import { isUnhealthyFromKubernetes } from './observe-kubernetes';
 import { isUpgrading } from './observe-talos-versions';
@@ -61,6 +63,24 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
  */
 export const isRemediable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.overdue === true;
+
+/**
+ * Whether a machine that waits to be wiped should be restarted by its provider. One that left etcd by itself is not:
+ * it would join again, and may still be unreachable. Nor is one while a new voter is expected, which ends the wait.
+ */
+export function needsRestartForWipe(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { power, removal, remediationPaused, locked } = machine;
+  const membership = observeMembership(snapshot);
+  return (
+    awaitingWipe(snapshot).some((one) => one.machine === machine) &&
+    power !== undefined &&
+    removal?.leaveAskedAt === undefined &&
+    remediationPaused !== true &&
+    !locked &&
+    hasOutageFor(machine, 'silence', UNHEALTHY_LIMIT_MS, snapshot.now) &&
+    stayingMachines(snapshot).every(({ id }) => isVoter(membership, id))
+  );
+}
 
 /** A replacement that a user requested skips the health timeouts, and applies to healthy machines too. */
 function askedFor(machine: MachineView, problem: HealthProblem | undefined): HealthProblem | undefined {

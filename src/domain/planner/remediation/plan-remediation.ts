@@ -19,8 +19,9 @@ import { memberOf } from '../observe/leaving-machines';
 import { lacksDiscovery } from '../observe/observe-discovery';
 import { observeMembership } from '../observe/observe-membership';
 import { hasPlannedWork } from '../observe/planned-work';
-import { planRequestedRepair } from './plan-requested-repair';
-import { planRepair, restartingMachine } from './plan-repair';
+import { planRequestedRepair, refuseRepair } from './plan-requested-repair';
+import { mayPowerCycle, planRepair, restartingMachine } from './plan-repair';
+import { recheckPowerCycles } from './recheck-power-cycle';
 import {
   isOnlyMember,
   maxUnhealthy,
@@ -29,7 +30,7 @@ import {
   requestOf,
   type No,
 } from './replacement-rules';
-import { healthProblems, type HealthProblem } from '../observe/unhealthy-machines';
+import { healthProblems, needsRestartForWipe, type HealthProblem } from '../observe/unhealthy-machines';
 import { rebuildSource } from '../observe/observe-backups';
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
@@ -43,7 +44,11 @@ export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => 
     .filter(({ disruptive }) => !disruptive || restarting === undefined);
   return {
     ...(restarting && { inFlight: `${restarting.hostname} is being restarted` }),
-    followUps: [...followUps, ...[requested, ...parts].flatMap((p) => p.followUps ?? [])],
+    followUps: [
+      ...recheckPowerCycles(snapshot, (machine) => objectToPowerCycle(snapshot, machine)),
+      ...followUps,
+      ...[requested, ...parts].flatMap((p) => p.followUps ?? []),
+    ],
     steps: [...requested.steps, ...automatic],
     waiting: [requested, ...parts].flatMap((p) => p.waiting),
     refused: parts.flatMap((p) => p.refused ?? []),
@@ -88,6 +93,26 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
     waiting: [...repairs.flatMap((r) => r.waiting), ...queue, ...notOverdue],
     refused: others.flatMap(({ no }) => (no === undefined ? [] : [no.refusal])),
   };
+}
+
+/** Explains why a power cycle that was ordered would not be ordered now; undefined if it would. */
+function objectToPowerCycle(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  if (machine.repair?.request !== undefined) {
+    return machine.repairAsked === undefined
+      ? 'the request has ended'
+      : refuseRepair(snapshot, machine, 'power-cycle')?.message;
+  }
+  const set = snapshot.sets.find(({ id }) => id === machine.setId);
+  const problems = set === undefined ? [] : healthProblems(snapshot, set);
+  const problem = problems.find((one) => one.machine === machine && one.overdue);
+  if (set === undefined || problem === undefined) {
+    return needsRestartForWipe(snapshot, machine) ? undefined : 'the machine no longer needs it';
+  }
+  const membership = observeMembership(snapshot);
+  const no = refuseReplacement(snapshot, set, membership, problem, countUnhealthy(set, membership, problems));
+  return mayPowerCycle(snapshot, machine, no?.refusal.reason)
+    ? undefined
+    : (no?.words ?? 'it is no longer safe');
 }
 
 /** A control-plane machine that is not an etcd voter does not count as unhealthy here: it does not affect quorum. */

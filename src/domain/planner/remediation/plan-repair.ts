@@ -52,7 +52,7 @@ export function planRepair(
   refusal: string | undefined,
 ): Contribution | undefined {
   const { machine, message } = problem;
-  if (!isRepairable(snapshot, machine) || NO_REPAIR_REASONS.includes(refusal ?? '')) {
+  if (!isRepairable(snapshot, machine, refusal)) {
     return undefined;
   }
   const last = lastRepair(snapshot, problem);
@@ -63,6 +63,13 @@ export function planRepair(
   const action = untried.find((one) => applies(one, machine) && isSafe(snapshot, one, machine, refusal));
   return action === undefined ? undefined : sendRepair(snapshot, machine, { action }, problem);
 }
+
+/** Whether an unhealthy machine may be power-cycled now. `refusal` is why it may not be replaced. */
+export const mayPowerCycle = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  refusal: string | undefined,
+): boolean => isRepairable(snapshot, machine, refusal) && isSafe(snapshot, 'PowerCycle', machine, refusal);
 
 /** Plans a repair step. One that stops etcd first waits for a running backup, and for a new one of the last copy. */
 export function sendRepair(
@@ -78,6 +85,7 @@ export function sendRepair(
     stopsEtcd && holdsLastCopy(snapshot, machine) ? tryBackup(snapshot, 'request', since) : {};
   const repair = step('RepairMachine', hostname, `${message}; ${REPAIR_WORDS[action]}`, {
     machineId,
+    checkedAt: snapshot.now,
     ...planned,
     ...backup,
   });
@@ -106,7 +114,12 @@ export const restartingMachine = (snapshot: ClusterSnapshot): MachineView | unde
   );
 
 /** A machine that was never healthy, or that a restore wipes anyway, is replaced without trying repairs. */
-const isRepairable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+const isRepairable = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  refusal: string | undefined,
+): boolean =>
+  !NO_REPAIR_REASONS.includes(refusal ?? '') &&
   !machine.gone &&
   machine.replacementAsked === undefined &&
   (holdsLastCopy(snapshot, machine) ||

@@ -2,6 +2,7 @@
 import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
 import { confirmedPower } from '../../machine/machine-presence';
 import type { Repair, RepairAction, RepairRequest, RequestedRepair } from '../../machine/repair';
+import { POWER_REQUEST_TTL_MS } from '../../provider/power';
 import { mayDisrupt } from '../../quorum/check-membership-change';
 import { quorumOf } from '../../quorum/etcd-membership';
 import { pendingChange, QUORUM_MESSAGES } from '../disruption/membership-change';
@@ -30,6 +31,9 @@ const NOUNS: Readonly<Record<RequestedRepair, string>> = {
   reboot: 'reboot',
   'power-cycle': 'power cycle',
 };
+
+/** An agent has a minute to take a power cycle, and another to carry it out. */
+const POWER_CYCLE_LIMIT_MS = 2 * POWER_REQUEST_TTL_MS;
 
 export function planRequestedRepair(snapshot: ClusterSnapshot): Decision {
   const machine = snapshot.machines.find(({ repairAsked }) => repairAsked !== undefined);
@@ -68,6 +72,7 @@ function awaitOutcome(
   const what = `the ${NOUNS[kind]} of ${hostname}`;
   const hasRestarted =
     factsAt > at &&
+    (action !== 'PowerCycle' || isPowerCycleOver(snapshot, machine, at)) &&
     facts?.contact === 'configured' &&
     (request?.replaces === undefined || instanceOf(machine, action) !== request.replaces);
   if (hasRestarted && evaluateMachineHealth(facts, role).status === 'True') {
@@ -84,6 +89,13 @@ function awaitOutcome(
     : end(machine, 'Failed', `${what} failed: after ${limitMs / 60_000} minutes ${state}`);
 }
 
+/** Whether an agent has reported the power cycle that was ordered `at`, or took it and has run out of time. */
+function isPowerCycleOver({ now }: ClusterSnapshot, { power }: MachineView, at: Date): boolean {
+  const { undelivered, askedAt = at, report } = power ?? {};
+  const isReported = report !== undefined && report.at >= askedAt;
+  return undelivered !== 'cycle' && (isReported || now.getTime() - at.getTime() >= POWER_CYCLE_LIMIT_MS);
+}
+
 const end = (
   { hostname, requestId, id }: MachineView,
   outcome: 'Succeeded' | 'Refused' | 'Failed',
@@ -98,8 +110,8 @@ function actionOf(kind: RequestedRepair, machine: MachineView): RepairAction {
 }
 
 /** Identifies the kubelet process or the boot that a repair action ends. */
-const instanceOf = ({ facts }: MachineView, action: RepairAction): string | undefined =>
-  action === 'RestartKubelet' ? facts?.services?.['kubelet']?.since : facts?.bootId;
+const instanceOf = ({ facts, history }: MachineView, action: RepairAction): string | undefined =>
+  action === 'RestartKubelet' ? facts?.services?.['kubelet']?.since : (facts?.bootId ?? history.bootId);
 
 function lacksPeers(snapshot: ClusterSnapshot): boolean {
   const members = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');

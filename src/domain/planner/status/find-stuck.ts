@@ -5,12 +5,12 @@ import { activeMachines, type ClusterSnapshot, type MachineRequestView } from '.
 import { describeComponentFailure } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
 import { QUORUM_MESSAGES } from '../disruption/membership-change';
-import { isStuck, leavingMachines } from '../observe/leaving-machines';
+import { awaitingWipe, isStuck, leavingMachines } from '../observe/leaving-machines';
 import { lacksDiscovery, NO_DISCOVERY, WAITS_FOR_DISCOVERY } from '../observe/observe-discovery';
 import { observeKubernetes } from '../observe/observe-kubernetes';
 import { observeMembership } from '../observe/observe-membership';
 import { observeRollout } from '../observe/observe-talos-versions';
-import { isProviderOffline } from '../disruption/plan-machine-teardown';
+import { AWAITS_WIPE, isProviderOffline } from '../disruption/plan-machine-teardown';
 import { currentRejection, describeRejection } from '../observe/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
 import { NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
@@ -44,6 +44,7 @@ export function findStuck(
   ];
   return [
     ...drafts.map((draft) => ({ ...draft, forceable: false })),
+    ...unwiped(snapshot),
     ...snapshot.requests.flatMap((r) => ofRequest(snapshot, r) ?? []),
   ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
 }
@@ -250,6 +251,25 @@ function resetting({ now, machines, requests }: ClusterSnapshot): Draft[] {
   );
 }
 
+function unwiped(snapshot: ClusterSnapshot): StuckObject[] {
+  const { now, cluster } = snapshot;
+  return awaitingWipe(snapshot).flatMap(({ machine: { hostname, removal }, request }) => {
+    const since = removal?.leftAt ?? now;
+    if (request === undefined || now.getTime() - since.getTime() < PROVIDER_LIMIT_MS) {
+      return [];
+    }
+    return {
+      kind: 'Machine',
+      name: hostname,
+      waitsFor: 'NotWiped',
+      since,
+      message: AWAITS_WIPE,
+      action: `Make the machine reachable, or delete it at its provider. To stop waiting, ${whoCanForce(snapshot, request)}: quorate cluster force-delete-machine ${cluster.name} ${hostname}`,
+      forceable: true,
+    };
+  });
+}
+
 function unsparable(snapshot: ClusterSnapshot): Draft[] {
   const membership = observeMembership(snapshot);
   return leavingMachines(snapshot)
@@ -318,13 +338,12 @@ function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): Stuc
   const base = { kind: 'MachineRequest', name, waitsFor: 'WaitingForProvider' } as const;
   const who = isOffline ? 'the provider is offline' : 'the provider is slow';
   if (gateOpenedAt !== undefined && phase !== 'Deprovisioned' && isLong(gateOpenedAt)) {
-    const byWhom = isManaged(snapshot, request) ? 'a platform operator can force it' : 'you can force it';
     return {
       ...base,
       since: gateOpenedAt,
       message: `${who}; waiting to destroy the machine`,
       action: isOffline
-        ? `Removal resumes when the provider reconnects, or ${byWhom}: quorate cluster force-delete-machine ${cluster.name} ${name}`
+        ? `Removal resumes when the provider reconnects, or ${whoCanForce(snapshot, request)}: quorate cluster force-delete-machine ${cluster.name} ${name}`
         : "Wait, or contact the provider's operator.",
       forceable: isOffline,
     };
@@ -348,5 +367,7 @@ function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): Stuc
     : undefined;
 }
 
-const isManaged = ({ sets }: ClusterSnapshot, { setId }: MachineRequestView): boolean =>
-  sets.some((set) => set.id === setId && set.sourceKind === 'managed');
+const whoCanForce = ({ sets }: ClusterSnapshot, { setId }: MachineRequestView): string =>
+  sets.some((set) => set.id === setId && set.sourceKind === 'managed')
+    ? 'a platform operator can force it'
+    : 'you can force it';

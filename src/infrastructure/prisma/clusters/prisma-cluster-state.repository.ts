@@ -72,7 +72,14 @@ import {
 } from '../backups/write-restore';
 import { openGate, requestDeprovision } from '../providers/write-deprovision';
 import { systemClientOf } from '../reconcile/reconcile-fenced-writes';
-import { cancelRebuild, recordRepair, remediate, requestPower } from '../remediation/write-remediation';
+import {
+  cancelRebuild,
+  recordRepair,
+  remediate,
+  renewPowerCycle,
+  requestPower,
+  withdrawPowerCycle,
+} from '../remediation/write-remediation';
 import type { EtcdUpkeep } from '../../../domain/planner/model/etcd-upkeep-view';
 import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
 import type { HealthCheckRound } from '../../../domain/planner/model/health-check-round';
@@ -301,8 +308,16 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.write(lease, (tx) => requestPower(tx, requestId, 'status', at));
   }
 
-  recordRepair(lease: Lease, machine: MachineRow, repair: Repair): Promise<void> {
-    return this.write(lease, (tx) => recordRepair(tx, lease.id, machine, repair));
+  recordRepair(lease: Lease, machine: MachineRow, repair: Repair, checkedAt: Date): Promise<void> {
+    return this.write(lease, (tx) => recordRepair(tx, lease.id, machine, repair, checkedAt));
+  }
+
+  renewPowerCycle(lease: Lease, requestId: string, checkedAt: Date): Promise<void> {
+    return this.write(lease, (tx) => renewPowerCycle(tx, requestId, checkedAt));
+  }
+
+  withdrawPowerCycle(lease: Lease, machine: MachineRow): Promise<void> {
+    return this.write(lease, (tx) => withdrawPowerCycle(tx, lease.id, machine));
   }
 
   remediate(lease: Lease, cluster: ClusterRow, set: MachineSetView, start: RemediationStart): Promise<void> {

@@ -148,7 +148,7 @@ export async function forgetRequestRows(
       OR: [
         { phase: 'Deprovisioned' },
         { fencingToken: 0n },
-        ...(forced ? [{ gateOpenedAt: { not: null } }] : []),
+        ...(forced ? [{ deprovisionRequestedAt: { not: null } }] : []),
       ],
     },
   });

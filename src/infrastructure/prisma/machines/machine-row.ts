@@ -3,7 +3,7 @@ import type { ConfigChange } from '../../../domain/machine/config-change';
 import { isGone, type Presence } from '../../../domain/machine/machine-presence';
 import type { Repair } from '../../../domain/machine/repair';
 import type { ConfigRejection, SentUpgrade } from '../../../domain/planner/model/cluster-snapshot';
-import type { MachinePower, PowerState } from '../../../domain/provider/power';
+import type { MachinePower, PowerAction, PowerState } from '../../../domain/provider/power';
 import type { MachineRow } from '../../../reconcile/cluster/cluster-rows';
 import { kubernetesFrom } from '../upgrades/machine-kubernetes-statements';
 import type { ClusterRecords } from '../clusters/read-cluster-records';
@@ -58,11 +58,13 @@ export function machineOf(
 }
 
 const powerOf = ({
+  powerAction,
   powerAskedAt,
   powerState,
   powerStateAt,
 }: ClusterRecords['requests'][number]): MachinePower => ({
   ...given('askedAt', powerAskedAt),
+  ...given('undelivered', powerAction as PowerAction | null),
   ...(powerStateAt !== null && { report: { state: powerState as PowerState, at: powerStateAt } }),
 });
 

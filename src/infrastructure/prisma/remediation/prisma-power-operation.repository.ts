@@ -1,4 +1,4 @@
-import type { PowerAction } from '../../../domain/provider/power';
+import { CYCLE_DELIVERY_MS, POWER_REQUEST_TTL_MS, type PowerAction } from '../../../domain/provider/power';
 import {
   PowerOperationRepository,
   type PowerOperation,
@@ -8,15 +8,18 @@ import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 
 export class PrismaPowerOperationRepository extends PowerOperationRepository {
-  async take(
-    tx: TenantTx,
-    providerId: string,
-    askedAfter: Date,
-    limit: number,
-  ): Promise<readonly PowerOperation[]> {
+  async take(tx: TenantTx, providerId: string, now: Date, limit: number): Promise<readonly PowerOperation[]> {
     const { machineRequest } = clientOf(tx);
+    const within = (ms: number): { gt: Date } => ({ gt: new Date(now.getTime() - ms) });
     const waiting = await machineRequest.findMany({
-      where: { providerId, powerAction: { not: null }, powerAskedAt: { gt: askedAfter } },
+      where: {
+        providerId,
+        powerAction: { not: null },
+        OR: [
+          { powerAction: { not: 'cycle' }, powerAskedAt: within(POWER_REQUEST_TTL_MS) },
+          { powerAskedAt: within(CYCLE_DELIVERY_MS) },
+        ],
+      },
       select: { id: true, providerMachineRef: true, powerAction: true, powerAskedAt: true },
       orderBy: { id: 'asc' },
       take: limit,

@@ -30,11 +30,35 @@ export async function recordRepair(
   clusterId: string,
   { id, requestId }: MachineRow,
   repair: Repair,
+  checkedAt: Date,
 ): Promise<void> {
   if (requestId !== undefined && (repair.action === 'PowerOn' || repair.action === 'PowerCycle')) {
-    await requestPower(tx, requestId, repair.action === 'PowerOn' ? 'on' : 'cycle', repair.at);
+    await requestPower(tx, requestId, repair.action === 'PowerOn' ? 'on' : 'cycle', checkedAt);
   }
   await tx.machine.updateMany({ where: { id, clusterId }, data: { repair: json(repair) } });
+}
+
+export async function renewPowerCycle(tx: Tx, id: string, powerAskedAt: Date): Promise<void> {
+  // Writing the action again wakes the agents.
+  await tx.machineRequest.updateMany({
+    where: { id, powerAction: 'cycle' },
+    data: { powerAction: 'cycle', powerAskedAt },
+  });
+}
+
+export async function withdrawPowerCycle(
+  tx: Tx,
+  clusterId: string,
+  { id, requestId = '' }: Pick<MachineRow, 'id' | 'requestId'>,
+): Promise<void> {
+  const { count } = await tx.machineRequest.updateMany({
+    where: { id: requestId, powerAction: 'cycle' },
+    data: { powerAction: null },
+  });
+  if (count === 0) {
+    throw new DomainError('stale', 'MACHINE_BUSY', 'the provider has already taken the power cycle');
+  }
+  await tx.machine.updateMany({ where: { id, clusterId }, data: { repair: Prisma.DbNull } });
 }
 
 export async function remediate(

@@ -7,7 +7,7 @@ import { findMachine, targetOf } from '../step-target';
 
 export async function repairMachine(
   tools: StepTools,
-  { machineId, action, request, because }: Extract<ClusterStep, { type: 'RepairMachine' }>,
+  { machineId, action, request, because, checkedAt }: Extract<ClusterStep, { type: 'RepairMachine' }>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -18,12 +18,25 @@ export async function repairMachine(
     reason: 'Repairing',
     message: `${machine.hostname}: ${because}`,
   });
-  await store.recordRepair(lease, machine, { action, at: now(), ...(request && { request }) });
+  await store.recordRepair(lease, machine, { action, at: now(), ...(request && { request }) }, checkedAt);
   if (action === 'RestartKubelet') {
     await talos.restartKubelet(await targetOf(tools, rows, machine));
   } else if (action === 'Reboot') {
     await talos.reboot(await targetOf(tools, rows, machine));
   }
+}
+
+export function withdrawPowerCycle(
+  { store }: StepTools,
+  { machineId, because }: Extract<ClusterStep, { type: 'WithdrawPowerCycle' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const machine = findMachine(rows, machineId);
+  const message = `${machine.hostname}: the power cycle was withdrawn: ${because}`;
+  return store
+    .withEvent({ type: 'Normal', reason: 'PowerCycleWithdrawn', message })
+    .withdrawPowerCycle(lease, machine);
 }
 
 export function endRequest(
