@@ -12,6 +12,28 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       { at: 1_200_000, kind: 'changeKubernetes', luck: 0.0009 },
     ],
   },
+  // A good config was rolled back because a Node was missing, and its rollout halted for good.
+  {
+    seed: 1,
+    lagMs: 60_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [
+      { at: 600_000, kind: 'changeConfig', luck: 0 },
+      { at: 603_000, kind: 'blockNode', luck: 0.0004 },
+    ],
+    forbidsHalt: true,
+  },
+  // The same after a rollback that cured nothing, because the machine only lacked discovery.
+  {
+    seed: 1,
+    lagMs: 60_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [
+      { at: 600_000, kind: 'blockDiscovery', luck: 0 },
+      { at: 610_000, kind: 'changeConfig', luck: 0.0009 },
+    ],
+    forbidsHalt: true,
+  },
   // A power cycle still ran after another voter had failed.
   {
     seed: 1,

@@ -31,6 +31,8 @@ export interface Scenario {
   readonly incidents: readonly Incident[];
   /** The provider agents have no power operations. */
   readonly oldAgents?: boolean;
+  /** No fault ends soon after a rollback, so nothing is evidence against a config, and no rollout may halt. */
+  readonly forbidsHalt?: boolean;
 }
 
 const MINUTE = 60_000;
@@ -251,7 +253,10 @@ export class Simulation {
     const open = database
       .table('operation')
       .rows.filter((r) => ['Pending', 'Running'].includes(r['state'] as string));
-    const restless = database.table('cluster').rows.filter((r) => r['state'] !== 'Ready');
+    const isHalted = (row: Row): boolean =>
+      this.scenario.forbidsHalt === true &&
+      (row['conditions'] as readonly Condition[]).some(({ reason }) => reason === 'ConfigRolledBack');
+    const restless = database.table('cluster').rows.filter((r) => r['state'] !== 'Ready' || isHalted(r));
     return [...open, ...restless, ...this.mistaken]
       .map((r) =>
         JSON.stringify([

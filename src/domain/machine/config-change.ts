@@ -5,7 +5,12 @@
  */
 import type { ConditionDraft } from '../shared/condition';
 import { awaitsRestart, instancesOf, runsAlone, type ComponentInstances } from './component-instances';
-import { evaluateMachineConditions, type MachineRole } from './evaluate-machine-health';
+import {
+  evaluateMachineConditions,
+  hasMachineFault,
+  lacksNode,
+  type MachineRole,
+} from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
 
 /** Time for Talos to derive the component specs from a new config. */
@@ -39,6 +44,8 @@ export interface ConfigChange {
   readonly previous?: { readonly hash: string; readonly sealed: string };
   /** This change is a rollback to `previous`. */
   readonly isRollback?: true;
+  /** How often this config has been rolled back on the machine before. */
+  readonly rollbacks?: number;
 }
 
 export interface ChangeProblem {
@@ -102,6 +109,22 @@ export function findChangeProblem(
       !hasSamePods(baseline, facts));
   const isEarly = ageMs < (lacksEvidence ? NO_EVIDENCE_WAIT_MS : SPEC_DELAY_MS);
   return problem ?? (isEarly ? { message: 'the new config may not be in effect yet' } : undefined);
+}
+
+/**
+ * Whether a sound machine lacks its Node, which the cluster's users can cause. Only on a worker that the config rebooted,
+ * or whose kubelet it changed, is that evidence against the config: it may have cut the kubelet off from the API.
+ */
+export function isNodeMissingForOtherReasons(
+  { baseline }: ConfigChange,
+  facts: MachineFacts | undefined,
+  role: MachineRole,
+): boolean {
+  if (facts === undefined || !lacksNode(facts) || hasMachineFault(facts, role)) {
+    return false;
+  }
+  const hasSameKubelet = instancesOf(facts)[KUBELET]?.spec === baseline.components[KUBELET]?.spec;
+  return role === 'control-plane' || (hasSameKubelet && facts.bootId === baseline.bootId);
 }
 
 const hasSamePods = ({ podSpecs = {} }: Baseline, facts: MachineFacts | undefined): boolean =>

@@ -86,6 +86,10 @@ export function hasMachineFault(facts: MachineFacts, role: MachineRole): boolean
   );
 }
 
+/** Whether Talos waits for a Kubernetes Node of which it knows nothing. */
+export const lacksNode = (facts: MachineFacts | undefined): boolean =>
+  facts?.nodeReady === undefined && facts?.unmetConditions?.includes('nodeReady') === true;
+
 function evaluateContact({ contact, answeredBy }: MachineFacts): HealthVerdict {
   switch (contact) {
     case 'configured':

@@ -1,7 +1,7 @@
 /** Machine state kept between probes. Stored as `machines.history`; only probes write it. */
 import type { Overlay } from '../schematic/schematic';
 import type { MachineFacts } from './machine-facts';
-import { evaluateMachineHealth } from './evaluate-machine-health';
+import { evaluateMachineHealth, lacksNode } from './evaluate-machine-health';
 import { failingKinds, isSilent, OUTAGE_LIMIT_MS, trackOutages, type Outages } from './machine-outages';
 import { advanceStartup, type StartupProgress } from './startup-progress';
 
@@ -23,6 +23,8 @@ export interface MachineHistory extends StartupProgress {
   readonly healthyAt?: Date;
   /** When the Talos API last recovered after a failed probe. */
   readonly returnedAt?: Date;
+  /** When its Node last appeared after a probe had found none. */
+  readonly nodeReturnedAt?: Date;
   /** When the first probe found both APIs unreachable. It dates other evidence; only `outages` justifies a step. */
   readonly silentSince?: Date;
   readonly outages?: Outages;
@@ -80,6 +82,7 @@ export function remember(
   const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
   const staleRootCaAt = facts.rootCa === 'stale' ? at : history.staleRootCaAt;
   const returnedAt = hasReturned ? at : history.returnedAt;
+  const nodeReturnedAt = lacksNode(previous) && facts.nodeReady !== undefined ? at : history.nodeReturnedAt;
   const discoveryOutageAt = facts.seesOnlyItself ? at : unhealthySince && history.discoveryOutageAt;
   // A wiped machine starts again from the first milestone.
   const isWiped = resetSentAt !== undefined && facts.contact === 'maintenance';
@@ -94,6 +97,7 @@ export function remember(
     ...(history.linkOutageAt && { linkOutageAt: history.linkOutageAt }),
     ...(discoveryOutageAt && { discoveryOutageAt }),
     ...(returnedAt && { returnedAt }),
+    ...(nodeReturnedAt && { nodeReturnedAt }),
     ...(staleRootCaAt && { staleRootCaAt }),
     ...(memberId !== undefined && { memberId }),
     ...(bootId !== undefined && { bootId }),

@@ -6,6 +6,7 @@ import { chooseDisruption } from './disruption/choose-disruption';
 import { DISRUPTIONS } from './disruption-table';
 import { clusterConditions } from './status/cluster-conditions';
 import { findStuck } from './status/find-stuck';
+import { nameCommands } from './status/name-commands';
 import { awaitJournal } from './backups/await-journal';
 import { dropEndedRestore, withholdRecovered } from './backups/platform-recovery';
 import { withoutDataLoss } from './observe/last-copy';
@@ -36,9 +37,10 @@ import { planSecrets } from './provision/plan-secrets';
 import { explainNetworkPaths } from './status/network-paths';
 
 export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
-  const { deleteRequestedAt, pause, freeze, recovery } = snapshot.cluster;
+  const { name, deleteRequestedAt, pause, freeze, recovery } = snapshot.cluster;
   const found = deleteRequestedAt === undefined ? planActive(snapshot) : planDeletion(snapshot);
-  const plan = { ...found, stuck: findStuck(snapshot, found.conditions) };
+  const stuck = findStuck(snapshot, found.conditions);
+  const plan = { ...found, stuck, explain: nameCommands(found.explain, name, stuck, found.conditions) };
   const held = pause === undefined ? plan : withholdPlan(plan, pause);
   const frozen = freeze === undefined ? held : freezePlan(held, freeze);
   return allowBackoff(

@@ -33,7 +33,7 @@ import { restoreNodeLocalDns } from './manifests/restore-node-local-dns';
 import { recordBootstrapped, syncBootstrapManifests } from './manifests/execute-bootstrap-manifests';
 import { beginRestore, createSecrets, abandonRestore, endRestore, recover } from './backups/execute-restore';
 import { endRequest, repairMachine, withdrawPowerCycle } from './remediation/execute-repair';
-import { rollBackConfig } from './config/execute-rollback';
+import { endConfigChange, rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
@@ -86,7 +86,7 @@ export async function executeStep(
     case 'ApplyConfig':
       return applyConfig(tools, step, rows, lease);
     case 'EndConfigChange':
-      return store.recordConfigState(lease, step.machineId, { change: null });
+      return endConfigChange(tools, step, rows, lease);
     case 'RollBackConfig':
       return rollBackConfig(tools, step, rows, lease);
     case 'RevertPatches': {

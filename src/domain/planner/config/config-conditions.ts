@@ -3,11 +3,16 @@ import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import {
+  AWAITS_RETRY,
+  awaitsRetry,
   configAwaitsWindow,
   currentRejection,
   describeRejection,
+  finalRejection,
+  finalReverts,
   haltedRollouts,
   isHeldByLock,
+  isRollingBack,
   waitsForReboot,
 } from '../observe/config-status';
 import { awaitsUpgrade, observeRollout } from '../observe/observe-talos-versions';
@@ -30,21 +35,22 @@ export function configAccepted(snapshot: ClusterSnapshot): ConditionDraft {
 
 export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'ConfigUpToDate';
-  const cause = rebooting(snapshot) ?? applying(snapshot) ?? halted(snapshot) ?? locked(snapshot);
+  const cause =
+    rebooting(snapshot) ?? undoing(snapshot) ?? applying(snapshot) ?? halted(snapshot) ?? locked(snapshot);
   return cause === undefined
     ? { type, status: 'True', reason: 'AllApplied', message: 'all machine configs are up to date' }
     : { type, status: 'False', ...cause };
 }
 
 /** Describes the config rejections of machines, and of sets that reverted to their last good patches. */
-function describeRejections({ sets }: ClusterSnapshot, machines: readonly MachineView[]): Cause | undefined {
+function describeRejections(snapshot: ClusterSnapshot, machines: readonly MachineView[]): Cause | undefined {
   const rejections = machines.flatMap((m) => {
-    const rejection = currentRejection(m);
+    const rejection = finalRejection(snapshot, m);
     return rejection === undefined
       ? []
       : [{ ...rejection, message: `${m.hostname} ${describeRejection(rejection)}` }];
   });
-  const all = [...rejections, ...sets.flatMap(({ revert }) => revert ?? [])];
+  const all = [...rejections, ...finalReverts(snapshot)];
   const reason = rejections.every(({ rolledBack }) => rolledBack) ? 'ConfigRolledBack' : 'ConfigRejected';
   return all.length === 0 ? undefined : { reason, message: all.map(({ message }) => message).join('; ') };
 }
@@ -76,6 +82,19 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
       'machines need a rolling reboot to apply their config',
     ),
   };
+}
+
+/** Reports a rollback that is still running, or that cured nothing. Neither is a halt yet. */
+function undoing(snapshot: ClusterSnapshot): Cause | undefined {
+  const machine = activeMachines(snapshot).find((m) => isRollingBack(snapshot, m) || awaitsRetry(m));
+  if (machine?.configRejection === undefined) {
+    return undefined;
+  }
+  const { hostname, configRejection } = machine;
+  const message = isRollingBack(snapshot, machine)
+    ? `rolling back the config of ${hostname}: ${configRejection.message}`
+    : `${hostname}: ${AWAITS_RETRY}`;
+  return { reason: 'Applying', message };
 }
 
 /** Reports machines whose config is outdated, except those waiting for a Talos upgrade, which TalosUpToDate reports. */

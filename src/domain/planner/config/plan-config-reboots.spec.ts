@@ -112,7 +112,10 @@ describe('configs that need a reboot', () => {
     expect(stepsOf(given)).toEqual([]);
     expect(conditionOf(given)).toBe('False Locked');
     const { explain, complete } = planCluster(given.build());
-    expect(explain.waiting).toEqual([{ on: 'g1', message: 'config not applied: the machine is locked' }]);
+    expect(explain.waiting).toEqual([
+      { on: 'g1', message: 'config not applied: the machine is locked' },
+      { on: 'demo', message: expect.stringContaining('quorate cluster unlock-machine demo') },
+    ]);
     expect(complete).toBe(true);
   });
 

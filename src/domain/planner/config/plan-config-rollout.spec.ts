@@ -271,3 +271,66 @@ test('the control plane is not ready while Talos says ready and the API server i
   const { conditions } = planCluster(cluster().seen('a', { ready: true, kubernetesReady: false }).build());
   expect(conditions.find(({ type }) => type === 'ControlPlaneReady')?.status).toBe('False');
 });
+
+describe('a config that is not verified in time', () => {
+  const NO_NODE = { ...pod('2', 'y'), ready: false, nodeReady: undefined, unmetConditions: ['nodeReady'] };
+  const timedOut = (more = {}) => rejected(1, { rolledBack: true, timedOut: true, ...more });
+  const rollingBack = (ms: number, facts: Partial<MachineFacts>, more = timedOut()): SnapshotBuilder =>
+    outdated()
+      .marked('a', { ...sent(ms, {}, { hash: 'hash', isRollback: true }), ...more, configHash: 'hash' })
+      .marked('a', { goodConfigHash: 'hash' })
+      .seen('a', facts);
+  const uncured = (more = {}): SnapshotBuilder =>
+    outdated().marked('a', { ...timedOut({ curedNothing: true, ...more }), goodConfigHash: 'hash' });
+  const typesOf = (given: SnapshotBuilder): string[] =>
+    planCluster(given.build()).steps.map(({ type }) => type);
+  const reasonOf = (given: SnapshotBuilder, type: string): string | undefined =>
+    planCluster(given.build()).conditions.find((one) => one.type === type)?.reason;
+
+  test('is neither rolled back nor sent to the next machine while only the Node is missing', () => {
+    expect(typesOf(after(LIMIT_MS, NO_NODE))).toEqual([]);
+  });
+
+  test('is not rolled back while a Node that has just returned is not ready yet', () => {
+    const given = after(LIMIT_MS, { ...pod('2', 'y'), ready: false, nodeReady: false });
+    expect(typesOf(given)).toEqual(['RollBackConfig']);
+    expect(typesOf(given.marked('a', { history: { ...history, nodeReturnedAt: ago(1) } }))).toEqual([]);
+  });
+
+  test('is rolled back on a worker that has had no Node since it rebooted into the config', () => {
+    const worker = (bootId: string) => cluster(sent(LIMIT_MS, {})).seen('w1', { ...NO_NODE, bootId });
+    expect(typesOf(worker('next'))).toContain('RollBackConfig');
+    expect(typesOf(worker('boot'))).not.toContain('RollBackConfig');
+  });
+
+  test('is not blamed if the machine stays unhealthy after the rollback', () => {
+    expect(planCluster(rollingBack(LIMIT_MS, DOWN).build()).steps).toMatchObject([
+      { type: 'EndConfigChange', curedNothing: true },
+    ]);
+  });
+
+  test('is tried again after a rollback that cured nothing, but only once the machine is healthy', () => {
+    expect(typesOf(uncured().seen('a', DOWN))).toEqual([]);
+    expect(reasonOf(uncured().seen('a', DOWN), 'ConfigUpToDate')).toBe('Applying');
+    expect(typesOf(uncured())).toEqual(['ApplyConfig']);
+  });
+
+  test('halts the set after the third rollback', () => {
+    expect(typesOf(uncured({ rollbacks: 3 }))).toEqual(['RevertPatches']);
+    expect(reasonOf(uncured({ rollbacks: 3 }), 'ConfigUpToDate')).toBe('ConfigRolledBack');
+  });
+
+  test('does not keep a machine from being repaired after a rollback that cured nothing', () => {
+    const given = uncured()
+      .seen('a', DOWN)
+      .marked('a', { history: { ...history, unhealthySince: ago(LIMIT_MS) } });
+    expect(typesOf(given)).toContain('RepairMachine');
+  });
+
+  test.each([
+    ['its API server is still down', DOWN],
+    ['it reboots', { contact: 'unreachable' }],
+  ] as const)('is not reported as rolled back while %s', (_state, facts) => {
+    expect(reasonOf(rollingBack(60_000, facts), 'ConfigAccepted')).toBe('NoneRefused');
+  });
+});

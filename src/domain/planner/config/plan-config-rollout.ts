@@ -3,6 +3,7 @@
  * set's `updateStrategy` allows. Each machine is verified before the next begins. A set halts at the first machine that
  * rejects the config or is rolled back.
  */
+import { lacksNode } from '../../machine/evaluate-machine-health';
 import {
   type Decision,
   joinContributions,
@@ -20,8 +21,11 @@ import {
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import {
+  AWAITS_RETRY,
+  awaitsRetry,
   configAwaitsWindow,
   describeRejection,
+  finalRejection,
   haltedRollouts,
   needsLiveConfig,
   workersAwaitIssuers,
@@ -46,7 +50,11 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
       .map((set) => planWorkers(snapshot, set, outdated)),
   ]);
   const changing = living.find((m) => m.role === 'control-plane' && isChangeInFlight(snapshot, m));
-  const controlPlane = planControlPlane(snapshot, outdated, changing);
+  // A missing Node does not count against a config, but the config is not verified either.
+  const unverified = living.find(
+    (m) => m.role === 'control-plane' && m.configChange !== undefined && lacksNode(m.facts),
+  );
+  const controlPlane = planControlPlane(snapshot, outdated, changing ?? unverified);
   return {
     steps: controlPlane.steps.filter(({ disruptive }) => disruptive),
     followUps: [
@@ -73,7 +81,11 @@ function awaitWindow(snapshot: ClusterSnapshot, due: readonly MachineView[]): Co
 /** Reverts a machine set to its last good patches after a rollback, if only the patches caused the config change. */
 function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   const machine = [...haltedRollouts(snapshot).values()].find(
-    (m) => m.goodConfigHash !== undefined && m.goodConfigHash === m.configHash,
+    (m) =>
+      m.goodConfigHash !== undefined &&
+      m.goodConfigHash === m.configHash &&
+      // After a mere timeout, only the outcome of the rollback shows whether the patches are to blame.
+      (m.configRejection?.timedOut !== true || finalRejection(snapshot, m) !== undefined),
   );
   if (machine?.configRejection === undefined) {
     return [];
@@ -85,15 +97,26 @@ function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
 function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
   const verdict = observeConfigChange(snapshot, machine);
   if (verdict === undefined) {
-    return NOTHING;
+    return awaitsRetry(machine) && !isMachineReady(machine)
+      ? waitingFor(machine.hostname, AWAITS_RETRY)
+      : NOTHING;
   }
   const { id: machineId, hostname } = machine;
-  const { outcome, message, component } = verdict;
+  const { outcome, message, component, isFinal, curedNothing } = verdict;
   switch (outcome) {
     case 'over':
-      return { steps: [step('EndConfigChange', hostname, message, { machineId })], waiting: [] };
+      return {
+        steps: [
+          step('EndConfigChange', hostname, message, { machineId, ...(curedNothing && { curedNothing }) }),
+        ],
+        waiting: [],
+      };
     case 'roll-back': {
-      const fields = { machineId, ...(component !== undefined && { component }) };
+      const fields = {
+        machineId,
+        ...(component !== undefined && { component }),
+        ...(isFinal !== true && { timedOut: true as const }),
+      };
       return { steps: [step('RollBackConfig', hostname, message, fields)], waiting: [] };
     }
     case 'pending':
@@ -179,7 +202,7 @@ function describeWait(snapshot: ClusterSnapshot, { hostname, setId }: MachineVie
   const halted = haltedRollouts(snapshot).get(setId);
   return waitingFor(
     hostname,
-    halted === undefined
+    halted === undefined || finalRejection(snapshot, halted) === undefined
       ? 'the config change is queued'
       : `config not applied: the rollout halted at ${halted.hostname}`,
   );

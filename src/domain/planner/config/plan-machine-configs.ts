@@ -15,6 +15,7 @@ import { step } from '../model/cluster-step';
 import {
   currentRejection,
   describeRejection,
+  finalRejection,
   haltedRollouts,
   isHeldByLock,
   isSettling,
@@ -63,7 +64,10 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
   const { hostname } = machine;
   const rejection = currentRejection(machine);
   if (rejection !== undefined && !mayTryConfig(snapshot, machine)) {
-    return { steps: [], waiting: [{ on: hostname, message: `the machine ${describeRejection(rejection)}` }] };
+    // The config rollout reports a rollback that is not final.
+    return finalRejection(snapshot, machine) === undefined
+      ? NOTHING
+      : { steps: [], waiting: [{ on: hostname, message: `the machine ${describeRejection(rejection)}` }] };
   }
   if (machine.awaitsImage === true) {
     return { steps: [], waiting: [{ on: hostname, message: 'no installer image yet' }] };

@@ -318,6 +318,12 @@ export interface ConfigRejection {
   readonly needsReboot?: true;
   /** The machine became unhealthy with the new config, and was rolled back to its previous one. */
   readonly rolledBack?: true;
+  /** The only evidence against the config was that it was not verified in time. */
+  readonly timedOut?: true;
+  /** After such a timeout, the machine stayed unhealthy with its previous config too. */
+  readonly curedNothing?: true;
+  /** How often this config has been rolled back on the machine. */
+  readonly rollbacks?: number;
   /** How often installing Talos with this config failed, leaving the machine in maintenance mode. */
   readonly failedInstalls?: number;
 }

@@ -47,9 +47,13 @@ export type ClusterStep =
         readonly verify?: true;
       }
     >
-  | Of<'EndConfigChange', { readonly machineId: string }>
+  /** `curedNothing`: the change was a rollback, and the machine is still unhealthy. */
+  | Of<'EndConfigChange', { readonly machineId: string; readonly curedNothing?: true }>
   /** Restores a machine's previous config. `component` is the Kubernetes component whose log may show the cause. */
-  | Of<'RollBackConfig', { readonly machineId: string; readonly component?: string }>
+  | Of<
+      'RollBackConfig',
+      { readonly machineId: string; readonly component?: string; readonly timedOut?: true }
+    >
   /** Reverts a machine set to its last good patches. */
   | Of<'RevertPatches', { readonly setId: string }>
   /** Records that a machine failed to install Talos and is back in maintenance mode, for the `count`th time. */

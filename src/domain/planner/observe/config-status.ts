@@ -18,6 +18,11 @@ export const REJECTED_RETRY_MS = 10 * 60_000;
 /** After this many failed Talos installations, a machine's config counts as rejected. */
 export const INSTALL_ATTEMPTS = 3;
 
+/** After this many rollbacks a config needs a person, even if none of them cured anything. */
+const MAX_ROLLBACKS = 3;
+/** Long enough for a reboot and the verification after it. */
+const ROLLBACK_LIMIT_MS = 25 * 60_000;
+
 /** Returns why a machine rejected its desired config, if it did. Rejections of older configs are ignored. */
 export function currentRejection({
   configRejection,
@@ -37,11 +42,40 @@ export const isRetried = (
   { upgradeRetriedAt }: Pick<ClusterView, 'upgradeRetriedAt'>,
 ): boolean => needsReboot !== true && upgradeRetriedAt !== undefined && at < upgradeRetriedAt;
 
-/** A config that was rolled back is never retried automatically: each attempt takes a component down. */
+export const AWAITS_RETRY =
+  'the rollback cured nothing, so the config is tried again once the machine is healthy';
+
+/** Whether a config will be tried again, because its rollback showed that it was not the cause. */
+export function awaitsRetry(machine: MachineView): boolean {
+  const { curedNothing, rollbacks = 1 } = currentRejection(machine) ?? {};
+  return curedNothing === true && rollbacks < MAX_ROLLBACKS;
+}
+
+/** Whether a machine is on its way back to its previous config. One that stays unreachable is not waited for. */
+export const isRollingBack = ({ now }: ClusterSnapshot, { configChange, gone }: MachineView): boolean =>
+  !gone &&
+  configChange?.isRollback === true &&
+  now.getTime() - configChange.sentAt.getTime() < ROLLBACK_LIMIT_MS;
+
+/** Returns a machine's rejection of its config, unless its rollback is still running or will lead to a retry. */
+export const finalRejection = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+): ConfigRejection | undefined =>
+  isRollingBack(snapshot, machine) || awaitsRetry(machine) ? undefined : currentRejection(machine);
+
+/** Lists why sets have reverted to their last good patches, once their rollbacks have ended. */
+export const finalReverts = (snapshot: ClusterSnapshot): readonly ConfigRejection[] =>
+  snapshot.sets
+    .filter(({ id }) => !snapshot.machines.some((m) => m.setId === id && isRollingBack(snapshot, m)))
+    .flatMap(({ revert }) => revert ?? []);
+
+/** A config that was rolled back is retried only if that cured nothing: each attempt takes a component down. */
 export function mayTryConfig({ now }: ClusterSnapshot, machine: MachineView): boolean {
   const rejection = currentRejection(machine);
   return (
     rejection === undefined ||
+    (awaitsRetry(machine) && isMachineReady(machine)) ||
     (rejection.rolledBack !== true && now.getTime() - rejection.at.getTime() >= REJECTED_RETRY_MS)
   );
 }

@@ -1,6 +1,7 @@
 /** Decides whether to wait for, accept or roll back an unverified config change. */
 import {
   findChangeProblem,
+  isNodeMissingForOtherReasons,
   NO_EVIDENCE_WAIT_MS,
   type ChangeProblem,
   type ConfigChange,
@@ -18,6 +19,8 @@ export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;
 export interface ChangeVerdict extends ChangeProblem {
   /** What to do about a config change. A `stalled` one cannot be verified now, and must not block repairs. */
   readonly outcome: 'pending' | 'stalled' | 'over' | 'roll-back';
+  /** The change was a rollback, and the machine is still unhealthy. */
+  readonly curedNothing?: true;
 }
 
 /** Evaluates a machine's unverified config change. Undefined if it has none. */
@@ -80,15 +83,18 @@ function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigC
     return { ...problem, outcome: 'pending' };
   }
   if (change.previous === undefined || change.isRollback === true) {
-    return { ...problem, outcome: 'over' };
+    return { ...problem, outcome: 'over', ...(change.isRollback && { curedNothing: true }) };
+  }
+  if (problem.component === undefined && isNodeMissingForOtherReasons(change, facts, role)) {
+    return { outcome: 'stalled', message: 'the Node is missing' };
   }
   const isConfigAtFault = problem.isFinal === true || isRestHealthy(snapshot, machine);
   return { ...problem, outcome: isConfigAtFault ? 'roll-back' : 'stalled' };
 }
 
 /**
- * Whether verifying a config change has timed out. The timeout restarts after a reboot or a control-plane outage, and
- * is shorter for an old change.
+ * Whether verifying a config change has timed out. The timeout restarts after a reboot, a missing Node or a
+ * control-plane outage, and is shorter for an old change.
  */
 function isOverdue(
   { now, cluster }: ClusterSnapshot,
@@ -96,7 +102,7 @@ function isOverdue(
   { sentAt }: ConfigChange,
 ): boolean {
   const elapsedMs = (since: Date = sentAt): number => now.getTime() - since.getTime();
-  const starts = [sentAt, history.returnedAt, cluster.availableSince];
+  const starts = [sentAt, history.returnedAt, history.nodeReturnedAt, cluster.availableSince];
   const limitMs = elapsedMs() >= 3 * CONFIG_CHANGE_LIMIT_MS ? NO_EVIDENCE_WAIT_MS : CONFIG_CHANGE_LIMIT_MS;
   return starts.every((since) => elapsedMs(since) >= limitMs);
 }

@@ -140,8 +140,9 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   return { machine, since: began, overdue, isTenantControlled, reason, message };
 }
 
-/** Whether the machine is waiting for its config or has rejected it. Replacing it would not help. */
+/** Whether the machine is waiting for its config, or that config is the cause. Replacing it would not help. */
 function isWaiting(machine: MachineView): boolean {
   const isFresh = machine.facts?.contact === 'maintenance' && machine.configAppliedAt === undefined;
-  return isFresh || currentRejection(machine) !== undefined;
+  const rejection = currentRejection(machine);
+  return isFresh || (rejection !== undefined && rejection.curedNothing !== true);
 }

@@ -11,7 +11,7 @@ import { observeKubernetes } from '../observe/observe-kubernetes';
 import { observeMembership } from '../observe/observe-membership';
 import { observeRollout } from '../observe/observe-talos-versions';
 import { AWAITS_WIPE, isProviderOffline } from '../disruption/plan-machine-teardown';
-import { currentRejection, describeRejection } from '../observe/config-status';
+import { describeRejection, finalRejection, finalReverts } from '../observe/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
 import { NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
 import { mayServe } from '../observe/is-available';
@@ -165,9 +165,12 @@ function halted(snapshot: ClusterSnapshot): Draft[] {
   return [...ofTalos, ...ofKubernetes];
 }
 
-function refusing({ machines }: ClusterSnapshot): Draft[] {
-  return machines.flatMap((machine) => {
-    const rejection = currentRejection(machine);
+const fixConfig = (cluster: string): string =>
+  `Fix the patch and run quorate template sync, or try the same config again: quorate cluster retry-upgrade ${cluster}`;
+
+function refusing(snapshot: ClusterSnapshot): Draft[] {
+  return snapshot.machines.flatMap((machine) => {
+    const rejection = finalRejection(snapshot, machine);
     return rejection === undefined
       ? []
       : [
@@ -177,7 +180,7 @@ function refusing({ machines }: ClusterSnapshot): Draft[] {
             waitsFor: 'ConfigRejected',
             since: rejection.at,
             message: `the machine ${describeRejection(rejection)}`,
-            action: 'Fix the patch and sync the template.',
+            action: fixConfig(snapshot.cluster.name),
           } as const,
         ];
   });
@@ -215,18 +218,17 @@ function undiscovered(snapshot: ClusterSnapshot): Draft[] {
   });
 }
 
-function reverted({ sets, cluster: { name } }: ClusterSnapshot): Draft[] {
-  const action = `Correct the patch and sync the template, or: quorate cluster retry-upgrade ${name}`;
-  return sets
-    .flatMap(({ revert }) => revert ?? [])
-    .map(({ at: since, message }) => ({
-      kind: 'Cluster',
-      name,
-      waitsFor: 'ConfigRolledBack',
-      since,
-      message,
-      action,
-    }));
+function reverted(snapshot: ClusterSnapshot): Draft[] {
+  const { name } = snapshot.cluster;
+  const action = fixConfig(name);
+  return finalReverts(snapshot).map(({ at: since, message }) => ({
+    kind: 'Cluster',
+    name,
+    waitsFor: 'ConfigRolledBack',
+    since,
+    message,
+    action,
+  }));
 }
 
 /** Reports machine resets that are slow. They need no action, because they time out soon. */
@@ -353,7 +355,7 @@ function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): Stuc
   }
   if (request.givenUp) {
     const message = 'the provider cannot create this machine';
-    const action = "Contact the provider's operator, or sync another size.";
+    const action = "Contact the provider's operator, or choose another size and run: quorate template sync";
     return { ...base, waitsFor: 'ProvisioningFailed', since: createdAt, message, action, forceable: false };
   }
   return isLong(createdAt)

@@ -1,6 +1,6 @@
 /** Renders configs, sends them to machines, and records the outcome. */
 import { isDeepStrictEqual } from 'node:util';
-import { baselineOf } from '../../../domain/machine/config-change';
+import { baselineOf, type ConfigChange } from '../../../domain/machine/config-change';
 import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
 import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
@@ -97,7 +97,7 @@ export async function rebootIntoConfig(
 async function beginChange(
   { store, talos, now }: StepTools,
   lease: Lease,
-  { id, facts, kubernetes, configHash = 'unknown', configChange: earlier }: MachineRow,
+  { id, facts, kubernetes, configHash = 'unknown', configChange: earlier, configRejection }: MachineRow,
   { target, hash, text }: RenderedConfig,
 ): Promise<void> {
   const current = baselineOf(facts, target.role);
@@ -115,22 +115,41 @@ async function beginChange(
     target.role === 'control-plane' &&
     kubernetes?.versions.proxy !== kubernetes?.versions.kubelet &&
     upgradesKubeProxy(openConfig(previous.sealed, target.secrets, id), text);
-  const change = { hash, sentAt: now(), baseline, ...(previous && !isUpgrade && { previous }) };
+  const change = {
+    hash,
+    sentAt: now(),
+    baseline,
+    ...(previous && !isUpgrade && { previous }),
+    ...rollbacksOf(hash, configRejection, earlier),
+  };
   await store.recordConfigState(lease, id, { hash: null, change });
+}
+
+type Counted = Pick<ConfigChange, 'hash' | 'rollbacks'>;
+
+/** Carries a config's count of rollbacks from a machine's earlier records to the one that replaces them. */
+function rollbacksOf(hash: string, ...records: readonly (Counted | undefined)[]): Pick<Counted, 'rollbacks'> {
+  const rollbacks = Math.max(...records.map((one) => (one?.hash === hash ? (one.rollbacks ?? 0) : 0)));
+  return rollbacks === 0 ? {} : { rollbacks };
 }
 
 /** Records that a machine rejected a config. The reconcile continues with the other machines. */
 function recordRejection(
   { store, now }: StepTools,
   lease: Lease,
-  { id, hostname, configHash, configChange }: MachineRow,
+  { id, hostname, configHash, configChange, configRejection }: MachineRow,
   { hash, outcome, message }: ConfigVerdict & { readonly hash: string },
 ): Promise<void> {
   const unchanged = {
     hash: configHash ?? null,
     change: configChange?.hash === hash ? null : (configChange ?? null),
   };
-  const rejection = { hash, message: oneLine(message), at: now() };
+  const rejection = {
+    hash,
+    message: oneLine(message),
+    at: now(),
+    ...rollbacksOf(hash, configRejection, configChange),
+  };
   return outcome === 'needs-reboot'
     ? store.recordConfigState(lease, id, { ...unchanged, rejection: { ...rejection, needsReboot: true } })
     : store

@@ -37,7 +37,14 @@ export async function rollBackConfig(
       .recordConfigState(lease, id, {
         hash: null,
         change: { hash: previous.hash, sentAt: now(), baseline, previous, isRollback: true },
-        rejection: { hash: failed.hash, message, at: now(), rolledBack: true },
+        rejection: {
+          hash: failed.hash,
+          message,
+          at: now(),
+          rolledBack: true,
+          rollbacks: (failed.rollbacks ?? 0) + 1,
+          ...(step.timedOut && { timedOut: true }),
+        },
       });
   }
   const config = { target, text: openConfig(previous.sealed, target.secrets, id), faults: [] };
@@ -54,6 +61,23 @@ export async function rollBackConfig(
   return store
     .withEvent({ type: 'Warning', reason: 'RollbackFailed', message })
     .recordConfigState(lease, id, { change: null });
+}
+
+/** Ends the verification of a config. After a timeout, a rollback that cured nothing clears the config of blame. */
+export function endConfigChange(
+  { store }: StepTools,
+  { machineId, curedNothing, because }: Extract<ClusterStep, { type: 'EndConfigChange' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { hostname, configRejection } = findMachine(rows, machineId);
+  if (curedNothing !== true || configRejection?.timedOut !== true) {
+    return store.recordConfigState(lease, machineId, { change: null });
+  }
+  const message = `${hostname} is unhealthy with its previous config too: ${because}`;
+  return store
+    .withEvent({ type: 'Warning', reason: 'RollbackCuredNothing', message })
+    .recordConfigState(lease, machineId, { change: null, rejection: { ...configRejection, curedNothing } });
 }
 
 /** Describes why a config was rolled back, with the error from the failed component's log if that can be read. */
