@@ -14,7 +14,7 @@ import { holdForReplacement } from './membership/await-replacement';
 import { planJoins } from './membership/plan-joins';
 import { planMachineRemoval } from './membership/plan-machine-removal';
 import { planMembershipRepair } from './membership/plan-membership-repair';
-import { planUnwipedMachines } from './membership/plan-unwiped-machines';
+import { planUnwipedMachines } from './remediation/plan-unwiped-machines';
 import { planRemediation } from './remediation/plan-remediation';
 import { planRestoreStart, planRestoreWipe } from './backups/plan-restore';
 import { planTalosUpgrade } from './upgrades/plan-talos-upgrade';
