@@ -32,6 +32,12 @@ const banned = {
     selector: 'ExportAllDeclaration',
     message: 'No barrels: import from the file that owns the name.',
   },
+  lostTimeout: {
+    selector:
+      'Program:has(MemberExpression[object.name="AbortSignal"][property.name="any"]) MemberExpression[object.name="AbortSignal"][property.name="timeout"]',
+    message:
+      'Node collects a timeout that only AbortSignal.any refers to: use withTimeout, or limitTime in an agent.',
+  },
   closeByOnce: {
     selector: 'CallExpression[callee.name="once"][arguments.1.value="close"]',
     message:
@@ -39,7 +45,7 @@ const banned = {
   },
 };
 
-const everywhere = [banned.enums, banned.defaultExport, banned.barrel];
+const everywhere = [banned.enums, banned.defaultExport, banned.barrel, banned.lostTimeout];
 const restrict = (...rules) => ['error', ...rules];
 
 export default tseslint.config(

@@ -8,7 +8,7 @@ import { certificatesOf } from './agent-identity';
 import type { AgentLog } from './agent-log';
 import { BackOff } from './back-off';
 import { messageOf } from './provider-connection';
-import { isAborted, pause } from './wait';
+import { isAborted, limitTime, pause } from './wait';
 
 const CALL_MS = 10_000;
 
@@ -48,15 +48,20 @@ export async function fetchCa({
 }
 
 async function read(url: string, signal: AbortSignal): Promise<string> {
-  const answer = await fetch(url, { signal: AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]) });
-  const text = await answer.text();
-  if (!answer.ok) {
-    throw new Error(`HTTP ${answer.status}`);
+  const limit = limitTime(CALL_MS, [signal], new Error('timed out'));
+  try {
+    const answer = await fetch(url, { signal: limit.signal });
+    const text = await answer.text();
+    if (!answer.ok) {
+      throw new Error(`HTTP ${answer.status}`);
+    }
+    if (certificatesOf(text).length === 0) {
+      throw new Error('the response contains no certificate');
+    }
+    return text;
+  } finally {
+    limit.end();
   }
-  if (certificatesOf(text).length === 0) {
-    throw new Error('the response contains no certificate');
-  }
-  return text;
 }
 
 async function keep(file: string, pem: string): Promise<void> {

@@ -157,14 +157,17 @@ export class ApiClient {
     };
     const limitMs =
       timeoutMs ?? (url.pathname.includes('/templates:') ? TEMPLATE_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
-    const timeout = AbortSignal.timeout(limitMs);
-    const signal = stop === undefined ? timeout : AbortSignal.any([stop, timeout]);
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), limitMs);
+    const signal = stop === undefined ? late.signal : AbortSignal.any([stop, late.signal]);
     try {
       const text = body === undefined ? undefined : JSON.stringify(body);
       const response = await sendRequest(url, { method, headers, signal, body: text });
       return { response, text: await textOf(response) };
     } catch (error) {
-      throw new UnreachableError(this.target.endpoint, error, timeout.aborted ? limitMs : undefined);
+      throw new UnreachableError(this.target.endpoint, error, late.signal.aborted ? limitMs : undefined);
+    } finally {
+      clearTimeout(timer);
     }
   }
 }

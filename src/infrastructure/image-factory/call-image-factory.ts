@@ -1,4 +1,5 @@
 import { DomainError } from '../../domain/shared/errors';
+import { withTimeout } from '../../platform/with-timeout';
 
 export interface ImageFactoryOptions {
   readonly url: string;
@@ -29,13 +30,12 @@ export async function fetchText(
   { url, timeoutMs = TIMEOUT_MS }: ImageFactoryOptions,
   { path, body, signal }: FactoryCall,
 ): Promise<string> {
-  const limit = AbortSignal.timeout(timeoutMs);
   try {
     const response = await fetch(new URL(path, url.endsWith('/') ? url : `${url}/`), {
       // A redirect could lead to an internal or plaintext address.
       redirect: 'error',
       headers: { accept: 'application/json', ...(body !== undefined && { 'content-type': 'text/yaml' }) },
-      signal: signal === undefined ? limit : AbortSignal.any([signal, limit]),
+      signal: withTimeout(timeoutMs, signal === undefined ? [] : [signal]),
       ...(body !== undefined && { method: 'POST', body }),
     });
     if (!response.ok) {

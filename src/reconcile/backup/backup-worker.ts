@@ -2,6 +2,7 @@
 import { chooseBackups, type BackupLimits } from '../../domain/backup/choose-backups';
 import { KEPT_AFTER_DELETION_MS } from '../../domain/backup/retain-backups';
 import { thinBackups } from '../../domain/backup/thin-backups';
+import { withTimeout } from '../../platform/with-timeout';
 import { reasonOf } from '../runtime/reason-of';
 import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { BackupTask, DueSchedule } from './backup-schedule.repository';
@@ -102,7 +103,6 @@ export class BackupWorker {
     const { repository, log, now, ended } = this.parts;
     const startedAt = now().getTime();
     const lost = new AbortController();
-    const limit = AbortSignal.timeout(this.options.limitMs);
     const heartbeat = setInterval(() => {
       repository.extend(task, this.claimedUntil()).then(
         (mine) => (mine ? undefined : lost.abort(new Error('another worker claimed the backup'))),
@@ -110,7 +110,7 @@ export class BackupWorker {
       );
     }, this.options.claimMs / 3);
     try {
-      const signal = AbortSignal.any([this.ending.signal, lost.signal, limit]);
+      const signal = withTimeout(this.options.limitMs, [this.ending.signal, lost.signal]);
       const outcome = await takeBackup(this.parts, task, signal);
       ended(outcome, (now().getTime() - startedAt) / 1000);
       if (outcome === 'taken') {

@@ -22,8 +22,10 @@ export class Notifier {
     if (this.version(topic) !== since || signal.aborted) {
       return;
     }
-    const timeout = AbortSignal.timeout(FALLBACK_MS);
-    await once(this.emitter, topic, { signal: AbortSignal.any([signal, timeout]) }).catch(() => undefined);
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), FALLBACK_MS).unref();
+    await once(this.emitter, topic, { signal: AbortSignal.any([signal, late.signal]) }).catch(() => undefined);
+    clearTimeout(timer);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { ControlApiProblem } from '../../../simulator/control-api/control-api-types';
 import { ProviderError } from '../../sdk/infra-provider';
-import { throwIfAborted } from '../../sdk/wait';
+import { limitTime, throwIfAborted } from '../../sdk/wait';
 
 const TIMEOUT_MS = 10_000;
 
@@ -18,17 +18,20 @@ export class ControlApiClient {
   async call<T>(method: string, path: string, signal: AbortSignal, body?: object): Promise<T | undefined> {
     let response: Response;
     let text: string;
+    const limit = limitTime(TIMEOUT_MS, [signal], new Error('timed out'));
     try {
       response = await fetch(`${this.base}${path}`, {
         method,
         headers: { authorization: `Bearer ${this.token}`, 'content-type': 'application/json' },
-        signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
+        signal: limit.signal,
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       });
       text = await response.text();
     } catch {
       throwIfAborted(signal);
       throw new ProviderError('DEPENDENCY', 'the simulated cloud cannot be reached');
+    } finally {
+      limit.end();
     }
     if (response.status === 404) {
       return undefined;
