@@ -319,6 +319,29 @@ describe('delivery', () => {
     expect(receiver.requests.map(({ headers }) => headers['webhook-id'])).toEqual(Array(9).fill(last.id));
   });
 
+  test('HTTP 410 fails the delivery at once, and disables the webhook', async () => {
+    const { receiver } = await register('acme');
+    receiver.respond = (response) => response.writeHead(410).end();
+    await raise('acme', 'NotServing');
+    const ended = await newestOnce('acme', ({ responseStatus }) => responseStatus === 410);
+    const { enabled } = (await call('acme', 'GET', 'webhooks/pager')).body;
+    expect([ended.state, ended.attempts, enabled]).toEqual(['Failed', 1, false]);
+  });
+
+  test("Retry-After delays the retry and the webhook's later events, but no other webhook", async () => {
+    const { receiver } = await register('acme');
+    const witness = await register('acme', 'witness');
+    receiver.respond = (response) => response.writeHead(429, { 'retry-after': '600' }).end();
+    await raise('acme', 'NotServing');
+    const first = await newestOnce('acme', ({ responseStatus }) => responseStatus === 429);
+    for (const count of [2, 3]) {
+      await raise('acme', 'NotServing');
+      await witness.got(count);
+    }
+    const minutes = Math.floor((Date.parse(first.nextAttemptAt) - Date.parse(first.lastAttemptAt)) / 60_000);
+    expect([minutes, receiver.requests.length]).toEqual([10, 1]);
+  });
+
   test('a disabled webhook gets only tests, which are not retried', async () => {
     const { receiver, verified } = await register('acme', 'pager', { enabled: false });
     const witness = await register('acme', 'witness');

@@ -9,3 +9,16 @@ const RETRY_DELAYS_MS = [5_000, MINUTE, 5 * MINUTE, 30 * MINUTE, 2 * HOUR, 5 * H
 /** Returns undefined if the delivery has failed for good. A test is not retried, because a user waits for its result. */
 export const retryDelayMs = ({ type }: Pick<Notification, 'type'>, attempts: number): number | undefined =>
   type === TEST_TYPE ? undefined : RETRY_DELAYS_MS[attempts - 1];
+
+/** The status by which a receiver says that it wants no more requests. */
+export const GONE = 410;
+
+/** A longer `Retry-After` would also hold back the tests of a corrected webhook. */
+const LONGEST_PAUSE_MS = HOUR;
+
+/** Reads a `Retry-After` header, which has seconds or a date. Returns undefined if it asks for no pause. */
+export function pauseAskedBy(retryAfter: string | undefined, now: Date): number | undefined {
+  const text = retryAfter ?? '';
+  const ms = /^\d+$/.test(text) ? Number(text) * 1000 : Date.parse(text) - now.getTime();
+  return ms > 0 ? Math.min(ms, LONGEST_PAUSE_MS) : undefined;
+}

@@ -108,3 +108,15 @@ test('a name with an A record is reached although its AAAA query hangs, and an u
   dns.close();
   expect(results).toMatchObject([{ error: null }, { error: 'the host name cannot be resolved' }]);
 });
+
+test.each([
+  [429, '120', 120_000],
+  [503, '99999999999999999999', 3_600_000],
+  [503, 'Fri, 31 Dec 2999 23:59:59 GMT', 3_600_000],
+  [503, 'Fri, 31 Dec 1999 23:59:59 GMT', undefined],
+  [429, 'soon', undefined],
+  [204, '120', undefined],
+])('HTTP %i with Retry-After %j asks for a pause of %s ms', async (status, retryAfter, expected) => {
+  receiver.respond = (response) => response.writeHead(status, { 'retry-after': retryAfter }).end();
+  expect(((await send(receiver.url)) as { pauseMs?: number }).pauseMs).toBe(expected);
+});

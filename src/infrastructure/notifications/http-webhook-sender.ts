@@ -1,6 +1,7 @@
 import { Resolver } from 'node:dns/promises';
-import { request as httpRequest } from 'node:http';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { GONE, pauseAskedBy } from '../../domain/notifications/retry-schedule';
 import { DomainError } from '../../domain/shared/errors';
 import type { AttemptResult } from '../../modules/notifications/notification.repository';
 import type { WebhookSender } from '../../modules/notifications/webhook-deliveries';
@@ -35,15 +36,17 @@ export class HttpWebhookSender implements WebhookSender {
 
   async send(request: WebhookRequest, signal: AbortSignal): Promise<AttemptResult> {
     try {
-      const responseStatus = await this.post(request, signal);
-      return { responseStatus, error: statusError(responseStatus) };
+      const { statusCode: responseStatus = 0, headers } = await this.post(request, signal);
+      const error = statusError(responseStatus);
+      const pauseMs = error === null ? undefined : pauseAskedBy(headers['retry-after'], new Date());
+      return { responseStatus, error, ...(pauseMs !== undefined && { pauseMs }) };
     } catch (error) {
       return { responseStatus: null, error: describeFailure(error) };
     }
   }
 
   /** Follows no redirect, and closes the connection without reading the body. */
-  private post({ url, inPlatform, headers, body }: WebhookRequest, signal: AbortSignal): Promise<number> {
+  private post({ url, inPlatform, headers, body }: WebhookRequest, signal: AbortSignal): Promise<IncomingMessage> {
     const target = new URL(url);
     const agents = guardedAgents(target, { ...this.networks.guardFor(inPlatform), resolve: this.resolve });
     const isTls = target.protocol === 'https:';
@@ -59,7 +62,7 @@ export class HttpWebhookSender implements WebhookSender {
         sent.destroy();
       }, this.timeoutMs);
       sent.on('response', (response) => {
-        resolve(response.statusCode ?? 0);
+        resolve(response);
         response.destroy();
       });
       sent.on('error', reject);
@@ -75,6 +78,9 @@ export class HttpWebhookSender implements WebhookSender {
 function statusError(status: number): string | null {
   if (status >= 200 && status < 300) {
     return null;
+  }
+  if (status === GONE) {
+    return `the receiver returned HTTP ${GONE}, so the webhook was disabled`;
   }
   return `the receiver returned HTTP ${status}${status >= 300 && status < 400 ? '; redirects are not followed' : ''}`;
 }

@@ -21,6 +21,8 @@ export interface AttemptResult {
   readonly responseStatus: number | null;
   /** Null if the receiver accepted the notification. */
   readonly error: string | null;
+  /** How long the receiver asked to get no request. */
+  readonly pauseMs?: number;
 }
 
 /** The worker's view of the outbox and of all tenants' deliveries. */
@@ -41,6 +43,8 @@ export abstract class NotificationRepository {
     result: AttemptResult,
     retryInMs: number | undefined,
   ): Promise<void>;
+  /** Disables the delivery's webhook, unless its URL has changed since the claim. */
+  abstract disable(delivery: ClaimedDelivery): Promise<void>;
   /** Enforces the limits of the delivery log and deletes unused secrets. Returns how many pending deliveries it dropped. */
   abstract prune(): Promise<number>;
 }

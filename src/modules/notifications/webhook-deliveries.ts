@@ -1,12 +1,12 @@
 /** Sends due deliveries in the background. Each webhook has one request at a time, so a slow receiver delays only itself. */
 import { setMaxListeners } from 'node:events';
-import { retryDelayMs } from '../../domain/notifications/retry-schedule';
+import { GONE, retryDelayMs } from '../../domain/notifications/retry-schedule';
 import type { AttemptResult, ClaimedDelivery, NotificationRepository } from './notification.repository';
 import { webhookRequest, type WebhookRequest } from './webhook-request';
 import type { WebhookSecrets } from './webhook-secrets';
 
 export interface WebhookSender {
-  /** Never rejects, and returns nothing of the response but its status. */
+  /** Never rejects, and returns nothing of the response but its status and the pause that it asks for. */
   send(request: WebhookRequest, signal: AbortSignal): Promise<AttemptResult>;
 }
 
@@ -63,7 +63,7 @@ export class WebhookDeliveries {
     const { repository, secrets, sender, onAttempt } = this.parts;
     const { signal } = this.stopping;
     const secret = await secrets.open(delivery.secretId);
-    const result =
+    const result: AttemptResult =
       secret === undefined
         ? { responseStatus: null, error: "the webhook's secret is missing; create the webhook again" }
         : await sender.send(webhookRequest(delivery, secret, new Date()), signal);
@@ -71,7 +71,12 @@ export class WebhookDeliveries {
     if (signal.aborted && !isDelivered) {
       return false;
     }
-    const retryInMs = isDelivered ? undefined : retryDelayMs(delivery.notification, delivery.attempts);
+    const isGone = result.responseStatus === GONE;
+    if (isGone) {
+      await repository.disable(delivery);
+    }
+    const delayMs = isDelivered || isGone ? undefined : retryDelayMs(delivery.notification, delivery.attempts);
+    const retryInMs = delayMs === undefined ? undefined : Math.max(delayMs, result.pauseMs ?? 0);
     await repository.record(delivery, result, retryInMs);
     onAttempt(isDelivered ? 'delivered' : retryInMs === undefined ? 'failed' : 'retrying');
     return isDelivered && !signal.aborted;

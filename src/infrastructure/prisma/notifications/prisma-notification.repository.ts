@@ -98,15 +98,21 @@ export class PrismaNotificationRepository extends NotificationRepository {
 
   async record(
     { id, attempts }: ClaimedDelivery,
-    { responseStatus, error }: AttemptResult,
+    { responseStatus, error, pauseMs }: AttemptResult,
     retryInMs: number | undefined,
   ): Promise<void> {
     const state = error === null ? 'Delivered' : retryInMs === undefined ? 'Failed' : 'Pending';
+    // A claim that lasts for the pause holds back all of the webhook's deliveries.
     await this.prisma.$executeRaw`
       UPDATE webhook_deliveries
-      SET state = ${state}, response_status = ${responseStatus}, error = ${error}, claimed_until = NULL,
+      SET state = ${state}, response_status = ${responseStatus}, error = ${error},
+          claimed_until = now() + ${pauseMs ?? null}::int * interval '1 millisecond',
           next_attempt_at = now() + ${retryInMs ?? null}::int * interval '1 millisecond'
       WHERE id = ${id}::uuid AND attempts = ${attempts}`;
+  }
+
+  async disable({ webhookId: id, url, secretId }: ClaimedDelivery): Promise<void> {
+    await this.prisma.webhook.updateMany({ where: { id, url, secretId }, data: { enabled: false } });
   }
 
   async prune(): Promise<number> {
