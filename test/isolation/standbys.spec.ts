@@ -87,6 +87,8 @@ async function readyStandby(): Promise<string> {
   await select(
     `INSERT INTO reconcile_keys (key, tenant_id) SELECT 'cluster:' || id, tenant_id FROM clusters`,
   );
+  // No worker writes the journal here, so its oldest change is kept from aging.
+  await select(`UPDATE journal_outbox SET changed_at = 'infinity'`);
   return String(id);
 }
 
@@ -367,4 +369,14 @@ test('a pool that no cluster could have is refused, and one whose size is retire
   expect((await operator('GET', 'standby-pools')).body.items[0].problem).toContain('no longer offered');
   expect(await select('SELECT delete_requested_at IS NOT NULL FROM clusters')).toEqual([true]);
   expect(await set({ size: 'xs', count: 0 })).toEqual({ items: [], retiring: 1, held: 0 });
+});
+
+test('while the journal is a minute behind, a cluster that fits a pool claims no standby', async () => {
+  const id = await readyStandby();
+  await select(`UPDATE journal_outbox SET changed_at = now() - interval '1 minute'`);
+  expect((await post('acme', 'sync', fittingTemplate('during'))).body).toMatchObject({ kind: 'create' });
+  expect(await ownerOf(id)).toBe('_standby');
+  await select('DELETE FROM journal_outbox');
+  await post('acme', 'sync', fittingTemplate('after'));
+  expect(await ownerOf(id)).toBe('acme');
 });

@@ -34,6 +34,8 @@ export abstract class StandbyRepository {
   abstract admit(name: string): Promise<void>;
   /** Puts a standby on hold, as a platform restore does, and takes it out of its pool for good. */
   abstract hold(id: string): Promise<void>;
+  /** Whether a change has waited for the journal for longer than a working backup store takes. */
+  abstract isJournalBehind(): Promise<boolean>;
   /** Moves one of the candidates to the transaction's tenant, and returns its ID. Undefined if all are taken. */
   abstract claim(tx: TenantTx, candidates: readonly string[], name: string): Promise<string | undefined>;
 }

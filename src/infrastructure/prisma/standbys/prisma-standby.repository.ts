@@ -11,6 +11,8 @@ import { OPEN } from '../providers/machine-request-statements';
 
 /** The pools' counts limit the standbys, so their tenant's quota must not. */
 const NO_LIMIT = 2 ** 31 - 1;
+/** The journal is written every 2 seconds. */
+const JOURNAL_BEHIND_SECONDS = 10;
 
 export class PrismaStandbyRepository extends StandbyRepository {
   constructor(private readonly prisma: SystemPrisma) {
@@ -93,6 +95,13 @@ export class PrismaStandbyRepository extends StandbyRepository {
       )
       INSERT INTO outbox (tenant_id, kind, object_id, change, hint_key)
       SELECT tenant_id, 'Cluster', id, 'updated', 'cluster:' || id FROM held`;
+  }
+
+  async isJournalBehind(): Promise<boolean> {
+    const [oldest] = await this.prisma.$queryRaw<{ isOld: boolean }[]>`
+      SELECT changed_at < now() - ${JOURNAL_BEHIND_SECONDS} * interval '1 second' AS "isOld"
+      FROM journal_outbox ORDER BY id LIMIT 1`;
+    return oldest?.isOld === true;
   }
 
   async claim(tx: TenantTx, candidates: readonly string[], name: string): Promise<string | undefined> {
