@@ -1,6 +1,7 @@
 /** The journal between platform backups: what the API changes is in the store, and a restore has it or says what is missing. */
 import { readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { Readable } from 'node:stream';
 import { v7 } from 'uuid';
 import { Client } from 'pg';
 import { makePlatformArchive } from '../../src/app/backup-parts';
@@ -13,6 +14,7 @@ import { loadConfig } from '../../src/platform/config/config';
 import { JournalArchive } from '../../src/reconcile/backup/journal-archive';
 import { JournalWriter } from '../../src/reconcile/backup/journal-writer';
 import { PlatformBackupWorker } from '../../src/reconcile/backup/platform-backups';
+import { endLine } from '../../src/reconcile/backup/platform-records-format';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { platformAdmin } from '../support/platform-admin';
@@ -80,7 +82,7 @@ async function install() {
     await call('POST', 'templates:sync', { template: managedTemplate(name) });
     await writer.flush();
   };
-  return { api, records, backups, writer, newWriter, call, create };
+  return { api, archive, records, backups, writer, newWriter, call, create };
 }
 
 /** Restores into a new database. */
@@ -207,12 +209,54 @@ test('heartbeats and status updates write no record', async () => {
 });
 
 test('a change that commits while a record is written goes into the next one', async () => {
-  const { api, records, create } = await install();
+  const { api, archive, records, writer, create } = await install();
   await create('shop');
   await api.sql.query(`BEGIN; UPDATE clusters SET name = 'renamed'`);
-  await records.takeChanges(() => api.sql.query('COMMIT').then(() => undefined));
-  expect(await records.backlogSeconds()).toBeDefined();
+  const journal = new JournalArchive(archive);
+  await records.takeChanges(async (changes) => {
+    await api.sql.query('COMMIT');
+    await journal.append(changes, new AbortController().signal);
+  });
+  expect((await restore()).clusters).toEqual(['shop']);
+  await writer.flush();
+  expect((await restore()).clusters).toEqual(['renamed']);
 });
+
+test('each record gets a marker of a new name, and only the newest marker is kept', async () => {
+  const { create } = await install();
+  const seen: string[] = [];
+  for (const name of ['a', 'b', 'c']) {
+    await create(name);
+    seen.push(...files('journal-markers').map((file) => path.basename(file)));
+  }
+  expect(seen).toEqual(files('journal').map((file) => path.basename(file)));
+});
+
+test.each(['former', 'current', 'current, former'])(
+  'a journal of 0.3.0 that workers continue (%s) restores, and its missing newest record is noticed',
+  async (order) => {
+    const workers = order.split(', ');
+    const { archive, records, backups, call, create } = await install();
+    const [journal, { signal }] = [archive.journal('journal'), new AbortController()];
+    const createAsFormer = async (name: string): Promise<void> => {
+      await call('POST', 'templates:sync', { template: managedTemplate(name) });
+      await backups.ensureBase(signal);
+      await records.takeChanges(async ({ timeline, number, head, lines }) => {
+        await journal.write(`${timeline}-${String(number).padStart(12, '0')}`, lines, signal);
+        await journal.write(`${timeline}-newest`, Readable.from([Buffer.from(head + endLine(0))]), signal);
+      });
+    };
+    await createAsFormer('first');
+    const names = workers.map((_, index) => `next-${index}`);
+    for (const [index, name] of names.entries()) {
+      await (workers[index] === 'former' ? createAsFormer(name) : create(name));
+    }
+    expect((await restore()).clusters).toEqual(['first', ...names]);
+    const newest = files('journal').findLast((file) => /\d$/.test(file)) ?? '';
+    rmSync(newest);
+    expect((await restore()).output).toContain(`${path.basename(newest)} is missing`);
+  },
+);
 
 test('several workers that record and back up during writes lose no change', async () => {
   const { api, records, backups, writer, call, create, newWriter } = await install();
@@ -238,7 +282,7 @@ test('missing and damaged records are named, and nothing is restored without --a
     await api.sql.query(`DELETE FROM clusters WHERE name = 'a' AND $1`, [name === 'b']);
     await create(name === 'e' ? 'a' : name);
   }
-  const [, b = '', , d = '', , f = '', marker = ''] = files('journal');
+  const [, b = '', , d = '', , f = ''] = files('journal');
   rmSync(b);
   truncateSync(d, 400);
   rmSync(f);
@@ -251,9 +295,9 @@ test('missing and damaged records are named, and nothing is restored without --a
   const [refused, allowed] = [await restore(), await restore('--allow-gaps')];
   gaps.forEach((gap) => [refused, allowed].forEach(({ output }) => expect(output).toMatch(gap)));
   expect([refused.clusters, allowed.clusters]).toEqual([[], ['a', 'c']]);
-  rmSync(marker);
+  files('journal-markers').forEach((marker) => rmSync(marker));
   expect((await restore()).output).toMatch(
-    /-newest is missing or damaged, so later records may be missing too/,
+    /journal-markers\S+ is missing or damaged, so later records may be missing too/,
   );
 });
 
@@ -306,7 +350,7 @@ test('records are kept for the backups of the last day, and an older backup repo
     await backups.poll();
     await create(name);
   }
-  expect(files('journal').map((file) => file.slice(-1))).toEqual(['3', '4', 't']);
+  expect(files('journal').map((file) => file.slice(-1))).toEqual(['3', '4']);
   const [oldest = '', recent = ''] = files('platform').map((file) => path.basename(file));
   expect((await restore(recent)).clusters).toEqual(['a', 'b', 'c', 'd']);
   expect((await restore(oldest)).output).toContain('000000000002 is missing');

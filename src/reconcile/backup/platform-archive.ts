@@ -21,6 +21,7 @@ export interface PlatformBackup {
   readonly takenAt: Date;
 }
 
+type JournalFolder = 'journal' | 'journal-markers';
 type Bytes = AsyncIterable<Uint8Array>;
 
 /** The plaintext first line of a stored backup. The rest is encrypted. */
@@ -42,12 +43,12 @@ export class PlatformArchive {
     private readonly store: BackupStore,
     /** The first key encrypts; all keys can decrypt. */
     private readonly keys: readonly [WrapKey, ...WrapKey[]],
-    private readonly folder: 'platform' | 'journal' = 'platform',
+    private readonly folder: 'platform' | JournalFolder = 'platform',
   ) {}
 
-  /** The archive of the journal records that follow these backups. */
-  journal(): PlatformArchive {
-    return new PlatformArchive(this.store, this.keys, 'journal');
+  /** The archive of the journal records that follow these backups, or of their markers. */
+  journal(folder: JournalFolder): PlatformArchive {
+    return new PlatformArchive(this.store, this.keys, folder);
   }
 
   async write(id: string, records: Bytes, signal: AbortSignal): Promise<void> {
