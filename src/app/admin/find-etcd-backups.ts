@@ -1,8 +1,10 @@
 /** After a platform restore, adds the etcd backups that are in the store but in no record. */
 import { damageOf } from '../../domain/backup/evaluate-damage';
+import { isOfFormerEtcd } from '../../domain/backup/is-of-former-etcd';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import { counted } from '../../domain/shared/counted';
 import { recountNewest } from '../../infrastructure/prisma/backups/backup-status';
+import { restoreFrom } from '../../infrastructure/prisma/clusters/json-columns';
 import type { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
 import { BackupArchive, type BackupName, type StoredSnapshot } from '../../reconcile/backup/backup-archive';
 import type { BackupKeys } from '../../reconcile/backup/backup-keys';
@@ -46,13 +48,19 @@ async function add(tools: EtcdBackupTools, name: BackupName): Promise<string> {
     name: clusterName,
     managed,
     spec,
+    restore,
+    bootstrappedAt,
   } = await tools.system.cluster.findUniqueOrThrow({ where: { id: clusterId } });
   const { talosVersion, kubernetesVersion } = spec as unknown as ClusterSpec;
   const takenAt = timeOf(id);
+  const abandoned = isOfFormerEtcd(takenAt, {
+    bootstrappedAt: bootstrappedAt ?? undefined,
+    restoreBegunAt: restore === null ? undefined : restoreFrom(restore).begunAt,
+  });
   await tools.system.etcdBackup.create({
     data: {
       ...{ id, tenantId, clusterId, clusterName, managed, takenAt, talosVersion, kubernetesVersion },
-      ...{ ...stored, reason: 'schedule', verifiedAt: new Date() },
+      ...{ ...stored, abandoned, reason: 'schedule', verifiedAt: new Date() },
     },
   });
   return `Found etcd backup ${id} of ${clusterName}, taken at ${takenAt.toISOString()}.`;
