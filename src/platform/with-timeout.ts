@@ -4,7 +4,8 @@
  */
 export function withTimeout(ms: number, signals: readonly AbortSignal[]): AbortSignal {
   const limit = new AbortController();
-  const late = (): void => limit.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
+  const late = (): void =>
+    limit.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
   setTimeout(late, ms).unref();
   return AbortSignal.any([...signals, limit.signal]);
 }

@@ -46,7 +46,10 @@ export class HttpWebhookSender implements WebhookSender {
   }
 
   /** Follows no redirect, and closes the connection without reading the body. */
-  private post({ url, inPlatform, headers, body }: WebhookRequest, signal: AbortSignal): Promise<IncomingMessage> {
+  private post(
+    { url, inPlatform, headers, body }: WebhookRequest,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
     const target = new URL(url);
     const agents = guardedAgents(target, { ...this.networks.guardFor(inPlatform), resolve: this.resolve });
     const isTls = target.protocol === 'https:';

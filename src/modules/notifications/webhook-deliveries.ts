@@ -75,7 +75,8 @@ export class WebhookDeliveries {
     if (isGone) {
       await repository.disable(delivery);
     }
-    const delayMs = isDelivered || isGone ? undefined : retryDelayMs(delivery.notification, delivery.attempts);
+    const delayMs =
+      isDelivered || isGone ? undefined : retryDelayMs(delivery.notification, delivery.attempts);
     const retryInMs = delayMs === undefined ? undefined : Math.max(delayMs, result.pauseMs ?? 0);
     await repository.record(delivery, result, retryInMs);
     onAttempt(isDelivered ? 'delivered' : retryInMs === undefined ? 'failed' : 'retrying');

@@ -53,6 +53,8 @@ export class StandbyClaims {
     const pools = isManaged(spec) ? await this.repository.listPools() : [];
     const offer = pools.length === 0 ? undefined : offerStandby(await this.inventory.take(pools), spec);
     // A claim that the journal lacks would be lost with the database, and the tenant's cluster with it.
-    return offer !== undefined && (await this.repository.isJournalBehind()) ? { ...offer, candidates: [] } : offer;
+    return offer !== undefined && (await this.repository.isJournalBehind())
+      ? { ...offer, candidates: [] }
+      : offer;
   }
 }

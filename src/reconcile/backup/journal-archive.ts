@@ -63,7 +63,9 @@ export class JournalArchive {
       gap: `journal/${recordId(timeline, number)} is missing, and possibly the records just before it`,
     });
     let reached = from.number;
-    const later = (await list(this.archive)).filter((one) => one.timeline === timeline && one.number > from.number);
+    const later = (await list(this.archive)).filter(
+      (one) => one.timeline === timeline && one.number > from.number,
+    );
     for (const { id, number } of later) {
       const entry = await this.open(id);
       const { previous = 0 } = ('content' in entry ? await positionOf([entry.content]) : undefined) ?? {};
@@ -104,7 +106,8 @@ export class JournalArchive {
       last === undefined ? undefined : positionOf(this.markers.read(last)),
       positionOf(this.archive.read(formerMarkerId(timeline))),
     ]);
-    const isFormerNewer = former !== undefined && (last === undefined || recordId(timeline, former.number) > last);
+    const isFormerNewer =
+      former !== undefined && (last === undefined || recordId(timeline, former.number) > last);
     return { newest: isFormerNewer ? former : current, ids, hasFormer: former !== undefined };
   }
 

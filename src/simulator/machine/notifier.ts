@@ -24,7 +24,9 @@ export class Notifier {
     }
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), FALLBACK_MS).unref();
-    await once(this.emitter, topic, { signal: AbortSignal.any([signal, late.signal]) }).catch(() => undefined);
+    await once(this.emitter, topic, { signal: AbortSignal.any([signal, late.signal]) }).catch(
+      () => undefined,
+    );
     clearTimeout(timer);
   }
 }
