@@ -38,6 +38,7 @@ interface RequestRow {
   readonly cluster_id: string;
   readonly machine_set_id: string;
   readonly gate: Date | null;
+  readonly talos_version: string;
 }
 
 const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
@@ -435,7 +436,8 @@ export class ClusterFixture {
   private async provide(): Promise<void> {
     await this.reportPower();
     const { rows } = await this.sql.query<RequestRow>(
-      `SELECT r.id, r.name, r.cluster_id, s.machine_set_id, r.gate_opened_at AS gate
+      `SELECT r.id, r.name, r.cluster_id, s.machine_set_id, r.gate_opened_at AS gate,
+         r.spec ->> 'talosVersion' AS talos_version
        FROM machine_requests r JOIN machine_request_sets s ON s.id = r.request_set_id
        WHERE (r.lease_expires_at IS NULL OR r.lease_expires_at < now())
          AND (r.phase = 'Pending' AND r.deprovision_requested_at IS NULL OR r.gate_opened_at IS NOT NULL AND r.phase <> 'Deprovisioned')`,
@@ -468,7 +470,7 @@ export class ClusterFixture {
     const { machine } = await this.cloud.put(row.name, {
       site: 'lab',
       requestId: row.id,
-      talosVersion: A_SPEC.talosVersion,
+      talosVersion: row.talos_version,
       disks: this.disks,
       ...this.hardware,
     });
