@@ -16,7 +16,8 @@ const USAGE = `usage: quorate-simulator <command>
   info
 The simulator is found through simulator.json in QUORATE_DATA_DIR (default .data), which \`quorate start\` writes.`;
 
-const DEFAULT_TALOS = '1.13.9';
+/** The version of the shipped templates. An older Talos cannot read their configs. */
+const DEFAULT_TALOS = '1.14.0';
 /** The site of the demo tenant's provider. */
 const DEFAULT_SITE = 'demo-lab';
 

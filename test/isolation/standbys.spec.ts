@@ -355,6 +355,16 @@ test('a pool of a minor version serves templates that follow it, and its standby
   await operator('POST', 'standby-pools:set', { size: 'xs', count: 1 });
 });
 
+test('while the journal is a minute behind, a cluster that fits a pool claims no standby', async () => {
+  const id = await readyStandby();
+  await select(`UPDATE journal_outbox SET changed_at = now() - interval '1 minute'`);
+  expect((await post('acme', 'sync', fittingTemplate('during'))).body).toMatchObject({ kind: 'create' });
+  expect(await ownerOf(id)).toBe('_standby');
+  await select('DELETE FROM journal_outbox');
+  await post('acme', 'sync', fittingTemplate('after'));
+  expect(await ownerOf(id)).toBe('acme');
+});
+
 test('a pool that no cluster could have is refused, and one whose size is retired is emptied', async () => {
   const set = async (body: object): Promise<unknown> =>
     (await operator('POST', 'standby-pools:set', body)).body;
@@ -369,14 +379,4 @@ test('a pool that no cluster could have is refused, and one whose size is retire
   expect((await operator('GET', 'standby-pools')).body.items[0].problem).toContain('no longer offered');
   expect(await select('SELECT delete_requested_at IS NOT NULL FROM clusters')).toEqual([true]);
   expect(await set({ size: 'xs', count: 0 })).toEqual({ items: [], retiring: 1, held: 0 });
-});
-
-test('while the journal is a minute behind, a cluster that fits a pool claims no standby', async () => {
-  const id = await readyStandby();
-  await select(`UPDATE journal_outbox SET changed_at = now() - interval '1 minute'`);
-  expect((await post('acme', 'sync', fittingTemplate('during'))).body).toMatchObject({ kind: 'create' });
-  expect(await ownerOf(id)).toBe('_standby');
-  await select('DELETE FROM journal_outbox');
-  await post('acme', 'sync', fittingTemplate('after'));
-  expect(await ownerOf(id)).toBe('acme');
 });

@@ -10,7 +10,8 @@ import {
 
 const writesAt = (...seconds: number[]): Write[] => seconds.map((at) => ({ name: `w${at}`, at: at * 1000 }));
 /** One poll a second. Each letter is a machine whose API server is down. */
-const polls = (...down: string[]): Poll[] => down.map((names, n) => ({ at: n * 1000, down: names.split('') }));
+const polls = (...down: string[]): Poll[] =>
+  down.map((names, n) => ({ at: n * 1000, down: names.split('') }));
 
 it.each([
   ['nanoseconds', '100.250000000 201 a\n', [{ name: 'a', at: 100_250 }]],
