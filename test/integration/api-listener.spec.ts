@@ -187,8 +187,10 @@ describe('the API listener', () => {
       [...text.matchAll(/headers\['([\w-]+)'\]/g)].map(([, name]) => name),
     );
     expect(read).toContain('last-event-id');
-    // Browsers set the sec-* and accept-* headers themselves.
-    const ofCallers = read.filter((name) => name !== undefined && !/^(sec|accept)-/.test(name));
+    // Browsers and HTTP libraries set these headers themselves.
+    const ofCallers = read.filter(
+      (name) => name !== undefined && !/^(sec-|accept-|content-length$|transfer-encoding$)/.test(name),
+    );
     expect(ofCallers.filter((name) => !documented.includes(name ?? ''))).toEqual([]);
   });
 });

@@ -176,7 +176,7 @@ const GUARDS: Readonly<Record<string, string>> = {
     'integration/api-browser-session.spec.ts',
   'modules/clusters/admit-to-machine.ts': 'isolation/guards-inside.spec.ts',
   'modules/clusters/commands/issue-kubeconfig.handler.ts': 'integration/api-clusters.spec.ts',
-  'modules/logs/commands/receive-audit.handler.ts': 'isolation/kubernetes-audit.spec.ts',
+  'modules/logs/audit-uploads.ts': 'isolation/kubernetes-audit.spec.ts',
   'modules/logs/queries/read-logs.handler.ts': 'isolation/kubernetes-audit.spec.ts',
   'modules/templates/plan-sync.ts': 'integration/api-cluster-tokens.spec.ts',
   'modules/identity/commands/create-login.handler.ts': 'integration/api-login.spec.ts',

@@ -1,4 +1,5 @@
 /** The routes and jobs that serve a cluster by its ID: the audit receiver with its delivery, and the public issuer. */
+import { PassThrough } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { PrismaAuditBatchRepository } from '../../src/infrastructure/prisma/monitoring/prisma-audit-batch.repository';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
@@ -22,6 +23,22 @@ const sync = (tenant: TestTenant, features: string, route = 'sync') =>
   });
 const post = (tenant: TestTenant, token: string, ...items: object[]) =>
   api.send('POST', `kubernetes-audit/${clusters[tenant].id}`, { token, body: { items } });
+const postRaw = (
+  tenant: TestTenant,
+  token: string,
+  payload: string | Buffer | PassThrough,
+  length?: number,
+) =>
+  api.app.inject({
+    method: 'POST',
+    url: `/api/v1/kubernetes-audit/${clusters[tenant].id}`,
+    headers: {
+      authorization: `Bearer ${token}`,
+      'content-type': 'application/json',
+      ...(length !== undefined && { 'content-length': length }),
+    },
+    payload,
+  });
 const read = async (tenant: TestTenant, cursor = '') =>
   (
     await api.send(
@@ -104,6 +121,52 @@ test('an event whose request is nested 9,000 levels deep loses that request, and
     expect.stringMatching(/^\{"auditID":"a"/),
     '{"auditID":"b"}',
   ]);
+});
+
+test("an API server's largest batch, 200 events of 100 KB, is kept whole and in order", async () => {
+  const requestObject = { values: Array.from({ length: 10_000 }, () => ({ a: ']' })) };
+  const items = Array.from({ length: 200 }, (_, auditID) => ({ auditID, requestObject }));
+  expect((await post('acme', clusters.acme.token, ...items)).status).toBe(200);
+  const { rows } = await api.sql.query<{ body: Buffer }>(
+    'SELECT body FROM kubernetes_audit_batches ORDER BY seq',
+  );
+  const lines = rows.flatMap(({ body }) => gunzipSync(body).toString().trim().split('\n'));
+  expect(lines.map((line, index) => line === JSON.stringify(items[index]))).toEqual(Array(200).fill(true));
+});
+
+test('a patch that is not valid UTF-8 is kept with a replacement character, and so is its batch', async () => {
+  const body = Buffer.from('{"items":[{"requestObject":"\xff"},{"auditID":"b"}]}', 'latin1');
+  expect([
+    (await postRaw('acme', clusters.acme.token, body)).statusCode,
+    ...textsOf(await read('acme')),
+  ]).toEqual([200, '{"requestObject":"\ufffd"}', '{"auditID":"b"}']);
+});
+
+test.each([
+  ['cut off', '{"items":[{"auditID":"a"},', 400],
+  ['beyond 21 MiB', `{"items":[{"auditID":"${'a'.repeat(21 * 1024 * 1024)}"}]}`, 413],
+])("a batch that is %s is refused, which its tenant's log says and no other", async (_, body, status) => {
+  expect((await postRaw('acme', clusters.acme.token, body)).statusCode).toBe(status);
+  await until('the refusal is shown', async () =>
+    (await read('acme')).warnings.join().includes(`HTTP ${status}`),
+  );
+  expect(textsOf(await read('acme'))).toEqual([]);
+  expect((await read('globex')).warnings.join()).not.toContain('refused');
+});
+
+test('a body with a wrong token is refused before it is parsed, and the tenant sees no refusal', async () => {
+  expect((await postRaw('acme', clusters.globex.token, '{not JSON')).statusCode).toBe(401);
+  expect((await read('acme')).warnings.join()).not.toContain('refused');
+});
+
+test("a cluster whose uploads stall is refused a ninth batch, while another cluster's batch is stored", async () => {
+  const stalled = Array.from({ length: 9 }, () => new PassThrough());
+  const answers = stalled.map((body) => postRaw('acme', clusters.acme.token, body, 12));
+  expect((await Promise.race(answers)).statusCode).toBe(429);
+  expect((await post('globex', clusters.globex.token, { auditID: 'g' })).status).toBe(200);
+  stalled.forEach((body) => body.end('{"items":[]}'));
+  expect((await Promise.all(answers)).filter(({ statusCode }) => statusCode === 200)).toHaveLength(8);
+  await until('the refusal is shown', async () => (await read('acme')).warnings.join().includes('HTTP 429'));
 });
 
 test('staff read the events only in a support session that is elevated on the cluster', async () => {

@@ -9,7 +9,10 @@ const WEBHOOK_FILE = `${DIRECTORY}/webhook.json`;
 /** Patches are hashed and previewed without secrets, so the token is filled in when the config is sent. */
 const TOKEN = 'AUDIT_TOKEN';
 
-/** In batch mode a slow receiver never delays a request. Batches stay below the API's limit for a request body. */
+/**
+ * In batch mode a slow receiver never delays a request. Truncation limits each event to 100 KiB, and the receiver takes 200
+ * of those. The API server ignores the limit for a batch, but removing that flag would restart it.
+ */
 const FLAGS = {
   'audit-webhook-config-file': WEBHOOK_FILE,
   'audit-webhook-mode': 'batch',

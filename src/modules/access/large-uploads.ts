@@ -3,7 +3,12 @@ import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { finished } from 'node:stream';
 import { DomainError } from '../../domain/shared/errors';
-import { BODY_LIMIT_BYTES, isTemplateRoute } from '../../platform/http/body-limits';
+import {
+  ANONYMOUS_BODY_LIMIT_BYTES,
+  BODY_LIMIT_BYTES,
+  isTemplateRoute,
+  mayExceed,
+} from '../../platform/http/body-limits';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { AnonymousRates } from './anonymous-rates';
 import { Authenticator } from './authenticator';
@@ -11,7 +16,7 @@ import { RequestCredentials } from './credential';
 
 const UPLOADS_PER_TENANT = 4;
 
-/** Guards run after the body is read. A body that may be large is read only for a known tenant, and only a few at a time. */
+/** Guards run after the body is read. A body that may be large is read only for a known tenant, and large templates only a few at a time. */
 @Injectable()
 export class LargeUploads implements OnModuleInit {
   private readonly uploads = new KeyedSemaphore(UPLOADS_PER_TENANT);
@@ -25,11 +30,7 @@ export class LargeUploads implements OnModuleInit {
 
   onModuleInit(): void {
     this.host.httpAdapter.getInstance<FastifyInstance>().addHook('onRequest', async (request, reply) => {
-      const { 'content-length': length, 'transfer-encoding': chunked } = request.headers;
-      if (
-        (chunked !== undefined || Number(length) > BODY_LIMIT_BYTES) &&
-        isTemplateRoute(request.routeOptions.url)
-      ) {
+      if (request.routeOptions.config.isPublic !== true && mayExceed(request, ANONYMOUS_BODY_LIMIT_BYTES)) {
         await this.admit(request, reply);
       }
     });
@@ -40,6 +41,9 @@ export class LargeUploads implements OnModuleInit {
     const { tenantId } = await this.anonymous.admit(request.ip, credential, () =>
       this.authenticator.authenticate(credential),
     );
+    if (!isTemplateRoute(request.routeOptions.url) || !mayExceed(request, BODY_LIMIT_BYTES)) {
+      return;
+    }
     const release = this.uploads.take(tenantId);
     if (release === undefined) {
       throw new DomainError(

@@ -11,6 +11,8 @@ export interface AuditLosses {
   readonly dropped: number;
   /** Why the last delivery failed; absent if it succeeded. */
   readonly failure?: string;
+  /** The newest batch that Quorate refused in the last day, with the HTTP status. */
+  readonly refusal?: { readonly at: Date; readonly status: number };
 }
 
 export interface AuditBacklog {
@@ -29,6 +31,7 @@ export abstract class AuditBatchRepository {
   abstract claim(clusterId: string): Promise<readonly AuditBatch[]>;
   abstract markDelivered(clusterId: string, batches: readonly AuditBatch[]): Promise<void>;
   abstract recordFailure(tenantId: string, clusterId: string, failure: string): Promise<void>;
+  abstract recordRefusal(clusterId: string, status: number): Promise<void>;
   /** Enforces the limits of age and size, and returns how many undelivered events that dropped. */
   abstract prune(): Promise<number>;
 }

@@ -41,7 +41,7 @@ export class AuditWindow {
       }
     }
     const hasGap = cursor !== '' && (read < found.length || read === MAX_BATCHES || lines.length > wanted);
-    const { dropped, failure } = await this.batches.losses(clusterId);
+    const { dropped, failure, refusal } = await this.batches.losses(clusterId);
     return {
       lines: lines.slice(-wanted),
       machines: [SOURCE],
@@ -49,6 +49,11 @@ export class AuditWindow {
       warnings: [
         ...(after === 0n && found.length === 0 ? [hasAuditLog === true ? SILENT : OFF] : []),
         ...(hasGap ? ['Events are left out here, because they arrive too fast to follow.'] : []),
+        ...(refusal === undefined
+          ? []
+          : [
+              `Quorate refused a batch of events at ${refusal.at.toISOString()} with HTTP ${refusal.status}. Its events are missing, unless a retry within 80 seconds succeeded.`,
+            ]),
         ...(failure === undefined ? [] : [`Delivery to your bucket fails: ${failure}.`]),
         ...(dropped === 0
           ? []

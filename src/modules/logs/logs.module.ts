@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { AccessModule } from '../access/access.module';
 import { MonitoringModule } from '../monitoring/monitoring.module';
+import { AuditUploads } from './audit-uploads';
 import { AuditWindow } from './audit-window';
 import { ReceiveAuditHandler } from './commands/receive-audit.handler';
 import { LogsController } from './logs.controller';
@@ -9,6 +10,6 @@ import { ReadClusterLogsHandler } from './queries/read-logs.handler';
 @Module({
   imports: [AccessModule, MonitoringModule],
   controllers: [LogsController],
-  providers: [AuditWindow, ReadClusterLogsHandler, ReceiveAuditHandler],
+  providers: [AuditUploads, AuditWindow, ReadClusterLogsHandler, ReceiveAuditHandler],
 })
 export class LogsModule {}

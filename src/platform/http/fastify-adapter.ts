@@ -8,6 +8,8 @@ import { compressAnswers } from './compress';
 import { fromFramework } from './framework-error';
 import { toProblem } from './problem';
 import {
+  ANONYMOUS_BODY_LIMIT_BYTES,
+  AUDIT_BODY_LIMIT_BYTES,
   BODY_LIMIT_BYTES,
   checkJsonBody,
   isAuditRoute,
@@ -60,7 +62,7 @@ export function createFastifyAdapter({
     },
   });
   parseBodies(adapter);
-  allowLargeTemplates(adapter);
+  limitBodies(adapter);
   compressAnswers(adapter.getInstance());
   closeAbandonedResponses(adapter.getInstance());
   adapter.getInstance().addHook('onRequest', (request, reply, done) => {
@@ -79,21 +81,30 @@ export function createFastifyAdapter({
   return adapter;
 }
 
-/** Treats an empty body as absent: clients send `Content-Type: application/json` with DELETE too. */
+/**
+ * Treats an empty body as absent: clients send `Content-Type: application/json` with DELETE too. The audit receiver gets
+ * the bytes, and parses one event at a time.
+ */
 function parseBodies(adapter: FastifyAdapter): void {
   const parseJson = adapter.getInstance().getDefaultJsonParser('error', 'error');
-  const parseEvents = adapter.getInstance().getDefaultJsonParser('ignore', 'ignore');
   adapter.useBodyParser('application/json', false, { bodyLimit: BODY_LIMIT_BYTES }, (request, body, done) => {
+    if (isAuditRoute(request.routeOptions.url)) {
+      return done(null, body);
+    }
     const error = checkJsonBody(body) ?? null;
     return error !== null || body.length === 0
       ? done(error, undefined)
-      : (isAuditRoute(request.routeOptions.url) ? parseEvents : parseJson)(request, body.toString(), done);
+      : parseJson(request, body.toString(), done);
   });
 }
 
-function allowLargeTemplates(adapter: FastifyAdapter): void {
+function limitBodies(adapter: FastifyAdapter): void {
   adapter.getInstance().addHook('onRoute', (route) => {
-    if (isTemplateRoute(route.url)) {
+    if (isAuditRoute(route.url)) {
+      route.bodyLimit = AUDIT_BODY_LIMIT_BYTES;
+    } else if (route.config?.isPublic === true) {
+      route.bodyLimit = ANONYMOUS_BODY_LIMIT_BYTES;
+    } else if (isTemplateRoute(route.url)) {
       route.bodyLimit = TEMPLATE_BODY_LIMIT_BYTES;
       route.preSerialization = (_request, reply, payload, done) => {
         // Fastify sends a stream from a serializer, although its types allow only a string.

@@ -83,7 +83,10 @@ export function Route(declaration: RouteDeclaration): MethodDecorator {
     RequestMapping({ path: nestPath(declaration.path), method: METHODS[declaration.method] }),
     HttpCode(declaration.status),
     SetMetadata(ROUTE, declaration),
-    RouteConfig({ compress: declaration.method === 'GET' && declaration.secret !== true }),
+    RouteConfig({
+      compress: declaration.method === 'GET' && declaration.secret !== true,
+      isPublic: declaration.access === 'public',
+    }),
   );
 }
 

@@ -36,6 +36,8 @@ export class PrismaAuditBatchRepository extends AuditBatchRepository {
     return {
       dropped: Number(row?.dropped ?? 0),
       ...(typeof row?.failure === 'string' && { failure: row.failure }),
+      ...(typeof row?.refusedStatus === 'number' &&
+        row.refusedAt !== null && { refusal: { at: row.refusedAt, status: row.refusedStatus } }),
     };
   }
 
@@ -70,6 +72,13 @@ export class PrismaAuditBatchRepository extends AuditBatchRepository {
     });
   }
 
+  async recordRefusal(clusterId: string, status: number): Promise<void> {
+    await this.prisma.$executeRaw`
+      INSERT INTO kubernetes_audit_losses (cluster_id, tenant_id, refused_at, refused_status)
+      SELECT id, tenant_id, now(), ${status} FROM clusters WHERE id = ${clusterId}::uuid
+      ON CONFLICT (cluster_id) DO UPDATE SET refused_at = excluded.refused_at, refused_status = excluded.refused_status`;
+  }
+
   async prune(): Promise<number> {
     const [row] = await this.prisma.$queryRaw<{ dropped: number }[]>`
       WITH gone AS (
@@ -88,6 +97,8 @@ export class PrismaAuditBatchRepository extends AuditBatchRepository {
       SELECT coalesce(sum(events), 0)::int AS dropped FROM gone WHERE due_at IS NOT NULL`;
     await this.prisma.$executeRaw`
       DELETE FROM kubernetes_audit_losses l WHERE NOT EXISTS (SELECT FROM clusters WHERE id = l.cluster_id)`;
+    await this.prisma.$executeRaw`
+      UPDATE kubernetes_audit_losses SET refused_at = NULL, refused_status = NULL WHERE refused_at < now() - interval '1 day'`;
     return row?.dropped ?? 0;
   }
 }

@@ -1,65 +1,62 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { DomainError } from '../../../domain/shared/errors';
-import { KeyedSemaphore } from '../../../platform/keyed-semaphore';
-import { AnonymousRates } from '../../access/anonymous-rates';
-import { hashToken } from '../../access/api-token';
+import { BODY_LIMIT_BYTES } from '../../../platform/http/body-limits';
+import { elementsOf } from '../../../platform/http/json-bytes';
 import { AuditBatchRepository } from '../audit-batch.repository';
-import { AuditTokens } from '../audit-tokens';
 import { ReceiveAudit } from './receive-audit.command';
 
-/** A busy cluster must not take the database connections of others. Its API servers retry a refused batch. */
-const BATCHES_PER_CLUSTER = 8;
+/** A large batch is stored in parts. Other requests run while each is compressed, and readers need not unpack it all. */
+const PART_CHARACTERS = 1_000_000;
 
-function tokenIn(authorization: string): string {
-  const [scheme, value = ''] = authorization.split(' ');
-  return scheme === 'Basic' ? (Buffer.from(value, 'base64').toString().split(':')[1] ?? '') : value;
-}
-
-/** The source addresses are those of the gateway and of platform machines, never of the client. */
-function toLine(event: object): string {
+/**
+ * Events quote their requests, so invalid UTF-8 and keys such as `__proto__` are accepted. Refusing them would let one
+ * request drop a whole batch. The source addresses are those of the gateway and of platform machines, never of the client.
+ */
+function toLine(json: Buffer): string {
+  if (json.length > BODY_LIMIT_BYTES) {
+    throw new DomainError('invalid', 'BODY_TOO_LARGE', 'an event is larger than 2 MiB');
+  }
+  const event: unknown = JSON.parse(json.toString());
+  if (typeof event !== 'object' || event === null || Array.isArray(event)) {
+    throw new SyntaxError('an event is not an object');
+  }
   const kept = { ...event, sourceIPs: undefined };
   try {
     return `${JSON.stringify(kept)}\n`;
   } catch {
-    // A deeply nested request overflows the stack. Failing here would let its sender drop the whole batch.
+    // A deeply nested request overflows the stack.
     return `${JSON.stringify({ ...kept, requestObject: undefined })}\n`;
   }
 }
 
+function* partsOf(eventList: Buffer): Generator<{ readonly events: number; readonly text: string }> {
+  let [events, text] = [0, ''];
+  try {
+    for (const json of elementsOf(eventList, 'items')) {
+      if (text.length >= PART_CHARACTERS) {
+        yield { events, text };
+        [events, text] = [0, ''];
+      }
+      [events, text] = [events + 1, text + toLine(json)];
+    }
+  } catch (error) {
+    throw error instanceof SyntaxError
+      ? new DomainError('invalid', 'BODY_MALFORMED', 'the body is not an EventList')
+      : error;
+  }
+  yield { events, text };
+}
+
 @CommandHandler(ReceiveAudit)
 export class ReceiveAuditHandler implements ICommandHandler<ReceiveAudit> {
-  private readonly writes = new KeyedSemaphore(BATCHES_PER_CLUSTER);
-
-  constructor(
-    private readonly rates: AnonymousRates,
-    private readonly tokens: AuditTokens,
-    private readonly batches: AuditBatchRepository,
-  ) {}
+  constructor(private readonly batches: AuditBatchRepository) {}
 
   /** Answers only after the batch is stored, so that the API server repeats one that a restart interrupts. */
-  async execute({ sender: { clusterId, authorization, address }, events }: ReceiveAudit): Promise<void> {
-    const token = tokenIn(authorization);
-    await this.rates.admit(address, `${clusterId}:${token}`, () => this.authenticate(clusterId, token));
-    const release = this.writes.take(clusterId);
-    if (release === undefined) {
-      throw new DomainError('limited', 'RATE_LIMITED', 'the cluster sends too many audit batches at once', {
-        retryAfterMs: 1000,
-      });
-    }
-    try {
-      await this.batches.append(clusterId, events.length, await promisify(gzip)(events.map(toLine).join('')));
-    } finally {
-      release();
-    }
-  }
-
-  private async authenticate(clusterId: string, token: string): Promise<void> {
-    const expected = await this.tokens.find(clusterId);
-    if (expected === undefined || !timingSafeEqual(hashToken(token), hashToken(expected))) {
-      throw new DomainError('unauthenticated', 'TOKEN_INVALID', '');
+  async execute({ clusterId, eventList }: ReceiveAudit): Promise<void> {
+    for (const { events, text } of partsOf(eventList)) {
+      await this.batches.append(clusterId, events, await promisify(gzip)(text));
     }
   }
 }
