@@ -73,6 +73,7 @@ updateStrategy: # rollout of config changes
   type: Rolling
   rolling:
     maxParallelism: 1
+drainTimeout: 5m # how long the drain of one worker may take
 upgradeStrategy: # rollout of Talos upgrades
   rolling:
     maxParallelism: 1

@@ -131,6 +131,7 @@ const described = {
   updateStrategy: ref('strategy'),
   deleteStrategy: ref('strategy'),
   upgradeStrategy: ref('strategy'),
+  drainTimeout: typed('string', 'How long the drain of one worker may take: 30s to 6h; 5m by default.'),
   locked: typed('boolean', 'Holds back upgrades and config changes.'),
   install: object({ disk: text, diskSelector: typed('string', 'A CEL expression over one disk.') }),
 };

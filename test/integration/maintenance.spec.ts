@@ -69,7 +69,7 @@ async function settle(reason = 'AllAtVersion', type = 'KubernetesUpToDate'): Pro
   await api.sql.query(
     `UPDATE clusters SET bootstrapped_at = now(), observed_generation = generation, settled_changes = requested_changes,
        state = 'Ready', conditions = $1 WHERE observed_generation < generation OR $2`,
-    [JSON.stringify(conditions), reason === 'OutsideWindow'],
+    [JSON.stringify(conditions), ['OutsideWindow', 'DisruptionBudget'].includes(reason)],
   );
 }
 
@@ -356,6 +356,38 @@ describe('outside the window', () => {
       'CVE-2',
     ]);
     expect(await overridesOf('urgent')).toEqual([{ reason: 'CVE-2' }]);
+  });
+
+  test.each([
+    ['start', 'DisruptionBudget', false],
+    ['override', 'OutsideWindow', false],
+    ['override', 'DisruptionBudget', true],
+  ])(
+    'maintenance:%s of work that waits as %s overrides disruption budgets: %s',
+    async (verb, reason, overrides) => {
+      const name = `${verb}-${reason.toLowerCase()}`;
+      await sync(name, 'v1.35.1');
+      await settle(reason, 'TalosUpToDate');
+      const sent = verb === 'start' ? { token, body: {} } : { token: staff, body: { reason: 'CVE-5' } };
+      const { status } = await api.send('POST', `tenants/acme/clusters/${name}/maintenance:${verb}`, sent);
+      const { rows } = await api.sql.query(
+        `SELECT (maintenance ->> 'startedAt')::timestamptz >= changes_requested_at AS started,
+              maintenance ? 'budgetsOverriddenAt' AS overrides FROM clusters WHERE name = $1`,
+        [name],
+      );
+      expect([status, rows]).toEqual([200, [{ started: true, overrides }]]);
+      expect(await eventsOf(name, 'DisruptionBudgetOverridden')).toHaveLength(Number(overrides));
+    },
+  );
+
+  test("a pool's drainTimeout outlasts its removal from the template", async () => {
+    const pool = '---\nkind: Workers\nmachines: [11111111-1111-1111-1111-111111111111]\ndrainTimeout: 20m\n';
+    await call('POST', 'templates:sync', { template: template('pooled', 'v1.35.1') + pool });
+    await sync('pooled', 'v1.35.1');
+    const { rows } = await api.sql.query(
+      `SELECT replicas, drain_timeout_seconds AS seconds FROM machine_sets WHERE role = 'worker'`,
+    );
+    expect(rows).toEqual([{ replicas: 0, seconds: 1200 }]);
   });
 
   test("a sync of the unchanged file gets an operation of its own, and leaves the platform's upgrade running", async () => {

@@ -128,11 +128,12 @@ test('a drain cordons the Node, and evicts budgeted pods only once the budget al
     metadata: { name: 'dns', namespace: 'kube-system' },
     spec: { maxUnavailable: 0, selector: { matchLabels: { 'k8s-app': 'kube-dns' } } },
   });
-  const kept = await nodes.drain(via, 'cp-1');
+  const { left: kept, budgets } = await nodes.drain(via, 'cp-1');
+  expect(budgets).toEqual(['kube-system/dns']);
   expect(kept.map((pod) => pod.replace(/-.{10}-.{5}$/, ''))).toEqual(Array(2).fill('kube-system/coredns'));
   expect([await isCordoned(), (await pods()).length]).toEqual([true, 7]);
   await registry.remove(kind, 'kube-system', 'dns');
-  expect(await nodes.drain(via, 'cp-1')).toEqual([]);
+  expect(await nodes.drain(via, 'cp-1')).toEqual({ left: [], budgets: [] });
   expect((await pods()).filter((name) => name.startsWith('coredns'))).toEqual([]);
   await nodes.uncordon(via, 'cp-1');
   expect(await isCordoned()).toBe(false);
@@ -149,7 +150,7 @@ test('a Node that somebody else cordoned stays cordoned', async () => {
 test('deleting, uncordoning or draining a missing Node succeeds', async () => {
   await nodes.delete(via, 'nobody');
   await nodes.uncordon(via, 'nobody');
-  expect(await nodes.drain(via, 'nobody')).toEqual([]);
+  expect(await nodes.drain(via, 'nobody')).toEqual({ left: [], budgets: [] });
 });
 
 test('a drain fails as unavailable when the API server is unreachable', async () => {

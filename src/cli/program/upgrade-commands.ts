@@ -59,7 +59,7 @@ export function declareUpgradeCommands(cluster: Command, { terminal }: ProgramCo
   });
   leaf(cluster, {
     usage: 'override-window <name>',
-    about: 'Operators only: start the planned maintenance now, for a security fix',
+    about: 'Operators only: start the planned maintenance now, even past a blocking disruption budget',
     examples: ['quorate cluster override-window shop --reason "CVE-2026-1234" --tenant acme'],
     options: [required('--reason <text>', 'reason, audited and shown to the tenant')],
     run: run('override'),

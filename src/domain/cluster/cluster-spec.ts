@@ -36,6 +36,8 @@ export interface MachineSetSpec {
   readonly updateStrategy?: RollingStrategy;
   readonly deleteStrategy?: RollingStrategy;
   readonly upgradeStrategy?: RollingStrategy;
+  /** How long the drain of one worker may take. */
+  readonly drainTimeoutSeconds?: number;
   readonly bootstrapSpec?: { readonly clusterUUID: string; readonly snapshot: string };
 }
 

@@ -9,15 +9,17 @@ export interface MachineSetDraft {
   readonly sourceKind: MachineSource['kind'];
   readonly source: MachineSource;
   readonly replicas: number;
+  readonly drainTimeoutSeconds?: number | undefined;
 }
 
 export function listMachineSets(spec: ClusterSpec): MachineSetDraft[] {
-  return [spec.controlPlane, ...spec.workers].map(({ name, role, source }) => ({
+  return [spec.controlPlane, ...spec.workers].map(({ name, role, source, drainTimeoutSeconds }) => ({
     name,
     role,
     sourceKind: source.kind,
     source,
     replicas: replicasOf(source),
+    drainTimeoutSeconds,
   }));
 }
 

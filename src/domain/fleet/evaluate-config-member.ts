@@ -4,6 +4,7 @@
  */
 import { earliestStart } from '../maintenance/upgrade-start';
 import { CONFIG_HALTS } from '../planner/config/config-conditions';
+import { DEFERRALS } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 import { formatTime } from '../shared/format-time';
 import {
@@ -62,7 +63,7 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
     return { state: 'Upgrading', message: cluster.held ?? '' };
   }
   const missing = pending(cluster);
-  const deferred = missing.find(({ reason }) => reason === 'OutsideWindow');
+  const deferred = missing.find(({ reason }) => DEFERRALS.includes(reason));
   if (deferred !== undefined) {
     return { state: 'Upgrading', message: deferred.message };
   }
@@ -107,5 +108,5 @@ export const isConfigParked = (cluster: MemberCluster, now: Date): boolean =>
   cluster.held !== undefined ||
   hasOwnChange(cluster) ||
   cluster.failsHealthCheck === true ||
-  pending(cluster).some(({ reason }) => reason === 'OutsideWindow' || reason === 'Locked') ||
+  pending(cluster).some(({ reason }) => DEFERRALS.includes(reason) || reason === 'Locked') ||
   now.getTime() - Date.parse(cluster.begunAt ?? '') >= STALLED_MS;

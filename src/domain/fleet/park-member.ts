@@ -9,7 +9,7 @@ const NO_PROGRESS_MS = 30 * 60_000;
 const LONGEST_TURN_MS = 6 * 3_600_000;
 
 /** The reasons of an unfinished upgrade that only the tenant can remove. */
-const TENANT_WAITS: readonly ConditionReason[] = ['Locked', 'DroppedApisInUse'];
+const TENANT_WAITS: readonly ConditionReason[] = ['Locked', 'DroppedApisInUse', 'DisruptionBudget'];
 
 export const hasStalled = ({ progressedAt }: FleetMember, now: Date): boolean =>
   now.getTime() - (progressedAt ?? now).getTime() >= NO_PROGRESS_MS;

@@ -75,6 +75,8 @@ export interface FleetUpgradePlan {
 
 /** An automatic upgrade can stay open for weeks. Later trouble is not blamed on it. */
 const BLAMED_FOR_MS = 24 * 3_600_000;
+/** A config change that takes longer than this may never finish, as with a dead worker. */
+const RECONFIGURING_MS = 3_600_000;
 /** Failures on tenants' own machines point to the release once this many tenants have them. */
 const FAILED_TENANTS = 2;
 
@@ -301,13 +303,22 @@ export const hasVersions = (
 const wordsFor = (state: string): string => `it is ${state}`;
 const DEGRADED = wordsFor('Degraded'); // This text is compared with stored messages: do not reword it.
 
+/** An upgrade would make the rest of a tenant's config change wait for the window, so a recent one finishes first. */
+const isReconfiguring = ({ conditions }: MemberCluster, now: Date): boolean =>
+  conditions.some(
+    ({ type, reason, lastTransitionTime }) =>
+      type === 'ConfigUpToDate' &&
+      ['Applying', 'WaitingForReboot'].includes(reason) &&
+      now.getTime() - Date.parse(lastTransitionTime) < RECONFIGURING_MS,
+  );
+
 /** Only Ready clusters without a hold are upgraded, in their maintenance window. */
 function whyNotNow(run: FleetUpgradeView, cluster: MemberCluster, now: Date): string | undefined {
   if (cluster.held !== undefined || cluster.state !== 'Ready') {
     return cluster.held ?? wordsFor(cluster.state);
   }
   const isBusy = !cluster.isObserved || unfinishedUpgrades(cluster).some(({ reason }) => reason !== 'Locked');
-  if (run.automatic === true && isBusy) {
+  if ((run.automatic === true && isBusy) || (run.overridesWindow !== true && isReconfiguring(cluster, now))) {
     return 'another change has not finished';
   }
   const start = earliestStart(run, cluster.timing ?? {}, now);

@@ -59,6 +59,7 @@ describe.each([true, false])(
       ['whose upgrade its tenant started', { ...UPGRADING, isStartedByTenant: true }],
       ['whose health check fails', { ...UPGRADING, failsHealthCheck: true }],
       ['that waits for a worker which is down', { ...UPGRADING, remainingWorkers: 'blocked' }],
+      ['with a blocking disruption budget', { conditions: [lacks('TalosUpToDate', 'DisruptionBudget')] }],
       ['with a locked machine', { conditions: [lacks('TalosUpToDate', 'Locked')] }],
       ['whose clients use a removed API', { conditions: [lacks('KubernetesUpToDate', 'DroppedApisInUse')] }],
       ["that rolled back on its tenant's worker", { ...ROLLED_BACK, failedOn: ['tenant'] }],
@@ -92,6 +93,14 @@ test('a cluster that has the versions and never becomes Ready makes room after 6
 test('an aborted fleet upgrade ends although a cluster waits for its tenant', () => {
   const paused = begun('bad/a', { ...UPGRADING, held: 'paused by ann' });
   expect(plan([paused], { state: 'Aborted', automatic: false }).isOver).toBe(true);
+});
+
+test.each([
+  [59, 'good/a'],
+  [60, 'busy/a'],
+])('with a config change that began %d minutes ago in the first cluster, %s goes first', (minutes, first) => {
+  const cluster = { ...READY, conditions: [lacks('ConfigUpToDate', 'Applying', minutes)] };
+  expect(plan([{ ...good('busy/a'), cluster }]).begin).toEqual([first]);
 });
 
 describe('failures', () => {
@@ -144,6 +153,7 @@ describe('the rollout of a platform config', () => {
   test.each<[string, Partial<MemberCluster>]>([
     ["whose worker rolled back its tenant's config", { ...rolledBack, failedOn: ['offered'] }],
     ['whose tenant has filled etcd', degraded('NoSpace')],
+    ['with a blocking disruption budget', { conditions: [lacks('ConfigUpToDate', 'DisruptionBudget')] }],
     ['that rotates its CAs', { conditions: [lacks('ConfigUpToDate', 'Applying')], isRotating: true }],
   ])('goes on to the next tenant past a canary %s', (_, cluster) => {
     expect(plan([begun('bad/a', cluster)], config)).toMatchObject(GOES_ON);

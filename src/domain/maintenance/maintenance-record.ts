@@ -2,12 +2,23 @@
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { sortKeys } from '../shared/sort-keys';
 import { etcdQuotaOf } from '../tiers/size-tiers';
-import { namedVersion, VERSION_PARTS, type UpgradedFrom } from '../version/resolve-versions';
+import {
+  namedVersion,
+  VERSION_PARTS,
+  type UpgradedFrom,
+  type VersionPart,
+} from '../version/resolve-versions';
 
 export interface MaintenanceRecord {
   readonly upgradedFrom?: UpgradedFrom;
   /** When the latest patch upgrade began. No machine is touched before there is a newer backup. */
   readonly patchedAt?: string;
+  /** When the platform last began an upgrade that keeps to the window. Earlier requests do not exempt it. */
+  readonly upgradedAt?: string;
+  /** When someone last started the waiting work. */
+  readonly startedAt?: string;
+  /** When an operator last let blocked work ignore disruption budgets. */
+  readonly budgetsOverriddenAt?: string;
   /** The tenant postponed the planned patch upgrades. */
   readonly postponedUntil?: string;
   /** The latest time that an operator ignored the window. */
@@ -40,14 +51,23 @@ export function recordChange(
   if (changed.length === 0) {
     return record;
   }
-  const { patchedAt: _patchedAt, postponedUntil: _postponedUntil, ...rest } = record;
+  const { patchedAt: _patchedAt, upgradedAt: _upgradedAt, postponedUntil: _postponedUntil, ...rest } = record;
   const upgradedFrom = { ...record.upgradedFrom };
   for (const part of changed) {
     const named = new Set([...(upgradedFrom[part] ?? []), namedVersion(before, part)]);
     upgradedFrom[part] = platform === undefined ? [] : [...named].slice(-MOST_REMEMBERED);
   }
-  return { ...rest, upgradedFrom, ...(platform?.isPatch === true && { patchedAt: now.toISOString() }) };
+  return {
+    ...rest,
+    upgradedFrom,
+    ...(platform?.isPatch === true && { patchedAt: now.toISOString() }),
+    ...(platform?.isImmediate === false && { upgradedAt: now.toISOString() }),
+  };
 }
+
+/** The versions in the spec that the platform chose. */
+export const platformVersionsOf = ({ upgradedFrom }: MaintenanceRecord): VersionPart[] =>
+  VERSION_PARTS.filter((part) => (upgradedFrom?.[part] ?? []).length > 0);
 
 /** The parts of a spec that decide what runs on the machines that exist. */
 function machineInputs(spec: ClusterSpec, other: ClusterSpec): string {

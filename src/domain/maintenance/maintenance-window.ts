@@ -62,3 +62,12 @@ export function firstOpen(window: MaintenanceWindow | undefined, at: Date): Date
 /** The same local time one week later. */
 export const weekLater = (at: Date, window: MaintenanceWindow | undefined): Date =>
   new Date(firstTime(DateTime.fromJSDate(at, { zone: window?.timeZone ?? 'utc' }).plus({ weeks: 1 })));
+
+/** When work that could not be done at `at` is tried again: in the next window, or a day later without one. */
+export function nextAttempt(window: MaintenanceWindow | undefined, at: Date): Date {
+  if (window === undefined) {
+    return new Date(at.getTime() + DAY_MS);
+  }
+  const { opensAt, closesAt } = nextOpening(window, at);
+  return opensAt > at ? opensAt : firstOpen(window, closesAt);
+}

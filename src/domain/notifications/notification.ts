@@ -7,6 +7,8 @@ export const TENANT_NOTIFICATION_TYPES = [
   'upgrade.planned',
   'upgrade.finished',
   'upgrade.halted',
+  'drain.blocked',
+  'drain.timed_out',
   'version.support_ending',
   'maintenance_window.overridden',
   'support_session.opened',

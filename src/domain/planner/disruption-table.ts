@@ -6,7 +6,7 @@ import { planConfigReboots } from './config/plan-config-reboots';
 import { planConfigRollout } from './config/plan-config-rollout';
 import { afterPatchBackup } from './disruption/await-backup';
 import type { DisruptionRow } from './disruption/choose-disruption';
-import { talosHoldOf } from './observe/upgrade-hold';
+import { kubernetesHoldOf, rebootHoldOf, talosHoldOf } from './observe/upgrade-hold';
 import { afterHealthChecks } from './upgrades/gate-on-health-checks';
 import { unlessHeld } from './upgrades/hold-upgrades';
 import { planKubernetesUpgrade } from './upgrades/plan-kubernetes-upgrade';
@@ -41,10 +41,13 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
     name: 'TalosUpgrade',
     decide: afterHealthChecks('Talos', unlessHeld(afterPatchBackup(planTalosUpgrade), talosHoldOf)),
   },
-  { name: 'ConfigReboot', decide: afterHealthChecks('reboot', unlessHeld(planConfigReboots)) },
+  { name: 'ConfigReboot', decide: afterHealthChecks('reboot', unlessHeld(planConfigReboots, rebootHoldOf)) },
   {
     name: 'KubernetesUpgrade',
-    decide: afterHealthChecks('Kubernetes', unlessHeld(afterPatchBackup(planKubernetesUpgrade))),
+    decide: afterHealthChecks(
+      'Kubernetes',
+      unlessHeld(afterPatchBackup(planKubernetesUpgrade), kubernetesHoldOf),
+    ),
   },
   { name: 'EtcdDefragmentation', decide: planDefragmentation },
 ];

@@ -120,6 +120,7 @@ type UpgradeReason =
   | 'Paused'
   | 'Aborted'
   | 'OutsideWindow'
+  | 'DisruptionBudget'
   | 'RolledBack'
   | 'UpgradeTimedOut'
   | 'ComponentTimedOut'

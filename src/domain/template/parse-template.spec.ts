@@ -482,3 +482,15 @@ test.each([
   expect(spec?.workers[0]?.source).toEqual({ kind: 'class', className, size: 1 });
   expect(warnings.map(({ code }) => code)).toEqual(warned);
 });
+
+test.each([
+  ['20m', 1200],
+  ['29s', 'DURATION_RANGE'],
+  ['7h', 'DURATION_RANGE'],
+  ['soon', 'DURATION'],
+])('a pool with drainTimeout: %s gives %s', (timeout, expected) => {
+  const result = parse(
+    `${CLUSTER}${MANAGED}---\nkind: Workers\nmachines: [${B}]\ndrainTimeout: ${timeout}\n`,
+  );
+  expect(codes(result)[0] ?? result.spec?.workers[0]?.drainTimeoutSeconds).toBe(expected);
+});

@@ -91,12 +91,14 @@ const set = (
       patches,
       upgradeStrategy: strategy,
       updateStrategy: strategy,
+      drainTimeoutSeconds: fc.constantFrom(undefined, 30, 90, 1200, 5400, 21_600),
     })
-    .map(({ updateStrategy, upgradeStrategy, ...rest }) => ({
+    .map(({ updateStrategy, upgradeStrategy, drainTimeoutSeconds, ...rest }) => ({
       ...rest,
       role,
       ...(upgradeStrategy && rest.source.kind !== 'managed' && { upgradeStrategy }),
       ...(updateStrategy && role === 'worker' && { updateStrategy }),
+      ...(drainTimeoutSeconds && role === 'worker' && { drainTimeoutSeconds }),
     }));
 
 const cluster: fc.Arbitrary<ClusterSpec> = fc

@@ -103,6 +103,7 @@ function setDocument(set: MachineSetSpec, files: ContentFiles): Fields {
     updateStrategy: printStrategy(set.updateStrategy),
     deleteStrategy: printStrategy(set.deleteStrategy),
     upgradeStrategy: printStrategy(set.upgradeStrategy),
+    drainTimeout: set.drainTimeoutSeconds && printInterval(set.drainTimeoutSeconds),
     patches: printPatches(set.patches, files),
     ...overrides(set),
   };

@@ -7,11 +7,14 @@ import { readMetadata } from './read-metadata';
 import { readManaged } from './read-managed';
 import { readOverrides } from './read-overrides';
 import { readPatches } from './read-patches';
+import { readSeconds } from './read-seconds';
 import { readStrategy } from './read-strategy';
 import type { TemplateContext } from './template-context';
 import { CONTROL_PLANE_FIELDS, WORKERS_FIELDS } from './template-fields';
 
 const NO_MACHINES: MachineSource = { kind: 'machines', machineIds: [] };
+
+const DRAIN_SECONDS = { min: 30, max: 6 * 3600, default: 300 };
 
 export function readControlPlane(spot: Spot, context: TemplateContext): MachineSetSpec | undefined {
   const fields = openFields(spot, CONTROL_PLANE_FIELDS, context.report);
@@ -68,6 +71,9 @@ export function readWorkers(spot: Spot, context: TemplateContext): MachineSetSpe
     ...(strategies.updateStrategy && { updateStrategy: strategies.updateStrategy }),
     ...(strategies.deleteStrategy && { deleteStrategy: strategies.deleteStrategy }),
     ...(strategies.upgradeStrategy && { upgradeStrategy: strategies.upgradeStrategy }),
+    ...(fields.has('drainTimeout') && {
+      drainTimeoutSeconds: Math.round(readSeconds(fields, 'drainTimeout', DRAIN_SECONDS)),
+    }),
   };
 }
 

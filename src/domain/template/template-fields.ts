@@ -47,7 +47,7 @@ export const CONTROL_PLANE_FIELDS: Known = {
 export const WORKERS_FIELDS: Known = {
   keys: [
     ...['kind', 'name', ...METADATA, 'machines', 'machineClass', ...CONTENT],
-    ...['updateStrategy', 'deleteStrategy', 'upgradeStrategy'],
+    ...['updateStrategy', 'deleteStrategy', 'upgradeStrategy', 'drainTimeout'],
   ],
   hints: {
     ...KUBERNETES_HINTS,

@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import { ClusterNodes } from '../../reconcile/ports/cluster-nodes';
+import { ClusterNodes, type DrainResult } from '../../reconcile/ports/cluster-nodes';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
+import { blockingBudget } from './blocking-budget';
 import { callKubernetes, type KubernetesResponse, type KubernetesCall } from './kubernetes-call';
 import { isSuccess, parseResponse, statusMessage, unavailable } from './kubernetes-response';
 import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
@@ -39,21 +40,23 @@ export class KubernetesNodes extends ClusterNodes {
     return nodes.map(({ name }) => name);
   }
 
-  async drain(via: ConfiguredTarget, name: string): Promise<readonly string[]> {
+  async drain(via: ConfiguredTarget, name: string): Promise<DrainResult> {
     const node = await this.find(via, name);
     if (node === undefined) {
-      return [];
+      return { left: [], budgets: [] };
     }
     if (!node.spec.unschedulable) {
       const metadata = { annotations: { [CORDONED]: 'true' } };
       await this.patch(via, name, { metadata, spec: { unschedulable: true } });
     }
     const pods = await this.podsOn(via, name);
+    const budgets = new Set<string>();
     for (let at = 0; at < pods.length; at += AT_ONCE) {
-      await Promise.all(pods.slice(at, at + AT_ONCE).map((pod) => this.evict(via, pod)));
+      const refusals = await Promise.all(pods.slice(at, at + AT_ONCE).map((pod) => this.evict(via, pod)));
+      refusals.flatMap((budget) => budget ?? []).forEach((budget) => budgets.add(budget));
     }
     const left = pods.length === 0 ? [] : await this.podsOn(via, name);
-    return left.map((pod) => `${pod.namespace}/${pod.name}`).sort();
+    return { left: left.map((pod) => `${pod.namespace}/${pod.name}`).sort(), budgets: [...budgets].sort() };
   }
 
   async uncordon(via: ConfiguredTarget, name: string): Promise<void> {
@@ -93,14 +96,19 @@ export class KubernetesNodes extends ClusterNodes {
   /**
    * A refusal never aborts the drain: the pod stays on the list and is tried again. Kubernetes answers 429 for an exhausted
    * PodDisruptionBudget, 500 for a pod under two budgets and 403 in a terminating namespace; a webhook may answer anything.
+   * Returns the budget that refused.
    */
-  private async evict(via: ConfiguredTarget, { namespace, name, deletionTimestamp }: Listed): Promise<void> {
+  private async evict(
+    via: ConfiguredTarget,
+    { namespace, name, deletionTimestamp }: Listed,
+  ): Promise<string | undefined> {
     if (deletionTimestamp !== undefined) {
-      return;
+      return undefined;
     }
     const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}/eviction`;
     const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
-    await this.send(via, { method: 'POST', path, type: 'application/json', body });
+    const response = await this.send(via, { method: 'POST', path, type: 'application/json', body });
+    return blockingBudget(response, namespace, name);
   }
 
   private async call(

@@ -67,6 +67,12 @@ test.each([
     refused: { 'retry-upgrade': 'NOTHING_TO_RETRY' },
   },
   {
+    name: 'an operator, for a cluster whose upgrade a disruption budget blocks',
+    row: cluster({ conditions: [{ ...upToDate, status: 'False', reason: 'DisruptionBudget' }] }),
+    by: viewer('operator'),
+    refused: { 'retry-upgrade': 'NOTHING_TO_RETRY' },
+  },
+  {
     name: 'an operator, for a cluster that is being deleted',
     row: cluster({ deleteRequestedAt: new Date(0), caRotation }),
     by: viewer('operator'),

@@ -1,4 +1,5 @@
 /** Lists the cluster actions available to a caller, and why others are not, by the same rules that reject requests. */
+import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { decideAccess } from '../../domain/access/decide-access';
 import { explainRefusal } from '../../domain/access/explain-refusal';
@@ -138,8 +139,8 @@ export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined 
       reason: `cluster ${name} is already rotating its CAs`,
     };
   }
-  // A leaked CA cannot wait for the maintenance window, so a rotation starts the work that does.
-  const conditions = cluster.conditions.filter(({ reason }) => reason !== 'OutsideWindow');
+  // A leaked CA cannot wait for the maintenance window, or a disruption budget, so a rotation passes the work that does.
+  const conditions = cluster.conditions.filter(({ reason }) => !DEFERRALS.includes(reason));
   return isUpgradeOpen({ ...cluster, conditions })
     ? { code: 'UPGRADE_RUNNING', reason: `an upgrade of cluster ${name} has not finished` }
     : undefined;

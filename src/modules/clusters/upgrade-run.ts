@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
+import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterOverview } from './cluster.repository';
 import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/upgrade-hold';
@@ -37,9 +38,9 @@ export const runConditions = ({ conditions }: ClusterOverview): readonly Conditi
 export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>
   cluster.observedGeneration < cluster.generation || runConditions(cluster).some((c) => c.status !== 'True');
 
-/** Describes the platform's work that waits for the maintenance window. */
+/** Describes the platform's work that waits for the maintenance window or a disruption budget. */
 export function awaitingWindow({ conditions }: ClusterOverview): string[] {
-  const held = conditions.filter(({ reason }) => reason === 'OutsideWindow');
+  const held = conditions.filter(({ reason }) => DEFERRALS.includes(reason));
   // The bootstrap manifests wait with every upgrade, so they are named only when nothing else is left.
   const ofMachines = held.filter(({ type }) => RUN.includes(type));
   return (ofMachines.length > 0 ? ofMachines : held).map(({ message }) => message);

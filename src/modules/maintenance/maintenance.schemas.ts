@@ -154,7 +154,8 @@ export const overrideMaintenanceWindow = declareRoute({
   path: 'tenants/{tenant}/clusters/{cluster}/maintenance:override',
   tag: 'Fleet',
   summary: "Operators only: starts a managed cluster's planned maintenance now, for a security fix",
-  description: 'The reason is audited and shown to the tenant.',
+  description:
+    'It also overrides a PodDisruptionBudget that blocks the maintenance. The reason is audited and shown to the tenant.',
   access: { resource: 'control-plane', verb: 'override-window' },
   body: WithReason,
 });

@@ -17,7 +17,7 @@ import type {
   SentUpgrade,
 } from '../../domain/planner/model/cluster-snapshot';
 import type { SentComponent } from '../../domain/planner/model/sent-component';
-import type { Drain } from '../../domain/planner/model/drain';
+import type { BlockedDrain, Drain } from '../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
 import type { WorkloadRestart } from '../../domain/planner/model/ca-rotation-view';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
@@ -63,6 +63,7 @@ export interface StatusWrite {
   readonly observedPlatformConfigId?: string | undefined;
   /** See `MaintenanceView.settled`. */
   readonly settledChanges: number;
+  readonly reachedTalos?: string | undefined;
   readonly machines: { readonly put: readonly ProjectionRow[]; readonly remove: readonly string[] };
   readonly operations: readonly (OperationRow & {
     readonly error?: { readonly code: string; readonly message: string };
@@ -245,6 +246,7 @@ export abstract class ClusterStateRepository {
     answer: ClusterRow['schematics'],
     outdated: readonly string[],
   ): Promise<void>;
+  abstract recordBlockedDrain(lease: Lease, block: BlockedDrain): Promise<void>;
   abstract recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void>;
   /** Stores the record of an applied manifest. An undefined record deletes it. */
   abstract recordManifest(

@@ -20,7 +20,7 @@ import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
 import { normal, oneLine } from './step-events';
 import { cleanAffiliates, deleteAffiliates, checkAffiliates } from './membership/execute-discovery';
-import { drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
+import { deferDrain, drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
 import { restartKubelet } from './remediation/execute-node-return';
 import {
   endComponent,
@@ -169,6 +169,8 @@ export async function executeStep(
       return endRemediation(tools, step, lease);
     case 'DrainNode':
       return drainNode(tools, step, rows, lease);
+    case 'DeferDrain':
+      return deferDrain(tools, step, lease);
     case 'GiveUpDrain':
       return giveUpDrain(tools, step, rows, lease);
     case 'UncordonNode':

@@ -1,5 +1,12 @@
 import type { ConfiguredTarget } from './talos-machines';
 
+export interface DrainResult {
+  /** The remaining pods as `namespace/name`, excluding DaemonSet and static pods. */
+  readonly left: readonly string[];
+  /** The PodDisruptionBudgets that refused an eviction, as `namespace/name`. */
+  readonly budgets: readonly string[];
+}
+
 /**
  * The Kubernetes Nodes of a cluster, through the API server of one of its machines. Every call is safe to repeat.
  * @throws DomainError `unavailable` when that API server does not answer, or refuses.
@@ -11,11 +18,8 @@ export abstract class ClusterNodes {
   /** Names of the Nodes registered before `than`. */
   abstract listOlder(via: ConfiguredTarget, than: Date): Promise<readonly string[]>;
 
-  /**
-   * Cordons the Node and evicts its pods, within disruption budgets. Returns the remaining pods as `namespace/name`,
-   * excluding DaemonSet and static pods.
-   */
-  abstract drain(via: ConfiguredTarget, name: string): Promise<readonly string[]>;
+  /** Cordons the Node and evicts its pods, within disruption budgets. */
+  abstract drain(via: ConfiguredTarget, name: string): Promise<DrainResult>;
 
   /** Uncordons the Node, unless someone else cordoned it. */
   abstract uncordon(via: ConfiguredTarget, name: string): Promise<void>;

@@ -16,9 +16,13 @@ export async function evictPod(
   const pod = await registry.get(kind, namespace, name);
   const budgets = (await registry.list(resourceKind('poddisruptionbudgets'), namespace)).items;
   const peers = (await registry.list(kind, namespace)).items;
-  if (budgets.some((budget) => selects(budget, pod) && !canSpare(budget, peers))) {
+  const blocking = budgets.find((budget) => selects(budget, pod) && !canSpare(budget, peers));
+  if (blocking !== undefined) {
     const message = "Cannot evict pod as it would violate the pod's disruption budget.";
-    throw new StatusError('TooManyRequests', message);
+    const cause = `The disruption budget ${blocking.metadata.name} needs more healthy pods than it has currently`;
+    throw new StatusError('TooManyRequests', message, {
+      causes: [{ reason: 'DisruptionBudget', message: cause }],
+    });
   }
   await registry.remove(kind, namespace, name);
   return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success' };

@@ -22,7 +22,7 @@ export function describeNodes(cluster: TestCluster): void {
 
   test('an empty Node list and a missing Node cause no error', async () => {
     expect(await nodes.listOlder(cluster.via, soon())).toEqual([]);
-    expect(await nodes.drain(cluster.via, 'missing')).toEqual([]);
+    expect(await nodes.drain(cluster.via, 'missing')).toEqual({ left: [], budgets: [] });
     await nodes.uncordon(cluster.via, 'missing');
     await nodes.delete(cluster.via, 'missing');
   });
@@ -43,7 +43,7 @@ export function describeNodes(cluster: TestCluster): void {
     [true, true],
   ])('drains an empty Node and lifts only its own cordon (cordoned before: %s)', async (before, after) => {
     await cluster.apply(doc('v1 Node empty', `spec: {unschedulable: ${before}}`));
-    expect(await nodes.drain(cluster.via, 'empty')).toEqual([]);
+    expect(await nodes.drain(cluster.via, 'empty')).toEqual({ left: [], budgets: [] });
     expect(await cluster.get('/api/v1/nodes/empty', 'spec.unschedulable')).toBe(true);
     await nodes.uncordon(cluster.via, 'empty');
     expect(await cluster.get('/api/v1/nodes/empty', 'spec.unschedulable')).toBe(after);
@@ -106,14 +106,17 @@ export function describeNodes(cluster: TestCluster): void {
         status: { phase: 'Running', ...READY },
       });
     }
-    expect(await nodes.drain(cluster.via, 'busy')).toEqual(['busy/one', 'busy/slow', 'busy/two']);
+    expect(await nodes.drain(cluster.via, 'busy')).toEqual({
+      left: ['busy/one', 'busy/slow', 'busy/two'],
+      budgets: ['busy/a', 'of pod busy/two'],
+    });
     expect(await cluster.get('/api/v1/namespaces/busy/pods', 'items')).toHaveLength(5);
   });
 
   test('a pod in a terminating namespace is waited for', async () => {
     await cluster.apply(nodeWithNamespace('closing') + pod('closing', 'web', '', 30));
     await cluster.server.admin.call('DELETE', '/api/v1/namespaces/closing');
-    expect(await nodes.drain(cluster.via, 'closing')).toEqual(['closing/web']);
+    expect(await nodes.drain(cluster.via, 'closing')).toEqual({ left: ['closing/web'], budgets: [] });
   });
 
   test('lists more metadata than fits in one response', async () => {

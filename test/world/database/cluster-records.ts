@@ -92,11 +92,19 @@ export const writeMachineFacts: typeof Statements.writeMachineFacts = (given, le
 export const writeClusterStatus: typeof Statements.writeClusterStatus = (given, lease, status) =>
   held(given, lease, async (tx) => {
     const { id: clusterId, tenantId } = lease;
-    const { state, observedGeneration, settledChanges, conditions, explain, stuck } = status;
+    const {
+      state,
+      observedGeneration,
+      settledChanges,
+      reachedTalos = null,
+      conditions,
+      explain,
+      stuck,
+    } = status;
     const shown = { conditions, explain, stuck } as unknown as Record<string, object>;
     await tx.cluster.update({
       where: { id: clusterId },
-      data: { state, observedGeneration, settledChanges, ...shown },
+      data: { state, observedGeneration, settledChanges, reachedTalos, ...shown },
     });
     for (const { id, ...machine } of status.machines.put) {
       const data = { ...machine, conditions: machine.conditions as unknown as object[] };

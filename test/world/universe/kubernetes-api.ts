@@ -22,9 +22,9 @@ export class FakeKubernetesApi extends ClusterNodes {
   }
 
   /** Some pods take their time, or stay. */
-  async drain(via: ConfiguredTarget): Promise<readonly string[]> {
+  async drain(via: ConfiguredTarget): ReturnType<ClusterNodes['drain']> {
     await this.serve(via);
-    return this.world.random.chance(0.2) ? ['default/slow'] : [];
+    return { left: this.world.random.chance(0.2) ? ['default/slow'] : [], budgets: [] };
   }
 
   async uncordon(via: ConfiguredTarget): Promise<void> {

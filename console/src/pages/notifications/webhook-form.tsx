@@ -18,6 +18,8 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'upgrade.planned': 'Upgrade is planned',
   'upgrade.finished': 'Upgrade finished',
   'upgrade.halted': 'Upgrade halted',
+  'drain.blocked': 'Disruption budget blocks maintenance',
+  'drain.timed_out': 'Drain timed out',
   'version.support_ending': 'Support for a version is ending',
   'maintenance_window.overridden': 'Maintenance window was overridden',
   'support_session.opened': 'Support session was opened',

@@ -115,7 +115,7 @@ function withInstallerTag(documents: ConfigMap[], talosVersion: string): ConfigM
     : mergeDocuments(documents, [{ machine: { install: { image: `${image}:v${talosVersion}` } } }]);
 }
 
-function installerIn(documents: readonly ConfigMap[]): string | undefined {
+export function installerIn(documents: readonly ConfigMap[]): string | undefined {
   const image = valueAt(documents.find(isV1Alpha1) ?? {}, 'machine.install.image');
   return typeof image === 'string' && image !== '' ? image : undefined;
 }

@@ -19,6 +19,8 @@ import {
 } from '../model/cluster-snapshot';
 import { observeMembership } from '../observe/observe-membership';
 import { talosVersionState } from '../observe/observe-talos-versions';
+import { isPlatformUpgradeOpen } from '../observe/platform-work';
+import { isDeferral, kubernetesHoldOf, talosHoldOf } from '../observe/upgrade-hold';
 import type { RecoveryView } from '../model/recovery-view';
 
 export const RECOVERED = 'MatchesItsRecords';
@@ -83,17 +85,27 @@ function operationsInProgress({ cluster, requests, machines }: ClusterSnapshot):
   ];
 }
 
-function complaintsOf({ cluster: { spec } }: ClusterSnapshot, machine: MachineView): string[] {
+/** A machine whose upgrade by the platform is waiting matches its records with the older version. */
+function complaintsOf(snapshot: ClusterSnapshot, machine: MachineView): string[] {
+  const { spec, maintenance } = snapshot.cluster;
   const { hostname, facts } = machine;
   if (facts?.contact !== 'configured') {
     return [`${hostname} does not respond as a machine of this cluster (${facts?.contact ?? 'unreachable'})`];
   }
   const { kubernetesVersions = {}, talosVersion } = facts;
+  const kubernetesWaits =
+    maintenance?.platformVersions?.includes('kubernetesVersion') === true &&
+    isDeferral(kubernetesHoldOf(snapshot));
+  const recorded: Readonly<Record<string, string | undefined>> = kubernetesWaits
+    ? machine.kubernetes.versions
+    : {};
   const other = Object.entries(kubernetesVersions).find(
-    ([, version]) => compareVersions(version, spec.kubernetesVersion) !== 0,
+    ([component, version]) => compareVersions(version, recorded[component] ?? spec.kubernetesVersion) !== 0,
   );
+  const talosWaits = isPlatformUpgradeOpen(snapshot) && isDeferral(talosHoldOf(snapshot));
+  const talos = talosVersionState(machine, spec.talosVersion);
   return [
-    ...(['ahead', 'behind'].includes(talosVersionState(machine, spec.talosVersion))
+    ...(talos === 'ahead' || (talos === 'behind' && !talosWaits)
       ? [`${hostname} runs Talos ${talosVersion}, but the template specifies ${spec.talosVersion}`]
       : []),
     ...(other === undefined

@@ -15,10 +15,17 @@ import {
   isRollingBack,
   waitsForReboot,
 } from '../observe/config-status';
-import { awaitsUpgrade, observeRollout } from '../observe/observe-talos-versions';
+import { observeRollout } from '../observe/observe-talos-versions';
 import { awaitedWindow, describeWindow } from '../observe/observe-window';
 import type { ConditionReason } from '../../shared/condition-names';
-import { heldReason, describeHold, rolloutHoldOf } from '../observe/upgrade-hold';
+import { budgetHoldOf } from '../observe/platform-work';
+import {
+  awaitsUpgrade,
+  heldReason,
+  describeHold,
+  isRebootDeferred,
+  upgradeHoldOf,
+} from '../observe/upgrade-hold';
 
 /** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
 export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];
@@ -35,8 +42,13 @@ export function configAccepted(snapshot: ClusterSnapshot): ConditionDraft {
 
 export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'ConfigUpToDate';
-  const cause =
-    rebooting(snapshot) ?? undoing(snapshot) ?? applying(snapshot) ?? halted(snapshot) ?? locked(snapshot);
+  const reboots = rebooting(snapshot);
+  // A deferred reboot must not hide a change that other machines are applying.
+  const progress =
+    reboots?.reason === 'DisruptionBudget'
+      ? (undoing(snapshot) ?? applying(snapshot) ?? reboots)
+      : (reboots ?? undoing(snapshot) ?? applying(snapshot));
+  const cause = progress ?? halted(snapshot) ?? locked(snapshot);
   return cause === undefined
     ? { type, status: 'True', reason: 'AllApplied', message: 'all machine configs are up to date' }
     : { type, status: 'False', ...cause };
@@ -69,7 +81,8 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
   if (count === 0) {
     return undefined;
   }
-  const hold = rolloutHoldOf(snapshot);
+  const isDeferred = waiting.every((m) => isRebootDeferred(snapshot, m));
+  const hold = upgradeHoldOf(snapshot) ?? (isDeferred ? budgetHoldOf(snapshot) : awaitedWindow(snapshot));
   if (hold !== undefined && inFlight.length === 0) {
     const message = `${counted(count, 'machine keeps', 'machines keep')} an older config: ${describeHold(hold)}`;
     return { reason: heldReason(hold), message };
@@ -103,6 +116,7 @@ function applying(snapshot: ClusterSnapshot): Cause | undefined {
     m.configAppliedAt !== undefined &&
     m.configHash !== m.desiredConfigHash &&
     mayProceed(snapshot, m) &&
+    !isRebootDeferred(snapshot, m) &&
     !awaitsUpgrade(snapshot, m);
   const open = activeMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m));
   if (open.length === 0) {

@@ -13,7 +13,8 @@ import {
 import { step } from '../model/cluster-step';
 import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';
 import { isLeader, isMachineReady } from '../observe/machine-health';
-import { awaitsUpgrade, isUpgrading } from '../observe/observe-talos-versions';
+import { isUpgrading } from '../observe/observe-talos-versions';
+import { awaitsUpgrade, isRebootDeferred } from '../observe/upgrade-hold';
 import { begunFirst, drainFirst } from '../disruption/plan-drain';
 import { haltedRollouts, waitsForReboot } from '../observe/config-status';
 import { isRemediable } from '../observe/unhealthy-machines';
@@ -30,6 +31,7 @@ export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
       waitsForReboot(m) &&
       !m.locked &&
       !awaitsUpgrade(snapshot, m) &&
+      !isRebootDeferred(snapshot, m) &&
       !haltedRollouts(snapshot).has(m.setId) &&
       !isStuckBooting(snapshot, m) &&
       m.configChange === undefined,
@@ -85,7 +87,7 @@ function rebootOf(snapshot: ClusterSnapshot, machine: MachineView): Decision {
   if (bootId === undefined || version === undefined) {
     return waitingFor(machine, 'the config change needs a reboot, but the boot ID is unknown');
   }
-  const drain = drainFirst(snapshot, machine, machine.configRejection?.at ?? snapshot.now);
+  const drain = drainFirst(snapshot, machine, machine.configRejection?.at ?? snapshot.now, 'config');
   if (drain !== undefined) {
     return drain;
   }

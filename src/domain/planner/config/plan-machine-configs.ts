@@ -13,6 +13,7 @@ import {
 import { describeUnready } from '../../machine/describe-unready';
 import { step } from '../model/cluster-step';
 import {
+  configAwaitsWindow,
   currentRejection,
   describeRejection,
   finalRejection,
@@ -24,7 +25,7 @@ import {
   waitsForReboot,
   workersAwaitIssuers,
 } from '../observe/config-status';
-import { awaitsUpgrade } from '../observe/observe-talos-versions';
+import { awaitsUpgrade } from '../observe/upgrade-hold';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { mayOldEtcdRun } from '../observe/observe-restore';
 
@@ -106,7 +107,9 @@ function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contributi
       ? apply('reboot', 'the machine cannot finish booting, and the config change needs a reboot')
       : NOTHING;
   }
-  return !isInService(snapshot) && needsLiveConfig(snapshot, machine)
+  return !isInService(snapshot) &&
+    needsLiveConfig(snapshot, machine) &&
+    !configAwaitsWindow(snapshot, machine)
     ? apply('live', 'the config changed')
     : { steps: [], waiting: waitingFor(snapshot, machine) };
 }

@@ -1,28 +1,42 @@
 /**
  * Drains a machine before it goes down, within disruption budgets and a time limit, and uncordons machines that stay.
+ * The platform's own upgrades and reboots are deferred if a budget still blocks them at the limit.
  * A machine without a Node or a working kubelet is not drained.
  */
+import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { step } from '../model/cluster-step';
+import { step, type ClusterStep } from '../model/cluster-step';
+import type { BlockedDrain, Drain } from '../model/drain';
 import { findApiServer } from '../observe/find-api-server';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/observe-talos-versions';
 import { haltedRollouts, waitsForReboot } from '../observe/config-status';
-import { rolloutHoldOf, talosHoldOf } from '../observe/upgrade-hold';
+import {
+  areBudgetsOverridden,
+  currentBlock,
+  describeBudgets,
+  goalOf,
+  isPlatformWork,
+} from '../observe/platform-work';
+import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/upgrade-hold';
 
-/** How long a drain may take. After that the machine goes down with its remaining pods. */
+/** How long a drain may take, unless the machine's set has another limit. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
 /** Delay between pod eviction attempts. A PodDisruptionBudget allows more evictions once other pods become ready. */
 export const DRAIN_RETRY_MS = 5_000;
 /** How long a drain waits for an available API server. */
 export const NO_API_LIMIT_MS = 60_000;
 
-/** Plans the drain of a machine; undefined once it is done. `since` is when the machine was first due to go down. */
+/**
+ * Plans the drain of a machine; undefined once it is done. `since` is when the machine was first due to go down, and
+ * `reboot` is why, if it is to come back.
+ */
 export function drainFirst(
   snapshot: ClusterSnapshot,
   machine: MachineView,
   since: Date,
+  reboot?: BlockedDrain['kind'],
 ): Decision | undefined {
   const { id: machineId, hostname, drain, facts } = machine;
   const { now } = snapshot;
@@ -33,10 +47,9 @@ export function drainFirst(
   if (drain?.endedAt !== undefined || !isServing) {
     return undefined;
   }
-  if (drain !== undefined && ago(drain.startedAt) >= DRAIN_LIMIT_MS) {
-    const cause = drain.failure === undefined ? '' : `: ${drain.failure}`;
-    const because = `${listed(drain.left)} could not be evicted within ${DRAIN_LIMIT_MS / 60_000} minutes${cause}`;
-    return { steps: [step('GiveUpDrain', hostname, because, { machineId })], holds, waiting: [] };
+  const end = drain && endDrain(snapshot, machine, drain, reboot);
+  if (end !== undefined) {
+    return { steps: [end], holds, waiting: [] };
   }
   const peer = findApiServer(snapshot, machine);
   if (peer === undefined) {
@@ -46,7 +59,7 @@ export function drainFirst(
   if (drain !== undefined && ago(drain.triedAt) < DRAIN_RETRY_MS) {
     return wait(
       drain.failure === undefined
-        ? `waiting to evict ${listed(drain.left)}`
+        ? `waiting to evict ${listed(drain.left)}${blockedBy(drain)}`
         : `cannot drain the node: ${drain.failure}`,
     );
   }
@@ -54,6 +67,38 @@ export function drainFirst(
   const fields = { machineId, viaMachineId: peer.id };
   return { steps: [step('DrainNode', hostname, because, fields)], holds, waiting: [] };
 }
+
+/** Ends a drain that has reached its time limit. */
+function endDrain(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  drain: Drain,
+  reboot: BlockedDrain['kind'] | undefined,
+): ClusterStep | undefined {
+  const { id: machineId, hostname, setId } = machine;
+  const { startedAt, left, failure, budgets = [] } = drain;
+  const keepsBudgets = reboot !== undefined && isPlatformWork(snapshot, machine, reboot);
+  const isForced = keepsBudgets && areBudgetsOverridden(snapshot, reboot);
+  const ownLimitMs = snapshot.sets.find(({ id }) => id === setId)?.drainLimitMs ?? DRAIN_LIMIT_MS;
+  const limitMs = isForced ? Math.min(ownLimitMs, DRAIN_LIMIT_MS) : ownLimitMs;
+  if (snapshot.now.getTime() - startedAt.getTime() < limitMs) {
+    return undefined;
+  }
+  const cause = failure === undefined ? '' : `: ${failure}`;
+  const limit = limitMs % 60_000 === 0 ? counted(limitMs / 60_000, 'minute') : `${limitMs / 1000} seconds`;
+  const because = `${listed(left)} could not be evicted within ${limit}${blockedBy(drain)}${cause}`;
+  if (!keepsBudgets || isForced || budgets.length === 0) {
+    return step('GiveUpDrain', hostname, because, { machineId });
+  }
+  const earlier = currentBlock(snapshot, reboot);
+  const block = { machineId, kind: reboot, goal: goalOf(snapshot, machine, reboot), budgets };
+  const fields = { ...block, since: earlier?.since ?? snapshot.now, isRepeat: earlier !== undefined };
+  // It runs alone, so that machines which are drained in parallel cause one notification.
+  return { ...step('DeferDrain', hostname, because, fields), disruptive: true };
+}
+
+const blockedBy = ({ budgets = [] }: Drain): string =>
+  budgets.length === 0 ? '' : `, because of ${describeBudgets(budgets)}`;
 
 export const begunFirst = (a: MachineView, b: MachineView): number =>
   Number(b.drain !== undefined) - Number(a.drain !== undefined);
@@ -95,7 +140,8 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const isNextToReboot =
     waitsForReboot(machine) &&
     !haltedRollouts(snapshot).has(machine.setId) &&
-    rolloutHoldOf(snapshot) === undefined;
+    !isRebootDeferred(snapshot, machine) &&
+    rebootHoldOf(snapshot) === undefined;
   return (
     request?.deprovisionRequestedAt !== undefined ||
     machine.removal?.requestedAt !== undefined ||

@@ -162,6 +162,8 @@ export interface MachineSetView {
   readonly upgradeParallelism: number;
   /** How many of the set's machines may take a config change at once. */
   readonly updateParallelism: number;
+  /** How long the drain of one of the set's machines may take; absent for the default. */
+  readonly drainLimitMs?: number;
   /** The Image Factory schematic for the set's new machines; absent for the default image. */
   readonly schematicId?: string;
   /** The set's image is not available from the Image Factory yet. */

@@ -4,6 +4,7 @@ import type { Repair } from '../../machine/repair';
 import type { MachineShape } from '../../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { ComponentFailure } from './sent-component';
+import type { BlockedDrain } from './drain';
 import type { Step } from './plan';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
 
@@ -151,6 +152,8 @@ export type ClusterStep =
   | Of<'EndRemediation', { readonly remediationId: string; readonly outcome: RemediationOutcome }>
   | Of<'DrainNode', { readonly machineId: string; readonly viaMachineId: string }>
   | Of<'GiveUpDrain', { readonly machineId: string }>
+  /** Records that disruption budgets block the platform's work, which then waits. `isRepeat` means that it was reported. */
+  | Of<'DeferDrain', Omit<BlockedDrain, 'at'> & { readonly isRepeat: boolean }>
   | Of<'UncordonNode', { readonly machineId: string; readonly viaMachineId: string }>
   /** Restarts the kubelet so that it registers its missing Node again. */
   | Of<'RestartKubelet', { readonly machineId: string; readonly viaMachineId: string }>
@@ -303,6 +306,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   EndRemediation: 10 * SECOND,
   DrainNode: 30 * SECOND,
   GiveUpDrain: 10 * SECOND,
+  DeferDrain: 10 * SECOND,
   UncordonNode: 30 * SECOND,
   RestartKubelet: 4 * MINUTE,
   RemoveTraces: 30 * SECOND,

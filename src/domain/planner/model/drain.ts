@@ -4,7 +4,22 @@ export interface Drain {
   readonly triedAt: Date;
   /** The pods that remained after the latest eviction attempt, as `namespace/name`. */
   readonly left: readonly string[];
+  /** The PodDisruptionBudgets that refused the latest evictions, as `namespace/name`. */
+  readonly budgets?: readonly string[];
   /** Why the latest attempt could not cordon the Node or list its pods. */
   readonly failure?: string;
   readonly endedAt?: Date;
+}
+
+/** The latest drain for the platform's own work that disruption budgets blocked until its time limit. */
+export interface BlockedDrain {
+  readonly machineId: string;
+  readonly kind: 'upgrade' | 'config';
+  /** The Talos version, or the hash of the machine's config, that needs the reboot. */
+  readonly goal: string;
+  readonly budgets: readonly string[];
+  /** When this work was first blocked. */
+  readonly since: Date;
+  /** When the latest attempt ended. */
+  readonly at: Date;
 }

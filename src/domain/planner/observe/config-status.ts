@@ -8,8 +8,8 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { isMachineReady } from './machine-health';
-import { awaitsUpgrade } from './observe-talos-versions';
 import { awaitedWindow } from './observe-window';
+import { awaitsUpgrade } from './upgrade-hold';
 
 /** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
 export const CONFIG_SETTLE_MS = 30_000;

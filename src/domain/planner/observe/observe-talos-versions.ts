@@ -20,14 +20,6 @@ export function talosVersionState(machine: MachineView, target: string, schemati
   return order > 0 ? 'ahead' : order < 0 || isOther ? 'behind' : 'current';
 }
 
-/** Whether the machine still needs its Talos upgrade. Until then it would reject a config for the new version. */
-export function awaitsUpgrade({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
-  return (
-    isUpgrading(machine) ||
-    talosVersionState(machine, cluster.spec.talosVersion, machine.wantedSchematic) === 'behind'
-  );
-}
-
 /** Whether a Talos upgrade or reboot was sent to a machine that still exists, and its outcome is not recorded yet. */
 export const isUpgrading = ({ upgrade, gone }: MachineView): boolean =>
   upgrade !== undefined && upgrade.failure === undefined && !gone;

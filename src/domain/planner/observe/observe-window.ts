@@ -2,7 +2,7 @@
 import { firstOpen } from '../../maintenance/maintenance-window';
 import { formatTime } from '../../shared/format-time';
 import { oncePer } from '../../shared/once-per';
-import { isInService, type ClusterSnapshot } from '../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
 
 export interface ClosedWindow {
   readonly kind: 'window';
@@ -13,19 +13,31 @@ const openFrom = oncePer(({ cluster, now }: ClusterSnapshot) =>
   firstOpen(cluster.spec.maintenanceWindow, now),
 );
 
-/** Undefined if the window is open, or the cluster has none. */
+/** Undefined if the window is open, or the cluster has none or is still being created. It also applies during a restore. */
 export function closedWindow(snapshot: ClusterSnapshot): ClosedWindow | undefined {
   const opensAt = openFrom(snapshot);
-  return opensAt > snapshot.now && isInService(snapshot) ? { kind: 'window', opensAt } : undefined;
+  return opensAt > snapshot.now && snapshot.cluster.wasReady ? { kind: 'window', opensAt } : undefined;
 }
 
-/** The closed window, unless someone has asked for the pending upgrades and config changes. */
-export function awaitedWindow(snapshot: ClusterSnapshot): ClosedWindow | undefined {
-  const { maintenance, caRotation } = snapshot.cluster;
-  return maintenance?.requested === maintenance?.settled && caRotation === undefined
-    ? closedWindow(snapshot)
-    : undefined;
+/**
+ * Whether someone has asked for the pending work. A request that never settles, as with a dead worker, ends when the
+ * platform begins its next upgrade.
+ */
+export function isRequested({ cluster: { maintenance } }: ClusterSnapshot): boolean {
+  const { requested, settled, requestedAt, upgradedAt } = maintenance ?? {};
+  return (
+    requested !== settled &&
+    (upgradedAt === undefined || (requestedAt !== undefined && requestedAt >= upgradedAt))
+  );
 }
+
+/** Whether someone waits for machines to get their desired configs. */
+export const areConfigsRequested = (snapshot: ClusterSnapshot): boolean =>
+  isRequested(snapshot) || snapshot.cluster.caRotation !== undefined;
+
+/** The closed window, unless someone has asked for the pending config changes. */
+export const awaitedWindow = (snapshot: ClusterSnapshot): ClosedWindow | undefined =>
+  areConfigsRequested(snapshot) ? undefined : closedWindow(snapshot);
 
 export const describeWindow = ({ opensAt }: ClosedWindow): string =>
   `waiting for the maintenance window, which opens at ${formatTime(opensAt)}`;

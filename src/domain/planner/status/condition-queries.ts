@@ -17,8 +17,11 @@ export const HALTS: readonly ConditionReason[] = [
 export const hasHalted = (conditions: readonly ConditionDraft[]): boolean =>
   conditions.some(({ reason }) => HALTS.includes(reason));
 
-/** Condition reasons that mean the remaining work needs a user action, or is the platform's and waits for the window. */
-const HELD: readonly ConditionReason[] = ['Aborted', 'Paused', 'Locked', 'OutsideWindow', ...CONFIG_HALTS];
+/** Condition reasons of the platform's work that waits for the window or a disruption budget. */
+export const DEFERRALS: readonly ConditionReason[] = ['OutsideWindow', 'DisruptionBudget'];
+
+/** Condition reasons that mean the remaining work needs a user action, or is deferred. */
+const HELD: readonly ConditionReason[] = ['Aborted', 'Paused', 'Locked', ...DEFERRALS, ...CONFIG_HALTS];
 export const isDone = (conditions: readonly ConditionDraft[], type: ConditionType): boolean =>
   conditions.some((c) => c.type === type && (c.status === 'True' || HELD.includes(c.reason)));
 

@@ -10,6 +10,7 @@ import { lacksDiscovery, NO_DISCOVERY, WAITS_FOR_DISCOVERY } from '../observe/ob
 import { observeKubernetes } from '../observe/observe-kubernetes';
 import { observeMembership } from '../observe/observe-membership';
 import { observeRollout } from '../observe/observe-talos-versions';
+import { blockedWork, describeBudgetHold, DISRUPTION_BUDGET } from '../observe/platform-work';
 import { AWAITS_WIPE, isProviderOffline } from '../disruption/plan-machine-teardown';
 import { describeRejection, finalRejection, finalReverts } from '../observe/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
@@ -34,6 +35,7 @@ export function findStuck(
     ...lost(snapshot),
     ...restoring(snapshot),
     ...halted(snapshot),
+    ...blocked(snapshot),
     ...refusing(snapshot),
     ...halfInstalled(snapshot),
     ...undiscovered(snapshot),
@@ -163,6 +165,26 @@ function halted(snapshot: ClusterSnapshot): Draft[] {
         ],
   );
   return [...ofTalos, ...ofKubernetes];
+}
+
+function blocked(snapshot: ClusterSnapshot): Draft[] {
+  const { name, managed, deleteRequestedAt } = snapshot.cluster;
+  const hold = deleteRequestedAt === undefined ? blockedWork(snapshot) : undefined;
+  const override = managed
+    ? ` A platform operator can override the budget: quorate cluster override-window ${name}`
+    : '';
+  return hold === undefined
+    ? []
+    : [
+        {
+          kind: 'Machine',
+          name: hold.machine.hostname,
+          waitsFor: DISRUPTION_BUDGET,
+          since: hold.block.since,
+          message: `the platform's maintenance is ${describeBudgetHold(hold)}`,
+          action: `Let the budget allow an eviction, then wait or run: quorate cluster start-maintenance ${name}.${override}`,
+        },
+      ];
 }
 
 const fixConfig = (cluster: string): string =>

@@ -1,15 +1,16 @@
 /**
  * Pauses or aborts upgrades and reboots: the current machine finishes, and no other starts. A pause ends on resume;
- * an abort ends on retry or when the target version changes. A closed maintenance window holds the platform's upgrades.
+ * an abort ends on retry or when the target version changes. A closed maintenance window or a disruption budget
+ * holds the platform's upgrades.
  */
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { rolloutHoldOf, heldReason, describeHold, type RolloutHold } from '../observe/upgrade-hold';
+import { heldReason, describeHold, type RolloutHold } from '../observe/upgrade-hold';
 
 /** Wraps an upgrade planner so that it starts nothing while it is held. Work in progress is still tracked. */
 export function unlessHeld(
   decide: (snapshot: ClusterSnapshot) => Decision,
-  holdOf: typeof rolloutHoldOf = rolloutHoldOf,
+  holdOf: (snapshot: ClusterSnapshot) => RolloutHold | undefined,
 ): (snapshot: ClusterSnapshot) => Decision {
   return (snapshot) => {
     const hold = holdOf(snapshot);
@@ -18,15 +19,21 @@ export function unlessHeld(
   };
 }
 
+function detailsOf(hold: RolloutHold): Record<string, unknown> {
+  if (hold.kind === 'budget') {
+    return { budgets: hold.block.budgets, retryAt: hold.retryAt.toISOString() };
+  }
+  return hold.kind === 'window'
+    ? { opensAt: hold.opensAt.toISOString() }
+    : { by: hold.by, at: hold.at.toISOString(), why: hold.reason };
+}
+
 function withoutBeginning(
   { machines }: ClusterSnapshot,
   { holds: _holds, ...decision }: Decision,
   hold: RolloutHold,
 ): Decision {
-  const arithmetic =
-    hold.kind === 'window'
-      ? { opensAt: hold.opensAt.toISOString() }
-      : { by: hold.by, at: hold.at.toISOString(), why: hold.reason };
+  const arithmetic = detailsOf(hold);
   const refused = decision.steps.map(({ type, target }) => ({
     action: type,
     target,

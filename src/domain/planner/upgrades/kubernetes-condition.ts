@@ -6,7 +6,7 @@ import { observeKubernetes } from '../observe/observe-kubernetes';
 import { sentNames } from '../observe/verify-components';
 import { whyDropped } from './prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
-import { heldReason, describeHold, rolloutHoldOf } from '../observe/upgrade-hold';
+import { heldReason, describeHold, kubernetesHoldOf } from '../observe/upgrade-hold';
 
 const draft = (status: 'True' | 'False', reason: ConditionReason, message: string): ConditionDraft => ({
   type: 'KubernetesUpToDate',
@@ -35,7 +35,7 @@ export function kubernetesUpgradeCondition(snapshot: ClusterSnapshot): Condition
   if (inFlight.length === 0 && open.every(({ machine }) => machine.locked)) {
     return draft('False', 'Locked', message);
   }
-  const hold = rolloutHoldOf(snapshot);
+  const hold = kubernetesHoldOf(snapshot);
   return hold !== undefined && inFlight.length === 0
     ? draft('False', heldReason(hold), `${message}: ${describeHold(hold)}`)
     : imagePullCondition(snapshot, open, message);

@@ -21,6 +21,7 @@ import {
   type OpenComponent,
 } from '../observe/observe-kubernetes';
 import { observeRollout } from '../observe/observe-talos-versions';
+import { budgetHoldOf } from '../observe/platform-work';
 import { sentNames, whyNotUpgraded } from '../observe/verify-components';
 import { planKubelets } from './plan-kubelets';
 import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
@@ -97,7 +98,9 @@ function whyTalosFirst(snapshot: ClusterSnapshot): string | undefined {
   if (failed.length > 0) {
     return `the upgrade to Talos ${target} has halted`;
   }
-  return inFlight.length > 0 || behind.some((m) => !m.locked) ? `needs Talos ${target} first` : undefined;
+  // While a disruption budget holds the Talos upgrade, `kubernetesHoldOf` decides.
+  const isNext = behind.some((m) => !m.locked) && budgetHoldOf(snapshot, 'upgrade') === undefined;
+  return inFlight.length > 0 || isNext ? `needs Talos ${target} first` : undefined;
 }
 
 function nextPart(snapshot: ClusterSnapshot, open: readonly OpenComponent[], target: string): Contribution {

@@ -178,7 +178,7 @@ function upgradeOf(snapshot: ClusterSnapshot, machine: MachineView, to: string, 
       refused: [{ action: 'UpgradeTalos', target: hostname, reason: 'MinorSkipped' }],
     };
   }
-  const drain = drainFirst(snapshot, machine, snapshot.now);
+  const drain = drainFirst(snapshot, machine, snapshot.now, 'upgrade');
   if (drain !== undefined) {
     return drain;
   }

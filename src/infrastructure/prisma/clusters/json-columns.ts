@@ -12,9 +12,9 @@ import type {
   StrayMember,
 } from '../../../domain/planner/model/cluster-snapshot';
 import type { UpgradeHold } from '../../../domain/planner/model/upgrade-hold-view';
-import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
+import { platformVersionsOf, type MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
 import type { MaintenanceView } from '../../../domain/planner/model/maintenance-view';
-import type { Drain } from '../../../domain/planner/model/drain';
+import type { BlockedDrain, Drain } from '../../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../../domain/planner/model/discovery-check';
 import type { CaRotationView } from '../../../domain/planner/model/ca-rotation-view';
 import type { StuckObject } from '../../../domain/planner/model/cluster-plan';
@@ -64,15 +64,33 @@ export function historyFrom(stored: unknown): MachineHistory {
   };
 }
 
-export const maintenanceFrom = (row: {
+export function maintenanceFrom(row: {
   readonly maintenance: unknown;
   readonly requestedChanges: number;
+  readonly changesRequestedAt: Date | null;
   readonly settledChanges: number;
-}): MaintenanceView => ({
-  requested: row.requestedChanges,
-  settled: row.settledChanges,
-  ...dated('patchedAt', (row.maintenance as MaintenanceRecord).patchedAt),
-});
+  readonly reachedTalos: string | null;
+  readonly blockedDrain: unknown;
+}): MaintenanceView {
+  const record = row.maintenance as MaintenanceRecord;
+  return {
+    requested: row.requestedChanges,
+    settled: row.settledChanges,
+    platformVersions: platformVersionsOf(record),
+    ...given('requestedAt', row.changesRequestedAt),
+    ...given('reachedTalos', row.reachedTalos),
+    ...dated('patchedAt', record.patchedAt),
+    ...dated('upgradedAt', record.upgradedAt),
+    ...dated('startedAt', record.startedAt),
+    ...dated('budgetsOverriddenAt', record.budgetsOverriddenAt),
+    ...(row.blockedDrain !== null && { blockedDrain: blockedDrainFrom(row.blockedDrain) }),
+  };
+}
+
+function blockedDrainFrom(stored: unknown): BlockedDrain {
+  const block = stored as Omit<BlockedDrain, 'since' | 'at'> & Record<'since' | 'at', string>;
+  return { ...block, since: new Date(block.since), at: new Date(block.at) };
+}
 
 export function removalFrom(stored: unknown): Removal {
   const { requestedAt, leaveAskedAt, leftAt } = stored as Record<string, string | undefined>;
@@ -99,7 +117,10 @@ export function schematicsFrom(stored: unknown): ClusterRow['schematics'] {
 }
 
 export function drainFrom(stored: unknown): Drain {
-  const { startedAt, triedAt, left, endedAt, ...rest } = stored as Record<keyof Drain, string> & {
+  const { startedAt, triedAt, left, endedAt, ...rest } = stored as Record<
+    Exclude<keyof Drain, 'budgets'>,
+    string
+  > & {
     left: string[];
   };
   return {

@@ -7,7 +7,7 @@ import type {
   ResetAttempts,
   SentUpgrade,
 } from '../../../domain/planner/model/cluster-snapshot';
-import type { Drain } from '../../../domain/planner/model/drain';
+import type { BlockedDrain, Drain } from '../../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../../domain/planner/model/discovery-check';
 import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
 import type { ConditionDraft } from '../../../domain/shared/condition';
@@ -361,6 +361,10 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   recordBootstrapManifests(lease: Lease, id: string, made: BootstrapManifests): Promise<void> {
     return this.changeCluster(lease, id, { bootstrapManifests: made });
+  }
+
+  recordBlockedDrain(lease: Lease, blockedDrain: BlockedDrain): Promise<void> {
+    return this.changeCluster(lease, lease.id, { blockedDrain });
   }
 
   recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void> {

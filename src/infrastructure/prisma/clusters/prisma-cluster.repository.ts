@@ -240,7 +240,10 @@ export class PrismaClusterRepository extends ClusterRepository {
   }
 
   async requestChanges(tx: TenantTx, id: string): Promise<void> {
-    await clientOf(tx).cluster.updateMany({ where: { id }, data: { requestedChanges: { increment: 1 } } });
+    await clientOf(tx).cluster.updateMany({
+      where: { id },
+      data: { requestedChanges: { increment: 1 }, changesRequestedAt: new Date() },
+    });
   }
 
   async hasOlderWorkers(tx: TenantTx): Promise<boolean> {

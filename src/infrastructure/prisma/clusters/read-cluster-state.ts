@@ -287,6 +287,7 @@ function setOf(
     replicas: set.replicas,
     retired,
     ...parallel,
+    ...(set.drainTimeoutSeconds !== null && { drainLimitMs: set.drainTimeoutSeconds * 1000 }),
     wantedMachineIds: machineIds,
     ...(supply && { supply }),
     ...(requestSet && {

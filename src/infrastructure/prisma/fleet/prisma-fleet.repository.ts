@@ -1,5 +1,6 @@
 import { WAITS_FOR_DISCOVERY } from '../../../domain/planner/observe/observe-discovery';
 import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
+import { DISRUPTION_BUDGET } from '../../../domain/planner/observe/platform-work';
 import { NOT_MACHINE_FAULT } from '../../../domain/planner/remediation/replacement-rules';
 import { Prisma } from '../../../generated/prisma/client';
 import {
@@ -45,7 +46,7 @@ const FLEET = Prisma.sql`
            'inquorate', CASE WHEN ${MUST_SERVE} THEN ${since('@.type == "EtcdHealthy" && (@.reason == "QuorumLost" || @.reason == "Lost" || @.reason == "MembershipUnknown")')} END,
            'no-discovery', jsonb_path_query_first(c.stuck, ${`$[*] ? (@.waitsFor == "${WAITS_FOR_DISCOVERY}")`}::jsonpath) ->> 'since',
            'not-backed-up', ${since('@.reason == "BackupMissed"')},
-           'stuck', jsonb_path_query_first(c.stuck, ${`$[*] ? (@.waitsFor != "${NOT_MACHINE_FAULT}")`}::jsonpath) ->> 'since',
+           'stuck', jsonb_path_query_first(c.stuck, ${`$[*] ? (@.waitsFor != "${NOT_MACHINE_FAULT}" && @.waitsFor != "${DISRUPTION_BUDGET}")`}::jsonpath) ->> 'since',
            'failing', ${since('@.type == "Reconciling"')},
            'unpublished', backlog.since,
            'due', CASE WHEN k.due_at <= now() AND (k.owner IS NULL OR k.lease_expires_at < now()) THEN k.due_at END,

@@ -1,3 +1,4 @@
+import { DEFERRALS } from '../../../domain/planner/status/condition-queries';
 import type { MachineSetDraft } from '../../../domain/cluster/list-machine-sets';
 import type { TenantPatchDraft } from '../../../domain/cluster/list-tenant-patches';
 import type { Condition } from '../../../domain/shared/condition';
@@ -24,8 +25,8 @@ export async function writeMachineSets(
     data: { replicas: 0, source: {}, version: { increment: 1 } },
   });
   const ids = new Map<string, string>();
-  for (const { name, role, sourceKind, source, replicas } of sets) {
-    const fields = { role, sourceKind, source: source as object, replicas };
+  for (const { name, role, sourceKind, source, replicas, drainTimeoutSeconds = null } of sets) {
+    const fields = { role, sourceKind, source: source as object, replicas, drainTimeoutSeconds };
     const row = await client.machineSet.upsert({
       where: { tenantId_clusterId_name: { tenantId: tx.tenantId, clusterId, name } },
       create: { id: newId(), tenantId: tx.tenantId, clusterId, name, ...fields },
@@ -71,7 +72,7 @@ export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
     });
   const isApplied = (conditions as unknown as readonly Condition[]).some(
     (c) =>
-      c.type === 'ConfigUpToDate' && (c.status === 'True' || ['Locked', 'OutsideWindow'].includes(c.reason)),
+      c.type === 'ConfigUpToDate' && (c.status === 'True' || ['Locked', ...DEFERRALS].includes(c.reason)),
   );
   if (isApplied && observedGeneration === generation) {
     const patches = await client.configPatch.findMany({

@@ -1,5 +1,6 @@
 import { CommandBus, CommandHandler, QueryBus, type ICommandHandler } from '@nestjs/cqrs';
 import { nextOpening, weekLater } from '../../../domain/maintenance/maintenance-window';
+import { DISRUPTION_BUDGET } from '../../../domain/planner/observe/platform-work';
 import { compareVersions } from '../../../domain/version/parse-version';
 import type { VersionPart } from '../../../domain/version/resolve-versions';
 import { admitToCluster } from '../../clusters/admit-to-machine';
@@ -8,9 +9,10 @@ import { ClusterRepository } from '../../clusters/cluster.repository';
 import { refuse } from '../../clusters/evaluate-cluster-actions';
 import { existing } from '../../clusters/existing-cluster';
 import { WindowOverrides } from '../../clusters/window-overrides';
+import { EventRepository } from '../../events/event.repository';
 import { NO_TERMS } from '../../fleet-upgrades/choose-clusters';
 import { AuditLog } from '../../tenancy/audit-log';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';
 import { StartUpgrade } from '../../upgrades/commands/start-upgrade.command';
 import { refusePostponement, refuseStart } from '../maintenance-actions';
 import { GetMaintenance } from '../queries/get-maintenance.query';
@@ -25,6 +27,7 @@ export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance
     private readonly clusters: ClusterRepository,
     private readonly operations: ClusterOperations,
     private readonly overrides: WindowOverrides,
+    private readonly events: EventRepository,
     private readonly audit: AuditLog,
   ) {}
 
@@ -53,20 +56,41 @@ export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance
       };
       await this.commands.execute(new StartUpgrade(invocation, name, versions, { ...NO_TERMS, platform }));
     }
+    const isBlocked = cluster.conditions.some(({ reason }) => reason === DISRUPTION_BUDGET);
+    const budgetReason = isBlocked ? override?.reason : undefined;
     await this.work.run(invocation.tenantId, async (tx) => {
       if (override !== undefined && planned.length === 0) {
         await this.overrides.record(tx, invocation, name, override.reason);
       }
       await this.clusters.requestChanges(tx, cluster.id);
+      await this.recordStart(tx, name, budgetReason);
       await this.operations.announce(tx, cluster.id);
       await this.audit.append(tx, {
         ...invocation,
         action: 'cluster.start-maintenance',
         object: `cluster/${name}`,
         outcome: 'allowed',
-        detail: { ...(override && { reason: override.reason }) },
+        detail: {
+          ...(override && { reason: override.reason }),
+          ...(budgetReason !== undefined && { overridesBudgets: true }),
+        },
       });
     });
+  }
+
+  /** A blocked drain is then tried again. With `budgetReason`, it proceeds at its time limit despite the budgets. */
+  private async recordStart(tx: TenantTx, name: string, budgetReason: string | undefined): Promise<void> {
+    const { id, maintenance } = existing(await this.clusters.lock(tx, name), name);
+    const startedAt = new Date().toISOString();
+    await this.clusters.setMaintenance(tx, id, {
+      ...maintenance,
+      startedAt,
+      ...(budgetReason !== undefined && { budgetsOverriddenAt: startedAt }),
+    });
+    if (budgetReason !== undefined) {
+      const message = `a platform operator overrode the disruption budgets that block its maintenance: ${budgetReason}`;
+      await this.events.record(tx, id, { reason: 'DisruptionBudgetOverridden', message });
+    }
   }
 }
 

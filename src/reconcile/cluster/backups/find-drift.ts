@@ -2,6 +2,7 @@
 import { ACCESS_MANIFEST } from '../../../domain/access/access-manifest';
 import { changedFields } from '../../../domain/machine-config/changed-fields';
 import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
+import { installerIn } from '../../../domain/machine-config/render/render-machine-config';
 import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
 import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
@@ -14,6 +15,9 @@ import { hashOf, manifestsOf, yamlVersionOf } from '../manifests/manifest-record
 import { findSet, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 
+/** The config lacks only the installer tag of the platform's upgrade. That is no difference, but it must still be sent. */
+const WAITS = 'waits';
+
 /** Adds the differences to the rows. A config that matches is recorded as applied, so that a release does not send it. */
 export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<ClusterRows> {
   const { cluster } = rows;
@@ -21,9 +25,12 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
     return rows;
   }
   const drift: string[] = [];
-  const compare = (what: string, read: Promise<readonly string[]>): Promise<boolean> =>
+  const compare = (what: string, read: Promise<readonly string[] | typeof WAITS>): Promise<boolean> =>
     read.then(
       (changed) => {
+        if (changed === WAITS) {
+          return false;
+        }
         drift.push(...(changed.length > 0 ? [`${what} would change: ${firstFew(changed)}`] : []));
         return changed.length === 0;
       },
@@ -61,11 +68,26 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
   };
 }
 
-async function configChanges(tools: StepTools, rows: ClusterRows, machine: MachineRow): Promise<string[]> {
+async function configChanges(
+  tools: StepTools,
+  rows: ClusterRows,
+  machine: MachineRow,
+): Promise<string[] | typeof WAITS> {
   const { target, text } = await renderForMachine(tools, rows, machine, 'live');
   const live = await tools.talos.readConfig(target);
-  return live === text ? [] : changedFields(parseConfigDocuments(live), parseConfigDocuments(text));
+  if (live === text) {
+    return [];
+  }
+  const [before, after] = [parseConfigDocuments(live), parseConfigDocuments(text)];
+  const changed = changedFields(before, after);
+  const isPlatforms = rows.cluster.maintenance?.platformVersions?.includes('talosVersion') === true;
+  const isOnlyTag =
+    changed.join() === 'machine.install.image' &&
+    withoutTag(installerIn(before)) === withoutTag(installerIn(after));
+  return isPlatforms && isOnlyTag ? WAITS : changed;
 }
+
+const withoutTag = (image = ''): string => image.replace(/:[^:/]*$/, '');
 
 async function objectChanges(
   tools: StepTools,

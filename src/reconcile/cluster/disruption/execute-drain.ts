@@ -37,11 +37,12 @@ export async function drainNode(
     message: `${hostname}: draining the node`,
   } as const;
   await (before === undefined ? store.withEvent(event) : store).recordDrain(lease, machineId, begun);
-  const left = await nodes.drain(via, nodeNameOf(machine)).catch(reasonOf);
+  const result = await nodes.drain(via, nodeNameOf(machine)).catch(reasonOf);
   const { startedAt, triedAt } = begun;
-  const ended = left.length === 0 ? { endedAt: now() } : {};
   const drain =
-    typeof left === 'string' ? { ...begun, failure: left } : { startedAt, triedAt, left, ...ended };
+    typeof result === 'string'
+      ? { ...begun, failure: result }
+      : { startedAt, triedAt, ...result, ...(result.left.length === 0 && { endedAt: now() }) };
   await store.recordDrain(lease, machineId, drain);
 }
 
@@ -57,6 +58,17 @@ export function giveUpDrain(
   return store
     .withEvent({ type: 'Warning', reason: 'DrainGivenUp', message })
     .recordDrain(lease, machineId, { ...drain, endedAt: at });
+}
+
+export function deferDrain(
+  { store, now }: StepTools,
+  { machineId, kind, goal, budgets, since, isRepeat, target: hostname, because }: StepOf<'DeferDrain'>,
+  lease: Lease,
+): Promise<void> {
+  const message = `${hostname}: ${because}; the platform's maintenance will be tried again later`;
+  const event = { type: 'Warning', reason: 'DrainBlocked', message } as const;
+  const block = { machineId, kind, goal, budgets, since, at: now() };
+  return (isRepeat ? store : store.withEvent(event)).recordBlockedDrain(lease, block);
 }
 
 /** Uncordons a Node. A failure blocks nothing, and is retried later. */

@@ -12,7 +12,11 @@ const explain = { summary: '', next: [], waiting: [], refused: [] };
 
 function rows(conditions: ClusterRow['conditions']): ClusterRows {
   const cluster = { state: 'Pending', generation: 1, observedGeneration: 1, conditions, explain, stuck: [] };
-  return { cluster, operations: [], projections: [] } as unknown as ClusterRows;
+  return {
+    cluster: { ...cluster, spec: { talosVersion: '1.13.9' } },
+    operations: [],
+    projections: [],
+  } as unknown as ClusterRows;
 }
 
 function plan(more: Partial<ClusterPlan>): ClusterPlan {
@@ -229,3 +233,17 @@ test.each([
   const written = statusWrite(living, plan({ state: 'Ready', conditions: [done] }), T0);
   expect(written?.events.map((event) => event.reason)).toEqual(raised);
 });
+
+test.each([
+  [true, '1.13.9'],
+  [false, undefined],
+])(
+  'with TalosUpToDate and a machine whose readiness is %s, the reached Talos version is %s',
+  (ready, version) => {
+    const conditions = [
+      { type: 'TalosUpToDate', status: 'True', reason: 'AllAtVersion', message: '' },
+    ] as const;
+    const machines = [{ id: 'a', ready, conditions: [] }] as unknown as ClusterPlan['machines'];
+    expect(statusWrite(rows([]), plan({ conditions, machines }), T0)?.reachedTalos).toBe(version);
+  },
+);

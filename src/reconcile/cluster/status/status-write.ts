@@ -4,7 +4,13 @@ import type { ClusterPlan, MachineProjection } from '../../../domain/planner/mod
 import { FAILING } from '../../../domain/planner/status/failing-condition';
 import { BOOTSTRAP_MANIFESTS } from '../../../domain/planner/manifests/plan-bootstrap-manifests';
 import { CA_STAGE, KUBERNETES_STAGE, REMOVAL_STAGE } from '../../../domain/planner/status/progress';
-import { HALTS, isDone, isSettled } from '../../../domain/planner/status/condition-queries';
+import {
+  DEFERRALS,
+  HALTS,
+  isDone,
+  isSettled,
+  isTrue,
+} from '../../../domain/planner/status/condition-queries';
 import { stagesOf } from '../../../domain/planner/status/operation-stages';
 import { mergeProgress } from '../../../domain/planner/status/merge-progress';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
@@ -32,7 +38,11 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const machines = difference(rows.projections, plan.machines, now);
   const { requested = 0, settled = 0 } = cluster.maintenance ?? {};
   const settledChanges = isSettled(plan.conditions) ? requested : settled;
+  // TalosUpToDate says nothing of a machine that is down.
+  const hasReached = isTrue(plan.conditions, 'TalosUpToDate') && plan.machines.every(({ ready }) => ready);
+  const reachedTalos = hasReached ? cluster.spec.talosVersion : cluster.maintenance?.reachedTalos;
   const isUnchanged =
+    reachedTalos === cluster.maintenance?.reachedTalos &&
     settledChanges === settled &&
     cluster.state === plan.state &&
     cluster.observedGeneration === cluster.generation &&
@@ -52,6 +62,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
     observedGeneration: cluster.generation,
     observedPlatformConfigId: cluster.platformConfigId,
     settledChanges,
+    reachedTalos,
     machines,
     operations,
     events: events(cluster, plan, conditions),
@@ -89,7 +100,7 @@ function progressOfOperation(
   }
   // Only an upgrade waits for the maintenance window. A tenant's other changes end without the platform's.
   const isPaused = plan.conditions.some(
-    ({ reason }) => reason === 'Paused' || (reason === 'OutsideWindow' && UPGRADES.includes(kind)),
+    ({ reason }) => reason === 'Paused' || (DEFERRALS.includes(reason) && UPGRADES.includes(kind)),
   );
   const isReady = plan.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
   const hasTalos = isReady && isDone(plan.conditions, 'TalosUpToDate') && !isPaused;

@@ -1,0 +1,240 @@
+/** What the platform's own upgrades and reboots may disrupt: only in the window, and only within disruption budgets. */
+import { A_SPEC, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { ago, LATE, living, stepsOf, word } from '../../../../test/support/a-running-control-plane';
+import type { ClusterSpec } from '../../cluster/cluster-spec';
+import { WEEKDAYS } from '../../maintenance/maintenance-window';
+import { compareWithRecords } from '../backups/platform-recovery';
+import type { ClusterView } from '../model/cluster-snapshot';
+import type { BlockedDrain } from '../model/drain';
+import type { MaintenanceView } from '../model/maintenance-view';
+import { planCluster } from '../plan-cluster';
+import { isSettled } from '../status/condition-queries';
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+/** The snapshots are taken at 01:00 UTC. */
+const windowAt = (start: string): Partial<ClusterSpec> => ({
+  maintenanceWindow: { days: WEEKDAYS, start, timeZone: 'UTC', durationSeconds: 3600, excludedDates: [] },
+});
+const [OPEN, CLOSED] = [windowAt('00:30'), windowAt('03:00')];
+const OLD = { talosVersion: '1.13.8' };
+const PLATFORMS: MaintenanceView = {
+  ...{ requested: 0, settled: 0, upgradedAt: ago(30 * MINUTE) },
+  platformVersions: ['talosVersion', 'kubernetesVersion'],
+};
+const ASKED = { requested: 1, requestedAt: ago(1000) };
+
+const cluster = (
+  spec: Partial<ClusterSpec>,
+  maintenance: Partial<MaintenanceView> = {},
+  more: Partial<ClusterView> = {},
+): SnapshotBuilder =>
+  living(3).with({ spec: { ...A_SPEC, ...spec }, maintenance: { ...PLATFORMS, ...maintenance }, ...more });
+
+const withWorker = (given: SnapshotBuilder, drainLimitMs?: number): SnapshotBuilder =>
+  given
+    .set({
+      id: 'w',
+      name: 'w',
+      role: 'worker',
+      sourceKind: 'class',
+      replicas: 1,
+      ...(drainLimitMs && { drainLimitMs }),
+    })
+    .machine('w', 'ready', { setId: 'w' })
+    .seen('w', { nodeReady: true });
+const behind = (given: SnapshotBuilder, drainLimitMs?: number): SnapshotBuilder =>
+  withWorker(given, drainLimitMs)
+    .seen('w', { nodeReady: true, ...OLD })
+    .marked('w', { configHash: 'old' });
+
+const reasonOf = (given: SnapshotBuilder, type: string): string | undefined =>
+  planCluster(given.build()).conditions.find((c) => c.type === type)?.reason;
+
+describe('outside the window', () => {
+  test("a restored machine that has its config does not begin the platform's waiting upgrade", () => {
+    const given = cluster(CLOSED).seen('b', OLD);
+    expect([stepsOf(given), reasonOf(given, 'TalosUpToDate')]).toEqual([[], 'OutsideWindow']);
+  });
+
+  test("a machine that joins with an older Talos after the platform's upgrade has ended is upgraded", () => {
+    expect(stepsOf(cluster(CLOSED, { reachedTalos: A_SPEC.talosVersion }).seen('b', OLD))).toEqual([
+      'UpgradeTalos b',
+    ]);
+  });
+
+  test("a healthy worker does not get the platform's waiting config during a restore", () => {
+    const restore = { ...word, backupId: 'b', clusterId: 'c', takenAt: T0, begunAt: LATE, formerNodes: [] };
+    const snapshot = withWorker(cluster(CLOSED, {}, { restore }))
+      .marked('w', { configHash: 'old' })
+      .build();
+    const { bootstrappedAt: _, ...wiped } = snapshot.cluster;
+    expect(planCluster({ ...snapshot, cluster: wiped }).steps.filter(({ target }) => target === 'w')).toEqual(
+      [],
+    );
+  });
+
+  test.each([
+    ['before', 40, []],
+    ['after', 20, ['DrainNode w']],
+  ])(
+    "an unfinished change from %s the platform's upgrade began, %d minutes ago, leads to %j",
+    (_, minutes, steps) => {
+      expect(stepsOf(behind(cluster(CLOSED, { requested: 1, requestedAt: ago(minutes * MINUTE) })))).toEqual(
+        steps,
+      );
+    },
+  );
+
+  test('a CA rotation reaches a machine whose upgrade waits, and does not begin the upgrade', () => {
+    const given = behind(cluster(CLOSED, {}, { caRotation: { ...word, turnsLeft: 2 } }));
+    expect([stepsOf(given), reasonOf(given, 'TalosUpToDate')]).toEqual([['ApplyConfig w'], 'OutsideWindow']);
+  });
+});
+
+const drainedFor = (minutes: number, budgets = ['shop/db']): object => ({
+  drain: { startedAt: ago(minutes * MINUTE), triedAt: ago(MINUTE), left: ['shop/db-0'], budgets },
+});
+const blocked = (more: Partial<BlockedDrain> = {}): { blockedDrain: BlockedDrain } => ({
+  blockedDrain: {
+    ...{ machineId: 'w', kind: 'upgrade', goal: A_SPEC.talosVersion, budgets: ['shop/db'] },
+    ...{ since: ago(10 * MINUTE), at: ago(10 * MINUTE), ...more },
+  },
+});
+const NEEDS_REBOOT = {
+  desiredConfigHash: 'new',
+  configRejection: { hash: 'new', message: '', at: ago(1000), needsReboot: true },
+} as const;
+
+describe('a drain that a disruption budget has blocked for 5 minutes', () => {
+  const upgrading = (maintenance: Partial<MaintenanceView> = {}): SnapshotBuilder =>
+    behind(cluster({}, maintenance)).marked('w', drainedFor(5));
+  const rebooting = (maintenance: Partial<MaintenanceView> = {}): SnapshotBuilder =>
+    withWorker(cluster({}, maintenance)).marked('w', { ...NEEDS_REBOOT, ...drainedFor(5) });
+  const leaving = (minutes: number, limitMs?: number): SnapshotBuilder =>
+    withWorker(cluster({}), limitMs)
+      .marked('w', drainedFor(minutes))
+      .leaving('w', { neverClaimed: false, deprovisionRequestedAt: ago(1000) });
+
+  test.each<[string, SnapshotBuilder, string]>([
+    ["the platform's upgrade", upgrading(), 'DeferDrain'],
+    ["the platform's upgrade, during a tenant's change", upgrading(ASKED), 'DeferDrain'],
+    ["the platform's config", rebooting(), 'DeferDrain'],
+    [
+      "the platform's config, which was started early",
+      rebooting({ ...ASKED, startedAt: ago(1000) }),
+      'DeferDrain',
+    ],
+    [
+      "the platform's upgrade, after an override of an earlier block",
+      upgrading({ ...blocked({ goal: '1.13.8' }), budgetsOverriddenAt: ago(1000) }),
+      'DeferDrain',
+    ],
+    [
+      "the platform's upgrade, after an override",
+      upgrading({ ...blocked(), startedAt: ago(6 * MINUTE), budgetsOverriddenAt: ago(6 * MINUTE) }),
+      'GiveUpDrain',
+    ],
+    [
+      "the platform's upgrade, if only slow pods are left",
+      upgrading().marked('w', drainedFor(5, [])),
+      'GiveUpDrain',
+    ],
+    ["the tenant's upgrade", upgrading({ ...ASKED, platformVersions: [] }), 'GiveUpDrain'],
+    ["the tenant's config", rebooting(ASKED), 'GiveUpDrain'],
+    ['a removal', leaving(5), 'GiveUpDrain'],
+    ['a removal from a pool that allows 20 minutes', leaving(5, 20 * MINUTE), 'DrainNode'],
+    ['a removal from a pool that allows 2 minutes', leaving(2, 2 * MINUTE), 'GiveUpDrain'],
+  ])('for %s leads to the expected step', (_, given, step) => {
+    expect(stepsOf(given).filter((one) => /Drain|Upgrade|Reboot/.test(one))).toEqual([`${step} w`]);
+  });
+});
+
+describe('after a drain was deferred', () => {
+  test.each([
+    ['upgrade', 'TalosUpToDate', behind(cluster({}, blocked()))],
+    [
+      'reboot',
+      'ConfigUpToDate',
+      withWorker(cluster({}, blocked({ kind: 'config', goal: 'new' }))).marked('w', NEEDS_REBOOT),
+    ],
+  ])('for an %s, the Node is uncordoned, and %s and stuck name the budget', (_, type, given) => {
+    const { state, conditions, stuck } = planCluster(given.marked('w', drainedFor(5)).build());
+    const message = expect.stringContaining('PodDisruptionBudget shop/db');
+    expect([stepsOf(given), state, isSettled(conditions)]).toEqual([['UncordonNode w'], 'Ready', true]);
+    expect(conditions.find((c) => c.type === type)).toMatchObject({ reason: 'DisruptionBudget', message });
+    expect(stuck).toMatchObject([{ name: 'w', waitsFor: 'DisruptionBudget', message }]);
+  });
+
+  test.each<[string, Partial<ClusterSpec>, Partial<MaintenanceView>, string[]]>([
+    ['23 hours later without a window', {}, blocked({ at: ago(23 * HOUR) }), []],
+    ['24 hours later without a window', {}, blocked({ at: ago(24 * HOUR) }), ['DrainNode w']],
+    ['in the same window', OPEN, blocked(), []],
+    ['in the next window', OPEN, blocked({ at: ago(24 * HOUR - 10 * MINUTE) }), ['DrainNode w']],
+    [
+      'when maintenance is started',
+      CLOSED,
+      { ...blocked(), ...ASKED, startedAt: ago(1000) },
+      ['DrainNode w'],
+    ],
+  ])('the upgrade %s has the expected steps', (_, spec, maintenance, steps) => {
+    expect(stepsOf(behind(cluster(spec, maintenance)))).toEqual(steps);
+  });
+
+  test.each<[string, SnapshotBuilder, string]>([
+    ['config change', behind(cluster({}, { ...blocked(), ...ASKED })), 'ApplyConfig w'],
+    [
+      'CA rotation',
+      behind(cluster({}, blocked(), { caRotation: { ...word, turnsLeft: 2 } })),
+      'ApplyConfig w',
+    ],
+    ['reboot', behind(cluster({}, { ...blocked(), ...ASKED })).marked('w', NEEDS_REBOOT), 'DrainNode w'],
+    [
+      'Kubernetes upgrade',
+      behind(cluster({ kubernetesVersion: '1.36.4' }, { ...blocked(), ...ASKED })),
+      'PullImages a',
+    ],
+    ['Talos upgrade', behind(cluster({}, { ...blocked(), ...ASKED, platformVersions: [] })), 'DrainNode w'],
+  ])("the tenant's %s goes on", (_, given, step) => {
+    expect(stepsOf(given)).toContain(step);
+  });
+
+  test("the platform's Kubernetes upgrade waits with it, and leaves the cluster Ready", () => {
+    const given = behind(cluster({ kubernetesVersion: '1.36.4' }, blocked()));
+    const { state, conditions } = planCluster(given.build());
+    expect([stepsOf(given), state, isSettled(conditions)]).toEqual([[], 'Ready', true]);
+  });
+
+  test.each<[string, SnapshotBuilder]>([
+    ['is upgraded', withWorker(cluster({}, blocked()))],
+    ['is locked', behind(cluster({}, blocked())).marked('w', { locked: true })],
+    ['is in a cluster that is being deleted', behind(cluster({}, blocked(), { deleteRequestedAt: LATE }))],
+  ])('a machine that %s is not stuck', (_, given) => {
+    expect(planCluster(given.build()).stuck).toEqual([]);
+  });
+});
+
+describe('after a platform restore', () => {
+  const recovery = { at: T0, backupAt: T0 };
+  const patch = { kubernetesVersion: '1.36.4' };
+  const running = (version: string): object => ({ kubernetesVersions: { apiServer: version } });
+
+  test.each<[string, SnapshotBuilder, number]>([
+    ['a Talos patch that waits for the window', behind(cluster(CLOSED)), 0],
+    ['a Talos patch that waits for a budget', behind(cluster({}, blocked())), 0],
+    [
+      'a Kubernetes patch that waits for the window',
+      cluster({ ...CLOSED, ...patch }).seen('a', running('1.36.3')),
+      0,
+    ],
+    [
+      'a component that was patched after the last record',
+      cluster({ ...CLOSED, kubernetesVersion: '1.36.5' }).seen('a', running('1.36.4')),
+      1,
+    ],
+    ['a newer Talos than the waiting patch', cluster(CLOSED).seen('a', { talosVersion: '1.14.0' }), 1],
+    ["an older Talos than the tenant's template", behind(cluster(CLOSED, { platformVersions: [] })), 1],
+  ])('%s makes the expected number of differences', (_, given, count) => {
+    expect(compareWithRecords(given.build(), recovery)).toHaveLength(count);
+  });
+});
