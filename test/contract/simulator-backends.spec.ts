@@ -109,6 +109,12 @@ test('a control plane that does not fit into memory is refused until another is 
   await expect(machine.install()).resolves.toBeUndefined();
 });
 
+test('a control plane of a version without binaries needs no memory', async () => {
+  await start('site', { memoryBytes: 1e6 });
+  const { machine } = await add('cp-1');
+  await expect(machine.install({ kubernetesVersion: '1.34.2' })).resolves.toBeUndefined();
+});
+
 test('a real control plane follows its config, except for flags that touch the host', async () => {
   await start('site');
   const { machine, api } = await add('cp-1');

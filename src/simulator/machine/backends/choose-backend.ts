@@ -44,18 +44,23 @@ export async function chooseBackend(
 }
 
 /** Refuses the first config of a control plane whose real processes would not fit into the host's memory. */
-export function reserveMemory(machine: Machine, config: NodeConfig): void {
+export async function reserveMemory(machine: Machine, config: NodeConfig): Promise<void> {
   const { world, record } = machine;
   if (config.role !== 'controlplane') {
     return;
   }
   const expected = world.kubernetes === 'auto' ? world.engine.kind : 'simulated';
-  if ((choiceOfPeers(machine, config)?.kind ?? expected) !== 'real') {
+  const chosen = choiceOfPeers(machine, config);
+  if ((chosen?.kind ?? expected) !== 'real') {
     return;
   }
   try {
     world.memory.reserve(record.ref);
   } catch (error) {
+    // Look for binaries only now, because a download would delay every first config.
+    if ((chosen ?? (await chooseByBinaries(world, config))).kind === 'simulated') {
+      return;
+    }
     world.warn(`cluster ${config.clusterName}: ${(error as Error).message}`);
     throw new TalosError(status.RESOURCE_EXHAUSTED, (error as Error).message);
   }
@@ -63,6 +68,12 @@ export function reserveMemory(machine: Machine, config: NodeConfig): void {
 
 const choiceOfPeers = (machine: Machine, config: NodeConfig): BackendChoice | undefined =>
   machine.world.controlPlanes(config, machine).flatMap(({ kube }) => kube?.backend?.choice ?? [])[0];
+
+const chooseByBinaries = (world: MachineEnvironment, config: NodeConfig): Promise<BackendChoice> =>
+  world.binaries.kubernetes(config.components['kube-apiserver']).then(
+    (): BackendChoice => ({ kind: 'real' }),
+    (error: unknown) => simulated((error as Error).message),
+  );
 
 async function readOrDecide(
   world: MachineEnvironment,
@@ -83,13 +94,7 @@ async function readOrDecide(
       ? simulated('it was created before Quorate ran real API servers')
       : { kind: 'real' };
   }
-  const choice =
-    world.kubernetes === 'simulated'
-      ? FORCED
-      : await world.binaries.kubernetes(config.components['kube-apiserver']).then(
-          (): BackendChoice => ({ kind: 'real' }),
-          (error: unknown) => simulated((error as Error).message),
-        );
+  const choice = world.kubernetes === 'simulated' ? FORCED : await chooseByBinaries(world, config);
   await store.put(CHOICE_KEY, JSON.stringify(choice), 0);
   return choice;
 }

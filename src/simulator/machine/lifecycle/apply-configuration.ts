@@ -6,6 +6,7 @@ import {
   type ApplyConfigurationRequest,
   type ApplyConfigurationResponse,
 } from '../../../generated/proto/talos/machine/machine';
+import { reserveMemory } from '../backends/choose-backend';
 import type { Machine } from '../machine-environment';
 import { failedPrecondition, invalidArgument, unimplemented } from '../api/talos-error';
 
@@ -21,12 +22,16 @@ export async function applyConfiguration(
     );
   }
   const judgement = validate(machine, request);
-  if (machine.leaving) {
-    throw failedPrecondition('another apply configuration is already in progress');
-  }
+  requireIdle(machine);
   return machine.config === undefined
     ? inMaintenance(machine, request, judgement)
     : onNode(machine, request, judgement);
+}
+
+function requireIdle(machine: Machine): void {
+  if (machine.leaving) {
+    throw failedPrecondition('another apply configuration is already in progress');
+  }
 }
 
 function validate(machine: Machine, { data }: ApplyConfigurationRequest): Verdict {
@@ -43,11 +48,11 @@ function validate(machine: Machine, { data }: ApplyConfigurationRequest): Verdic
   }
 }
 
-function inMaintenance(
+async function inMaintenance(
   machine: Machine,
   { mode, dryRun }: ApplyConfigurationRequest,
   { config, warnings }: Verdict,
-): ApplyConfigurationResponse {
+): Promise<ApplyConfigurationResponse> {
   const old = machine.talosMinor <= 12;
   if (old ? ![Mode.REBOOT, Mode.AUTO, Mode.TRY].includes(mode) : mode === Mode.TRY) {
     throw unimplemented(
@@ -67,6 +72,8 @@ function inMaintenance(
   if (dryRun) {
     return answer('Dry run summary:\nThe node is in maintenance mode, nothing was applied.');
   }
+  await reserveMemory(machine, config);
+  requireIdle(machine);
   machine.install(config);
   return answer('Applied configuration without a reboot: the node installs itself now');
 }

@@ -1,6 +1,5 @@
 /** Applies the first config to a machine in maintenance mode. */
 import { versionOfImage, type NodeConfig } from '../../config/node-config';
-import { reserveMemory } from '../backends/choose-backend';
 import { findInstallDisk } from '../storage/disks';
 import { pullInstaller } from './pull-installer';
 import type { Machine } from '../machine-environment';
@@ -8,7 +7,6 @@ import type { Machine } from '../machine-environment';
 /** Talos accepts a config whose disk is missing. The install then fails, and the reboot loses the unsaved config. */
 export function installMachine(machine: Machine, config: NodeConfig): void {
   const { record, world } = machine;
-  reserveMemory(machine, config);
   const install = async (): Promise<void> => {
     if (record.installedVersion === undefined) {
       const disk = findInstallDisk(record, config);
