@@ -29,6 +29,13 @@ const generate = (): Secrets => ({
   joinTokens: { platform: random('qj_'), 'demo-lab': random('qj_'), workers: random('qj_') },
 });
 
+/** `quorate token rotate` stores a token's new secret in quickstart.json. */
+function withRotatedTokens(secrets: Secrets, dir: string): Secrets {
+  const stored = readJson(path.join(dir, 'quickstart.json')) as Readonly<Record<string, string>> | undefined;
+  const { installation, token = secrets.demoToken, operatorToken = secrets.operatorToken } = stored ?? {};
+  return installation === secrets.installation ? { ...secrets, demoToken: token, operatorToken } : secrets;
+}
+
 export function loadSecrets(dir: string): Secrets {
   const file = path.join(dir, 'secrets.json');
   const found = readJson(file) as Secrets | undefined;
@@ -38,7 +45,7 @@ export function loadSecrets(dir: string): Secrets {
     if (!isDeepStrictEqual(secrets, found)) {
       writePrivateJson(file, secrets);
     }
-    return secrets;
+    return withRotatedTokens(secrets, dir);
   }
   // A new key could not decrypt the existing database.
   if (fs.existsSync(path.join(dir, 'pg', 'initdb.complete'))) {

@@ -142,6 +142,19 @@ describe('quickstart.json', () => {
     expect(terminal.stderr.match(/(?<=local installation at \S+ with its )\w+/g) ?? []).toEqual(reported);
   });
 
+  test.each([
+    ['demo', 'admin', 'new-token'],
+    ['platform', 'operator', 'new-token'],
+    ['demo', 'ci', 'demo-token'],
+  ])('after a rotation in tenant %s of the token %s, supplies %s', async (tenant, name, token) => {
+    const folder = path.join(terminal.cwd, '.data');
+    writeQuickstart(folder);
+    server.on(`POST tenants/${tenant}/tokens/${name}:rotate`, { body: { name, token: 'new-token' } });
+    expect(await terminal.run('token', 'rotate', name, '--tenant', tenant)).toBe(0);
+    await terminal.run('whoami', '--tenant', tenant);
+    expect(lastAsked()).toMatchObject({ token });
+  });
+
   test('supplies the operator token for tenants other than the demo', async () => {
     writeQuickstart(path.join(terminal.cwd, '.data'));
     await terminal.run('whoami', '--tenant', 'platform');

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Terminal } from '../terminal/terminal';
+import { writePrivateFile } from './config-file';
 
 export interface Quickstart {
   readonly file: string;
@@ -35,4 +36,19 @@ export function readQuickstart(terminal: Pick<Terminal, 'env' | 'cwd'>): Quickst
   } catch {
     return undefined; // the file is missing, or still being written
   }
+}
+
+/** Stores the new secret of a token that the file holds. Returns false for any other token. */
+export function updateQuickstart(
+  { file, tenant: demo }: Quickstart,
+  { tenant, name, token }: { readonly tenant: string; readonly name: string; readonly token: string },
+): boolean {
+  const isOperator = tenant === 'platform' && name === 'operator';
+  if (!isOperator && !(tenant === demo && name === 'admin')) {
+    return false;
+  }
+  const stored = JSON.parse(readFileSync(file, 'utf8')) as object;
+  const updated = { ...stored, [isOperator ? 'operatorToken' : 'token']: token };
+  writePrivateFile(file, `${JSON.stringify(updated, null, 2)}\n`);
+  return true;
 }

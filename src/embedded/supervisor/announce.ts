@@ -44,6 +44,7 @@ export async function announce(
   const quorate = prefix + cliCommand(CLI, process.cwd(), process.env.PATH ?? '');
   const url = `http://${network.host}:${ports.http}`;
   writePrivateJson(path.join(dir, 'quickstart.json'), {
+    installation: secrets.installation,
     url,
     tenant: 'demo',
     token: secrets.demoToken,

@@ -1,5 +1,7 @@
 import type { CreatedTenant, Quota, Tenant, Token } from '../../api/api-types';
 import { usageError } from '../../cli-error';
+import { readQuickstart, updateQuickstart } from '../../config/quickstart';
+import { endpointOf } from '../../config/resolve-target';
 import { printList, printOne } from '../../output/print-result';
 import { renderTable } from '../../output/render-table';
 import { tenantShape, tokenShape } from '../../output/shapes';
@@ -186,6 +188,15 @@ export async function rotateToken(
   terminal.err(
     `Rotated token ${name}. The new secret will not be shown again; the previous secret ${former}.\n`,
   );
+  const local = readQuickstart(terminal);
+  const { endpoint, tenant } = api.target;
+  if (
+    local &&
+    endpointOf(local.url) === endpoint &&
+    updateQuickstart(local, { tenant, name, token: rotated.token })
+  ) {
+    terminal.err(`Saved it in ${local.file}\n`);
+  }
 }
 
 export async function revokeToken(terminal: Terminal, name: string, flags: SessionFlags): Promise<void> {
