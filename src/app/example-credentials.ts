@@ -12,6 +12,16 @@ const EXAMPLE_TOKENS = {
   HIDDEN_PROVIDER_JOIN_TOKEN: 'qj_change-me-hidden',
   DEMO_PROVIDER_JOIN_TOKEN: 'qj_change-me-demo',
 };
+const EXAMPLE_PASSWORDS = ['change-me', 'change-me-app', 'change-me-system'];
+/** Only the seed has the owner's URL: Compose passes it as OWNER_URL, and Helm as DATABASE_OWNER_URL. */
+const DATABASE_URLS = [
+  'DATABASE_URL',
+  'DATABASE_SYSTEM_URL',
+  'DATABASE_DIRECT_URL',
+  'DATABASE_SYSTEM_DIRECT_URL',
+  'DATABASE_OWNER_URL',
+  'OWNER_URL',
+] as const;
 const QUERY_TIMEOUT_MS = 2_000;
 
 export const exampleSettings = (settings: Readonly<Record<string, string | undefined>>): string[] =>
@@ -21,6 +31,15 @@ export const exampleSettings = (settings: Readonly<Record<string, string | undef
         Object.values(EXAMPLE_TOKENS).includes(value) || EXAMPLE_KEY.equals(Buffer.from(value, 'base64')),
     )
     .map(([name]) => name);
+
+/** These never stop a new installation, because PostgreSQL has been initialized with them by then. */
+export const examplePasswords = (
+  settings: Readonly<Partial<Record<(typeof DATABASE_URLS)[number], string | undefined>>>,
+): string[] =>
+  DATABASE_URLS.filter((name) => EXAMPLE_PASSWORDS.some((one) => settings[name]?.includes(`:${one}@`)));
+
+export const exampleWarning = (settings: readonly string[]): string =>
+  `Public example credentials are in use: ${settings.join(', ')}. See QuorateExampleCredentials in docs/how-to/alerts.md.`;
 
 export const exampleError = (settings: readonly string[]): ConfigError =>
   new ConfigError(
@@ -40,11 +59,12 @@ export async function activeExampleTokens(store: PrismaInstallationRepository): 
 
 /** Checks for example credentials at server start. An unavailable database does not stop the start. */
 export async function checkExampleCredentials(
-  { SECRETS_KEY, SECRETS_KEY_SECOND }: Pick<ConfigValues, 'SECRETS_KEY' | 'SECRETS_KEY_SECOND'>,
+  values: ConfigValues,
   store: PrismaInstallationRepository,
   metrics: Metrics,
   warn: (message: string) => void,
 ): Promise<void> {
+  const { SECRETS_KEY, SECRETS_KEY_SECOND } = values;
   const keys = exampleSettings({ SECRETS_KEY, SECRETS_KEY_SECOND });
   if (keys.length > 0 && !(await within(QUERY_TIMEOUT_MS, store.isSeeded()).catch(() => true))) {
     throw exampleError(keys);
@@ -52,7 +72,7 @@ export async function checkExampleCredentials(
   let tokens: readonly string[] = [];
   const inUse = async (): Promise<string[]> => {
     tokens = await within(QUERY_TIMEOUT_MS, activeExampleTokens(store)).catch(() => tokens);
-    return [...keys, ...tokens];
+    return [...keys, ...tokens, ...examplePasswords(values)];
   };
   metrics.readGauges(
     'example_credentials',
@@ -62,8 +82,6 @@ export async function checkExampleCredentials(
   );
   const found = await inUse();
   if (found.length > 0) {
-    warn(
-      `Public example credentials are in use: ${found.join(', ')}. See QuorateExampleCredentials in docs/how-to/alerts.md.`,
-    );
+    warn(exampleWarning(found));
   }
 }

@@ -3,7 +3,7 @@ import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { BootstrapInstallation } from '../modules/tenancy/commands/bootstrap-installation.command';
 import { BootstrapInstallationHandler } from '../modules/tenancy/commands/bootstrap-installation.handler';
 import { loadSeed } from '../platform/config/seed-input';
-import { exampleError, exampleSettings } from './example-credentials';
+import { exampleError, examplePasswords, exampleSettings, exampleWarning } from './example-credentials';
 
 /** Seeds the installation and returns warnings. Safe to run at every start. */
 export async function seedInstallation(env: NodeJS.ProcessEnv): Promise<string[]> {
@@ -22,10 +22,12 @@ export async function seedInstallation(env: NodeJS.ProcessEnv): Promise<string[]
       throw exampleError(examples);
     }
     const inactive = await new BootstrapInstallationHandler(store).execute(new BootstrapInstallation(seed));
-    return inactive.map(
+    const ignored = inactive.map(
       (setting) =>
         `${setting} is ignored: the stored token is revoked or has another secret. See docs/how-to/operator-tokens.md.`,
     );
+    const passwords = examplePasswords(env);
+    return passwords.length === 0 ? ignored : [...ignored, exampleWarning(passwords)];
   } finally {
     await prisma.$disconnect();
   }

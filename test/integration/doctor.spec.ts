@@ -46,6 +46,7 @@ it.each([
   [{ QUEUE_URL: 'redis://:hunter2@127.0.0.1:1' }, /queue: .*ECONNREFUSED.*\n.*QUEUE_URL/],
   [{ BACKUP_DIR: '/dev/null' }, /backups: .*ENOTDIR/],
   [{ CLUSTER_DOMAIN: 'clusters.invalid' }, /record for \*\.clusters\.invalid, or correct CLUSTER_DOMAIN/],
+  [{ KUBE_GATEWAY_ADDRESS: 'kube.example.com:8443' }, /record for \*\.clusters\.quorate\.internal/],
 ])('with %j it prints the fix and no password', async (change, expected) => {
   const report = await doctor({ ...env, ...change });
   expect(report).toMatch(expected);

@@ -174,6 +174,23 @@ test('an existing installation warns, and reports each example token until it is
   expect(await reported()).toEqual(['DEMO_TOKEN']);
 });
 
+test('an example database password gets a warning from the seed and the server, which does not quote it', async () => {
+  const OWNER_URL = `postgresql://postgres:${example['POSTGRES_PASSWORD'] ?? ''}@postgres/quorate`;
+  const warnings = await seedInstallation({ ...environment(real), OWNER_URL });
+  const { DATABASE_URL, DATABASE_SYSTEM_URL } = example;
+  await checkExampleCredentials(
+    loadConfig({ ...environment(real), DATABASE_URL, DATABASE_SYSTEM_URL }).values,
+    new PrismaInstallationRepository(api.app.get(SystemPrisma)),
+    new Metrics(),
+    (line) => warnings.push(line),
+  );
+  expect(warnings).toEqual([
+    expect.stringContaining('in use: OWNER_URL.'),
+    expect.stringContaining('in use: DATABASE_URL, DATABASE_SYSTEM_URL.'),
+  ]);
+  expect(warnings.join()).not.toContain('change-me');
+});
+
 test('generate-secrets.sh replaces only example values, and keeps existing database passwords', () => {
   expect(JSON.stringify(real)).not.toContain('change-me');
   expect(generate(path.join(dir, '.env'))).toEqual(real);

@@ -2,11 +2,11 @@ import { doctorChecks } from '../../src/app/admin/doctor-checks';
 import { runChecks } from '../../src/app/admin/doctor-command';
 import { loadConfig } from '../../src/platform/config/config';
 
-/** What `quorate-admin doctor` finds wrong. Every name resolves, except those under `.invalid`. */
+/** What `quorate-admin doctor` finds wrong. Every name resolves, except those under `.invalid` and `.internal`. */
 export async function doctor(env: NodeJS.ProcessEnv): Promise<string> {
   const lines: string[] = [];
   const resolve = (host: string) =>
-    host.endsWith('.invalid') ? Promise.reject(new Error('not found')) : Promise.resolve();
+    /\.(invalid|internal)$/.test(host) ? Promise.reject(new Error('not found')) : Promise.resolve();
   await runChecks(doctorChecks(loadConfig(env).values, resolve), (line) => lines.push(line)).catch(
     (error: unknown) => lines.push(String(error)),
   );

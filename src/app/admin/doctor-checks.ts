@@ -7,12 +7,13 @@ import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { checkPooling, checkSchema, withClient } from '../../infrastructure/prisma/database-checks';
 import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
 import { PrismaInstallationRepository } from '../../infrastructure/prisma/tenancy/prisma-installation.repository';
-import { ConfigError, type ConfigValues } from '../../platform/config/config';
+import { ConfigError, DEFAULT_CLUSTER_DOMAIN, type ConfigValues } from '../../platform/config/config';
+import { isLoopback } from '../../platform/config/safe-url';
 import { newId } from '../../platform/ids';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { storeOf } from '../backup-parts';
 import { checkConnectionBudget } from '../connection-budget';
-import { activeExampleTokens, exampleSettings } from '../example-credentials';
+import { activeExampleTokens, examplePasswords, exampleSettings } from '../example-credentials';
 import { secretKeys } from '../secret-keys';
 import { findRegisteredNodes } from './check-registered-nodes';
 import { findSilentAuditLogs } from './check-silent-audit-logs';
@@ -115,6 +116,7 @@ async function checkSecrets(values: ConfigValues): Promise<void> {
     const examples = [
       ...exampleSettings({ SECRETS_KEY, SECRETS_KEY_SECOND }),
       ...(await activeExampleTokens(installation)),
+      ...examplePasswords(values),
     ];
     if (examples.length > 0) {
       throw new ConfigError(
@@ -183,12 +185,15 @@ async function checkStore(values: ConfigValues): Promise<string | undefined> {
 
 function namesOf(values: ConfigValues): [setting: string, host: string][] {
   const hostOf = (url: string | undefined): string[] => (url === undefined ? [] : [new URL(url).hostname]);
+  const gateway = splitEndpoint(values.KUBE_GATEWAY_ADDRESS).host;
+  // A local installation needs no DNS record: its kubeconfigs name the gateway, and only its VMs resolve this domain.
+  const isLocal = isLoopback(gateway) && values.CLUSTER_DOMAIN === DEFAULT_CLUSTER_DOMAIN;
   const all = Object.entries({
     PUBLIC_URL: hostOf(values.PUBLIC_URL),
-    KUBE_GATEWAY_ADDRESS: [splitEndpoint(values.KUBE_GATEWAY_ADDRESS).host],
+    KUBE_GATEWAY_ADDRESS: [gateway],
     TALOS_PROXY_ADDRESS: [splitEndpoint(values.TALOS_PROXY_ADDRESS).host],
     PROVIDER_NAMES: values.PROVIDER_NAMES,
-    CLUSTER_DOMAIN: [`*.${values.CLUSTER_DOMAIN}`],
+    CLUSTER_DOMAIN: isLocal ? [] : [`*.${values.CLUSTER_DOMAIN}`],
     LINK_URL: hostOf(values.LINK_URL),
     EMBEDDED_DISCOVERY_URL: hostOf(values.EMBEDDED_DISCOVERY_URL),
   }).flatMap(([setting, hosts]) => hosts.map((host): [string, string] => [setting, host]));

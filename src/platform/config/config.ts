@@ -13,6 +13,8 @@ import { RELEASE_SETTINGS } from './release-settings';
 import { list, port, text } from './setting-types';
 import { DISCOVERY_SETTINGS } from './discovery-settings';
 
+export const DEFAULT_CLUSTER_DOMAIN = 'clusters.quorate.internal';
+
 export const ROLES = [
   'api',
   'providers',
@@ -95,7 +97,7 @@ export const ConfigSchema = z.object({
     .describe('Comma-separated names that agents connect to, for the server certificate.'),
   CLUSTER_DOMAIN: z
     .string()
-    .default('clusters.quorate.internal')
+    .default(DEFAULT_CLUSTER_DOMAIN)
     .describe('Parent domain for the endpoints of new clusters.'),
   DATABASE_URL: z.string().describe('PostgreSQL URL for `quorate_app`, which sees one tenant at a time.'),
   DATABASE_SYSTEM_URL: z
