@@ -237,6 +237,18 @@ Operation op-1: create Running, 0s ago
     expect(server.asked.at(-1)?.body).toEqual({ reason: 'leaked', ...grace });
   });
 
+  test('terminate sends its reason and --force, and nothing without a confirmation', async () => {
+    server.on('POST tenants/acme/clusters/shop:terminate', {
+      status: 202,
+      body: fakeOperation({ kind: 'delete' }),
+    });
+    const line = ['cluster', 'terminate', 'shop', '--reason', 'unpaid', '--force'];
+    expect([await terminal.run(...line), await terminal.run(...line, '--confirm', 'shop')]).toEqual([2, 0]);
+    expect(server.asked.filter(({ method }) => method === 'POST').map(({ body }) => body)).toEqual([
+      { reason: 'unpaid', force: true },
+    ]);
+  });
+
   test('delete on a terminal asks for the name', async () => {
     server
       .on('GET tenants/acme/clusters/shop', { body: CLUSTER })

@@ -1,5 +1,6 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
+import { asStaff } from '../../domain/access/staff-actor';
 import type { MemberChange } from '../../domain/fleet/fleet-member';
 import { hasVersions, planFleetUpgrade, type FleetUpgradePlan } from '../../domain/fleet/plan-fleet-upgrade';
 import { describePlan, earliestStart } from '../../domain/maintenance/upgrade-start';
@@ -107,7 +108,7 @@ export class FleetUpgradeRunner {
         break;
       }
       // The tenant's audit log shows the operator.
-      const invocation = { tenantId, actor: `platform:${run.by.replace(/^token:/, '')}`, requestId: run.id };
+      const invocation = { tenantId, actor: asStaff(run.by), requestId: run.id };
       try {
         const isImmediate = run.overridesWindow === true;
         const overrideReason = isImmediate ? run.reason : undefined;

@@ -1,4 +1,5 @@
 /** Finds objects that have waited too long, and suggests a safe fix for each. Uses only names that the tenant may see. */
+import { isOperatorPause } from '../../access/pause-owner';
 import type { ConditionDraft } from '../../shared/condition';
 import { formatTime } from '../../shared/format-time';
 import { activeMachines, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
@@ -64,7 +65,7 @@ function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[
             waitsFor: 'Resume',
             since: pause.at,
             message: `paused by ${pause.by}: ${pause.reason}`,
-            action: `quorate cluster resume ${name}`,
+            action: `${isOperatorPause(pause) ? 'A platform operator must run: ' : ''}quorate cluster resume ${name}`,
           } as const,
         ]),
     ...(paused === undefined || upgradeHold === undefined
