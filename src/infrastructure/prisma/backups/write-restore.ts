@@ -142,3 +142,14 @@ export async function restoreOlder(
   const message = `the backup from ${formatTime(restore.takenAt)} cannot be restored: ${broken}; using the one from ${formatTime(takenAt)} instead`;
   await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupBroken', message });
 }
+
+export async function abandonRestore(
+  tx: Tx,
+  cluster: ClusterRow,
+  message: string,
+  bootstrappedAt: Date,
+): Promise<void> {
+  await replaceRestore(tx, cluster, undefined);
+  await tx.cluster.update({ where: { id: cluster.id }, data: { bootstrappedAt }, select: { id: true } });
+  await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
+}

@@ -35,12 +35,12 @@ import {
 import type { FencedWrites } from '../../../reconcile/runtime/fenced-writes';
 import type { BackupReason } from '../../../reconcile/backup/backup-schedule.repository';
 import type { Lease } from '../../../reconcile/runtime/lease';
+import { allocateMachine, pinBootstrap, recordMembershipChange, resizeRequestSet } from './write-membership';
 import { addRequests, addRequestSet } from '../provision/add-machine-requests';
 import { assignGatewayPort } from '../provision/assign-gateway-port';
 import { rowsOf } from './read-cluster-state';
 import {
   deleteClusterRows,
-  failOperations,
   forgetRequestRows,
   markMachine,
   markStrays,
@@ -64,6 +64,7 @@ import { putManifest, putNodeTask, putSchematic, putWorkloadRestart } from './pu
 import { readClusterRecords } from './read-cluster-records';
 import { json } from './json-columns';
 import {
+  abandonRestore,
   askForBackup,
   beginRestore,
   refuseRestore,
@@ -143,12 +144,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   }
 
   resizeRequestSet(lease: Lease, requestSetId: string, replicas: number, shape: MachineShape): Promise<void> {
-    return this.write(lease, (tx) =>
-      tx.machineRequestSet.update({
-        where: { id: requestSetId },
-        data: { replicas, shape: json(shape), version: { increment: 1 } },
-      }),
-    );
+    return this.write(lease, (tx) => resizeRequestSet(tx, requestSetId, replicas, shape));
   }
 
   createRequests(lease: Lease, cluster: ClusterRow, set: MachineSetView, alive: number): Promise<void> {
@@ -162,12 +158,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     machineSetId: string,
     hostname: string,
   ): Promise<void> {
-    return this.write(lease, (tx) =>
-      tx.machine.updateMany({
-        where: { id: machineId, tenantId: cluster.tenantId, clusterId: null, requestId: null, goneAt: null },
-        data: { clusterId: cluster.id, machineSetId, hostname, version: { increment: 1 } },
-      }),
-    );
+    return this.write(lease, (tx) => allocateMachine(tx, cluster, machineId, machineSetId, hostname));
   }
 
   /** Records a machine's applied config, and clears any earlier reset: the machine must now be wiped again. */
@@ -178,17 +169,12 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   pinBootstrap(
     lease: Lease,
-    clusterId: string,
-    bootstrapMachineId: string,
+    id: string,
+    machineId: string,
     insteadOf: string | null,
     at: Date,
   ): Promise<void> {
-    return this.write(lease, (tx) =>
-      tx.cluster.updateMany({
-        where: { id: clusterId, bootstrapMachineId: insteadOf, bootstrappedAt: null },
-        data: { bootstrapMachineId, bootstrapPinnedAt: at, bootstrapSentAt: null },
-      }),
-    );
+    return this.write(lease, (tx) => pinBootstrap(tx, id, machineId, insteadOf, at));
   }
 
   recordBootstrapSent(
@@ -218,11 +204,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   }
 
   abandonRestore(lease: Lease, cluster: ClusterRow, message: string, bootstrappedAt: Date): Promise<void> {
-    return this.write(lease, async (tx) => {
-      await replaceRestore(tx, cluster, undefined);
-      await tx.cluster.update({ where: { id: cluster.id }, data: { bootstrappedAt }, select: { id: true } });
-      await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
-    });
+    return this.write(lease, (tx) => abandonRestore(tx, cluster, message, bootstrappedAt));
   }
 
   beginCaRotation(lease: Lease, { id, caRotation }: ClusterRow, toRevision: number): Promise<void> {
@@ -292,16 +274,11 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   recordMembershipChange(
     lease: Lease,
-    clusterId: string,
+    id: string,
     change: MembershipChange,
     leaving?: string,
   ): Promise<void> {
-    return this.write(lease, async (tx) => {
-      await tx.cluster.update({ where: { id: clusterId }, data: { membershipChange: json(change) } });
-      if (leaving !== undefined) {
-        await markMachine(tx, lease.id, leaving, 'leaveAskedAt', change.sentAt);
-      }
-    });
+    return this.write(lease, (tx) => recordMembershipChange(tx, id, change, leaving));
   }
 
   checkPower(lease: Lease, requestId: string, at: Date): Promise<void> {
