@@ -1,39 +1,24 @@
 // The import rules of docs/architecture.md. Each comment is shown on a violation.
 const TEST = '\\.spec\\.ts$';
 const REPOSITORY = '^src/modules/.*\\.repository\\.ts$';
-const NEST_MODULE = '^src/modules/.*\\.module\\.ts$';
-const PRISMA = '^src/(infrastructure|generated)/prisma/';
-/** The repositories that may use SystemPrisma, which sees every tenant's rows. Review each addition for isolation. */
-const ACROSS_TENANTS = [
-  'access/token-lookup',
-  'fleet-upgrades/config-upgrade',
-  'fleet-upgrades/fleet-upgrade-run',
-  'fleet/fleet',
-  'freeze/freeze',
-  'identity/sign-in',
-  'invitations/invitation',
-  'link/link-replica',
-  'link/link',
-  'logs/audit-batch',
-  'maintenance/maintenance',
-  'monitoring/collection',
-  'monitoring/control-plane',
-  'monitoring/metrics',
-  'notifications/notification',
-  'offered-classes/offered-class',
-  'providers/provider',
-  'releases/release-catalog',
-  'remediation/breaker',
-  'sizes/size',
-  'standbys/standby',
-  'stuck/stuck',
-  'talos-access/talos-cluster',
-  'templates/gateway-port',
-  'templates/managed-catalogue',
-  'tenancy/installation',
-  'tenancy/tenant',
-  'usage/usage',
-  'workload-identity/issuer',
+const PRISMA = '^src/(database/(prisma|statements)|generated/prisma)/';
+const ACROSS_TENANTS = require('./tools/check/across-tenants.cjs');
+
+/** The top-level folders of src, lowest first. Each may import only those before it, so no two import each other. */
+const LAYERS = [
+  'generated',
+  'domain',
+  'platform',
+  'reconcile',
+  'database',
+  'modules',
+  'gateways',
+  'infrastructure',
+  'app',
+  'simulator',
+  'agent',
+  'embedded',
+  'cli',
 ];
 
 const PLANNER = '^src/domain/planner/';
@@ -77,19 +62,33 @@ module.exports = {
       },
       to: { path: PLANNER, pathNot: `${PLANNER}($1|${PLANNER_LAYERS.join('|')})/` },
     },
+    ...LAYERS.map((layer, index) => ({
+      name: `${layer}-imports-lower-layers`,
+      comment: `src/${layer} may import only the folders before it in LAYERS. Move what it needs down, or declare a port (an abstract class) in it, implement that in src/infrastructure and bind it in src/app.`,
+      severity: 'error',
+      from: { path: `^src/${layer}/`, pathNot: TEST },
+      to: { path: '^src/', pathNot: `^src/(${LAYERS.slice(0, index + 1).join('|')})/` },
+    })),
+    {
+      name: 'every-folder-is-a-layer',
+      comment: 'Add the new top-level folder of src to LAYERS.',
+      severity: 'error',
+      from: { path: '^src/[^/]+/', pathNot: `^src/(${LAYERS.join('|')})/` },
+      to: { path: '^src/' },
+    },
     {
       name: 'modules-declare-ports',
       comment:
-        'For anything but the database, declare a port (an abstract class) here, implement it in src/infrastructure and bind it in the Nest module.',
+        'Declare a port (an abstract class) here, implement it in src/infrastructure and bind it in src/app.',
       severity: 'error',
-      from: { path: '^src/modules/', pathNot: [TEST, REPOSITORY, NEST_MODULE] },
-      to: { path: '^src/(infrastructure|reconcile|generated)/' },
+      from: { path: '^src/modules/', pathNot: [TEST, REPOSITORY] },
+      to: { path: '^src/(reconcile|generated)/' },
     },
     {
       name: 'only-repositories-use-prisma',
-      comment: 'In a module, SQL belongs in a *.repository.ts file.',
+      comment: "SQL belongs in a module's *.repository.ts file, or in an adapter.",
       severity: 'error',
-      from: { path: NEST_MODULE },
+      from: { path: '^src/(modules|gateways)/', pathNot: [TEST, REPOSITORY] },
       to: { path: PRISMA },
     },
     {
@@ -97,55 +96,15 @@ module.exports = {
       comment: 'A repository runs in a transaction. Call other adapters from the handler.',
       severity: 'error',
       from: { path: REPOSITORY },
-      to: { path: '^src/(infrastructure|generated)/', pathNot: PRISMA },
+      to: { path: '^src/generated/', pathNot: PRISMA },
     },
     {
-      name: 'repositories-stay-in-their-tenant',
+      name: 'code-stays-in-its-tenant',
       comment:
-        'Take a TenantTx, so that row-level security applies. Otherwise add the repository to ACROSS_TENANTS.',
+        'Take a TenantTx, so that row-level security applies. Otherwise add the file to tools/check/across-tenants.cjs.',
       severity: 'error',
-      from: { path: REPOSITORY, pathNot: `^src/modules/(${ACROSS_TENANTS.join('|')})\\.repository\\.ts$` },
-      to: { path: '^src/infrastructure/prisma/prisma-clients\\.ts$' },
-    },
-    {
-      name: 'modules-know-no-gateway',
-      comment: 'Gateways call modules, not the other way round.',
-      severity: 'error',
-      from: { path: '^src/modules/', pathNot: TEST },
-      to: { path: '^src/gateways/' },
-    },
-    {
-      name: 'reconcile-knows-ports',
-      comment:
-        'Reconcilers use the domain and ports. Declare what you need in src/reconcile/ports, implement it in src/infrastructure and bind it in src/app.',
-      severity: 'error',
-      from: { path: '^src/reconcile/', pathNot: TEST },
-      to: { path: '^src/(infrastructure|gateways|app|agent|cli|simulator|generated/prisma)/' },
-    },
-    {
-      name: 'gateways-know-ports',
-      comment: 'Gateways are thin: they translate a protocol and call a port. Put the work behind a port.',
-      severity: 'error',
-      from: { path: '^src/gateways/', pathNot: TEST },
-      to: { path: '^src/(infrastructure|app|agent|cli|simulator|generated/prisma)/' },
-    },
-    {
-      name: 'adapters-serve-inwards',
-      comment:
-        'An adapter implements a port; it does not call its users. Pass what it needs into its constructor.',
-      severity: 'error',
-      from: { path: '^src/infrastructure/', pathNot: TEST },
-      to: { path: '^src/(app|agent|cli|simulator)/' },
-    },
-    {
-      name: 'platform-knows-no-room',
-      comment:
-        'The platform must not import other layers: invert the dependency with a parameter or an interface.',
-      severity: 'error',
-      from: { path: '^src/platform/', pathNot: TEST },
-      to: {
-        path: '^src/(modules|reconcile|gateways|infrastructure|app|agent|cli|simulator|generated/prisma)/',
-      },
+      from: { path: '^src/', pathNot: [TEST, ...ACROSS_TENANTS.map((file) => `^src/${file}$`)] },
+      to: { path: ['^src/database/prisma/prisma-clients\\.ts$', '^node_modules/(@types/)?pg/'] },
     },
     {
       name: 'app-is-the-root',
@@ -157,9 +116,9 @@ module.exports = {
     {
       name: 'only-prisma-adapters-see-prisma',
       comment:
-        'Generated rows stay in repositories and src/infrastructure; map them to a type of the domain there.',
+        'Generated rows stay in repositories, src/database and src/infrastructure; map them to a type of the domain there.',
       severity: 'error',
-      from: { path: '^src/', pathNot: ['^src/infrastructure/', '^src/generated/', REPOSITORY, TEST] },
+      from: { path: '^src/', pathNot: ['^src/(database|infrastructure|generated)/', REPOSITORY, TEST] },
       to: { path: '^src/generated/prisma/' },
     },
     {

@@ -19,7 +19,7 @@ const { CertificateAuthority } = require('../dist/infrastructure/pki/certificate
 const {
   PrismaBackupScheduleRepository,
 } = require('../dist/infrastructure/prisma/backups/prisma-backup-schedule.repository.js');
-const { SystemPrisma } = require('../dist/infrastructure/prisma/prisma-clients.js');
+const { SystemPrisma } = require('../dist/database/prisma/prisma-clients.js');
 const { WrappingKey } = require('../dist/infrastructure/secrets/envelope.js');
 const { PrismaSecretRepository } = require('../dist/infrastructure/secrets/prisma-secret.repository.js');
 const { GrpcEtcdSnapshots } = require('../dist/infrastructure/talos/grpc-etcd-snapshots.js');

@@ -15,7 +15,7 @@ const { MachineScraper } = require('../dist/infrastructure/monitoring/machine-sc
 const { CertificateAuthority } = require('../dist/infrastructure/pki/certificate-authority.js');
 const { CollectionRepository } = require('../dist/modules/monitoring/collection.repository.js');
 const { ControlPlaneRepository } = require('../dist/modules/monitoring/control-plane.repository.js');
-const { SystemPrisma } = require('../dist/infrastructure/prisma/prisma-clients.js');
+const { SystemPrisma } = require('../dist/database/prisma/prisma-clients.js');
 const { MetricsCollector } = require('../dist/modules/monitoring/metrics-collector.js');
 
 const MINUTE = 60_000;

@@ -1,26 +1,48 @@
-/** The API's adapters that are built from the database client or from settings that other roles share. */
+/** Binds the ports of the API's modules to their adapters. */
 import { Global, Module, type Provider } from '@nestjs/common';
 import { CqrsModule } from '@nestjs/cqrs';
 import { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
+import { HttpBootImages } from '../infrastructure/image-factory/http-boot-images';
+import { HttpExtensionCatalogue } from '../infrastructure/image-factory/http-extension-catalogue';
+import { BundleKubeconfigIssuer } from '../infrastructure/kubernetes/bundle-kubeconfig-issuer';
+import { RestCheckApis } from '../infrastructure/kubernetes/checks/rest-check-api';
+import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
+import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
+import { GuardedWebhookNetworks } from '../infrastructure/notifications/guarded-webhook-networks';
+import { StoredWebhookSecrets } from '../infrastructure/notifications/stored-webhook-secrets';
 import { OidcIdentityProviders } from '../infrastructure/oidc/oidc-identity-providers';
 import { PrismaAuditTrail } from '../infrastructure/prisma/audit/prisma-audit-trail';
 import { PrismaClusterInspector } from '../infrastructure/prisma/clusters/prisma-cluster-inspector';
 import { PgChangeSignal } from '../infrastructure/prisma/events/pg-change-signal';
 import { PrismaChangeFeed } from '../infrastructure/prisma/events/prisma-change-feed';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
+import { BundleAuditTokens } from '../infrastructure/secrets/bundle-audit-tokens';
 import { PrismaSecretKeyUse } from '../infrastructure/secrets/prisma-secret-key-use';
 import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
+import { TalosComponentLogs } from '../infrastructure/talos/talos-component-logs';
+import { ThreadedTemplateRunner } from '../infrastructure/templates/threaded-template-runner';
 import { AuditTrail } from '../modules/audit/audit-trail';
 import { BackupBuckets } from '../modules/backups/backup-buckets';
 import { BackupContents } from '../modules/backups/backup-contents';
+import { CheckApis } from '../modules/checks/check-api';
 import { ClusterInspector } from '../modules/clusters/ports/cluster-inspector';
+import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
 import { IdentityProviders } from '../modules/identity/identity-providers';
 import { PlatformBackups, SecretKeyUse } from '../modules/installation/installation-state';
+import { BootImages } from '../modules/join-tokens/boot-images';
+import { AuditTokens } from '../modules/logs/audit-tokens';
+import { ComponentLogs } from '../modules/logs/component-logs';
+import { ControlPlaneScraper } from '../modules/monitoring/control-planes';
+import { WebhookNetworks } from '../modules/notifications/webhook-networks';
+import { WebhookSecrets } from '../modules/notifications/webhook-secrets';
+import { ExtensionCatalogue } from '../modules/templates/ports/extension-catalogue';
+import { TemplateRunner } from '../modules/templates/ports/template-runner';
 import { ChangeFeed, ChangeSignal } from '../modules/watch/change-feed';
 import { Config, sessionUrls } from '../platform/config/config';
 import { DerivedKeys } from '../platform/http/derived-keys';
 import { PageTokens } from '../platform/http/paging';
 import { provide } from '../platform/provide';
+import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
 import {
   ArchivedPlatformBackups,
@@ -69,6 +91,35 @@ const providers: Provider[] = [
     [Config],
     ({ values }) => new ArchivedPlatformBackups(makePlatformArchive(values)),
   ),
+  provide(
+    KubeconfigIssuer,
+    [ClusterSecrets, Config],
+    (secrets, { values }) =>
+      new BundleKubeconfigIssuer({
+        secrets,
+        gatewayAddress: values.KUBE_GATEWAY_ADDRESS,
+        now: () => new Date(),
+      }),
+  ),
+  provide(ControlPlaneCredentials, [ClusterSecrets], (secrets) => new ControlPlaneCredentials(secrets)),
+  provide(ControlPlaneScraper, [ControlPlaneCredentials], (credentials) => new MachineScraper(credentials)),
+  provide(CheckApis, [ControlPlaneCredentials], (credentials) => new RestCheckApis(credentials)),
+  provide(ComponentLogs, [ControlPlaneCredentials], (credentials) => new TalosComponentLogs(credentials)),
+  provide(AuditTokens, [ClusterSecrets], (secrets) => new BundleAuditTokens(secrets)),
+  provide(BootImages, [Config], ({ values }) => new HttpBootImages(values.IMAGE_FACTORY_URL)),
+  provide(
+    ExtensionCatalogue,
+    [Config],
+    ({ values: { IMAGE_FACTORY_URL: url } }) =>
+      new HttpExtensionCatalogue(url === undefined ? undefined : { url }),
+  ),
+  provide(TemplateRunner, [], () => new ThreadedTemplateRunner()),
+  provide(
+    WebhookNetworks,
+    [Config],
+    ({ values }) => new GuardedWebhookNetworks(values.TENANT_BUCKET_NETWORKS),
+  ),
+  provide(WebhookSecrets, [SecretRepository], (secrets) => new StoredWebhookSecrets(secrets)),
 ];
 
 @Global()

@@ -1,7 +1,7 @@
 /** The worker's jobs for Kubernetes audit events: delivery to tenants' buckets, and the limits of the buffer. */
 import { Module } from '@nestjs/common';
 import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { AuditBatchRepository } from '../modules/logs/audit-batch.repository';
 import { AuditDelivery } from '../modules/logs/audit-delivery';
 import { Config } from '../platform/config/config';

@@ -4,7 +4,7 @@ import { DirectoryBackupStore } from '../infrastructure/backup/directory-backup-
 import { PlacedBackupStore } from '../infrastructure/backup/placed-backup-store';
 import { S3BackupStore } from '../infrastructure/backup/s3-backup-store';
 import { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
-import type { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import type { SystemPrisma } from '../database/prisma/prisma-clients';
 import { PrismaBackupScheduleRepository } from '../infrastructure/prisma/backups/prisma-backup-schedule.repository';
 import { GrpcEtcdSnapshots } from '../infrastructure/talos/grpc-etcd-snapshots';
 import type { BackupContents } from '../modules/backups/backup-contents';

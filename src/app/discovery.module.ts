@@ -8,7 +8,7 @@ import {
   PrismaAffiliateRepository,
 } from '../infrastructure/prisma/discovery/prisma-affiliate.repository';
 import { PgNotifications } from '../infrastructure/prisma/pg-notifications';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { Config, sessionUrls } from '../platform/config/config';
 import { renewingKeyPair } from '../platform/config/renewing-key-pair';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';

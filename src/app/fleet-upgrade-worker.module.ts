@@ -2,9 +2,10 @@
 import { Module } from '@nestjs/common';
 import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { HttpKubernetesFeed } from '../infrastructure/image-factory/http-kubernetes-feed';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
-import { KUBERNETES_FEED, PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
+import { PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
+import { KUBERNETES_FEED } from '../modules/releases/ports/release-feed';
 import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
 import { ConfigUpgrades } from '../modules/fleet-upgrades/config-upgrades';
 import { FleetUpgradesModule } from '../modules/fleet-upgrades/fleet-upgrades.module';

@@ -1,7 +1,7 @@
 /** The kube-gateway role: the gateway to the tenants' Kubernetes APIs. */
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { KubeGateway } from '../gateways/kube/kube-gateway';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { PrismaEndpointRepository } from '../infrastructure/prisma/clusters/prisma-endpoint.repository';
 import { Config } from '../platform/config/config';
 import { HealthRegistry } from '../platform/health/health-registry';

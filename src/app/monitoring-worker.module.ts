@@ -2,7 +2,7 @@ import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { BullmqCollectionQueue } from '../infrastructure/bullmq/bullmq-collection-queue';
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
 import { CollectionRepository } from '../modules/monitoring/collection.repository';
 import { ControlPlaneRepository } from '../modules/monitoring/control-plane.repository';

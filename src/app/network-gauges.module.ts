@@ -1,7 +1,7 @@
 /** Gauges that workers read from the database, so that alerts fire even when no gateway or link process is scraped. */
 import { Module } from '@nestjs/common';
 import { sizeOf } from '../domain/clusters/gateway-ports';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { LinkReplicaRepository } from '../modules/link/link-replica.repository';
 import { GatewayPortRepository } from '../modules/templates/gateway-port.repository';
 import { Config } from '../platform/config/config';

@@ -4,7 +4,7 @@ import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { GuardedWebhookNetworks } from '../infrastructure/notifications/guarded-webhook-networks';
 import { HttpWebhookSender } from '../infrastructure/notifications/http-webhook-sender';
 import { StoredWebhookSecrets } from '../infrastructure/notifications/stored-webhook-secrets';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { NotificationRepository } from '../modules/notifications/notification.repository';
 import { queueNotifications } from '../modules/notifications/queue-notifications';
 import { WebhookDeliveries } from '../modules/notifications/webhook-deliveries';

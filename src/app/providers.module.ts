@@ -3,7 +3,7 @@ import { Inject, Logger, Module, type OnModuleInit, type Provider } from '@nestj
 import { joinConfiguration } from '../domain/link/join-configuration';
 import { authenticateAgent } from '../gateways/provider/authenticate-agent';
 import { ProviderGateway } from '../gateways/provider/provider-gateway';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { PgProviderWorkSignal } from '../infrastructure/prisma/providers/pg-provider-work-signal';
 import { StoredProviderStateKey } from '../infrastructure/secrets/stored-provider-state-key';
 import { LinkKeyRepository } from '../modules/link/link-keys';
@@ -27,7 +27,7 @@ import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { provide } from '../platform/provide';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { createAutoscalerService } from '../gateways/autoscaler/autoscaler-service';
-import { PrismaPoolStore } from '../infrastructure/prisma/autoscaling/prisma-pool-store';
+import { PoolRepository } from '../modules/autoscaling/pool.repository';
 import { AutoscaledPools } from '../modules/autoscaling/autoscaled-pools';
 import { splitEndpoint } from '../platform/network/machine-dialer';
 import { reconcileSettings } from './reconcile-settings';
@@ -84,7 +84,7 @@ export class ProvidersRoleModule implements OnModuleInit {
     const { LISTEN_HOST: host, PROVIDER_PORT: port, PROVIDER_NAMES, LINK_URL } = this.config.values;
     const settings = reconcileSettings(this.config.values);
     const names = [...new Set([...PROVIDER_NAMES, splitEndpoint(settings.providerAddress).host])];
-    const pools = new AutoscaledPools(new PrismaPoolStore(this.prisma, settings));
+    const pools = new AutoscaledPools(new PoolRepository(this.prisma, settings));
     const onFault = (rpc: string, error: unknown): void => this.logger.error(`${rpc} failed`, error);
     const gateway = new ProviderGateway({
       host,

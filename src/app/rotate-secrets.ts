@@ -1,7 +1,7 @@
 /** `node dist/app/rotate-secrets.js`: re-encrypts secrets from SECRETS_KEY_SECOND to SECRETS_KEY. */
 import 'reflect-metadata';
 import { counted } from '../domain/shared/counted';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { PrismaSecretRepository } from '../infrastructure/secrets/prisma-secret.repository';
 import { loadConfig } from '../platform/config/config';
 import { secretKeys } from './secret-keys';

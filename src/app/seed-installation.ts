@@ -1,4 +1,4 @@
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import {
   BootstrapInstallation,
   BootstrapInstallationHandler,

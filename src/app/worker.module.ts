@@ -14,7 +14,7 @@ import { PrismaAffiliateRepository } from '../infrastructure/prisma/discovery/pr
 import { OutboxRelay } from '../infrastructure/prisma/events/outbox-relay';
 import { pruneOutbox } from '../infrastructure/prisma/events/outbox-relay-statements';
 import { HistoryPruner } from '../infrastructure/prisma/events/prune-history';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
 import { PgStepJournal } from '../infrastructure/prisma/reconcile/pg-step-journal';
 import { PrismaFencedWrites } from '../infrastructure/prisma/reconcile/reconcile-fenced-writes';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { secretKeys } from '../../src/app/secret-keys';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
 import { readBinarySettings } from '../../src/simulator/binaries/binary-settings';
 import { checkConfig } from '../../src/simulator/config/validate-config';

@@ -1,6 +1,6 @@
 /** Tests the operators' fleet overview: its counts, and the lists behind them. */
-import { readClusterRecords } from '../../src/infrastructure/prisma/clusters/read-cluster-records';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { FLEET_ORDERS, FleetRepository } from '../../src/modules/fleet/fleet.repository';
 import { exposeFleet } from '../../src/modules/fleet/fleet-gauges';
 import { newId } from '../../src/platform/ids';

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { HttpImageFactory } from '../../src/infrastructure/image-factory/http-image-factory';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaReleaseFeed } from '../../src/infrastructure/prisma/releases/prisma-release-feed';
 import { RefreshReleases } from '../../src/modules/releases/refresh-releases';
 import { createTestApi, type Answered, type TestApi } from '../support/api';

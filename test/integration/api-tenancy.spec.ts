@@ -1,7 +1,7 @@
 import { CommandBus } from '@nestjs/cqrs';
 import { BootstrapInstallation } from '../../src/modules/tenancy/bootstrap-installation.command';
-import { recordEvent } from '../../src/infrastructure/prisma/clusters/write-cluster-state';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { recordEvent } from '../../src/database/statements/write-cluster-state';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, HIDDEN_PROVIDER, type TestApi } from '../support/api';
 

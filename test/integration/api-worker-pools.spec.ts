@@ -1,13 +1,13 @@
 /** Machine classes that the platform offers, and the routes that create clusters and pools without a template. */
 import { addRequests, addRequestSet } from '../../src/infrastructure/prisma/provision/add-machine-requests';
-import { readClusterRecords } from '../../src/infrastructure/prisma/clusters/read-cluster-records';
-import { rowsOf } from '../../src/infrastructure/prisma/clusters/read-cluster-state';
+import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
+import { rowsOf } from '../../src/database/statements/read-cluster-state';
 import { ManagedMachineNames } from '../../src/modules/talos-access/talos-cluster.repository';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
 import { until } from '../support/simulated-cloud';
 import { OfferedClassRepository } from '../../src/modules/offered-classes/offered-class.repository';
-import { TenantUnitOfWork } from '../../src/modules/tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import { GatewayPortRepository } from '../../src/modules/templates/gateway-port.repository';
 
 const PROVIDER = 'secret-worker-fleet';

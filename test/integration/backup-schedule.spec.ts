@@ -1,8 +1,8 @@
 /** What the database records of backups: their interval, their failures, and the history that each belongs to. */
 import { DomainError } from '../../src/domain/shared/errors';
-import { abandonHistory } from '../../src/infrastructure/prisma/backups/backup-status';
-import { beginRestore } from '../../src/infrastructure/prisma/backups/write-restore';
-import { backupFrom } from '../../src/infrastructure/prisma/clusters/json-columns';
+import { abandonHistory } from '../../src/database/statements/backup-status';
+import { beginRestore } from '../../src/database/statements/write-restore';
+import { backupFrom } from '../../src/database/statements/json-columns';
 import type { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
 import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';

@@ -1,7 +1,7 @@
 /** Staged rollouts of the platform's config: who gets a changed MANAGED_CONFIG_PATCH, and when. */
 import { WEEKDAYS } from '../../src/domain/maintenance/maintenance-window';
 import { operatorPatch } from '../../src/domain/patch/operator-patch';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { StoredPlatformConfigs } from '../../src/infrastructure/secrets/stored-platform-configs';
 import { ConfigUpgrades } from '../../src/modules/fleet-upgrades/config-upgrades';
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';

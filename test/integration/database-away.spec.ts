@@ -1,8 +1,8 @@
 /** Tests the errors that callers get when the database is unavailable, with the real driver. */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Client } from 'pg';
-import { AppPrisma, SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { clientOf, PrismaTenantUnitOfWork } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
+import { AppPrisma, SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { clientOf, PrismaTenantUnitOfWork } from '../../src/database/prisma/prisma-tenant-unit-of-work';
 import { SignInRepository } from '../../src/modules/identity/sign-in.repository';
 import { TokenLookupRepository } from '../../src/modules/access/token-lookup.repository';
 import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile/reconcile-leader';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { declareToken } from '../../src/app/admin/token-commands';
 import { checkExampleCredentials } from '../../src/app/example-credentials';
 import { seedInstallation } from '../../src/app/seed-installation';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { InstallationRepository } from '../../src/modules/tenancy/installation.repository';
 import { ProviderRepository } from '../../src/modules/providers/provider.repository';
 import { hashToken } from '../../src/modules/access/api-token';

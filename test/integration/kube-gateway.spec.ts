@@ -8,7 +8,7 @@ import { KubeGatewayModule } from '../../src/app/kube-gateway.module';
 import { PlatformModule } from '../../src/app/platform.module';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 import { toStandardLabel } from '../../src/infrastructure/pki/pem-labels';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaEndpointRepository } from '../../src/infrastructure/prisma/clusters/prisma-endpoint.repository';
 import { loadConfig } from '../../src/platform/config/config';
 import { newId } from '../../src/platform/ids';

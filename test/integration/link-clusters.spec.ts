@@ -2,12 +2,9 @@
 import { linkKernelArgs } from '../../src/domain/link/join-configuration';
 import { renderMachineConfig } from '../../src/domain/machine-config/render/render-machine-config';
 import { planCluster } from '../../src/domain/planner/plan-cluster';
-import {
-  readClusterRecords,
-  type ClusterRecords,
-} from '../../src/infrastructure/prisma/clusters/read-cluster-records';
-import { rowsOf } from '../../src/infrastructure/prisma/clusters/read-cluster-state';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { readClusterRecords, type ClusterRecords } from '../../src/database/statements/read-cluster-records';
+import { rowsOf } from '../../src/database/statements/read-cluster-state';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { machineConfigInput } from '../../src/reconcile/cluster/config/machine-config-inputs';
 import { buildSnapshot } from '../../src/reconcile/cluster/observe/build-snapshot';
 import { withImages } from '../../src/reconcile/cluster/provision/wanted-image';

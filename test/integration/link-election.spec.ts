@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { LINK_LEASE_MS, TAKEOVER_MS } from '../../src/domain/link/link-lease';
 import { LinkReplicaRepository } from '../../src/modules/link/link-replica.repository';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { LinkElection } from '../../src/modules/link/link-election';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type TestApi } from '../support/api';

@@ -2,9 +2,9 @@
 import { PLACEHOLDER_SECRETS } from '../../src/domain/machine-config/render/placeholder-secrets';
 import { DomainError } from '../../src/domain/shared/errors';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
-import { readClusterRecords } from '../../src/infrastructure/prisma/clusters/read-cluster-records';
-import { machineOf } from '../../src/infrastructure/prisma/machines/machine-row';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
+import { machineOf } from '../../src/database/statements/machine-row';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { newId } from '../../src/platform/ids';
 import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
 import type { StepTools } from '../../src/reconcile/cluster/step-tools';

@@ -3,12 +3,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { HttpKubernetesFeed } from '../../src/infrastructure/image-factory/http-kubernetes-feed';
 import { NotificationRepository } from '../../src/modules/notifications/notification.repository';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import {
-  KUBERNETES_FEED,
-  PrismaReleaseFeed,
-} from '../../src/infrastructure/prisma/releases/prisma-release-feed';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { PrismaReleaseFeed } from '../../src/infrastructure/prisma/releases/prisma-release-feed';
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
+import { KUBERNETES_FEED } from '../../src/modules/releases/ports/release-feed';
 import { PatchUpgrades } from '../../src/modules/maintenance/patch-upgrades';
 import { queueNotifications } from '../../src/modules/notifications/queue-notifications';
 import { RefreshReleases } from '../../src/modules/releases/refresh-releases';

@@ -1,6 +1,6 @@
 /** A template may list any machine ID, but a set gets the machine only if it is the tenant's own and is free. */
 import type { ClusterRow } from '../../src/reconcile/cluster/cluster-rows';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { newId } from '../../src/platform/ids';
 import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';

@@ -11,7 +11,7 @@ import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection'
 import { HttpImageFactory } from '../../src/infrastructure/image-factory/http-image-factory';
 import { PrismaBackupScheduleRepository } from '../../src/infrastructure/prisma/backups/prisma-backup-schedule.repository';
 import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
-import { askForBackup } from '../../src/infrastructure/prisma/backups/write-restore';
+import { askForBackup } from '../../src/database/statements/write-restore';
 import { HistoryPruner } from '../../src/infrastructure/prisma/events/prune-history';
 import { ExclusiveRuns } from '../../src/infrastructure/prisma/reconcile/exclusive-runs';
 import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';

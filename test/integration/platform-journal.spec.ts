@@ -9,7 +9,7 @@ import {
   NOT_KEPT,
   PgPlatformRecords,
 } from '../../src/infrastructure/prisma/platform-backups/export-platform-records';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { loadConfig } from '../../src/platform/config/config';
 import { JournalArchive } from '../../src/reconcile/backup/journal-archive';
 import { JournalWriter } from '../../src/reconcile/backup/journal-writer';

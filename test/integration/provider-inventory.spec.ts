@@ -1,7 +1,7 @@
 /** Inventories that are partly invalid, slow, or concurrent with other writers. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '../../src/generated/proto/quorate/provider/v1/provider';
-import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
+import { clientOf } from '../../src/database/prisma/prisma-tenant-unit-of-work';
 import { adoptMachine } from '../../src/infrastructure/prisma/providers/adopt-machine';
 import { newId } from '../../src/platform/ids';
 import {

@@ -1,8 +1,8 @@
 /** Power operations and conditional deprovisioning, on the real gateway and PostgreSQL. */
 import { POWER_REQUEST_TTL_MS } from '../../src/domain/providers/power';
 import { PowerAction, PowerState } from '../../src/generated/proto/quorate/provider/v1/provider';
-import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
-import { openGate, syncDeprovisionTerms } from '../../src/infrastructure/prisma/providers/write-deprovision';
+import { clientOf } from '../../src/database/prisma/prisma-tenant-unit-of-work';
+import { openGate, syncDeprovisionTerms } from '../../src/database/statements/write-deprovision';
 import {
   renewPowerCycle,
   withdrawPowerCycle,

@@ -1,7 +1,7 @@
 import { failingCondition } from '../../src/domain/planner/status/failing-condition';
 import type { Condition } from '../../src/domain/shared/condition';
 import { DomainError } from '../../src/domain/shared/errors';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { systemClientOf } from '../../src/infrastructure/prisma/reconcile/reconcile-fenced-writes';
 import { newId } from '../../src/platform/ids';

@@ -13,7 +13,7 @@ import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-
 import { importPlatformRecords } from '../../src/infrastructure/prisma/platform-backups/import-platform-records';
 import type { JournalEntry } from '../../src/reconcile/backup/journal-archive';
 import { endLine, headLine, readLines, rowLine } from '../../src/reconcile/backup/platform-records-format';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import {
   MIGRATIONS_DIR,
   MigrationReplay,

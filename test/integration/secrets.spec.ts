@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Client } from 'pg';
 import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
 import { PrismaSecretKeyUse } from '../../src/infrastructure/secrets/prisma-secret-key-use';
 import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';

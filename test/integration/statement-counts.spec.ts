@@ -1,5 +1,5 @@
 /** Limits the SQL statements of hot paths, because database round trips are a busy installation's first bottleneck. */
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { FencedOut, type Lease } from '../../src/reconcile/runtime/lease';
 import { newId } from '../../src/platform/ids';

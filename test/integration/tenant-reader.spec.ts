@@ -1,9 +1,9 @@
 /** Tests the unit of work's read path, which shares its connections with transactions. */
 import { randomUUID } from 'node:crypto';
 import { Prisma } from '../../src/generated/prisma/client';
-import { AppPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { PrismaTenantUnitOfWork, readRows } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
-import { withinReach } from '../../src/modules/tenancy/cluster-reach';
+import { AppPrisma } from '../../src/database/prisma/prisma-clients';
+import { PrismaTenantUnitOfWork, readRows } from '../../src/database/prisma/prisma-tenant-unit-of-work';
+import { withinReach } from '../../src/database/cluster-reach';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { freePort } from '../support/free-port';
 

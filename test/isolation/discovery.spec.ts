@@ -16,7 +16,7 @@ import {
   PrismaAffiliateRepository,
 } from '../../src/infrastructure/prisma/discovery/prisma-affiliate.repository';
 import { PgNotifications } from '../../src/infrastructure/prisma/pg-notifications';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { unary } from '../../src/infrastructure/talos/talos-connection';
 import { newId } from '../../src/platform/ids';
 import { maintenanceCertificate } from '../../src/simulator/pki/certificates';

@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { AuditBatchRepository } from '../../src/modules/logs/audit-batch.repository';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { AuditDelivery } from '../../src/modules/logs/audit-delivery';
 import { auditTokenOf } from '../../src/reconcile/cluster/config/audit-token';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';

@@ -3,7 +3,7 @@ import type { MachineReading } from '../../src/domain/monitoring/derive-sample';
 import { floorTo, HOUR_MS } from '../../src/domain/monitoring/samples';
 import { CollectionRepository } from '../../src/modules/monitoring/collection.repository';
 import { ControlPlaneRepository } from '../../src/modules/monitoring/control-plane.repository';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import type { ControlPlane } from '../../src/modules/monitoring/control-planes';
 import { type CollectionJob, MetricsCollector } from '../../src/modules/monitoring/metrics-collector';
 import { getClusterMetrics } from '../../src/modules/monitoring/monitoring.schemas';

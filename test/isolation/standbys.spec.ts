@@ -7,7 +7,7 @@ import { MachineRequestRepository } from '../../src/modules/providers/machine-re
 import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { PoolKeeper } from '../../src/modules/standbys/pool-keeper';
 import { StandbyRepository } from '../../src/modules/standbys/standby.repository';
-import { TenantUnitOfWork } from '../../src/modules/tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, HIDDEN_PROVIDER, type Answered, type TestApi } from '../support/api';
 import { eventually } from '../support/reconcile-fixture';

@@ -1,7 +1,7 @@
 /** Who may override a power cycle or restore a tenant's cluster, and what that records. The probes are given. */
 import { Client } from 'pg';
 import type { AccessRole } from '../../src/domain/access/roles';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { hasOlderWorkers } from '../../src/infrastructure/prisma/reconcile/worker-standby';
 import { ClusterInspector } from '../../src/modules/clusters/ports/cluster-inspector';
 import { NotificationRepository } from '../../src/modules/notifications/notification.repository';

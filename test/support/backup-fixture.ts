@@ -7,7 +7,7 @@ import { Client } from 'pg';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { PrismaBackupScheduleRepository } from '../../src/infrastructure/prisma/backups/prisma-backup-schedule.repository';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
 import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
 import { newId } from '../../src/platform/ids';

@@ -3,7 +3,7 @@ import { Client, Pool } from 'pg';
 import type { Plan, Step } from '../../src/domain/planner/model/plan';
 import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
 import { BullmqReconcileQueue } from '../../src/infrastructure/bullmq/bullmq-reconcile-queue';
-import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaFencedWrites } from '../../src/infrastructure/prisma/reconcile/reconcile-fenced-writes';
 import { PgLeaseRepository } from '../../src/infrastructure/prisma/reconcile/reconcile-leases';
 import { ReconcilePool } from '../../src/infrastructure/prisma/reconcile/reconcile-pool';

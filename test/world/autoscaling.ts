@@ -13,7 +13,7 @@ import {
 } from '../../src/domain/planner/autoscaling/scale-pool';
 import type { ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
 import { DomainError } from '../../src/domain/shared/errors';
-import { PrismaPoolStore } from '../../src/infrastructure/prisma/autoscaling/prisma-pool-store';
+import { PoolRepository } from '../../src/modules/autoscaling/pool.repository';
 import type { IncidentTarget, LivingCluster } from './incident-target';
 import type { Machine } from './universe/machine';
 import { SETTINGS } from './universe/server';
@@ -33,7 +33,7 @@ const isRestarting = ({ exists, config, isUp, awayBecause }: Machine): boolean =
 export async function autoscale(simulation: IncidentTarget, { tenant, name }: LivingCluster): Promise<void> {
   const { world, orders } = simulation;
   const { clock, random, database } = world;
-  const store = new PrismaPoolStore(database.system, SETTINGS);
+  const store = new PoolRepository(database.system, SETTINGS);
   const end = clock.now + ACTIVE_MS;
   simulation.faultsUntil = Math.max(simulation.faultsUntil, end);
   const loop = (): void => {

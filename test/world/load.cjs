@@ -7,8 +7,8 @@ const NOBODY = 'some-host';
 const replaced = {
   'src/platform/ids.ts': () => require('./support/numbered-ids'),
   // Only listed so that a mutant can replace its exports.
-  'src/infrastructure/prisma/backups/backup-status.ts': () => ({}),
-  'src/infrastructure/prisma/clusters/read-cluster-records.ts': () => require('./database/cluster-records'),
+  'src/database/statements/backup-status.ts': () => ({}),
+  'src/database/statements/read-cluster-records.ts': () => require('./database/cluster-records'),
   'src/infrastructure/prisma/clusters/fenced-statements.ts': () => require('./database/cluster-records'),
   'src/domain/machine-config/render/render-machine-config.ts': ({ renderMachineConfig }) => {
     const render = remembered((input) => renderMachineConfig(JSON.parse(input)));

@@ -39,7 +39,7 @@ import * as requestedRepair from '../../src/domain/planner/remediation/plan-requ
 import * as recheck from '../../src/domain/planner/remediation/recheck-power-cycle';
 import type { RepairAction, RequestedRepair } from '../../src/domain/machines/repair';
 import * as undoBackup from '../../src/domain/planner/backups/await-undo-backup';
-import * as backupStatus from '../../src/infrastructure/prisma/backups/backup-status';
+import * as backupStatus from '../../src/database/statements/backup-status';
 import * as protection from '../../src/domain/planner/autoscaling/protect-machine';
 import * as scaling from '../../src/domain/planner/autoscaling/scale-pool';
 

@@ -5,7 +5,7 @@
 import { parseConfigDocuments, valueAt } from '../../domain/machine-config/config-document';
 import { DomainError } from '../../domain/shared/errors';
 import { adoptMachine, type UnknownMachine } from '../../infrastructure/prisma/providers/adopt-machine';
-import type { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import type { SystemPrisma } from '../../database/prisma/prisma-clients';
 import type { RecoveredCluster } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
 import type { ConfiguredTarget, TalosMachines } from '../../reconcile/ports/talos-machines';

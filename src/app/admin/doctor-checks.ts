@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { checkPooling, checkSchema, withClient } from '../../infrastructure/prisma/database-checks';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { InstallationRepository } from '../../modules/tenancy/installation.repository';
 import {
   ConfigError,

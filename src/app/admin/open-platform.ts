@@ -1,15 +1,15 @@
 /** The dependencies of admin commands, opened for one command. */
 import { PgPlatformRecords } from '../../infrastructure/prisma/platform-backups/export-platform-records';
-import { AppPrisma, SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { PrismaAuditLog } from '../../infrastructure/prisma/audit/prisma-audit-log';
-import { PrismaOutbox } from '../../infrastructure/prisma/events/prisma-outbox';
+import { AppPrisma, SystemPrisma } from '../../database/prisma/prisma-clients';
+import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
+import { PrismaOutbox } from '../../database/prisma/prisma-outbox';
 import { PrismaRecoveredClusters } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
-import { PrismaTenantUnitOfWork } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { PrismaTenantUnitOfWork } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { PrismaSecretRepository } from '../../infrastructure/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../../infrastructure/secrets/stored-cluster-secrets';
 import { ClientIdentities } from '../../infrastructure/talos/client-identities';
 import { GrpcTalosMachines } from '../../infrastructure/talos/grpc-talos-machines';
-import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { ConfigError, loadConfig, sessionUrls } from '../../platform/config/config';
 import { loadOwnerUrl } from '../../platform/config/owner-login';
 import { newId } from '../../platform/ids';

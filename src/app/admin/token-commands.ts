@@ -1,6 +1,6 @@
 /** `quorate-admin token`: restores access when no operator token works. */
 import type { Command } from 'commander';
-import { PrismaAuditLog } from '../../infrastructure/prisma/audit/prisma-audit-log';
+import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { hashToken, newApiToken } from '../../modules/access/api-token';
 import { TokenRepository } from '../../modules/tenancy/token.repository';
 import { newId } from '../../platform/ids';

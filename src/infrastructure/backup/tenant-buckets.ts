@@ -7,7 +7,7 @@ import type { OpenNetworks } from '../../platform/network/open-networks';
 import { within } from '../../platform/within';
 import type { BackupStore } from '../../reconcile/ports/backup-store';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
-import type { SystemPrisma } from '../prisma/prisma-clients';
+import type { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { S3BackupStore } from './s3-backup-store';
 
 /** Idle timeout, because a hanging backup holds a slot. */

@@ -1,7 +1,7 @@
 /** Connects queues to Redis if a URL is set, and otherwise to the database's `bullmq` schema. */
 import { createPostgresBackend, createRedisBackend, runMigrations, type BackendFactory } from 'bullmq';
 import { Pool } from 'pg';
-import { KEEP_ALIVE, POOL_IDLE_MS } from '../prisma/end-silent-connections';
+import { KEEP_ALIVE, POOL_IDLE_MS } from '../../database/prisma/end-silent-connections';
 import { redisOptions } from './redis-url';
 
 export interface QueueConnectionOptions {

@@ -1,5 +1,5 @@
 import { Client } from 'pg';
-import { KEEP_ALIVE } from './end-silent-connections';
+import { KEEP_ALIVE } from '../../database/prisma/end-silent-connections';
 
 const RETRY_MS = 1000;
 

@@ -1,7 +1,7 @@
 import { DomainError } from '../../domain/shared/errors';
 import { newId } from '../../platform/ids';
 import { SecretRepository, type PutOptions } from '../../reconcile/ports/secret.repository';
-import type { SystemPrisma } from '../prisma/prisma-clients';
+import type { SystemPrisma } from '../../database/prisma/prisma-clients';
 import type { WrappingKey } from './envelope';
 
 const ROTATED_AT_ONCE = 100;

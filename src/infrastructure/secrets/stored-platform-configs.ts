@@ -8,7 +8,7 @@ import {
 } from '../../domain/patch/platform-config';
 import { PlatformConfigs, type ConfiguredCluster } from '../../reconcile/ports/platform-configs';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
-import type { SystemPrisma } from '../prisma/prisma-clients';
+import type { SystemPrisma } from '../../database/prisma/prisma-clients';
 
 const secretName = (patchDigest: string): string => `operator-patch/${patchDigest}`;
 

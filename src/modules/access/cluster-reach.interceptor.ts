@@ -4,7 +4,7 @@ import type { Observable } from 'rxjs';
 import { scopeOf } from '../../domain/access/principal';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
-import { withinReach } from '../tenancy/cluster-reach';
+import { withinReach } from '../../database/cluster-reach';
 
 /** Limits every transaction of a request to the caller's clusters. */
 @Injectable()

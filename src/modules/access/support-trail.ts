@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import type { AccessKey } from '../../domain/access/access-matrix';
 import type { Principal } from '../../domain/access/principal';
 import { actorOf } from '../../platform/http/request-context';
-import { AuditLog, type AuditEntry } from '../tenancy/audit-log';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 
 export interface SupportAct {
   readonly access: AccessKey;

@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import type { NamedCluster, Principal, Suspension } from '../../domain/access/principal';
 import type { AccessRole, TokenRole } from '../../domain/access/roles';
 import { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { refusalOf } from '../../infrastructure/prisma/prisma-errors';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { refusalOf } from '../../database/prisma/prisma-errors';
 import { batched } from '../../platform/batching';
 
 export interface StoredToken {

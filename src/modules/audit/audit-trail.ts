@@ -1,6 +1,6 @@
 import type { Page, PageRequest } from '../../platform/http/paging';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
-import type { AuditHead, AuditRow } from './audit-chain';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
+import type { AuditHead, AuditRow } from '../../database/audit-chain';
 
 export interface AuditFilter {
   readonly from?: Date | undefined;

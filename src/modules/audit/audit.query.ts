@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../platform/http/paging';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
-import { follows, NO_ROWS, sameHash, type AuditHead, type AuditRow } from './audit-chain';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { follows, NO_ROWS, sameHash, type AuditHead, type AuditRow } from '../../database/audit-chain';
 import { AuditTrail, type AuditFilter } from './audit-trail';
 
 const ROWS_AT_ONCE = 500;

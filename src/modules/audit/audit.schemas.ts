@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { Count, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
-import type { AuditHead, AuditRow } from './audit-chain';
+import type { AuditHead, AuditRow } from '../../database/audit-chain';
 import { AUDIT_FAULTS, type AuditVerdict } from './audit.query';
 
 const Hash = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits');

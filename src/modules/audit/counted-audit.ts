@@ -1,7 +1,7 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
-import { AuditLog, type AuditEntry } from '../tenancy/audit-log';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 
 const WRITE_EVERY_MS = 10_000;
 /** Rows per tenant and outcome in each flush, so that reads cannot hide denials. The rest are merged into one row. */

@@ -1,8 +1,8 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
-import type { AuditHead, AuditRow } from './audit-chain';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import type { AuditHead, AuditRow } from '../../database/audit-chain';
 import { AuditTrail } from './audit-trail';
 
 const ROWS_AT_ONCE = 500;

@@ -7,7 +7,7 @@ import { updateLimits, type Scaling } from '../../domain/planner/autoscaling/sca
 import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
 import { DomainError } from '../../domain/shared/errors';
 import { KeyedQueue } from '../../platform/keyed-queue';
-import type { ClusterPools, PoolStore } from './pool-store';
+import type { ClusterPools, PoolRepository } from './pool.repository';
 
 /** One loop of the autoscaler begins with Refresh, and makes a call for every Node. They share one read. */
 const CACHE_MS = 5_000;
@@ -42,7 +42,7 @@ export class AutoscaledPools {
     fullMessage: "too many calls of this cluster's autoscaler are waiting",
   });
 
-  constructor(private readonly store: PoolStore) {}
+  constructor(private readonly store: PoolRepository) {}
 
   async list(caller: AutoscalerIdentity): Promise<readonly NodeGroup[]> {
     return (await this.read(caller)).groups;

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { BucketPlace } from './backup-buckets';
 
 export interface BackupBucketRow extends BucketPlace {

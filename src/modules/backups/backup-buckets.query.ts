@@ -1,5 +1,5 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { BackupBucketRepository, type BackupBucketRow } from './backup-bucket.repository';
 
 export class GetBackupBucket extends Query<BackupBucketRow | undefined> {

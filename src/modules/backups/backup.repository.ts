@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import { expiriesUnder, type ExpirySchedule } from '../../domain/backups/forecast-expiries';
 import type { ExportedCluster } from '../../domain/exports/export-patches';
-import { WANTED_SECONDS } from '../../infrastructure/prisma/backups/wanted-seconds';
-import { askForBackup } from '../../infrastructure/prisma/backups/write-restore';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { WANTED_SECONDS } from '../../database/statements/wanted-seconds';
+import { askForBackup } from '../../database/statements/write-restore';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 /** A backup. Its cluster may have been deleted. */
 export interface BackupRow {

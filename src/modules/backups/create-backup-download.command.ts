@@ -2,9 +2,9 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { decideAccess } from '../../domain/access/decide-access';
 import type { Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { BackupLinks, type BackupDownload } from './backup-links';
 
 export class CreateBackupDownload extends Command<BackupDownload> {

@@ -4,8 +4,8 @@ import { actorOf } from '../../platform/http/request-context';
 import { hashToken } from '../access/api-token';
 import { Authenticator } from '../access/authenticator';
 import { ExportGate } from '../exports/export-gate';
-import { AuditLog } from '../tenancy/audit-log';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { AuditLog } from '../../database/audit-log';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { BackupContents } from './backup-contents';
 import { BackupRepository, type BackupRow } from './backup.repository';
 

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import { acrossTenant, clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { acrossTenant, clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface NewBrowserSession {
   readonly id: string;

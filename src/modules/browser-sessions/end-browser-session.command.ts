@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { Principal } from '../../domain/access/principal';
 import { actorOf } from '../../platform/http/request-context';
-import { AuditLog } from '../tenancy/audit-log';
-import { Outbox } from '../tenancy/outbox';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { AuditLog } from '../../database/audit-log';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository } from '../tenancy/token.repository';
 import { BrowserSessionRepository } from './browser-session.repository';
 

@@ -4,8 +4,8 @@ import { DomainError } from '../../domain/shared/errors';
 import { actorOf } from '../../platform/http/request-context';
 import { newId } from '../../platform/ids';
 import { hashToken, newApiToken } from '../access/api-token';
-import { AuditLog } from '../tenancy/audit-log';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { AuditLog } from '../../database/audit-log';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { BrowserSessionRepository } from './browser-session.repository';
 
 /** The maximum session lifetime, the same as for a login. */

@@ -6,8 +6,8 @@ import {
   type OperationKind,
   type OperationRow,
 } from '../operations/operation.repository';
-import { Outbox } from '../tenancy/outbox';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { ClusterRow } from './cluster-rows';
 import { awaitingWindow } from './upgrade-run';
 

@@ -7,18 +7,18 @@ import type { MachineMark, MarkKind } from '../../domain/machines/machine-marks'
 import type { MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
 import { handOverManifests } from '../../domain/manifest/hand-over-manifests';
 import { Prisma } from '../../generated/prisma/client';
-import { findOverview, listOverviews } from '../../infrastructure/prisma/clusters/read-cluster-overviews';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import { OLDER_SESSIONS, OLDER_WORKERS } from '../../infrastructure/prisma/reconcile/worker-standby';
+import { findOverview, listOverviews } from './cluster-overview.repository';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { OLDER_SESSIONS, OLDER_WORKERS } from '../../database/statements/worker-sessions';
 import {
   keepGoodPatches,
   readSetTargets,
   writeMachineSets,
   writeTenantPatches,
-} from '../../infrastructure/prisma/templates/write-cluster-parts';
+} from '../../database/statements/write-cluster-parts';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
-import type { TenantReader, TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantReader, TenantTx } from '../../database/tenant-unit-of-work';
 import type {
   ClusterFilter,
   ClusterGroup,
@@ -31,7 +31,7 @@ import type {
   StoredRestore,
   StoredUpgradeHold,
 } from './cluster-rows';
-import { IS_PLANNED, VERDICT_STATUS } from '../../infrastructure/prisma/clusters/verdict-status';
+import { IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
 
 export interface SpecWrite {

@@ -1,8 +1,4 @@
 import { Module } from '@nestjs/common';
-import { BundleKubeconfigIssuer } from '../../infrastructure/kubernetes/bundle-kubeconfig-issuer';
-import { Config } from '../../platform/config/config';
-import { provide } from '../../platform/provide';
-import { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
 import { BackupRepository } from '../backups/backup.repository';
 import { EventsModule } from '../events/events.module';
 import { OperationsModule } from '../operations/operations.module';
@@ -27,7 +23,6 @@ import { TerminateClusterHandler } from './commands/terminate-cluster.command';
 import { ControlPlaneController } from './control-plane.controller';
 import { MachineControlController } from './machine-control.controller';
 import { OperatorNotices } from './operator-notices';
-import { KubeconfigIssuer } from './ports/kubeconfig-issuer';
 import {
   CountClustersHandler,
   ExplainClusterHandler,
@@ -58,16 +53,6 @@ import { WindowOverrides } from './window-overrides';
   providers: [
     BackupRepository,
     ClusterRepository,
-    provide(
-      KubeconfigIssuer,
-      [ClusterSecrets, Config],
-      (secrets, { values }) =>
-        new BundleKubeconfigIssuer({
-          secrets,
-          gatewayAddress: values.KUBE_GATEWAY_ADDRESS,
-          now: () => new Date(),
-        }),
-    ),
     ClusterOperations,
     DeleteClusterHandler,
     IssueKubeconfigHandler,

@@ -1,6 +1,6 @@
 import type { NamedCluster } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { ClusterMachineRow } from './cluster-rows';
 import type { ClusterRepository } from './cluster.repository';
 

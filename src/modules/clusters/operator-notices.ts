@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { isPlatformRole } from '../../domain/access/roles';
 import { EventRepository } from '../events/event.repository';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { Caller } from './admit-to-machine';
 
 /** Tells a tenant, in the cluster's timeline, what a platform operator did and why. */

@@ -5,7 +5,7 @@ import { REBUILD_ACTOR } from '../../domain/planner/observe/observe-restore';
 import { checkOperatorRestore } from '../../domain/planner/status/check-actions';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupRepository, type BackupRow } from '../backups/backup.repository';
-import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { admitToCluster, type Caller } from './admit-to-machine';
 import type { ClusterRow } from './cluster-rows';
 import { ClusterRepository } from './cluster.repository';

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { EventRepository } from '../events/event.repository';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { ClusterRepository } from './cluster.repository';
 
 /** Records for the tenant and the audit log that an operator ignored a cluster's maintenance window. */

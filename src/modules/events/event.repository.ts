@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
-import { recordEvent } from '../../infrastructure/prisma/clusters/write-cluster-state';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { recordEvent } from '../../database/statements/write-cluster-state';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface EventRow {
   readonly id: string;

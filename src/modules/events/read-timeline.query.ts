@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import { existing } from '../clusters/existing-cluster';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TimelineRepository, type TimelineRow } from './timeline.repository';
 
 export class ReadTimeline extends Query<Page<TimelineRow>> {

@@ -13,9 +13,9 @@ import { BackupRepository } from '../backups/backup.repository';
 import { fileNameOf } from '../backups/backups.schemas';
 import { EventRepository } from '../events/event.repository';
 import { TemplateRunner } from '../templates/ports/template-runner';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ExportGate } from './export-gate';
 
 export interface ClusterExport {

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { refuseExport } from '../../domain/exports/export-policy';
 import { Config } from '../../platform/config/config';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { TenantRepository } from '../tenancy/tenant.repository';
 
 @Injectable()

@@ -3,9 +3,9 @@ import { BackupRepository } from '../backups/backup.repository';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { refuse, refuseBackup } from '../clusters/evaluate-cluster-actions';
 import { existing } from '../clusters/existing-cluster';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ExportGate } from './export-gate';
 
 /** Requests the backup for an export. Unlike an ordinary request, it can be made during a freeze or a suspension. */

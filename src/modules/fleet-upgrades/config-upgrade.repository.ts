@@ -7,7 +7,7 @@ import type {
 import type { FleetUpgradeState, FleetUpgradeTerms } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { INITIAL_CONFIG_ID } from '../../domain/patch/platform-config';
 import type { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { newId } from '../../platform/ids';
 
 /** The fleet upgrades that roll out platform configs. */

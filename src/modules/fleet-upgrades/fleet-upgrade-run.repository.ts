@@ -6,10 +6,10 @@ import type {
   FleetUpgradeView,
 } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { describeHold } from '../../domain/planner/observe/upgrade-hold';
-import { holdFrom, upgradeHoldFrom } from '../../infrastructure/prisma/clusters/json-columns';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { MEMBER_CLUSTER } from '../../infrastructure/prisma/upgrades/member-cluster';
-import { moveClusters } from '../../infrastructure/prisma/upgrades/move-clusters';
+import { holdFrom, upgradeHoldFrom } from '../../database/statements/json-columns';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
+import { moveClusters } from '../../database/statements/move-clusters';
 import type { NewMember } from './fleet-upgrade.repository';
 
 export interface Candidate extends NewMember, Required<AskedVersions> {

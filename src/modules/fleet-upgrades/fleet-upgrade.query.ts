@@ -5,7 +5,7 @@ import type { Consequence } from '../../domain/preview/list-consequences';
 import { counted } from '../../domain/shared/counted';
 import { firstFew } from '../../domain/shared/first-few';
 import type { Page, PageRequest } from '../../platform/http/paging';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ClusterChoice } from './choose-clusters';
 import {
   FleetUpgradeRepository,

@@ -3,12 +3,12 @@ import { countTenants, type MemberState } from '../../domain/fleet-upgrades/flee
 import type { FleetUpgradeState } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { DomainError } from '../../domain/shared/errors';
 import type { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import { translateUnique } from '../../infrastructure/prisma/translate-unique';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { translateUnique } from '../../database/prisma/translate-unique';
 import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface FleetUpgradeRequest {
   /** The target version without the `v` prefix; null leaves it unchanged. */

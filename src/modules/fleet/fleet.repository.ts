@@ -4,12 +4,12 @@ import { REBUILD_ACTOR } from '../../domain/planner/observe/observe-restore';
 import { DISRUPTION_BUDGET } from '../../domain/planner/observe/platform-work';
 import { NOT_MACHINE_FAULT } from '../../domain/planner/remediation/replacement-rules';
 import { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { ClusterGroup } from '../clusters/cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
-import { IS_PLANNED, VERDICT_STATUS } from '../../infrastructure/prisma/clusters/verdict-status';
+import { IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 
 /** Reasons why a cluster needs attention. The reconcile runtime's signals come last. */
 export const FLEET_SIGNALS = [

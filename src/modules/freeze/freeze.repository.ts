@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { Hold } from '../../domain/shared/hold';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 /** The installation's change freeze. All tenants read it; only the platform writes it. */
 @Injectable()

@@ -6,8 +6,8 @@ import { DomainError } from '../../domain/shared/errors';
 import { DerivedKeys } from '../../platform/http/derived-keys';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
-import { withBeforeCommit } from '../tenancy/before-commit';
-import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
+import { withBeforeCommit } from '../../database/before-commit';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { IdempotencyRepository, type HeldKey } from './idempotency.repository';
 
 const HEADERS = ['location', 'operation-id'] as const;

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 /** Identifies an idempotent request. The key is kept for 24 hours from its first use. */
 interface IdempotencyScope {

@@ -1,6 +1,6 @@
 import { DomainError } from '../../domain/shared/errors';
 import { isUuid } from '../../platform/http/names';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { RoleBindingRepository, RoleBindingRow } from './role-binding.repository';
 
 export async function existingRoleBinding(

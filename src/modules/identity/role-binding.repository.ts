@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import type { Binding } from '../../domain/access/choose-binding';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import { translateUnique } from '../../infrastructure/prisma/translate-unique';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { translateUnique } from '../../database/prisma/translate-unique';
 import { newId } from '../../platform/ids';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface RoleBindingRow extends Binding {
   readonly id: string;

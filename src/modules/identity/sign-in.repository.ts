@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { personalGroup, type Identity } from '../../domain/access/choose-binding';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { refusalOf } from '../../infrastructure/prisma/prisma-errors';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { refusalOf } from '../../database/prisma/prisma-errors';
 import type { Realm } from './identity-providers';
 import { BINDING_IN_FORCE, type BindingInForce } from './role-binding.repository';
 

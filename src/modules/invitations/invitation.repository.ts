@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import type { InvitationMethod, InvitationTimes } from '../../domain/access/invitation';
 import type { TokenRole } from '../../domain/access/roles';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface InvitationRow extends InvitationTimes {
   readonly id: string;

@@ -6,9 +6,9 @@ import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../access/api-token';
 import { PublicUrl } from '../identity/admit-redirect';
 import { hasIssuer, IdentityProviders } from '../identity/identity-providers';
-import { AuditLog, type AuditEntry } from '../tenancy/audit-log';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository } from '../tenancy/token.repository';
 import { InvitationRepository, type InvitationRow } from './invitation.repository';
 

@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { TokenMaker } from '../../domain/access/admit-token';
 import type { Page, PageRequest } from '../../platform/http/paging';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { InvitationRepository, type InvitationRow } from './invitation.repository';
 import { OpenInvitations, type OpenInvitation } from './open-invitations';
 

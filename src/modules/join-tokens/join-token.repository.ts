@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import type { Labels } from '../../domain/machines/select-machines';
 import { DomainError } from '../../domain/shared/errors';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface JoinTokenRow {
   readonly id: string;

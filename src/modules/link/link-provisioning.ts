@@ -7,9 +7,9 @@ import { linkAddressOf, relayAddressOf } from '../../domain/link/link-addresses'
 import { refuseBeyondQuota } from '../../domain/quota/check-quota';
 import { newId } from '../../platform/ids';
 import type { QuotaRepository } from '../quota/quota.repository';
-import type { AuditLog } from '../tenancy/audit-log';
-import type { Outbox } from '../tenancy/outbox';
-import type { TenantTx, TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import type { AuditLog } from '../../database/audit-log';
+import type { Outbox } from '../../database/outbox';
+import type { TenantTx, TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { LinkKeys } from './link-keys';
 import type { LinkPeers } from './link-peers';
 import { CallerRates, linkRefused } from './link-refusals';

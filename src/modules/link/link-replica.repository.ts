@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { TAKEOVER_MS, type LinkReplica } from '../../domain/link/link-lease';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 
 export type ReplicaIdentity = Pick<LinkReplica, 'id' | 'address'>;
 

@@ -5,13 +5,13 @@ import { linkAddressOf, linkEndpoints } from '../../domain/link/link-addresses';
 import type { MachineHardware } from '../../domain/link/machine-hardware';
 import type { Labels } from '../../domain/machines/select-machines';
 import { Prisma } from '../../generated/prisma/client';
-import { json } from '../../infrastructure/prisma/clusters/json-columns';
-import { announceMachines } from '../../infrastructure/prisma/machines/announce-machines';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import { readTenantRef } from '../../infrastructure/prisma/tenancy/read-tenant-ref';
-import { translateUnique } from '../../infrastructure/prisma/translate-unique';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { json } from '../../database/statements/json-columns';
+import { announceMachines } from '../../database/statements/announce-machines';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { readTenantRef } from '../../database/statements/read-tenant-ref';
+import { translateUnique } from '../../database/prisma/translate-unique';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { linkRefused } from './link-refusals';
 
 export interface Link {

@@ -1,6 +1,6 @@
 /** Batches of Kubernetes audit events. A body is gzipped JSON, one event per line, so bodies can be concatenated. */
 import { Injectable } from '@nestjs/common';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 
 export interface AuditBatch {
   readonly seq: bigint;

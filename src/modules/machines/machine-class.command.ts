@@ -1,10 +1,10 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../domain/shared/errors';
 import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { Outbox } from '../tenancy/outbox';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { MachineClassRepository } from './machine-class.repository';
 import type { ClassSource, MachineClassRow } from './machine.repository';
 

@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../domain/shared/errors';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { Outbox } from '../tenancy/outbox';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { MAX_LABELS } from './labels.schemas';
 import { MachineRepository, type MachineRow } from './machine.repository';
 

@@ -5,12 +5,12 @@ import type { Labels } from '../../domain/machines/select-machines';
 import { DomainError } from '../../domain/shared/errors';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import { Prisma, type Machine, type MachineLink } from '../../generated/prisma/client';
-import { announceMachines } from '../../infrastructure/prisma/machines/announce-machines';
-import { partOfName } from '../../infrastructure/prisma/part-of-name';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { announceMachines } from '../../database/statements/announce-machines';
+import { partOfName } from '../../database/prisma/part-of-name';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 /** A machine that the tenant owns. Managed control plane machines belong to the platform instead. */
 export interface MachineRow {

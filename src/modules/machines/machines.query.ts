@@ -2,7 +2,7 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
 import { visibleOffers } from '../offered-classes/visible-offers';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { MachineClassRepository } from './machine-class.repository';
 import {
   MachineRepository,

@@ -8,7 +8,7 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { existing } from '../clusters/existing-cluster';
 import { awaitingWindow } from '../clusters/upgrade-run';
 import { VersionRules } from '../releases/version-rules';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { MaintenanceRepository, type QueuedUpgrade } from './maintenance.repository';
 
 export interface ClusterMaintenance {

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { SupportWarning } from '../../domain/maintenance/support-ends';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { EventRepository } from '../events/event.repository';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 
 /** Tells tenants of the platform's work on their clusters, by events that their webhooks can receive. */
 @Injectable()

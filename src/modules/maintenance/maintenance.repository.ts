@@ -4,7 +4,7 @@ import { NOT_DUE, type FleetUpgradeTerms } from '../../domain/fleet-upgrades/pla
 import type { PlannedUpgrade } from '../../domain/maintenance/upgrade-start';
 import type { Versions } from '../../domain/version/resolve-versions';
 import { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { newId } from '../../platform/ids';
 import type { NewMember } from '../fleet-upgrades/fleet-upgrade.repository';
 

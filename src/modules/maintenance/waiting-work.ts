@@ -4,7 +4,7 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { existing } from '../clusters/existing-cluster';
 import { WindowOverrides } from '../clusters/window-overrides';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 
 /** Continues the work that waits for a cluster's maintenance window, without starting an upgrade that is only planned. */
 @Injectable()

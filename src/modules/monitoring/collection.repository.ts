@@ -6,7 +6,7 @@ import {
   RAW_RETENTION_MS,
   type Sample,
 } from '../../domain/monitoring/samples';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 
 export interface CollectedState {
   readonly clusterId: string;

@@ -4,7 +4,7 @@ import { DomainError } from '../../domain/shared/errors';
 import type { RequestContext } from '../../platform/http/request-context';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { existing } from '../clusters/existing-cluster';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ControlPlaneRepository } from './control-plane.repository';
 import type { ControlPlane } from './control-planes';
 import { MetricsRepository, type MonitoredCluster } from './metrics.repository';

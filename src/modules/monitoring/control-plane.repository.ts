@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import type { ControlPlane } from './control-planes';
 
 /** Reads across tenants, because managed machines belong to the platform. Callers check access to the clusters first. */

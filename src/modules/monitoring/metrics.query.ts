@@ -14,7 +14,7 @@ import { timeOf } from '../../platform/http/names';
 import type { RequestContext } from '../../platform/http/request-context';
 import type { ResponseOf } from '../../platform/http/route';
 import { SizeRepository } from '../sizes/size.repository';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ControlPlaneAccess } from './control-plane-access';
 import { currentSample, FleetMetricsRepository, MetricsRepository } from './metrics.repository';
 import { getClusterMetrics, listFleetMetrics, presentCurrent, presentValue } from './monitoring.schemas';

@@ -5,9 +5,9 @@ import { byMetric, type Sample, type Uptime } from '../../domain/monitoring/samp
 import type { Grid } from '../../domain/monitoring/time-series';
 import type { TierResources } from '../../domain/sizes/size-tiers';
 import { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { MONITORED_STATES } from './collection.repository';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 

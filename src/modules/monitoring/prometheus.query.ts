@@ -3,7 +3,7 @@ import type { TenantRef } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
 import { API_PREFIX, type Call } from '../../platform/http/route';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ControlPlaneAccess } from './control-plane-access';
 import { ControlPlaneRepository } from './control-plane.repository';
 import { ControlPlaneScraper, SCRAPED_COMPONENTS, type ControlPlane } from './control-planes';

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { TEST_TYPE, type Notification } from '../../domain/notifications/notification';
 import { CLUSTER_EXPORTED, SUPPORT_SESSION_OPENED } from '../../domain/notifications/notification-table';
 import type { PublishedEvent, RoutedNotification, Subscriber } from '../../domain/notifications/route-event';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { newId } from '../../platform/ids';
 import { SECRET_PREFIX } from './webhook-secrets';
 import type { WebhookRow } from './webhook.repository';

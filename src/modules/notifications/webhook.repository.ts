@@ -3,12 +3,12 @@ import { TEST_TYPE, type Notification, type NotificationType } from '../../domai
 import type { DeliveryState, WebhookFormat } from '../../domain/notifications/webhook';
 import { DomainError } from '../../domain/shared/errors';
 import type { WebhookDelivery } from '../../generated/prisma/client';
-import { json } from '../../infrastructure/prisma/clusters/json-columns';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import { translateUnique } from '../../infrastructure/prisma/translate-unique';
+import { json } from '../../database/statements/json-columns';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { translateUnique } from '../../database/prisma/translate-unique';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface WebhookRow {
   readonly id: string;

@@ -7,9 +7,9 @@ import {
   splitHeader,
   type WebhookFormat,
 } from '../../domain/notifications/webhook';
-import { AuditLog, type AuditEntry } from '../tenancy/audit-log';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TenantRepository } from '../tenancy/tenant.repository';
 import { WebhookNetworks } from './webhook-networks';
 import { newSigningSecret } from './webhook-request';

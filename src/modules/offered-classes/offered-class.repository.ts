@@ -4,11 +4,11 @@ import type { ClassHolding } from '../../domain/quota/offered-machines';
 import { DomainError } from '../../domain/shared/errors';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { MachineClassRepository } from '../machines/machine-class.repository';
 import { lockQuota } from '../quota/quota.repository';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface NewOfferedClass {
   readonly name: string;

@@ -1,8 +1,8 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { admitOffer } from '../../domain/providers/check-offer';
-import { AuditLog, type AuditEntry } from '../tenancy/audit-log';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { OfferedClassRepository, type NewOfferedClass } from './offered-class.repository';
 
 const entryOf = (invocation: Invocation, verb: string, name: string): AuditEntry => ({

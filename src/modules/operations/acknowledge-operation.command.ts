@@ -1,7 +1,7 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../domain/shared/errors';
 import { isUuid } from '../../platform/http/names';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { operationNotFound, OperationRepository, type OperationRow } from './operation.repository';
 
 /** Lets a client that keeps state, such as Terraform, tell a creation that was cut off from one that a state owns. */

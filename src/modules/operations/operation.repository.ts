@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { isStaff } from '../../domain/access/staff-actor';
 import { DomainError } from '../../domain/shared/errors';
 import type { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export const OPERATION_STATES = ['Pending', 'Running', 'Succeeded', 'Failed', 'Superseded'] as const;
 export type OperationState = (typeof OPERATION_STATES)[number];

@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { isUuid } from '../../platform/http/names';
 import type { Page, PageRequest } from '../../platform/http/paging';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import {
   isVisibleToStaff,
   operationNotFound,

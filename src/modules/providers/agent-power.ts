@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { startLimitMs } from '../../domain/providers/power';
-import { Outbox } from '../tenancy/outbox';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { requestNotFound } from './agent-work';
 import { longPoll } from './long-poll';
 import { MachineRequestRepository } from './machine-request.repository';

@@ -2,7 +2,7 @@
 import { Injectable } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
 import { openBox, sealBox } from '../../platform/sealed-box';
-import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import type { AgentCall } from './provider-agent';
 import { ProviderStateKey } from './provider-state-key';
 import { ProviderStateRepository, type StateLease } from './provider-state.repository';

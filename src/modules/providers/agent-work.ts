@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { longPoll } from './long-poll';
 import {
   MachineRequestRepository,

@@ -1,10 +1,10 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { Outbox } from '../tenancy/outbox';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TenantProviderRepository, type ProviderRow } from './tenant-provider.repository';
 
 export class CreateProvider extends Command<ProviderRow> {

@@ -8,7 +8,7 @@ import type { HeldView, Holder } from '../../domain/providers/evaluate-report';
 import { PLAIN_SCHEMATIC } from '../../domain/schematic/schematic';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import {
   ACTION,
   CLAIM,
@@ -18,8 +18,8 @@ import {
   HELD,
   inMs,
   OPEN,
-} from '../../infrastructure/prisma/providers/machine-request-statements';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+} from '../../database/statements/machine-request-statements';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface PendingWork {
   readonly requestId: string;

@@ -5,8 +5,8 @@ import {
   type PowerAction,
   type PowerState,
 } from '../../domain/providers/power';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface PowerOperation {
   readonly requestId: string;

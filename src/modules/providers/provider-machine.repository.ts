@@ -9,9 +9,9 @@ import {
   type InventoryVerdict,
   type ListedMachine,
 } from '../../domain/providers/evaluate-inventory';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { newId } from '../../platform/ids';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { HeldRequest } from './machine-request.repository';
 
 export interface MachineOwner {

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { TenantRef } from '../../domain/access/principal';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { readTenantRef } from '../../infrastructure/prisma/tenancy/read-tenant-ref';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { readTenantRef } from '../../database/statements/read-tenant-ref';
 import { batched } from '../../platform/batching';
 import type { ProviderAgent } from './provider-agent';
 

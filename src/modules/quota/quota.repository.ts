@@ -6,8 +6,8 @@ import {
   type QuotaKind,
 } from '../../domain/quota/check-quota';
 import { DomainError } from '../../domain/shared/errors';
-import { acrossTenant, clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { acrossTenant, clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { Prisma } from '../../generated/prisma/client';
 
 export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>>> & {

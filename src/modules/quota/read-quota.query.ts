@@ -3,7 +3,7 @@ import type { Amounts } from '../../domain/quota/check-quota';
 import { countMachines } from '../../domain/quota/offered-machines';
 import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
 import { visibleOffers } from '../offered-classes/visible-offers';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { QuotaRepository } from './quota.repository';
 
 export interface QuotaUse {

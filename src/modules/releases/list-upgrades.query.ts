@@ -5,7 +5,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { listUpgrades, type Upgrades, type UpgradeTarget } from '../../domain/version/list-upgrades';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { VersionRules } from './version-rules';
 
 export interface ClusterUpgrades extends Upgrades {

@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import type { CatalogueNews, Withdrawal } from '../../domain/releases/extend-catalogue';
 import type { KubernetesRelease } from '../../domain/releases/kubernetes-releases';
 import type { PolicyPart, WrittenPolicies } from '../../domain/version/version-policy';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { KUBERNETES_FEED } from '../../infrastructure/prisma/releases/prisma-release-feed';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { KUBERNETES_FEED } from './ports/release-feed';
 
 export interface PolicySubject {
   readonly tenantId?: string;

@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import type { Withdrawal } from '../../domain/releases/extend-catalogue';
 import type { KubernetesRelease } from '../../domain/releases/kubernetes-releases';
 import { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface WithdrawalWrite extends Withdrawal {
   /** The actor, as `token:<name>`. */

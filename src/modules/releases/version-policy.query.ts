@@ -1,6 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { VersionPolicy } from '../../domain/version/version-policy';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { PolicySubject } from './release-catalog.repository';
 import { VersionPolicyRepository, type PolicyKey, type PolicyRow } from './version-policy.repository';
 import { VersionRules } from './version-rules';

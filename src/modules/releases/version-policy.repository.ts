@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import type { PolicyPart } from '../../domain/version/version-policy';
 import type { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { newId } from '../../platform/ids';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export const POLICY_SCOPES = ['installation', 'tier', 'tenant'] as const;
 export type PolicyScope = (typeof POLICY_SCOPES)[number];

@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { PolicyPart } from '../../domain/version/version-policy';
 import { refuseOtherVersion } from '../../platform/http/if-match';
-import { AuditLog, type AuditEntry } from '../tenancy/audit-log';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { NamedPolicy } from './version-policy.query';
 import { VersionPolicyRepository } from './version-policy.repository';
 

@@ -6,9 +6,9 @@ import {
   type MachineGroup,
 } from '../../domain/remediation/remediation-breaker';
 import type { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 type Tx = Prisma.TransactionClient;
 type StoredGroup = Omit<MachineGroup, 'failures'> & {

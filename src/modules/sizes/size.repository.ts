@@ -3,10 +3,10 @@ import { DomainError } from '../../domain/shared/errors';
 import { withBuiltIn } from '../../domain/sizes/choose-size';
 import type { ChosenSize, SizeTier, TierResources } from '../../domain/sizes/size-tiers';
 import type { Prisma } from '../../generated/prisma/client';
-import { json } from '../../infrastructure/prisma/clusters/json-columns';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { json } from '../../database/statements/json-columns';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface SizeRow extends SizeTier {
   readonly retired: boolean;

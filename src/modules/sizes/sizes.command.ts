@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { SizeTier } from '../../domain/sizes/size-tiers';
 import { refuseOtherVersion } from '../../platform/http/if-match';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { existingSize, SizeRepository, type SizeRow } from './size.repository';
 
 export class PutSize extends Command<SizeRow> {

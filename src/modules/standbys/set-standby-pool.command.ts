@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { DomainError } from '../../domain/shared/errors';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { StandbyTemplates } from './standby-templates';
 import { StandbyRepository, type PoolKey } from './standby.repository';
 

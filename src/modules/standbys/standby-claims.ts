@@ -5,7 +5,7 @@ import { STANDBY_TENANT_ID } from '../../domain/standbys/standby';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository, type SpecWrite } from '../clusters/cluster.repository';
 import type { SyncPreview } from '../templates/preview-sync';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { StandbyInventory } from './standby-inventory';
 import { StandbyRepository } from './standby.repository';
 

@@ -3,7 +3,7 @@ import type { Page, PageRequest } from '../../platform/http/paging';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { existing } from '../clusters/existing-cluster';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { StuckRepository, type StuckCluster, type UnownedMachine } from './stuck.repository';
 
 export class ListStuck extends Query<Page<ClusterRow>> {

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 
 /** A stuck object. `since` is ISO 8601. */

@@ -1,7 +1,7 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { admitElevation } from '../../domain/support/check-support';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { findSession } from './find-session';
 import { SupportRecord } from './support-record';
 import { SupportSessionRepository, type SupportSessionRow } from './support-session.repository';

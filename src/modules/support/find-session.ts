@@ -1,6 +1,6 @@
 import { DomainError } from '../../domain/shared/errors';
 import { isUuid } from '../../platform/http/names';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { SupportSessionRepository, SupportSessionRow } from './support-session.repository';
 
 export async function findSession(

@@ -5,7 +5,7 @@ import { admitSupport, endOfSupport } from '../../domain/support/check-support';
 import { hashToken, newApiToken } from '../access/api-token';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { SupportRecord } from './support-record';
 import { SupportSessionRepository, type SupportSessionRow } from './support-session.repository';
 

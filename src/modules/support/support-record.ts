@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
-import { AuditLog, type AuditEntry } from '../tenancy/audit-log';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { Outbox } from '../tenancy/outbox';
-import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import type { SupportSessionRow } from './support-session.repository';
 
 type Change = 'open' | 'elevate' | 'end';

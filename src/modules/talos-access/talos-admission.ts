@@ -6,8 +6,8 @@ import { onlyReads } from '../../domain/talos-access/talos-methods';
 import { actorOf } from '../../platform/http/request-context';
 import { newId } from '../../platform/ids';
 import { CountedAudit, type CountedEntry } from '../audit/counted-audit';
-import { AuditLog } from '../tenancy/audit-log';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { AuditLog } from '../../database/audit-log';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TalosCallers, type TalosCaller, type TalosCredential } from './talos-callers';
 import type { TalosMachine } from './talos-cluster.repository';
 

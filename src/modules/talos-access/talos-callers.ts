@@ -8,8 +8,8 @@ import { Authenticator } from '../access/authenticator';
 import { existing } from '../clusters/existing-cluster';
 import { ControlPlaneRepository } from '../monitoring/control-plane.repository';
 import type { ControlPlane } from '../monitoring/control-planes';
-import { withinReach } from '../tenancy/cluster-reach';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { withinReach } from '../../database/cluster-reach';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import {
   ManagedMachineNames,
   TalosClusterRepository,

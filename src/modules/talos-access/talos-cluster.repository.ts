@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import type { TalosNode } from '../../domain/talos-access/find-nodes';
 import type { Prisma } from '../../generated/prisma/client';
-import { historyFrom } from '../../infrastructure/prisma/clusters/json-columns';
-import { CONFIG_MARKS, mayExist, rowHasConfig } from '../../infrastructure/prisma/machines/has-config';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { historyFrom } from '../../database/statements/json-columns';
+import { CONFIG_MARKS, mayExist, rowHasConfig } from '../../database/statements/has-config';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface TalosMachine extends TalosNode {
   readonly clusterId: string;

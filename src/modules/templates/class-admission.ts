@@ -10,8 +10,8 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
 import { visibleOffers, type VisibleOffer } from '../offered-classes/visible-offers';
 import { TenantProviderRepository } from '../providers/tenant-provider.repository';
-import { currentReach } from '../tenancy/cluster-reach';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { currentReach } from '../../database/cluster-reach';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { rangeOf } from '../../domain/autoscaling/autoscale-range';
 import { refuseAutoscaledSelector } from '../../domain/autoscaling/check-autoscale';
 

@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { ClusterRow } from '../clusters/cluster-rows';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export const REVISIONS_KEPT = 20;
 

@@ -16,7 +16,7 @@ import type { ClusterOverview } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { VersionRules } from '../releases/version-rules';
 import { SizeRepository } from '../sizes/size.repository';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ManagedCatalogue } from './managed-catalogue.repository';
 import {
   TemplateCompiler,

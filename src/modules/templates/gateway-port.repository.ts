@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { MachineSource } from '../../domain/clusters/cluster-spec';
 import type { PortRange } from '../../domain/clusters/gateway-ports';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 
 /** Gateway ports are shared by all tenants, so they are counted outside any tenant's transaction. */
 @Injectable()

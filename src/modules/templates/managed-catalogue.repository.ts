@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 
 /** The public aliases of the platform's providers, which is all that tenants may know about them. */
 @Injectable()

@@ -1,8 +1,4 @@
 import { Module } from '@nestjs/common';
-import { HttpExtensionCatalogue } from '../../infrastructure/image-factory/http-extension-catalogue';
-import { ThreadedTemplateRunner } from '../../infrastructure/templates/threaded-template-runner';
-import { Config } from '../../platform/config/config';
-import { provide } from '../../platform/provide';
 import { BackupRepository } from '../backups/backup.repository';
 import { ClustersModule } from '../clusters/clusters.module';
 import { OfferedClassesModule } from '../offered-classes/offered-classes.module';
@@ -26,9 +22,7 @@ import { GatewayPortRepository } from './gateway-port.repository';
 import { InstallationChecks } from './installation-checks';
 import { ManagedCatalogue } from './managed-catalogue.repository';
 import { SyncPlanner } from './plan-sync';
-import { ExtensionCatalogue } from './ports/extension-catalogue';
 import { TemplateCompiler } from './ports/template-compiler';
-import { TemplateRunner } from './ports/template-runner';
 import { ConvertTemplateHandler } from './queries/convert-template.query';
 import { DraftTemplateHandler } from './queries/draft-template.query';
 import { ListRevisionsHandler } from './queries/list-revisions.query';
@@ -61,14 +55,7 @@ import { TemplatesController } from './templates.controller';
     ClusterRevisionRepository,
     GatewayPortRepository,
     ManagedCatalogue,
-    provide(
-      ExtensionCatalogue,
-      [Config],
-      ({ values: { IMAGE_FACTORY_URL: url } }) =>
-        new HttpExtensionCatalogue(url === undefined ? undefined : { url }),
-    ),
     { provide: TemplateCompiler, useClass: DomainTemplateCompiler },
-    provide(TemplateRunner, [], () => new ThreadedTemplateRunner()),
     SyncPlanner,
     InstallationChecks,
     ClassAdmission,
@@ -87,6 +74,6 @@ import { TemplatesController } from './templates.controller';
     CompileTemplateHandler,
     ListRevisionsHandler,
   ],
-  exports: [ManagedCatalogue, StoredTemplate, TemplateRunner],
+  exports: [ManagedCatalogue, StoredTemplate],
 })
 export class TemplatesModule {}

@@ -1,8 +1,8 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { asStaff } from '../../domain/access/staff-actor';
-import { AuditLog } from './audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from './invocation';
-import { TenantUnitOfWork } from './tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TenantRepository } from './tenant.repository';
 
 export class CreateTenant extends Command<{ readonly id: string }> {

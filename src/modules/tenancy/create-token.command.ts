@@ -5,10 +5,10 @@ import { hashToken, newApiToken } from '../access/api-token';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { findNamed } from '../clusters/existing-cluster';
 import { QuotaRepository } from '../quota/quota.repository';
-import { AuditLog, type AuditEntry } from './audit-log';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from './invocation';
-import { Outbox } from './outbox';
-import { TenantUnitOfWork } from './tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository, type TokenRow } from './token.repository';
 
 export interface TokenRequest {

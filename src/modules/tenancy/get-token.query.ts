@@ -1,6 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../domain/shared/errors';
-import { TenantUnitOfWork } from './tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository, type TokenRow } from './token.repository';
 
 export class GetToken extends Query<TokenRow> {

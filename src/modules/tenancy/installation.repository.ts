@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 import type { AccessRole } from '../../domain/access/roles';
 import type { InstallationProfile } from '../../domain/clusters/installation-profile';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
-import { PrismaAuditLog } from '../../infrastructure/prisma/audit/prisma-audit-log';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf, inTenant } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
+import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf, inTenant } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { newId } from '../../platform/ids';
 
 export interface TenantSeed {

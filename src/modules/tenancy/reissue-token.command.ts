@@ -5,11 +5,11 @@ import { hashToken, newApiToken } from '../access/api-token';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { findNamed } from '../clusters/existing-cluster';
 import { QuotaRepository } from '../quota/quota.repository';
-import { AuditLog } from './audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { TokenRequest } from './create-token.command';
 import type { Invocation } from './invocation';
-import { Outbox } from './outbox';
-import { TenantUnitOfWork } from './tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository, type TokenRow } from './token.repository';
 
 /** Replaces all of a token but its name. Whatever the previous secret has opened ends, and so gains no new rights. */

@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../domain/shared/errors';
-import { AuditLog } from './audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from './invocation';
-import { Outbox } from './outbox';
-import { TenantUnitOfWork } from './tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository } from './token.repository';
 
 export class RevokeToken extends Command<void> {

@@ -1,10 +1,10 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../access/api-token';
-import { AuditLog } from './audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from './invocation';
-import { Outbox } from './outbox';
-import { TenantUnitOfWork } from './tenant-unit-of-work';
+import { Outbox } from '../../database/outbox';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository, type TokenRow } from './token.repository';
 
 /** Replaces a token's secret. Its name, role and expiry stay. */

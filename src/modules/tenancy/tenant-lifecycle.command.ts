@@ -3,9 +3,9 @@ import type { ExportPolicy } from '../../domain/exports/export-policy';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupBucketRepository } from '../backups/backup-bucket.repository';
 import { QuotaRepository } from '../quota/quota.repository';
-import { AuditLog, type AuditEntry } from './audit-log';
+import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from './invocation';
-import { TenantUnitOfWork, type TenantTx } from './tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { TenantRepository, type TenantRow } from './tenant.repository';
 
 export type TenantChange =

@@ -4,14 +4,14 @@ import type { InstallationProfile } from '../../domain/clusters/installation-pro
 import type { ExportPolicy } from '../../domain/exports/export-policy';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
-import { IS_PLANNED, VERDICT_STATUS } from '../../infrastructure/prisma/clusters/verdict-status';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import { translateUnique } from '../../infrastructure/prisma/translate-unique';
+import { IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { translateUnique } from '../../database/prisma/translate-unique';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
 import { lockQuota } from '../quota/quota.repository';
-import type { TenantTx } from './tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface TenantRow {
   readonly id: string;

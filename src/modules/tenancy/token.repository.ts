@@ -3,11 +3,11 @@ import type { NamedCluster } from '../../domain/access/principal';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import { translateUnique } from '../../infrastructure/prisma/translate-unique';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { translateUnique } from '../../database/prisma/translate-unique';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
-import type { TenantTx } from './tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface TokenRow {
   readonly id: string;

@@ -14,7 +14,7 @@ import type { OperationKind } from '../operations/operation.repository';
 import type { ChangeTerms } from '../templates/ports/template-compiler';
 import type { SyncPreview } from '../templates/preview-sync';
 import { StoredTemplate } from '../templates/stored-template';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { withVersions, type UpgradeRequest } from './upgrade-request';
 
 const MACHINES = 1000;

@@ -5,9 +5,9 @@ import { refuse, refuseUpgradeRetry } from '../clusters/evaluate-cluster-actions
 import { existing } from '../clusters/existing-cluster';
 import { openUpgrades } from '../clusters/upgrade-run';
 import type { OperationRow } from '../operations/operation.repository';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 
 /** Retries an upgrade that halted or was aborted. */
 export class RetryUpgrade extends Command<OperationRow> {

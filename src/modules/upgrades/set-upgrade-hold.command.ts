@@ -5,9 +5,9 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { refuse, refuseUpgradeHold } from '../clusters/evaluate-cluster-actions';
 import { existing } from '../clusters/existing-cluster';
 import { upgradeHoldOf } from '../clusters/upgrade-run';
-import { AuditLog } from '../tenancy/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 
 type HoldRequest = NonNullable<SetUpgradeHold['input']>;
 

@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { TenantRef } from '../../domain/access/principal';
 import { timeOf } from '../../platform/http/names';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { UsageRepository, type ReportPeriod } from './usage.repository';
 import type { UsageReport } from './usage.schemas';
 

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { clientOf } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface ReportPeriod {
   readonly from: Date;

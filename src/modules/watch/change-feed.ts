@@ -1,5 +1,5 @@
-import type { OutboxKind } from '../tenancy/outbox';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { OutboxKind } from '../../database/outbox';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface PublishedChange {
   readonly seq: bigint;

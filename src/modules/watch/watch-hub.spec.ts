@@ -4,7 +4,7 @@ import type { Principal } from '../../domain/access/principal';
 import { DerivedKeys } from '../../platform/http/derived-keys';
 import { Lifecycle } from '../../platform/lifecycle/lifecycle';
 import type { Authenticator } from '../access/authenticator';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { ChangeFeed } from './change-feed';
 import { WatchHub } from './watch-hub';
 import type { WatchedObjects } from './watched-kinds';

@@ -8,7 +8,7 @@ import type { RequestContext } from '../../platform/http/request-context';
 import { Lifecycle } from '../../platform/lifecycle/lifecycle';
 import { Authenticator } from '../access/authenticator';
 import type { Credential } from '../access/credential';
-import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ChangeFeed, ChangeSignal } from './change-feed';
 import { ReplySink } from './reply-sink';
 import { readResumeToken } from './resume-token';

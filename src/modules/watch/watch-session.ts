@@ -7,13 +7,13 @@ import { toProblem } from '../../platform/http/problem';
 import type { Authenticator } from '../access/authenticator';
 import type { Credential } from '../access/credential';
 import type { Viewer } from '../clusters/evaluate-cluster-actions';
-import type { TenantTx, TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx, TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { ChangeFeed, PublishedChange } from './change-feed';
 import { writeResumeToken } from './resume-token';
 import type { Frame } from './watch.schemas';
 import { ACCESS_OF_KIND, type WatchedKind, type WatchedObjects } from './watched-kinds';
 import type { SharedReads } from '../../platform/batching';
-import { currentReach } from '../tenancy/cluster-reach';
+import { currentReach } from '../../database/cluster-reach';
 
 export interface WatchParts {
   readonly work: TenantUnitOfWork;

@@ -17,7 +17,7 @@ import { presentProvider } from '../providers/providers.schemas';
 import { TenantProviderRepository } from '../providers/tenant-provider.repository';
 import { SupportSessionRepository } from '../support/support-session.repository';
 import { presentSupportSession } from '../support/support.schemas';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { TokenRepository } from '../tenancy/token.repository';
 import { presentToken } from '../tenancy/tokens.schemas';
 

@@ -1,6 +1,6 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
 
 /** Reads the key from the cluster's secrets, so that tokens can be verified while its API servers are down. */

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { secretKeys } from '../../../src/app/secret-keys';
 import { DirectoryBackupStore } from '../../../src/infrastructure/backup/directory-backup-store';
-import { SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
 import { PrismaSecretRepository } from '../../../src/infrastructure/secrets/prisma-secret.repository';
 import { BackupArchive, type BackupName } from '../../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../../src/reconcile/backup/backup-keys';

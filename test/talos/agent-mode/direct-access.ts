@@ -9,7 +9,7 @@ import type { MachineFacts } from '../../../src/domain/machines/machine-facts';
 import { MachineServiceService } from '../../../src/generated/proto/talos/machine/machine';
 import type { KubernetesTarget } from '../../../src/infrastructure/kubernetes/kubernetes-call';
 import { RsaKeyPool } from '../../../src/infrastructure/pki/rsa-key-pool';
-import { SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';
+import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
 import { PrismaSecretRepository } from '../../../src/infrastructure/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../../../src/infrastructure/secrets/stored-cluster-secrets';
 import { ClientIdentities } from '../../../src/infrastructure/talos/client-identities';

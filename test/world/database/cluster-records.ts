@@ -1,13 +1,13 @@
 /**
- * In-memory versions of the statements in src/infrastructure/prisma/clusters/read-cluster-records.ts and
+ * In-memory versions of the statements in src/database/statements/read-cluster-records.ts and
  * fenced-statements.ts. load.cjs substitutes them.
  */
 import type * as Statements from '../../../src/infrastructure/prisma/clusters/fenced-statements';
-import type { SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';
-import type { ClusterRecords } from '../../../src/infrastructure/prisma/clusters/read-cluster-records';
+import type { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
+import type { ClusterRecords } from '../../../src/database/statements/read-cluster-records';
 import { newId } from '../../../src/platform/ids';
 import { FencedOut, type Lease } from '../../../src/reconcile/runtime/lease';
-import { recordEvent } from '../../../src/infrastructure/prisma/clusters/write-cluster-state';
+import { recordEvent } from '../../../src/database/statements/write-cluster-state';
 
 const REMEDIATIONS_KEPT = 50;
 const FINAL = ['Succeeded', 'Failed', 'Superseded'];

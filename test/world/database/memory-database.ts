@@ -3,7 +3,7 @@
  * Transactions are serial and roll back on failure. A tenant's client sees only its own rows.
  */
 import type { Prisma } from '../../../src/generated/prisma/client';
-import type { AppPrisma, SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';
+import type { AppPrisma, SystemPrisma } from '../../../src/database/prisma/prisma-clients';
 import type { Row, Where } from './match-row';
 import { readSchema, type Model } from './read-schema';
 import { runStatement } from './statements';

@@ -13,11 +13,11 @@ import { NEWEST_CONFIG_REVISION } from '../../../src/domain/patch/config-revisio
 import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
 import type { ClusterRow } from '../../../src/modules/clusters/cluster-rows';
 import { OperationRepository } from '../../../src/modules/operations/operation.repository';
-import { PrismaOutbox } from '../../../src/infrastructure/prisma/events/prisma-outbox';
-import { PrismaTenantUnitOfWork } from '../../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
+import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
+import { PrismaTenantUnitOfWork } from '../../../src/database/prisma/prisma-tenant-unit-of-work';
 import { ClusterOperations } from '../../../src/modules/clusters/cluster-operations';
 import { refuseRepair } from '../../../src/modules/clusters/evaluate-cluster-actions';
-import type { TenantTx } from '../../../src/modules/tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../../src/database/tenant-unit-of-work';
 import { A_SPEC } from '../../support/a-cluster';
 import type { MemoryDatabase } from '../database/memory-database';
 import type { Tenant } from './world';

@@ -1,9 +1,9 @@
 /** One simulation: tenants, providers, machines, a database and servers, under one clock and one seed. */
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import { MachineRequestRepository } from '../../../src/modules/providers/machine-request.repository';
-import { PrismaOutbox } from '../../../src/infrastructure/prisma/events/prisma-outbox';
+import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
 import { ProviderMachineRepository } from '../../../src/modules/providers/provider-machine.repository';
-import { PrismaTenantUnitOfWork } from '../../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
+import { PrismaTenantUnitOfWork } from '../../../src/database/prisma/prisma-tenant-unit-of-work';
 import { PowerOperationRepository } from '../../../src/modules/providers/power-operation.repository';
 import { AgentPower } from '../../../src/modules/providers/agent-power';
 import { AgentReports } from '../../../src/modules/providers/agent-reports';

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { chainHash, follows, NO_ROWS, type AuditHead } from '../../../modules/audit/audit-chain';
+import { chainHash, follows, NO_ROWS, type AuditHead } from '../../../database/audit-chain';
 import { endLineOf, lineOf } from '../../../modules/audit/audit.schemas';
 import { FakeApiServer } from '../../../../test/fakes/api-server';
 import { useCli } from '../../../../test/fakes/cli';

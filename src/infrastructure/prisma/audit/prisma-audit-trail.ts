@@ -1,8 +1,8 @@
-import { NO_ROWS, type AuditHead, type AuditRow } from '../../../modules/audit/audit-chain';
+import { NO_ROWS, type AuditHead, type AuditRow } from '../../../database/audit-chain';
 import { AuditTrail, type AuditFilter } from '../../../modules/audit/audit-trail';
-import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
-import { clientOf } from '../prisma-tenant-unit-of-work';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
 
 export class PrismaAuditTrail extends AuditTrail {
   async list(

@@ -21,12 +21,16 @@ import {
 } from '../../../reconcile/backup/backup-schedule.repository';
 import type { ClusterEvent } from '../../../reconcile/cluster/cluster-state.repository';
 import type { DrilledContent, SkippedDrill } from '../../../reconcile/ports/restore-drill';
-import { GOOD_BACKUP as GOOD, mergeBackupStatus, recountNewest } from './backup-status';
-import { WANTED_SECONDS } from './wanted-seconds';
+import {
+  GOOD_BACKUP as GOOD,
+  mergeBackupStatus,
+  recountNewest,
+} from '../../../database/statements/backup-status';
+import { WANTED_SECONDS } from '../../../database/statements/wanted-seconds';
 import { recordDrill } from './record-drill';
-import { backupFrom } from '../clusters/json-columns';
-import { recordEvent } from '../clusters/write-cluster-state';
-import type { SystemPrisma } from '../prisma-clients';
+import { backupFrom } from '../../../database/statements/json-columns';
+import { recordEvent } from '../../../database/statements/write-cluster-state';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 type Tx = Prisma.TransactionClient;
 

@@ -4,8 +4,8 @@ import { formatTime } from '../../../domain/shared/format-time';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { StoredBackup } from '../../../reconcile/backup/backup-schedule.repository';
 import type { DrilledContent, SkippedDrill } from '../../../reconcile/ports/restore-drill';
-import { recordEvent } from '../clusters/write-cluster-state';
-import { mergeBackupStatus } from './backup-status';
+import { recordEvent } from '../../../database/statements/write-cluster-state';
+import { mergeBackupStatus } from '../../../database/statements/backup-status';
 
 export async function recordDrill(
   tx: Prisma.TransactionClient,

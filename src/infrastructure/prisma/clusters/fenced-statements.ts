@@ -7,8 +7,8 @@ import type {
   StatusWrite,
 } from '../../../reconcile/cluster/cluster-state.repository';
 import { FencedOut, type Lease } from '../../../reconcile/runtime/lease';
-import type { SystemPrisma } from '../prisma-clients';
-import { eventWrites } from './write-cluster-state';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { eventWrites } from '../../../database/statements/write-cluster-state';
 
 type Database = Pick<SystemPrisma, '$queryRaw'>;
 

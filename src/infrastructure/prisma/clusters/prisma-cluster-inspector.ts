@@ -2,9 +2,9 @@ import { ClusterInspector, type InspectedCluster } from '../../../modules/cluste
 import type { ConfigSettings } from '../../../reconcile/cluster/config/machine-config-inputs';
 import { buildSnapshot } from '../../../reconcile/cluster/observe/build-snapshot';
 import type { PlatformConfigs } from '../../../reconcile/ports/platform-configs';
-import type { SystemPrisma } from '../prisma-clients';
-import { readClusterRecords } from './read-cluster-records';
-import { rowsOf } from './read-cluster-state';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { readClusterRecords } from '../../../database/statements/read-cluster-records';
+import { rowsOf } from '../../../database/statements/read-cluster-state';
 
 export class PrismaClusterInspector extends ClusterInspector {
   constructor(

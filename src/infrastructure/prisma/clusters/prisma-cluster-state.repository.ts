@@ -38,7 +38,7 @@ import type { Lease } from '../../../reconcile/runtime/lease';
 import { allocateMachine, pinBootstrap, recordMembershipChange, resizeRequestSet } from './write-membership';
 import { addRequests, addRequestSet } from '../provision/add-machine-requests';
 import { assignGatewayPort } from '../provision/assign-gateway-port';
-import { rowsOf } from './read-cluster-state';
+import { rowsOf } from '../../../database/statements/read-cluster-state';
 import {
   deleteClusterRows,
   forgetRequestRows,
@@ -49,7 +49,7 @@ import {
   endRequest,
   forgetMachineSetRows,
   releaseMachineRow,
-} from './write-cluster-state';
+} from '../../../database/statements/write-cluster-state';
 import {
   type ClusterFields,
   type MachineFields,
@@ -57,12 +57,12 @@ import {
   writeMachineFacts,
   writeRowChange,
 } from './fenced-statements';
-import { writeKubernetes } from '../upgrades/machine-kubernetes-statements';
+import { writeKubernetes } from '../../../database/statements/machine-kubernetes-statements';
 import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
-import type { SystemPrisma } from '../prisma-clients';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { putManifest, putNodeTask, putSchematic, putWorkloadRestart } from './put-cluster-records';
-import { readClusterRecords } from './read-cluster-records';
-import { json } from './json-columns';
+import { readClusterRecords } from '../../../database/statements/read-cluster-records';
+import { json } from '../../../database/statements/json-columns';
 import {
   abandonRestore,
   askForBackup,
@@ -70,8 +70,8 @@ import {
   refuseRestore,
   replaceRestore,
   restoreOlder,
-} from '../backups/write-restore';
-import { openGate, requestDeprovision } from '../providers/write-deprovision';
+} from '../../../database/statements/write-restore';
+import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
 import { systemClientOf } from '../reconcile/reconcile-fenced-writes';
 import {
   cancelRebuild,

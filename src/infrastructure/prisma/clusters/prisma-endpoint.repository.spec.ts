@@ -1,4 +1,4 @@
-import type { SystemPrisma } from '../prisma-clients';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { PrismaEndpointRepository } from './prisma-endpoint.repository';
 
 test('limits pending lookups while the database hangs', async () => {

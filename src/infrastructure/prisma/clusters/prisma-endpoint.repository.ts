@@ -3,8 +3,8 @@ import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { EndpointRepository } from '../../../gateways/kube/endpoint.repository';
 import { Prisma } from '../../../generated/prisma/client';
 import { within } from '../../../platform/within';
-import { mayExist, rowHasConfig } from '../machines/has-config';
-import type { SystemPrisma } from '../prisma-clients';
+import { mayExist, rowHasConfig } from '../../../database/statements/has-config';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 /** How long the gateway caches a cluster's routes. Machines rarely change, and a dead one is skipped when dialing. */
 const FRESH_MS = 2_000;

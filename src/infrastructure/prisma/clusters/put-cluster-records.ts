@@ -3,7 +3,7 @@ import type { Prisma } from '../../../generated/prisma/client';
 import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
 import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
 import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
-import { json } from './json-columns';
+import { json } from '../../../database/statements/json-columns';
 
 type Tx = Prisma.TransactionClient;
 

@@ -3,8 +3,8 @@ import type { MembershipChange } from '../../../domain/planner/model/cluster-sna
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
-import { json } from './json-columns';
-import { markMachine } from './write-cluster-state';
+import { json } from '../../../database/statements/json-columns';
+import { markMachine } from '../../../database/statements/write-cluster-state';
 
 type Tx = Prisma.TransactionClient;
 

@@ -6,7 +6,7 @@ import {
 } from '../../../domain/discovery/affiliate';
 import { DomainError } from '../../../domain/shared/errors';
 import { AffiliateRepository } from '../../../gateways/discovery/affiliate.repository';
-import type { SystemPrisma } from '../prisma-clients';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 /** The PostgreSQL channel for discovery changes. A notification's payload identifies the cluster that changed. */
 export const DISCOVERY_CHANNEL = 'quorate_discovery';

@@ -1,6 +1,6 @@
 import { Client } from 'pg';
 import { ChangeSignal } from '../../../modules/watch/change-feed';
-import { KEEP_ALIVE } from '../end-silent-connections';
+import { KEEP_ALIVE } from '../../../database/prisma/end-silent-connections';
 
 const RETRY_MS = 1000;
 

@@ -1,8 +1,8 @@
 import { Prisma } from '../../../generated/prisma/client';
-import type { OutboxKind } from '../../../modules/tenancy/outbox';
-import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import type { OutboxKind } from '../../../database/outbox';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 import { ChangeFeed, type ChangePage, type PublishedChange } from '../../../modules/watch/change-feed';
-import { clientOf } from '../prisma-tenant-unit-of-work';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
 
 const NEWEST = Prisma.sql`greatest(max(seq), (SELECT last_value FROM outbox_pruned_seq WHERE is_called))`;
 

@@ -12,8 +12,8 @@ import {
   type ChangedRows,
   type InstallationSummary,
 } from '../../../reconcile/ports/platform-records';
-import { KEEP_ALIVE } from '../end-silent-connections';
-import type { SystemPrisma } from '../prisma-clients';
+import { KEEP_ALIVE } from '../../../database/prisma/end-silent-connections';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 /**
  * Tables left out of a platform backup. The outbox is not needed, because watchers list again after a restore, and the

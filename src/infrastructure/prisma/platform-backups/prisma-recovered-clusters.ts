@@ -4,13 +4,13 @@ import { heldSteps, RECOVERED } from '../../../domain/planner/backups/platform-r
 import { DomainError } from '../../../domain/shared/errors';
 import type { Condition } from '../../../domain/shared/condition';
 import { Prisma } from '../../../generated/prisma/client';
-import type { AuditLog } from '../../../modules/tenancy/audit-log';
-import type { Outbox } from '../../../modules/tenancy/outbox';
-import type { TenantUnitOfWork } from '../../../modules/tenancy/tenant-unit-of-work';
+import type { AuditLog } from '../../../database/audit-log';
+import type { Outbox } from '../../../database/outbox';
+import type { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { newId } from '../../../platform/ids';
 import type { UnknownMachine } from '../providers/adopt-machine';
-import { clientOf } from '../prisma-tenant-unit-of-work';
-import type { SystemPrisma } from '../prisma-clients';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 export interface RecoveredCluster {
   readonly id: string;

@@ -3,8 +3,8 @@ import { Prisma } from '../../../generated/prisma/client';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { machineHostname } from '../../../domain/clusters/machine-hostname';
 import { newId } from '../../../platform/ids';
-import type { SystemPrisma } from '../prisma-clients';
-import { json } from '../clusters/json-columns';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { json } from '../../../database/statements/json-columns';
 
 export interface UnknownMachine {
   readonly id: string;

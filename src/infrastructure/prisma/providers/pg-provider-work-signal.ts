@@ -1,9 +1,9 @@
 import type { ProviderWorkSignal, WorkKind } from '../../../modules/providers/provider-work-signal';
 import { batched } from '../../../platform/batching';
 import { PgNotifications } from '../pg-notifications';
-import type { SystemPrisma } from '../prisma-clients';
-import { refusalOf } from '../prisma-errors';
-import { CLAIMABLE, OPEN } from './machine-request-statements';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { refusalOf } from '../../../database/prisma/prisma-errors';
+import { CLAIMABLE, OPEN } from '../../../database/statements/machine-request-statements';
 
 /** Wakes provider agents when a trigger on machine_requests fires. All waiting providers are checked in one statement. */
 export class PgProviderWorkSignal extends PgNotifications implements ProviderWorkSignal {

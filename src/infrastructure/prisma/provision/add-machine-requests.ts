@@ -3,7 +3,7 @@ import { machineHostname } from '../../../domain/clusters/machine-hostname';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import { newId } from '../../../platform/ids';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
-import { json } from '../clusters/json-columns';
+import { json } from '../../../database/statements/json-columns';
 import { isDeepStrictEqual } from 'node:util';
 
 type Tx = Prisma.TransactionClient;

@@ -2,7 +2,7 @@ import { firstFreePort } from '../../../domain/clusters/gateway-ports';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { GatewayPortRequest } from '../../../reconcile/cluster/cluster-state.repository';
 import type { Lease } from '../../../reconcile/runtime/lease';
-import { recordEvent } from '../clusters/write-cluster-state';
+import { recordEvent } from '../../../database/statements/write-cluster-state';
 
 export async function assignGatewayPort(
   tx: Prisma.TransactionClient,

@@ -1,5 +1,5 @@
 import { Client } from 'pg';
-import { KEEP_ALIVE } from '../end-silent-connections';
+import { KEEP_ALIVE } from '../../../database/prisma/end-silent-connections';
 import { hasOlderWorkers } from './worker-standby';
 
 /** PostgreSQL frees the lock of a hung worker after this time, and that of a dead one when its connection closes. */

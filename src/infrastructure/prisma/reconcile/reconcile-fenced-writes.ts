@@ -1,7 +1,7 @@
 import type { Prisma } from '../../../generated/prisma/client';
 import { FencedWrites, type SystemTx } from '../../../reconcile/runtime/fenced-writes';
 import { FencedOut, type Lease } from '../../../reconcile/runtime/lease';
-import type { SystemPrisma } from '../prisma-clients';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 const clients = new WeakMap<SystemTx, Prisma.TransactionClient>();
 

@@ -5,8 +5,8 @@
 import { Client } from 'pg';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics';
-import { endSilentConnections } from '../end-silent-connections';
-import { WORKER_SESSION } from './worker-standby';
+import { endSilentConnections } from '../../../database/prisma/end-silent-connections';
+import { WORKER_SESSION } from '../../../database/statements/worker-sessions';
 
 export interface LeaderDuty {
   /** Called when this replica becomes leader. The returned function is called when it loses leadership. */

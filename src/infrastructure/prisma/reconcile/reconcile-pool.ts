@@ -1,5 +1,5 @@
 import { Pool } from 'pg';
-import { endSilentConnections, POOL_IDLE_MS } from '../end-silent-connections';
+import { endSilentConnections, POOL_IDLE_MS } from '../../../database/prisma/end-silent-connections';
 
 /**
  * Database connections for leases and the step journal, without ORM overhead or synchronous commit. That is safe:

@@ -4,19 +4,10 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, Pool } from 'pg';
+import { OLDER_SESSIONS, OLDER_WORKERS } from '../../../database/statements/worker-sessions';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics';
 
-/**
- * The name of each worker's database session, by which other releases detect it. PostgreSQL ends the session 30 seconds
- * after the worker dies or hangs. A release that changes machine configs or rollout state takes a new name, and adds
- * the last one to the list of older names.
- */
-export const WORKER_SESSION = 'quorate-leader-4';
-export const OLDER_SESSIONS = ['quorate-leader', 'quorate-leader-2', 'quorate-leader-3'];
-
-export const OLDER_WORKERS = `
-  SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY($1)`;
 export const hasOlderWorkers = async (session: Client | Pool): Promise<boolean> =>
   (await session.query(OLDER_WORKERS, [OLDER_SESSIONS])).rowCount !== 0;
 

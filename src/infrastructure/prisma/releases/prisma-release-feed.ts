@@ -1,8 +1,5 @@
-import { ReleaseFeed, type FeedResult } from '../../../modules/releases/ports/release-feed';
-import { SystemPrisma } from '../prisma-clients';
-
-/** The prefix of a feed's URL that says that it lists Kubernetes releases. */
-export const KUBERNETES_FEED = 'kubernetes:';
+import { KUBERNETES_FEED, ReleaseFeed, type FeedResult } from '../../../modules/releases/ports/release-feed';
+import { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 export class PrismaReleaseFeed extends ReleaseFeed {
   constructor(private readonly prisma: SystemPrisma) {

@@ -8,8 +8,8 @@ import { newId } from '../../../platform/ids';
 import type { ClusterRow, MachineRow } from '../../../reconcile/cluster/cluster-rows';
 import type { RemediationStart } from '../../../reconcile/cluster/cluster-state.repository';
 import { addRequests } from '../provision/add-machine-requests';
-import { json } from '../clusters/json-columns';
-import { replaceRestore } from '../backups/write-restore';
+import { json } from '../../../database/statements/json-columns';
+import { replaceRestore } from '../../../database/statements/write-restore';
 import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
 
 type Tx = Prisma.TransactionClient;

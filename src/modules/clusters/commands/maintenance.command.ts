@@ -4,9 +4,9 @@ import type { Objection } from '../../../domain/planner/disruption/operator-requ
 import { checkMachineAction } from '../../../domain/planner/status/check-actions';
 import { DomainError } from '../../../domain/shared/errors';
 import { OperationRepository, type OperationRow } from '../../operations/operation.repository';
-import { AuditLog } from '../../tenancy/audit-log';
+import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, admitToMachine, type Caller } from '../admit-to-machine';
 import { refuseMaintenance } from '../check-machine-end';
 import { ClusterOperations } from '../cluster-operations';

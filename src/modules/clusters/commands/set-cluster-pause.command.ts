@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { PLATFORM_OPERATOR } from '../../../domain/access/pause-owner';
 import { isPlatformRole } from '../../../domain/access/roles';
-import { AuditLog } from '../../tenancy/audit-log';
+import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, admitToPause, type Caller } from '../admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterRow } from '../cluster-rows';

@@ -5,9 +5,9 @@ import {
   OperationRepository,
   type OperationRow,
 } from '../../operations/operation.repository';
-import { AuditLog } from '../../tenancy/audit-log';
+import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
-import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { TenantRepository } from '../../tenancy/tenant.repository';
 import type { Caller } from '../admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';

@@ -2,7 +2,7 @@ import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { Page, PageRequest } from '../../../platform/http/paging';
 import { GetMaintenance, type ClusterMaintenance } from '../../maintenance/get-maintenance.query';
-import { TenantUnitOfWork, type TenantReader } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantReader } from '../../../database/tenant-unit-of-work';
 import type {
   ClusterFilter,
   ClusterGroup,

@@ -7,7 +7,7 @@ import {
   OperationRepository,
   type OperationRow,
 } from '../../operations/operation.repository';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, type Caller } from '../admit-to-machine';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';

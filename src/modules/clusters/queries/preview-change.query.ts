@@ -12,7 +12,7 @@ import {
 } from '../../../domain/preview/dry-run';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, admitToMachine, admitToPause, type Caller } from '../admit-to-machine';
 import { refuseMaintenance, refuseUnlessForceable, refuseUnlessReplaceable } from '../check-machine-end';
 import { ClusterRepository } from '../cluster.repository';

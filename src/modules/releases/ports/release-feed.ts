@@ -1,3 +1,6 @@
+/** The prefix of a feed's URL that says that it lists Kubernetes releases. */
+export const KUBERNETES_FEED = 'kubernetes:';
+
 export interface FeedResult {
   /** Versions without the `v` prefix. */
   readonly versions: readonly string[];

@@ -3,9 +3,9 @@ import { DomainError } from '../../../domain/shared/errors';
 import type { PrintedTemplate } from '../../../domain/templates/print-template';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { existing } from '../../clusters/existing-cluster';
-import { AuditLog } from '../../tenancy/audit-log';
+import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ClusterRevisionRepository } from '../cluster-revision.repository';
 import { TemplateRunner } from '../ports/template-runner';
 

@@ -5,7 +5,7 @@ import { chooseStarterVersions } from '../../../domain/version/choose-starter-ve
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { ListMachineClasses } from '../../machines/machines.query';
 import { VersionRules } from '../../releases/version-rules';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ClassAdmission } from '../class-admission';
 import type { ClusterOrder } from '../create-cluster.schemas';
 import { ManagedCatalogue } from '../managed-catalogue.repository';

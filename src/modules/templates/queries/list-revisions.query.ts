@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { existing } from '../../clusters/existing-cluster';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ClusterRevisionRepository, type ClusterRevision } from '../cluster-revision.repository';
 
 /** Lists a cluster's earlier specs, newest first. */

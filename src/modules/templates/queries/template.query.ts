@@ -7,7 +7,7 @@ import type { ClusterRow } from '../../clusters/cluster-rows';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { OperationRepository, type OperationRow } from '../../operations/operation.repository';
 import { StandbyClaims } from '../../standbys/standby-claims';
-import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { GatewayPortRepository } from '../gateway-port.repository';
 import { SyncPlanner } from '../plan-sync';
 import {

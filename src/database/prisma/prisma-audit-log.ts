@@ -1,0 +1,23 @@
+import type { Prisma } from '../../generated/prisma/client';
+import { chainHash, NO_ROWS, type AuditFacts, type AuditHead } from '../audit-chain';
+import { AuditLog, type AuditEntry } from '../audit-log';
+import type { TenantTx } from '../tenant-unit-of-work';
+import { newId } from '../../platform/ids';
+import { clientOf } from './prisma-tenant-unit-of-work';
+
+export class PrismaAuditLog extends AuditLog {
+  async append(tx: TenantTx, entry: AuditEntry): Promise<void> {
+    const client = clientOf(tx);
+    const { tenantId } = tx;
+    // Lock the head of the audit hash chain until commit, or two rows would claim the same predecessor.
+    const [last = NO_ROWS] = await client.$queryRaw<AuditHead[]>`
+      INSERT INTO audit_heads AS h (tenant_id, seq, hash) VALUES (${tenantId}::uuid, 0, ${NO_ROWS.hash})
+      ON CONFLICT (tenant_id) DO UPDATE SET seq = h.seq RETURNING h.seq, h.hash`;
+    const row: AuditFacts = { detail: {}, ...entry, tenantId, seq: last.seq + 1n, at: new Date() };
+    const prevHash = new Uint8Array(last.hash);
+    const hash = chainHash(prevHash, row);
+    const detail = row.detail as Prisma.InputJsonObject;
+    await client.auditEvent.create({ data: { ...row, id: newId(), detail, prevHash, hash } });
+    await client.auditHead.update({ where: { tenantId }, data: { seq: row.seq, hash } });
+  }
+}

@@ -1,0 +1,27 @@
+import type { MachineFacts } from '../../domain/machines/machine-facts';
+import { hasConfig } from '../../domain/planner/observe/machine-health';
+import { historyFrom } from './json-columns';
+
+export const CONFIG_MARKS = { configAppliedAt: true, kubernetes: true, facts: true, history: true } as const;
+
+type Marks = Readonly<Record<Exclude<keyof typeof CONFIG_MARKS, 'configAppliedAt'>, unknown>> & {
+  readonly configAppliedAt: Date | null;
+};
+
+/** Whether a machine's database row shows that it has a config. The gateways use this copy of the planner's `hasConfig`. */
+export const rowHasConfig = ({ configAppliedAt, kubernetes, facts, history }: Marks): boolean =>
+  hasConfig({
+    ...(configAppliedAt && { configAppliedAt }),
+    ...(kubernetes !== null && { configSent: true }),
+    facts: facts as MachineFacts,
+    history: historyFrom(history),
+  });
+
+/** A machine that its provider no longer lists stays routable for as long as it answers. */
+export const mayExist = ({
+  goneAt,
+  history,
+}: {
+  readonly goneAt: Date | null;
+  readonly history: unknown;
+}): boolean => goneAt === null || historyFrom(history).silentSince === undefined;

@@ -1,0 +1,38 @@
+/** SQL that selects machine requests for agents. A test checks that it agrees with `chooseAction` in every case. */
+import { Prisma } from '../../generated/prisma/client';
+
+export const CLAIMABLE = Prisma.sql`
+  (lease_expires_at IS NULL OR lease_expires_at <= now())
+  AND CASE WHEN deprovision_requested_at IS NULL
+    THEN phase IN ('Pending', 'Claimed', 'Provisioning') OR (phase = 'Failed' AND next_attempt_at <= now())
+    ELSE gate_opened_at IS NOT NULL AND phase <> 'Deprovisioned'
+      AND (phase <> 'Deprovisioning' OR next_attempt_at IS NULL OR next_attempt_at <= now())
+  END`;
+
+/** Matches every machine request that can be claimed or is leased. It is the predicate of machine_requests_open_idx. */
+export const OPEN = Prisma.sql`(phase <> 'Provisioned' OR gate_opened_at IS NOT NULL)`;
+
+export const HELD = Prisma.sql`(lease_holder IS NOT NULL AND lease_expires_at > now())`;
+
+/**
+ * Orders machine requests fairly across tenants, so that a large order does not block a small one. Requests from
+ * earlier releases have no tenant recorded, and are grouped by cluster.
+ */
+export const FAIR_ORDER = Prisma.sql`
+  row_number() OVER (PARTITION BY coalesce(ordered_by, cluster_id) ORDER BY ${HELD} IS TRUE DESC, id)`;
+
+export const ACTION = Prisma.sql`CASE WHEN deprovision_requested_at IS NULL THEN 'provision' ELSE 'deprovision' END`;
+
+/** Claims machine requests and sets their phase as `nextPhase` does. Deprovisioning starts a new count of attempts. */
+export const CLAIM = Prisma.sql`
+  phase = CASE WHEN deprovision_requested_at IS NOT NULL THEN 'Deprovisioning'
+               WHEN phase = 'Provisioning' THEN 'Provisioning' ELSE 'Claimed' END,
+  attempt = CASE WHEN deprovision_requested_at IS NOT NULL AND phase <> 'Deprovisioning' THEN 1 ELSE attempt + 1 END,
+  fencing_token = fencing_token + 1, next_attempt_at = NULL, step = NULL, updated_at = now(), version = version + 1`;
+
+export const inMs = (ms: number): Prisma.Sql => Prisma.sql`now() + ${ms}::float8 * interval '1 millisecond'`;
+
+/** Hides `only_if_stopped` requests from an agent without power operations, which would ignore that condition. */
+export const fitsAgent = (supportsPower: boolean): Prisma.Sql => Prisma.sql`
+  (${supportsPower}::boolean OR NOT only_if_stopped
+    OR NOT (SELECT p.supports_power FROM providers p WHERE p.id = machine_requests.provider_id))`;

@@ -1,0 +1,39 @@
+import { HALTS } from '../../domain/planner/status/condition-queries';
+import { Prisma } from '../../generated/prisma/client';
+
+const FAILED_ON = Prisma.sql`
+  SELECT jsonb_agg(DISTINCT CASE WHEN x.tenant_id = c.tenant_id THEN 'tenant'
+                                 WHEN s.source_kind = 'managed' THEN 'managed' ELSE 'offered' END)
+  FROM jsonb_to_recordset(c.stuck) AS stuck (name text, "waitsFor" text)
+  JOIN machines x ON x.cluster_id = c.id AND x.hostname = stuck.name
+  JOIN machine_sets s ON s.id = x.machine_set_id
+  WHERE stuck."waitsFor" = ANY (${[...HALTS, 'ConfigRejected']}::text[])`;
+
+const REMAINING_WORKERS = Prisma.sql`
+  CASE WHEN (SELECT bool_and(ltrim(x.talos_version, 'v') IS NOT DISTINCT FROM c.spec ->> 'talosVersion'
+                             AND ltrim(x.kubernetes_version, 'v') IS NOT DISTINCT FROM c.spec ->> 'kubernetesVersion' AND x.ready)
+             FROM cluster_machines x WHERE x.tenant_id = c.tenant_id AND x.cluster_id = c.id AND x.role = 'control-plane')
+  THEN CASE WHEN c.conditions @> '[{"type": "WorkersReady", "status": "False"}]'
+             AND NOT EXISTS (SELECT FROM machines x WHERE x.cluster_id = c.id
+                             AND (x.upgrade IS NOT NULL OR x.kubernetes ? 'sent'))
+            THEN 'blocked' ELSE 'upgrading' END END`;
+
+/** What a fleet upgrade needs to know of the cluster `c` of its member `m`, as JSON. */
+export const MEMBER_CLUSTER = Prisma.sql`
+  jsonb_build_object(
+    'talosVersion', c.spec -> 'talosVersion', 'kubernetesVersion', c.spec -> 'kubernetesVersion',
+    'state', c.state, 'isDeleting', c.delete_requested_at IS NOT NULL, 'isSelfHosted', NOT c.managed,
+    'isObserved', c.observed_generation = c.generation
+      AND c.observed_platform_config_id IS NOT DISTINCT FROM c.platform_config_id,
+    'begunAt', m.begun_at, 'isStartedByTenant', m.begun_at IS NULL,
+    'hasChanged', coalesce(c.generation > m.begun_generation, false),
+    'isRestoring', c.restore IS NOT NULL, 'isRotating', c.ca_rotation IS NOT NULL,
+    'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,
+    'failsHealthCheck', coalesce(c.explain @> '{"refused": [{"reason": "HealthCheckNotPassed"}]}'
+      AND c.health_checks @> '{"results": [{"state": "failed"}]}', false),
+    'failedOn', CASE WHEN c.stuck <> '[]' THEN (${FAILED_ON}) END,
+    'remainingWorkers', CASE WHEN m.state = 'Upgrading' THEN ${REMAINING_WORKERS} END,
+    'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
+      'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
+    'conditions', jsonb_path_query_array(c.conditions,
+      '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate" || @.type == "ConfigUpToDate")'))`;

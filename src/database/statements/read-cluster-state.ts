@@ -1,0 +1,359 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { AutoscaleRange, ClusterSpec } from '../../domain/clusters/cluster-spec';
+import type { MarkKind } from '../../domain/machines/machine-marks';
+import { evaluateHeartbeat, type ProviderHealth } from '../../domain/providers/evaluate-heartbeat';
+import { resourcesOf, type ChosenSize, type MachineShape } from '../../domain/sizes/size-tiers';
+import type {
+  MachineRequestView,
+  MachineSetView,
+  RemediationView,
+  RequestPhase,
+  SetSupply,
+} from '../../domain/planner/model/cluster-snapshot';
+import type {
+  ClusterRow,
+  ClusterRows,
+  MarkRow,
+  NamedMachineRow,
+  OperationRow,
+  PatchRow,
+  ProjectionRow,
+} from '../../reconcile/cluster/cluster-rows';
+import { machineOf } from './machine-row';
+import type { ClusterRecords } from './read-cluster-records';
+import {
+  backupFrom,
+  caRotationFrom,
+  changeFrom,
+  given,
+  holdFrom,
+  discoveryCheckFrom,
+  madeFrom,
+  maintenanceFrom,
+  manifestsFrom,
+  recoveryFrom,
+  schematicsFrom,
+  restoreFrom,
+  revertedFrom,
+  straysFrom,
+  stuckFrom,
+  upgradeHoldFrom,
+  etcdUpkeepFrom,
+} from './json-columns';
+import { resolveSelectors } from './resolve-selectors';
+import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
+import type { StoredVerdict } from '../../domain/planner/model/verdict';
+import type { RunningVersions } from '../../domain/version/running-versions';
+import type { GrowthLimit } from '../../domain/planner/model/autoscaling-view';
+
+type ClusterRecord = ClusterRecords['cluster'];
+type SetRecord = ClusterRecords['sets'][number];
+type RequestRecord = ClusterRecords['requests'][number];
+
+export function rowsOf(stored: ClusterRecords): ClusterRows {
+  const records = resolveSelectors(stored);
+  const {
+    cluster: record,
+    sets,
+    requestSets,
+    requests,
+    machines,
+    operations,
+    projections,
+    patches,
+  } = records;
+  const marks = records.marks.map(markOf);
+  const health = healthOf(records);
+  const supplies = suppliesOf(records);
+  const setOfRequestSet = new Map(requestSets.map((rs) => [rs.id, rs.machineSetId]));
+  return {
+    cluster: {
+      ...clusterOf(record, records.secretsRevision),
+      ...backupOf(records),
+      affiliatesCleaned: records.affiliatesCleaned,
+      ...(records.secretsPending === true && { secretsPending: true }),
+      ...(records.freezes[0] && { freeze: records.freezes[0] }),
+    },
+    sets: sets.map((set) =>
+      setOf(
+        set,
+        isRetired(record, set),
+        parallelism(record, set),
+        supplies,
+        requestSets.find((rs) => rs.machineSetId === set.id),
+      ),
+    ),
+    requests: requests.map((r) => {
+      const setId = setOfRequestSet.get(r.requestSetId) ?? '';
+      const { shape } = r.spec as { shape?: unknown };
+      const endForced = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
+      return {
+        ...requestOf(
+          r,
+          setId,
+          wasReshaped(
+            sets.find((set) => set.id === setId),
+            supplies,
+            shape,
+          ),
+        ),
+        providerHealth: health.get(r.providerId) ?? 'NeverSeen',
+        ...(endForced && { endForced }),
+      };
+    }),
+    machines: machines.map((m) => machineOf(m, records)),
+    named: namedOf(records),
+    remediations: records.remediations.map(remediationOf),
+    marks,
+    patches: patches.map(patchOf),
+    projections: projections.map(
+      ({ id, setName, name, role, managed, state, ready, message, conditions, ...versions }) => ({
+        id,
+        setName,
+        name,
+        role: role as 'control-plane' | 'worker',
+        managed,
+        state,
+        ready,
+        ...given('talosVersion', versions.talosVersion),
+        ...given('kubernetesVersion', versions.kubernetesVersion),
+        message,
+        conditions: conditions as unknown as ProjectionRow['conditions'],
+      }),
+    ),
+    operations: operations.map(({ id, kind, generation, state, steps, message, createdAt }) => ({
+      id,
+      kind,
+      generation,
+      state,
+      steps: steps as unknown as OperationRow['steps'],
+      message,
+      createdAt,
+    })),
+  };
+}
+
+function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<ClusterRow, 'affiliatesCleaned'> {
+  return {
+    hasSecrets: secretsRevision !== null,
+    secretsRevision: secretsRevision ?? 0,
+    id: r.id,
+    tenantId: r.tenantId,
+    name: r.name,
+    ...given('talosName', r.talosName),
+    managed: r.managed,
+    hiddenNodes: r.hiddenNodes,
+    konnectivityDefault: r.konnectivityDefault,
+    ...given('configRevision', r.configRevision),
+    ...given('goodConfigRevision', r.goodConfigRevision),
+    ...given('platformConfigId', r.platformConfigId),
+    ...given('observedPlatformConfigId', r.observedPlatformConfigId),
+    embeddedDiscovery: r.embeddedDiscovery,
+    healthChecks: (r.healthChecks ?? undefined) as HealthCheckRound | undefined,
+    nodeCleanup: (r.nodeCleanup ?? undefined) as ClusterRow['nodeCleanup'],
+    poolNodes: (r.poolNodes ?? undefined) as ClusterRow['poolNodes'],
+    maintenance: maintenanceFrom(r),
+    createdWithTalos: r.createdWithTalos,
+    unprotectedUpgrade: r.unprotectedUpgrade,
+    generation: r.generation,
+    observedGeneration: r.observedGeneration,
+    spec: r.spec as unknown as ClusterSpec,
+    state: r.state,
+    conditions: r.conditions as unknown as ClusterRow['conditions'],
+    explain: r.explain as unknown as ClusterRow['explain'],
+    stuck: stuckFrom(r.stuck),
+    ...given('verdict', r.verdict as StoredVerdict | null),
+    ...given('runningVersions', r.runningVersions as RunningVersions | null),
+    endpointHost: r.endpointHost,
+    ...given('gatewayPort', r.gatewayPort),
+    ...given('gatewayPortTriedAt', r.gatewayPortTriedAt),
+    ...(r.gatewayPortOnDemand && { gatewayPortOnDemand: true }),
+    ...given('issuer', r.issuer),
+    ...given('deleteRequestedAt', r.deleteRequestedAt),
+    ...given('teardownStartedAt', r.teardownStartedAt),
+    ...given('bootstrapMachineId', r.bootstrapMachineId),
+    ...given('bootstrapSentAt', r.bootstrapSentAt),
+    ...given('bootstrapBootId', r.bootstrapBootId),
+    ...given('upgradeRetriedAt', r.upgradeRetriedAt),
+    ...(r.pause !== null && { pause: holdFrom(r.pause) }),
+    ...(r.upgradeHold !== null && { upgradeHold: upgradeHoldFrom(r.upgradeHold) }),
+    ...given('bootstrappedAt', r.bootstrappedAt),
+    ...(r.goodPatches !== null && {
+      goodPatches: (r.goodPatches as unknown as ClusterRecords['patches']).map(patchOf),
+    }),
+    ...(r.revertedSets !== null && { revertedSets: revertedFrom(r.revertedSets) }),
+    strays: straysFrom(r.strayMembers),
+    schematics: schematicsFrom(r.schematics),
+    manifests: manifestsFrom(r.manifests),
+    ...(r.bootstrapManifests !== null && { bootstrapManifests: madeFrom(r.bootstrapManifests) }),
+    ...(r.discovery !== null && { discovery: discoveryCheckFrom(r.discovery) }),
+    ...(r.restore !== null && { restore: restoreFrom(r.restore) }),
+    ...(r.etcdUpkeep !== null && { etcdUpkeep: etcdUpkeepFrom(r.etcdUpkeep) }),
+    ...(r.defragmentRequest !== null && { defragmentRequest: holdFrom(r.defragmentRequest) }),
+    ...(r.recovery !== null && { recovery: recoveryFrom(r.recovery) }),
+    ...(r.caRotation !== null && { caRotation: caRotationFrom(r.caRotation, secretsRevision ?? 0) }),
+    ...(r.membershipChange !== null && { membershipChange: changeFrom(r.membershipChange) }),
+  };
+}
+
+/** A cluster's first backup gives it a backup status as soon as it starts. */
+function backupOf({ cluster, runningBackups: [running] }: ClusterRecords): Pick<ClusterRow, 'backup'> {
+  return cluster.backup === null && running === undefined
+    ? {}
+    : {
+        backup: { ...backupFrom(cluster.backup ?? {}), ...given('runningSince', running?.startedAt ?? null) },
+      };
+}
+
+const patchOf = (p: ClusterRecords['patches'][number]): PatchRow => ({
+  ...given('machineSetId', p.machineSetId),
+  ...given('machineId', p.machineId),
+  name: p.name,
+  weight: p.weight,
+  origin: p.origin as PatchRow['origin'],
+  content: p.content,
+});
+
+function markOf({ machineId, kind, by, at, reason, isOverride }: ClusterRecords['marks'][number]): MarkRow {
+  return { machineId, kind: kind as MarkKind, by, at, reason, ...(isOverride === true && { isOverride }) };
+}
+
+function healthOf({ providers }: ClusterRecords): ReadonlyMap<string, ProviderHealth> {
+  const now = new Date();
+  return new Map(providers.map((p) => [p.id, evaluateHeartbeat(p.lastHeartbeatAt, now)]));
+}
+
+/** Finds each set's provider: the hidden one behind its alias for a managed set, or else that of its machine class. */
+function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, SetSupply> {
+  const supplies = new Map<string, SetSupply>();
+  for (const set of sets) {
+    const source = set.source as { provider?: string; className?: string };
+    if (set.sourceKind === 'managed' && source.provider !== undefined) {
+      const provider = providers.find((p) => p.alias === source.provider);
+      const tier = resourcesOf(set.source as unknown as ChosenSize);
+      if (provider !== undefined && tier !== undefined) {
+        supplies.set(set.id, { providerId: provider.id, shape: tier.shape });
+      }
+    }
+    if (set.sourceKind === 'class' && source.className !== undefined) {
+      const found = classes.find((one) => one.name === source.className);
+      if (found !== undefined && found.providerId !== null) {
+        supplies.set(set.id, {
+          providerId: found.providerId,
+          shape: found.shape as unknown as MachineShape,
+          ...(typeof found.defaultQuota === 'number' && { offeredClass: found.name }),
+        });
+      }
+    }
+  }
+  return supplies;
+}
+
+/** A machine set that was removed from the template keeps its row until its machines are gone. */
+function isRetired(cluster: ClusterRecord, { name, role }: SetRecord): boolean {
+  const { workers } = cluster.spec as unknown as ClusterSpec;
+  return role === 'worker' && !workers.some((set) => set.name === name);
+}
+
+type Parallelism = Pick<MachineSetView, 'upgradeParallelism' | 'updateParallelism'>;
+
+function parallelism(cluster: ClusterRecord, { name }: SetRecord): Parallelism {
+  const { workers } = cluster.spec as unknown as ClusterSpec;
+  const set = workers.find((one) => one.name === name);
+  return {
+    upgradeParallelism: set?.upgradeStrategy?.maxParallelism ?? 1,
+    updateParallelism: set?.updateStrategy?.maxParallelism ?? 1,
+  };
+}
+
+/** Whether a set now asks for different machines. Only a managed control plane's size change reliably means that. */
+function wasReshaped(
+  set: SetRecord | undefined,
+  supplies: ReadonlyMap<string, SetSupply>,
+  shape: unknown,
+): boolean {
+  const wanted = set?.sourceKind === 'managed' ? supplies.get(set.id)?.shape : undefined;
+  return wanted !== undefined && !isDeepStrictEqual(shape, wanted);
+}
+
+function setOf(
+  set: SetRecord,
+  retired: boolean,
+  parallel: Parallelism,
+  supplies: ReadonlyMap<string, SetSupply>,
+  requestSet: { id: string; replicas: number; shape: unknown } | undefined,
+): MachineSetView {
+  const supply = supplies.get(set.id);
+  const { machineIds = [], autoscale } = set.source as { machineIds?: string[]; autoscale?: AutoscaleRange };
+  return {
+    id: set.id,
+    name: set.name,
+    role: set.role as MachineSetView['role'],
+    sourceKind: set.sourceKind as MachineSetView['sourceKind'],
+    replicas: set.replicas,
+    ...(autoscale && { autoscale, ...given('growthLimit', set.growthLimit as GrowthLimit | null) }),
+    retired,
+    ...parallel,
+    ...(set.drainTimeoutSeconds !== null && { drainLimitMs: set.drainTimeoutSeconds * 1000 }),
+    wantedMachineIds: machineIds,
+    ...(supply && { supply }),
+    ...(requestSet && {
+      requestSet: {
+        id: requestSet.id,
+        replicas: requestSet.replicas,
+        reshaped: wasReshaped(set, supplies, requestSet.shape),
+      },
+    }),
+  };
+}
+
+function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineRequestView {
+  const { message: lastError, code } = (r.lastError ?? {}) as { message?: string; code?: string };
+  return {
+    id: r.id,
+    name: r.name,
+    setId,
+    phase: r.phase as RequestPhase,
+    createdAt: r.createdAt,
+    neverClaimed: r.fencingToken === 0n,
+    givenUp: r.phase === 'Failed' && r.nextAttemptAt === null,
+    outdated,
+    ...given('machineId', r.machineId),
+    ...given('deprovisionRequestedAt', r.deprovisionRequestedAt),
+    ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
+    ...given('gateOpenedAt', r.gateOpenedAt),
+    ...(lastError !== undefined && { lastError }),
+    ...((code === 'CAPACITY_DEPLETED' || code === 'QUOTA_EXCEEDED') && { lacksCapacity: true }),
+  };
+}
+
+function remediationOf(r: ClusterRecords['remediations'][number]): RemediationView {
+  return {
+    id: r.id,
+    setId: r.machineSetId,
+    requestId: r.requestId,
+    hostname: r.hostname,
+    attempt: r.attempt,
+    startedAt: r.startedAt,
+    ...given('replacementRequestId', r.replacementRequestId),
+    ...given('endedAt', r.endedAt),
+  };
+}
+
+/** Looks up the machines that a template lists by ID. Only the tenant's own machines without a request can be listed. */
+function namedOf({ cluster, sets, named }: ClusterRecords): NamedMachineRow[] {
+  const ids = sets.flatMap((set) => (set.source as { machineIds?: string[] }).machineIds ?? []);
+  return ids.map((machineId) => {
+    const machine = named.find((m) => m.id === machineId);
+    if (machine === undefined) {
+      return { machineId, availability: 'absent' };
+    }
+    if (machine.clusterId === cluster.id) {
+      return { machineId, availability: 'allocated' };
+    }
+    return {
+      machineId,
+      availability: machine.clusterId === null && machine.requestId === null ? 'free' : 'taken',
+    };
+  });
+}

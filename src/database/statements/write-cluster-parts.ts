@@ -1,0 +1,101 @@
+import { DEFERRALS } from '../../domain/planner/status/condition-queries';
+import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
+import { replicasAfterSync, type MachineSetDraft } from '../../domain/clusters/list-machine-sets';
+import type { TenantPatchDraft } from '../../domain/clusters/list-tenant-patches';
+import type { Condition } from '../../domain/shared/condition';
+import type { TenantTx } from '../tenant-unit-of-work';
+import { newId } from '../../platform/ids';
+import { clientOf } from '../prisma/prisma-tenant-unit-of-work';
+import { json } from './json-columns';
+
+type SetIds = ReadonlyMap<string, string>;
+
+/** The autoscaler changes a target only with the cluster's row lock, which a sync holds. */
+export async function readSetTargets(tx: TenantTx, clusterId: string): Promise<SetTargets> {
+  const sets = await clientOf(tx).machineSet.findMany({
+    where: { clusterId },
+    select: { name: true, replicas: true },
+  });
+  return new Map(sets.map(({ name, replicas }) => [name, replicas]));
+}
+
+/**
+ * Stores a template's machine sets. A set keeps its ID as long as its name stays. A set removed from the template is
+ * scaled to zero, and the reconciler deletes it after its last machine.
+ */
+export async function writeMachineSets(
+  tx: TenantTx,
+  clusterId: string,
+  sets: readonly MachineSetDraft[],
+): Promise<SetIds> {
+  const client = clientOf(tx);
+  const retired = { clusterId, name: { notIn: sets.map((set) => set.name) } };
+  await client.machineSet.updateMany({
+    where: retired,
+    data: { replicas: 0, source: {}, version: { increment: 1 } },
+  });
+  const ids = new Map<string, string>();
+  const targets = await readSetTargets(tx, clusterId);
+  for (const set of sets) {
+    const { name, role, sourceKind, source, drainTimeoutSeconds = null } = set;
+    const replicas = replicasAfterSync(set, targets.get(name));
+    const fields = { role, sourceKind, source: source as object, replicas, drainTimeoutSeconds };
+    const row = await client.machineSet.upsert({
+      where: { tenantId_clusterId_name: { tenantId: tx.tenantId, clusterId, name } },
+      create: { id: newId(), tenantId: tx.tenantId, clusterId, name, ...fields },
+      update: { ...fields, version: { increment: 1 } },
+      select: { id: true },
+    });
+    ids.set(name, row.id);
+  }
+  return ids;
+}
+
+/** Replaces a cluster's patches that come from its tenant, but not those of providers or the platform. */
+export async function writeTenantPatches(
+  tx: TenantTx,
+  clusterId: string,
+  setIds: SetIds,
+  patches: readonly TenantPatchDraft[],
+): Promise<void> {
+  const client = clientOf(tx);
+  await client.configPatch.deleteMany({ where: { clusterId, origin: 'tenant' } });
+  await client.configPatch.createMany({
+    data: patches.map(({ setName, machineId, name, weight, content }) => ({
+      id: newId(),
+      tenantId: tx.tenantId,
+      clusterId,
+      machineSetId: setName === undefined ? null : (setIds.get(setName) ?? null),
+      machineId: machineId ?? null,
+      name,
+      weight,
+      origin: 'tenant',
+      content,
+    })),
+  });
+}
+
+/** Saves a cluster's current patches for rollbacks before a template change, if every machine has applied them. */
+export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
+  const client = clientOf(tx);
+  const { generation, observedGeneration, conditions, configRevision } =
+    await client.cluster.findUniqueOrThrow({
+      where: { id },
+      select: { generation: true, observedGeneration: true, conditions: true, configRevision: true },
+    });
+  const isApplied = (conditions as unknown as readonly Condition[]).some(
+    (c) =>
+      c.type === 'ConfigUpToDate' && (c.status === 'True' || ['Locked', ...DEFERRALS].includes(c.reason)),
+  );
+  if (isApplied && observedGeneration === generation) {
+    const patches = await client.configPatch.findMany({
+      where: { clusterId: id, origin: 'tenant' },
+      orderBy: [{ weight: 'asc' }, { id: 'asc' }],
+    });
+    await client.cluster.update({
+      where: { id },
+      data: { goodPatches: json(patches), goodConfigRevision: configRevision },
+      select: { id: true },
+    });
+  }
+}

@@ -1,0 +1,293 @@
+/** Cluster writes that need several statements. Each runs in a transaction that holds the reconcile lease. */
+import { isDeepStrictEqual } from 'node:util';
+import { Prisma } from '../../generated/prisma/client';
+import { mergeConditions, type Condition, type ConditionDraft } from '../../domain/shared/condition';
+import { REQUESTED_REPAIRS } from '../../domain/machines/repair';
+import type { Removal } from '../../domain/planner/model/cluster-snapshot';
+import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';
+import type { ClusterEvent, RequestEnd, StatusWrite } from '../../reconcile/cluster/cluster-state.repository';
+import { newId } from '../../platform/ids';
+import { json, removalFrom, straysFrom } from './json-columns';
+
+type Tx = Prisma.TransactionClient;
+type Change = 'created' | 'updated' | 'deleted';
+
+interface OutboxEntry {
+  readonly kind: 'Cluster' | 'ClusterMachine' | 'Operation';
+  readonly objectId: string;
+  readonly change: Change;
+}
+
+/** Writes outbox rows in one statement. They queue no reconcile, because the reconciler schedules its own next run. */
+async function writeOutbox(tx: Tx, tenantId: string, entries: readonly OutboxEntry[]): Promise<void> {
+  await tx.outbox.createMany({ data: entries.map((one) => ({ tenantId, ...one })) });
+}
+
+export async function putClusterCondition(
+  tx: Tx,
+  { tenantId, id }: Pick<ClusterRow, 'tenantId' | 'id'>,
+  draft: ConditionDraft,
+  at: Date,
+): Promise<void> {
+  const cluster = await tx.cluster.findUnique({ where: { id }, select: { conditions: true } });
+  const before = (cluster?.conditions ?? []) as unknown as Condition[];
+  const others = before.filter((c) => c.type !== draft.type);
+  const conditions = [...others, ...mergeConditions(before, [draft], at)];
+  if (cluster === null || isDeepStrictEqual(conditions, before)) {
+    return;
+  }
+  await tx.cluster.update({
+    where: { id },
+    data: {
+      conditions: conditions as unknown as Prisma.InputJsonValue,
+      updatedAt: at,
+      version: { increment: 1 },
+    },
+  });
+  await writeOutbox(tx, tenantId, [{ kind: 'Cluster', objectId: id, change: 'updated' }]);
+}
+
+const FINAL = ['Succeeded', 'Failed', 'Superseded'];
+
+async function putOperation(
+  tx: Tx,
+  operation: Omit<StatusWrite['operations'][number], 'createdAt'>,
+): Promise<OutboxEntry> {
+  const { id, state, steps, message, error } = operation;
+  const now = new Date();
+  await tx.operation.update({
+    where: { id },
+    select: { id: true },
+    data: {
+      state,
+      message,
+      steps: steps as unknown as Prisma.InputJsonValue,
+      updatedAt: now,
+      version: { increment: 1 },
+      ...(error && { error }),
+      ...(FINAL.includes(state) && { finishedAt: now }),
+    },
+  });
+  return { kind: 'Operation', objectId: id, change: 'updated' };
+}
+
+/** `WITH` queries that record a cluster event if `source` has a row. Repeated events share one row with a count. */
+export const eventWrites = (
+  { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
+  { type, reason, message }: ClusterEvent,
+  source: Prisma.Sql = Prisma.empty,
+): Prisma.Sql => Prisma.sql`
+  event AS (
+    INSERT INTO events AS old (id, tenant_id, cluster_id, type, reason, message)
+    SELECT ${newId()}::uuid, ${tenantId}::uuid, ${clusterId}::uuid, ${type}, ${reason}, ${message} ${source}
+    ON CONFLICT (tenant_id, cluster_id, type, reason, message) DO UPDATE SET count = old.count + 1, last_at = now()
+    RETURNING tenant_id, id, count
+  ),
+  announced AS (
+    INSERT INTO outbox (tenant_id, kind, object_id, change)
+    SELECT tenant_id, 'Event', id, CASE count WHEN 1 THEN 'created' ELSE 'updated' END FROM event
+  )`;
+
+export async function recordEvent(
+  tx: Tx,
+  cluster: Pick<ClusterRow, 'tenantId' | 'id'>,
+  event: ClusterEvent,
+): Promise<void> {
+  await tx.$executeRaw`WITH ${eventWrites(cluster, event)} SELECT`;
+}
+
+/** Frees a machine and clears its state, so that none carries over to its next cluster. */
+export async function releaseMachineRow(tx: Tx, clusterId: string, machineId: string): Promise<void> {
+  const free = {
+    clusterId: null,
+    machineSetId: null,
+    hostname: null,
+    configHash: null,
+    configAppliedAt: null,
+    configRejection: Prisma.DbNull,
+    configChange: Prisma.DbNull,
+    upgrade: Prisma.DbNull,
+    kubernetes: Prisma.DbNull,
+    removal: Prisma.DbNull,
+    drain: Prisma.DbNull,
+    history: {},
+    resetSentAt: null,
+    resetAttempts: Prisma.DbNull,
+    factsAt: null,
+  };
+  await tx.machine.updateMany({
+    where: { id: machineId, clusterId },
+    data: { ...free, facts: {}, version: { increment: 1 } },
+  });
+  await tx.machineMark.deleteMany({ where: { clusterId, machineId } });
+}
+
+/** Deletes a machine set, unless it was added back to the template meanwhile. */
+export async function forgetMachineSetRows(tx: Tx, machineSetId: string): Promise<void> {
+  const { count } = await tx.machineSet.deleteMany({ where: { id: machineSetId, replicas: 0 } });
+  if (count > 0) {
+    await tx.machineRequestSet.deleteMany({ where: { machineSetId } });
+    await tx.configPatch.deleteMany({ where: { machineSetId } });
+  }
+}
+
+export async function forgetRequestRows(
+  tx: Tx,
+  clusterId: string,
+  requestId: string,
+  forced: boolean,
+): Promise<void> {
+  // Keep a machine request that an agent has just claimed, because the agent may be creating its machine.
+  const forgotten = await tx.machineRequest.deleteMany({
+    where: {
+      id: requestId,
+      OR: [
+        { phase: 'Deprovisioned' },
+        { fencingToken: 0n },
+        ...(forced ? [{ deprovisionRequestedAt: { not: null } }] : []),
+      ],
+    },
+  });
+  if (forgotten.count > 0) {
+    const machines = await tx.machine.findMany({ where: { requestId }, select: { id: true } });
+    await tx.configPatch.deleteMany({
+      where: { clusterId, machineId: { in: machines.map(({ id }) => id) } },
+    });
+    await tx.machine.deleteMany({ where: { requestId } });
+    await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId } });
+  }
+}
+
+/** Records a stage of a machine's removal. An existing timestamp is kept, because deadlines count from the first one. */
+export async function markMachine(
+  tx: Tx,
+  clusterId: string,
+  id: string,
+  key: keyof Removal,
+  at: Date,
+): Promise<void> {
+  const where = { id, clusterId };
+  const found = await tx.machine.findFirst({ where, select: { removal: true } });
+  const removal = JSON.parse(JSON.stringify({ [key]: at, ...removalFrom(found?.removal ?? {}) })) as object;
+  await tx.machine.updateMany({ where, data: { removal } });
+}
+
+/** Clears a user's request, and ends its operation. */
+export async function endRequest(
+  tx: Tx,
+  cluster: ClusterRow,
+  { kind, markedId, message, code }: RequestEnd,
+): Promise<void> {
+  const { tenantId, id: clusterId, etcdUpkeep } = cluster;
+  if (markedId === undefined) {
+    const ended = etcdUpkeep?.cause === 'request' && { etcdUpkeep: json({ ...etcdUpkeep, outcome: 'done' }) };
+    await tx.cluster.updateMany({
+      where: { id: clusterId },
+      data: { defragmentRequest: Prisma.DbNull, ...ended },
+    });
+  } else {
+    const kinds = kind === 'repair' ? [...REQUESTED_REPAIRS] : ['replace'];
+    const { count } = await tx.machineMark.deleteMany({
+      where: { clusterId, machineId: markedId, kind: { in: kinds } },
+    });
+    if (count === 0) {
+      return;
+    }
+    await writeOutbox(tx, tenantId, [{ kind: 'ClusterMachine', objectId: markedId, change: 'updated' }]);
+  }
+  await (code === undefined
+    ? endOperations(tx, cluster, kind, { state: 'Succeeded', message })
+    : failOperations(tx, cluster, kind, { code, message }));
+}
+
+type OperationError = { readonly code: string; readonly message: string };
+
+export const failOperations = (
+  tx: Tx,
+  cluster: Pick<ClusterRow, 'tenantId' | 'id'>,
+  kind: string,
+  error: OperationError,
+): Promise<void> => endOperations(tx, cluster, kind, { state: 'Failed', message: error.message, error });
+
+async function endOperations(
+  tx: Tx,
+  { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
+  kind: string,
+  outcome: { readonly state: string; readonly message: string; readonly error?: OperationError },
+): Promise<void> {
+  const now = new Date();
+  const operations = await tx.operation.updateManyAndReturn({
+    where: { tenantId, clusterId, kind, state: { in: ['Pending', 'Running'] } },
+    data: { ...outcome, finishedAt: now, updatedAt: now, version: { increment: 1 } },
+    select: { id: true },
+  });
+  await writeOutbox(
+    tx,
+    tenantId,
+    operations.map(({ id }) => ({ kind: 'Operation', objectId: id, change: 'updated' }) as const),
+  );
+}
+
+/**
+ * Deletes the cluster's remaining rows and completes its delete operation. Events and audit rows stay, and its spec stays
+ * with its backups. Its machines and their requests must already be deleted. Its entry in the reconcile queue is deleted last.
+ */
+export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string): Promise<void> {
+  const { tenantId, id: clusterId } = cluster;
+  const where = { clusterId };
+  const operations = await tx.operation.findMany({
+    where: { tenantId, clusterId, state: { in: ['Pending', 'Running'] } },
+  });
+  const entries: OutboxEntry[] = [];
+  for (const { id, kind, steps } of operations) {
+    const isDelete = kind === 'delete';
+    const rungs = (steps as { name: string; state: string; startedAt?: string }[]).map((rung) =>
+      finished(rung, isDelete),
+    );
+    const message = isDelete ? 'all cluster resources are removed' : 'the cluster was deleted';
+    const state = isDelete ? 'Succeeded' : 'Superseded';
+    entries.push(await putOperation(tx, { id, kind, generation: 0, state, steps: rungs as never, message }));
+  }
+  const projections = await tx.clusterMachine.findMany({
+    where: { tenantId, clusterId },
+    select: { id: true },
+  });
+  await tx.clusterMachine.deleteMany({ where: { tenantId, clusterId } });
+  for (const { id } of projections) {
+    entries.push({ kind: 'ClusterMachine', objectId: id, change: 'deleted' });
+  }
+  await tx.clusterRevision.deleteMany({ where });
+  await tx.configPatch.deleteMany({ where });
+  await tx.machineRequestSet.deleteMany({ where });
+  await tx.machineSet.deleteMany({ where });
+  await tx.remediation.deleteMany({ where });
+  await tx.machineMark.deleteMany({ where });
+  await tx.stepJournal.deleteMany({ where });
+  await tx.secret.deleteMany({ where });
+  await tx.$executeRaw`
+    UPDATE backup_schedules s SET deleted_cluster = jsonb_build_object('spec', c.spec, 'createdWithTalos', c.created_with_talos)
+    FROM clusters c WHERE c.id = ${clusterId}::uuid AND s.cluster_id = c.id`;
+  await tx.cluster.delete({ where: { id: clusterId } });
+  await writeOutbox(tx, tenantId, [...entries, { kind: 'Cluster', objectId: clusterId, change: 'deleted' }]);
+  await tx.reconcileKey.deleteMany({ where: { key } });
+}
+
+function finished(rung: { name: string; state: string; startedAt?: string }, isDelete: boolean): object {
+  const now = new Date().toISOString();
+  return isDelete ? { startedAt: now, finishedAt: now, ...rung, state: 'done', message: '' } : rung;
+}
+
+/** Records the etcd members that belong to no machine. A member that was already recorded keeps its time. */
+export async function markStrays(
+  tx: Tx,
+  id: string,
+  memberIds: readonly string[],
+  since: Date,
+): Promise<void> {
+  const { strayMembers } = await tx.cluster.findUniqueOrThrow({ where: { id } });
+  const before = straysFrom(strayMembers);
+  const strays = memberIds.map(
+    (memberId) => before.find((s) => s.memberId === memberId) ?? { memberId, since },
+  );
+  await tx.cluster.update({ where: { id }, data: { strayMembers: json(strays) } });
+}

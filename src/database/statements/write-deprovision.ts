@@ -1,0 +1,72 @@
+/** Database writes for deprovisioning. Its conditions are copied to the machine request: agents cannot read the cluster. */
+import type { GateReason } from '../../domain/planner/model/cluster-step';
+import { deprovisionTerms, UNCONDITIONAL } from '../../domain/providers/deprovision-terms';
+import type { Prisma } from '../../generated/prisma/client';
+import { restoreFrom } from './json-columns';
+
+type Tx = Prisma.TransactionClient;
+
+const NOT_WIPED: GateReason[] = ['MachineGone', 'ResetSkipped'];
+
+export async function requestDeprovision(tx: Tx, clusterId: string, id: string, at: Date): Promise<void> {
+  await tx.machineRequest.updateMany({
+    where: { id, deprovisionRequestedAt: null },
+    data: { deprovisionRequestedAt: at, version: { increment: 1 } },
+  });
+  await syncDeprovisionTerms(tx, clusterId);
+}
+
+export async function openGate(
+  tx: Tx,
+  clusterId: string,
+  id: string,
+  gateReason: GateReason,
+  gateOpenedAt: Date,
+): Promise<void> {
+  await tx.machineRequest.updateMany({
+    where: { id, gateOpenedAt: null },
+    data: { gateOpenedAt, gateReason, version: { increment: 1 } },
+  });
+  await syncDeprovisionTerms(tx, clusterId);
+}
+
+/**
+ * Copies to a cluster's machine requests whether a machine must be stopped and its disk kept. Call it in the
+ * transaction that allows deprovisioning or changes the restore.
+ */
+export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<void> {
+  const requests = await tx.machineRequest.findMany({
+    where: {
+      clusterId,
+      phase: { not: 'Deprovisioned' },
+      OR: [{ gateReason: { in: NOT_WIPED } }, { keepDisk: true }],
+    },
+    orderBy: { id: 'asc' },
+  });
+  if (requests.length === 0) {
+    return;
+  }
+  const { restore, deleteRequestedAt } = await tx.cluster.findUniqueOrThrow({
+    where: { id: clusterId },
+    select: { restore: true, deleteRequestedAt: true },
+  });
+  const cluster = {
+    isDeleting: deleteRequestedAt !== null,
+    restore: restore === null ? undefined : restoreFrom(restore),
+  };
+  const sets = await tx.machineSet.findMany({ where: { clusterId, role: 'control-plane' } });
+  const controlPlane = await tx.machineRequestSet.findMany({
+    where: { clusterId, machineSetId: { in: sets.map(({ id }) => id) } },
+  });
+  for (const request of requests) {
+    const applies = request.gateReason !== null && controlPlane.some(({ id }) => id === request.requestSetId);
+    const terms = applies ? deprovisionTerms(cluster, request) : UNCONDITIONAL;
+    if (terms.onlyIfStopped !== request.onlyIfStopped || terms.keepDisk !== request.keepDisk) {
+      // Clear the request's retry delay, because the provider's refusal applied to the old conditions.
+      await tx.machineRequest.updateMany({
+        where: { id: request.id },
+        data: { ...terms, nextAttemptAt: null },
+      });
+    }
+  }
+}

@@ -1,0 +1,155 @@
+import { Prisma } from '../../generated/prisma/client';
+import { DomainError } from '../../domain/shared/errors';
+import { formatTime } from '../../domain/shared/format-time';
+import type { BackupReason } from '../../reconcile/backup/backup-schedule.repository';
+import type { ClusterRow, ClusterRows } from '../../reconcile/cluster/cluster-rows';
+import type { KnownBackup, RestoreRefusal } from '../../reconcile/cluster/cluster-state.repository';
+import { abandonHistory, recountNewest } from './backup-status';
+import { failOperations, recordEvent } from './write-cluster-state';
+import { json, restoreFrom } from './json-columns';
+import { syncDeprovisionTerms } from './write-deprovision';
+import { nodeNameOf } from '../../domain/machines/reported-names';
+
+type Tx = Prisma.TransactionClient;
+
+/** Notifies the workers of a requested backup, so that it starts at once. */
+export const BACKUP_CHANNEL = 'quorate_backups';
+
+export async function askForBackup(
+  tx: Tx,
+  { id: clusterId, tenantId, name: clusterName }: Pick<ClusterRow, 'id' | 'tenantId' | 'name'>,
+  reason: BackupReason,
+  at: Date,
+): Promise<void> {
+  const turn = { dueAt: at, reason };
+  await tx.backupSchedule.upsert({
+    where: { clusterId },
+    create: { clusterId, tenantId, clusterName, ...turn },
+    update: turn,
+  });
+  await tx.$executeRaw`
+    UPDATE clusters SET backup = coalesce(backup, '{"failures": 0}') || jsonb_build_object('askedAt', ${at.toISOString()}::text)
+    WHERE id = ${clusterId}::uuid RETURNING pg_notify(${BACKUP_CHANNEL}, '')`;
+}
+
+/** Updates a cluster's restore record. Throws `stale` if another restore was requested since the step was planned. */
+export async function replaceRestore(
+  tx: Tx,
+  { id, restore }: ClusterRow,
+  next: object | undefined,
+): Promise<void> {
+  // This update changes nothing; it locks the cluster's row.
+  const row = await tx.cluster.update({
+    where: { id },
+    data: { version: { increment: 0 } },
+    select: { restore: true },
+  });
+  const stored = row.restore === null ? undefined : restoreFrom(row.restore);
+  if (stored?.at.getTime() !== restore?.at.getTime()) {
+    throw new DomainError('stale', 'SPEC_CHANGED', 'another restore was requested meanwhile');
+  }
+  await tx.cluster.update({
+    where: { id },
+    data: { restore: next === undefined ? Prisma.DbNull : json(next) },
+    select: { id: true },
+  });
+  await syncDeprovisionTerms(tx, id);
+}
+
+/** Clears the recorded state of the etcd that a restore replaces. Its hostnames are kept: the backup has their Nodes. */
+export async function beginRestore(
+  tx: Tx,
+  { cluster, machines, sets }: ClusterRows,
+  begunAt: Date,
+): Promise<void> {
+  const { id, manifests, restore } = cluster;
+  if (restore === undefined) {
+    return;
+  }
+  // A backup in progress is of the etcd that is being replaced. Without its claim it is never listed.
+  await tx.backupSchedule.updateMany({
+    where: { clusterId: id },
+    data: { claimedBy: null, claimedUntil: null },
+  });
+  await abandonHistory(tx, id, restore.backupId);
+  const set = sets.find(({ role }) => role === 'control-plane');
+  const names = machines.filter((m) => m.setId === set?.id).map(nodeNameOf);
+  await replaceRestore(tx, cluster, {
+    ...restore,
+    begunAt,
+    formerNodes: [...new Set([...restore.formerNodes, ...names])],
+  });
+  await tx.cluster.update({
+    where: { id },
+    data: {
+      manifests: json(manifestsAt(manifests, restore.takenAt)),
+      bootstrapMachineId: null,
+      bootstrapPinnedAt: null,
+      bootstrapSentAt: null,
+      bootstrappedAt: null,
+      membershipChange: Prisma.DbNull,
+      strayMembers: [],
+      bootstrapManifests: Prisma.DbNull,
+    },
+  });
+}
+
+/** After a restore, manifests that were applied later than the backup must be applied again. */
+const manifestsAt = (manifests: ClusterRow['manifests'], takenAt: Date): ClusterRow['manifests'] =>
+  Object.fromEntries(
+    Object.entries(manifests).map(([name, { hash, appliedAt, ...record }]) => [
+      name,
+      appliedAt !== undefined && appliedAt < takenAt
+        ? { ...record, hash, appliedAt }
+        : { ...record, ...(hash !== undefined && { revertedHash: hash }) },
+    ]),
+  );
+
+/** Marks a backup as broken, and verifies it again soon in case the store was only temporarily unmounted. */
+async function markBroken(tx: Tx, { restore }: ClusterRow, broken: string): Promise<void> {
+  if (restore !== undefined) {
+    const data = { broken, readDueAt: new Date() };
+    await tx.etcdBackup.updateMany({ where: { id: restore.backupId }, data });
+    await recountNewest(tx, restore.clusterId);
+  }
+}
+
+export async function refuseRestore(
+  tx: Tx,
+  cluster: ClusterRow,
+  { broken, message }: RestoreRefusal,
+): Promise<void> {
+  await markBroken(tx, cluster, broken);
+  await replaceRestore(tx, cluster, cluster.restore?.superseded);
+  await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
+}
+
+export async function restoreOlder(
+  tx: Tx,
+  cluster: ClusterRow,
+  broken: string,
+  { id: backupId, takenAt }: KnownBackup,
+): Promise<void> {
+  const { restore } = cluster;
+  if (restore === undefined) {
+    return;
+  }
+  await markBroken(tx, cluster, broken);
+  await abandonHistory(tx, cluster.id, backupId);
+  await replaceRestore(tx, cluster, { ...restore, backupId, takenAt });
+  const manifests = json(manifestsAt(cluster.manifests, takenAt));
+  await tx.cluster.update({ where: { id: cluster.id }, data: { manifests } });
+  const message = `the backup from ${formatTime(restore.takenAt)} cannot be restored: ${broken}; using the one from ${formatTime(takenAt)} instead`;
+  await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupBroken', message });
+}
+
+export async function abandonRestore(
+  tx: Tx,
+  cluster: ClusterRow,
+  message: string,
+  bootstrappedAt: Date,
+): Promise<void> {
+  await replaceRestore(tx, cluster, undefined);
+  await tx.cluster.update({ where: { id: cluster.id }, data: { bootstrappedAt }, select: { id: true } });
+  await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
+}

@@ -1,0 +1,85 @@
+/** The API's most frequent cluster reads. They use SQL, because Prisma cannot select part of a JSON column. */
+import { Prisma } from '../../generated/prisma/client';
+import type { ClusterFilter, ClusterOverview } from './cluster-rows';
+import type { TenantReader } from '../../database/tenant-unit-of-work';
+import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
+import { partOfName } from '../../database/prisma/part-of-name';
+import { readRows } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { VERDICT_STATUS } from '../../database/statements/verdict-status';
+
+const { sql } = Prisma;
+
+/** Use jsonb_to_record, which decompresses a large cluster spec once. Each `spec ->` would decompress it again. */
+const OVERVIEW = sql`
+    SELECT id, name, managed, hidden_nodes AS "hiddenNodes", generation, observed_generation AS "observedGeneration",
+           version, state, conditions, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
+           upgrade_hold AS "upgradeHold", kubernetes_span AS "kubernetesSpan", bootstrapped_at AS "bootstrappedAt", backup, restore,
+           ca_rotation AS "caRotation", deletion_protection AS "deletionProtection", maintenance,
+           verdict, running_versions AS "runningVersions",
+           created_at AS "createdAt", updated_at AS "updatedAt",
+           (SELECT json_build_object('talosVersion', "talosVersion", 'kubernetesVersion', "kubernetesVersion",
+                     'follows', coalesce(follows, '[]'), 'labels', labels,
+                     'controlPlane', json_build_object('source', "controlPlane" -> 'source'),
+                     'features', json_build_object('backupIntervalSeconds', features -> 'backupIntervalSeconds'),
+                     'explicitBackupInterval', "explicitBackupInterval",
+                     'workers', ARRAY(SELECT json_build_object('name', w -> 'name', 'source', w -> 'source')
+                                      FROM jsonb_array_elements(workers) w))
+            FROM jsonb_to_record(spec) AS s("talosVersion" text, "kubernetesVersion" text, labels jsonb, "controlPlane" jsonb,
+                                            features jsonb, workers jsonb, follows jsonb, "explicitBackupInterval" boolean)
+           ) AS spec`;
+
+/** Fetches each row as one JSON text, because Prisma would walk and copy every value of a JSON column. */
+async function select(reader: TenantReader, clauses: Prisma.Sql): Promise<ClusterOverview[]> {
+  const rows = await readRows<{ json: string }>(
+    reader,
+    sql`
+    SELECT (SELECT row_to_json(overview)::text FROM (${OVERVIEW}) overview) AS json FROM clusters ${clauses}`,
+  );
+  return rows.map(({ json }) => {
+    const row = JSON.parse(json) as ClusterOverview;
+    return {
+      ...row,
+      createdAt: new Date(row.createdAt),
+      updatedAt: new Date(row.updatedAt),
+      bootstrappedAt: row.bootstrappedAt && new Date(row.bootstrappedAt),
+      deleteRequestedAt: row.deleteRequestedAt && new Date(row.deleteRequestedAt),
+    };
+  });
+}
+
+export async function findOverview(
+  reader: TenantReader,
+  by: { name: string } | { id: string },
+): Promise<ClusterOverview | undefined> {
+  const [row] = await select(
+    reader,
+    'id' in by ? sql`WHERE id = ${by.id}::uuid` : sql`WHERE name = ${by.name}`,
+  );
+  return row;
+}
+
+export async function listOverviews(
+  reader: TenantReader,
+  { size, after }: PageRequest,
+  { order = 'name', search, states, verdicts, talosVersion, kubernetesVersion }: ClusterFilter,
+): Promise<Page<ClusterOverview>> {
+  // Cluster IDs are time-ordered, so sorting by ID also sorts by creation time.
+  const key = order.endsWith('name') ? 'name' : 'id';
+  const column = Prisma.raw(key);
+  const [follows, direction] = order.startsWith('-') ? [sql`<`, sql`DESC`] : [sql`>`, sql`ASC`];
+  const filters = [
+    sql`true`,
+    after !== undefined && sql`${column} ${follows} ${after[0] ?? ''}`,
+    search !== undefined && sql`name ILIKE ${`%${partOfName(search).contains}%`}`,
+    states !== undefined &&
+      sql`CASE WHEN delete_requested_at IS NULL THEN state ELSE 'Deleting' END = ANY(${states}::text[])`,
+    verdicts !== undefined && sql`${VERDICT_STATUS} = ANY(${verdicts}::text[])`,
+    talosVersion !== undefined && sql`spec ->> 'talosVersion' = ${talosVersion}`,
+    kubernetesVersion !== undefined && sql`spec ->> 'kubernetesVersion' = ${kubernetesVersion}`,
+  ].filter((filter) => filter !== false);
+  const rows = await select(
+    reader,
+    sql`WHERE ${Prisma.join(filters, ' AND ')} ORDER BY ${column} ${direction} LIMIT ${size + 1}`,
+  );
+  return cutPage(rows, size, (row) => [row[key]]);
+}
