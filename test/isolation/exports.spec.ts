@@ -1,6 +1,7 @@
 /** Who may export a cluster, what the export holds, and what it records. */
 import { createHash, randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
+import { Client } from 'pg';
 import type { AccessRole } from '../../src/domain/access/roles';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { deleteClusterRows } from '../../src/database/statements/write-cluster-state';
@@ -254,4 +255,89 @@ test('a broken backup is refused, and notifies nobody', async () => {
   await api.sql.query(`UPDATE etcd_backups SET broken = 'it was changed' WHERE id = $1`, [broken.id]);
   expect(outcomeOf(await exported(broken))).toBe('BACKUP_UNREADABLE');
   expect(await notifications()).toEqual([]);
+});
+
+describe('a new cluster from a backup', () => {
+  const ownMachines = (name: string): string =>
+    managedTemplate(name).replace(/managed:.*/s, `machines: [${newId()}]\n`);
+  const from = (template: string, { clusterId, id }: Stored = shop): object => ({
+    template: `${template}bootstrapSpec: { clusterUUID: ${clusterId}, snapshot: ${id} }\n`,
+  });
+  const auditOf = (cluster: string): Promise<unknown[]> =>
+    column(
+      `SELECT jsonb_build_object('action', action, 'detail', detail) FROM audit_events
+       WHERE '${cluster}' IN (detail ->> 'restoredInto', substr(object, 9)) ORDER BY seq`,
+    );
+  /** The outcomes of a preview, a dry run and a sync. */
+  const attempts = async (body: object, token: string): Promise<unknown[]> => [
+    outcomeOf(await post('/templates:preview', token, body)),
+    outcomeOf(await post('/templates:sync?dryRun=true', token, body)),
+    outcomeOf(await post('/templates:sync', token, body)),
+  ];
+
+  test.each<[AccessRole, string, string]>([
+    ['operator', 'allow', 'FORBIDDEN'],
+    ['admin', 'deny', 'EXPORT_DISABLED'],
+    ['admin', 'default', 'EXPORT_DISABLED'],
+  ])(
+    "on the tenant's machines is refused to the role %s under the policy %s: %s",
+    async (role, policy, code) => {
+      await setPolicy(policy);
+      const token = await api.token('acme', role);
+      expect(await attempts(from(ownMachines('refused')), token)).toEqual([code, code, code]);
+      expect(await column(`SELECT id FROM clusters WHERE name = 'refused'`)).toEqual([]);
+      expect(await notifications()).toEqual([]);
+    },
+  );
+
+  test("on the tenant's machines is audited and notified once as an export of its source", async () => {
+    const body = from(ownMachines('copy'));
+    const validated = await post('/templates:validate', await api.token('acme', 'viewer'), body);
+    expect(validated.body.warnings).toContainEqual(expect.objectContaining({ code: 'RESTORE_IS_EXPORT' }));
+    expect(await attempts(body, admin)).toEqual([200, 200, 202]);
+    // The copy's template stays usable for every role that can sync.
+    await setPolicy('deny');
+    expect(await attempts(body, await api.token('acme', 'operator'))).toEqual([200, 200, 202]);
+    expect(await auditOf('copy')).toMatchObject([
+      { action: 'cluster.create', detail: { backup: shop.id, source: 'shop', sourceId: shop.clusterId } },
+      { action: 'cluster.export', detail: { backup: shop.id, restoredInto: 'copy' } },
+    ]);
+    expect(await notifications()).toMatchObject([{ type: 'cluster.exported', data: { cluster: 'shop' } }]);
+    expect(await column(`SELECT restore ? 'sharesSigningKey' FROM clusters WHERE name = 'copy'`)).toEqual([
+      false,
+    ]);
+  });
+
+  test("on the tenant's machines is refused while a worker of 0.4.0 would hand over the signing key", async () => {
+    const worker = new Client({
+      connectionString: api.database.systemUrl,
+      application_name: 'quorate-leader-4',
+    });
+    await worker.connect();
+    try {
+      expect(outcomeOf(await post('/templates:sync', admin, from(ownMachines('early'))))).toBe(
+        'RESTORE_REFUSED',
+      );
+    } finally {
+      await worker.end();
+    }
+  });
+
+  test.each([
+    ['managed', true, managedTemplate],
+    ['self-hosted', false, ownMachines],
+  ])('is no export if both are %s, and its audit entry names the source', async (name, managed, template) => {
+    const source = await backedUp(`${name}-source`);
+    await api.sql.query('UPDATE etcd_backups SET managed = $2 WHERE id = $1', [source.id, managed]);
+    await setPolicy('deny');
+    const operator = await api.token('acme', 'operator');
+    expect(await attempts(from(template(name), source), operator)).toEqual([200, 200, 202]);
+    expect(await auditOf(name)).toMatchObject([
+      { action: 'cluster.create', detail: { backup: source.id, source: `${name}-source` } },
+    ]);
+    expect(await notifications()).toEqual([]);
+    expect(await column(`SELECT restore -> 'sharesSigningKey' FROM clusters WHERE name = '${name}'`)).toEqual(
+      [true],
+    );
+  });
 });

@@ -118,3 +118,10 @@ describe('docker-compose.yml', () => {
     expect([environment['SEED_JSON'] === undefined, unread]).toEqual([false, []]);
   });
 });
+
+test.each(['.gitignore', '.dockerignore'])(
+  '%s lists .env, which holds SECRETS_KEY and the tokens',
+  (file) => {
+    expect(read(file).split('\n')).toContain('.env');
+  },
+);

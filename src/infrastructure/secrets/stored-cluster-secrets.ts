@@ -19,7 +19,7 @@ export interface StoredClusterSecretsOptions {
 
 const inherit = (
   bundle: SecretsBundle,
-  { secretboxEncryptionSecret, k8sServiceAccountKey }: InheritedSecrets,
+  { secretboxEncryptionSecret, k8sServiceAccountKey = bundle.certs.k8sServiceAccountKey }: InheritedSecrets,
 ): SecretsBundle => ({
   ...bundle,
   secretboxEncryptionSecret,

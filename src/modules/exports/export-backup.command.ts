@@ -5,18 +5,15 @@ import {
   NO_TEMPLATE_WARNING,
 } from '../../domain/exports/export-instructions';
 import { exportPatches, type ExportedCluster } from '../../domain/exports/export-patches';
-import { CLUSTER_EXPORTED } from '../../domain/notifications/notification-table';
-import { formatTime } from '../../domain/shared/format-time';
 import { BackupContents } from '../backups/backup-contents';
 import { BackupLinks, type BackupDownload } from '../backups/backup-links';
 import { BackupRepository } from '../backups/backup.repository';
 import { fileNameOf } from '../backups/backups.schemas';
-import { EventRepository } from '../events/event.repository';
 import { TemplateRunner } from '../templates/ports/template-runner';
-import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ExportGate } from './export-gate';
+import { ExportLog } from './export-log';
 
 export interface ClusterExport {
   readonly snapshot: BackupDownload;
@@ -44,13 +41,12 @@ export class ExportBackupHandler implements ICommandHandler<ExportBackup> {
     private readonly links: BackupLinks,
     private readonly contents: BackupContents,
     private readonly runner: TemplateRunner,
-    private readonly events: EventRepository,
-    private readonly audit: AuditLog,
+    private readonly log: ExportLog,
   ) {}
 
   /** The export is recorded last, so that one that fails notifies nobody, and none is returned without a record. */
   async execute({ invocation, tokenId, backup: id }: ExportBackup): Promise<ClusterExport> {
-    const { tenantId, actor } = invocation;
+    const { tenantId } = invocation;
     const { backup, cluster } = await this.work.run(tenantId, async (tx) => {
       const found = await this.links.find(tx, id);
       await this.gate.admit(tx);
@@ -66,11 +62,7 @@ export class ExportBackupHandler implements ICommandHandler<ExportBackup> {
     };
     return this.work.run(tenantId, async (tx) => {
       const snapshot = await this.links.create(tx, backup, tokenId);
-      const message = `${actor} exported the backup from ${formatTime(backup.takenAt)} with the key of its Secrets`;
-      await this.events.record(tx, backup.clusterId, { reason: CLUSTER_EXPORTED, message });
-      await this.audit.allowed(tx, invocation, 'cluster.export', `cluster/${backup.clusterName}`, {
-        backup: id,
-      });
+      await this.log.record(tx, invocation, backup);
       return { snapshot, files, warnings };
     });
   }

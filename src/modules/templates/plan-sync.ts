@@ -7,6 +7,7 @@ import { listMachineSets, replicasAfterSync } from '../../domain/clusters/list-m
 import { refuseImmutableChange } from '../../domain/clusters/refuse-immutable-change';
 import { refuseUnavailableChange } from '../../domain/clusters/refuse-unavailable-change';
 import { chooseDiscovery } from '../../domain/discovery/choose-discovery';
+import { isExport, warnOfExport } from '../../domain/exports/restore-as-export';
 import { warnOfOpening } from '../../domain/network/authorized-networks';
 import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import { DomainError, type Violation } from '../../domain/shared/errors';
@@ -200,7 +201,10 @@ export class SyncPlanner {
         ...despiteVersions(review.configs, versions.violations),
         ...placed(compiled, violations),
       ],
-      warnings: versions.warnings,
+      warnings: [
+        ...versions.warnings,
+        ...placed(compiled, source && isExport(source, spec) ? [warnOfExport(source)] : []),
+      ],
       isChangeRefused: false,
       changes: [],
       ...(source && { source }),

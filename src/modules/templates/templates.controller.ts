@@ -31,7 +31,11 @@ import {
   validateTemplate,
 } from './templates.schemas';
 
-const termsOf = (query: Record<keyof ChangeTerms, 'true' | 'false'>): ChangeTerms => ({
+const termsOf = ({
+  query,
+  principal,
+}: Call<typeof previewTemplate> | Call<typeof syncTemplate>): ChangeTerms => ({
+  role: principal.role,
   allowDowngrade: query.allowDowngrade === 'true',
   allowUnprotected: query.allowUnprotected === 'true',
 });
@@ -56,7 +60,7 @@ export class TemplatesController {
     @Checked() call: Call<typeof previewTemplate>,
     @Ip() caller: string,
   ): Promise<ResponseOf<typeof previewTemplate>> {
-    const query = new PreviewTemplate(call.tenant.id, call.body, termsOf(call.query), caller);
+    const query = new PreviewTemplate(call.tenant.id, call.body, termsOf(call), caller);
     return presentPreview(await this.queries.execute(query));
   }
 
@@ -65,7 +69,7 @@ export class TemplatesController {
     @Checked() call: Call<typeof syncTemplate>,
     @Ip() caller: string,
   ): Promise<HttpResponse<ResponseOf<typeof syncTemplate> | ResponseOf<typeof previewTemplate>>> {
-    const terms = termsOf(call.query);
+    const terms = termsOf(call);
     if (call.query.dryRun !== 'false') {
       const preview = await this.queries.execute(
         new PreviewTemplate(call.tenant.id, call.body, terms, caller),

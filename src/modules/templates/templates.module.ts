@@ -1,6 +1,9 @@
 import { Module } from '@nestjs/common';
 import { BackupRepository } from '../backups/backup.repository';
 import { ClustersModule } from '../clusters/clusters.module';
+import { EventRepository } from '../events/event.repository';
+import { ExportGate } from '../exports/export-gate';
+import { ExportLog } from '../exports/export-log';
 import { OfferedClassesModule } from '../offered-classes/offered-classes.module';
 import { OperationsModule } from '../operations/operations.module';
 import { TenantProviderRepository } from '../providers/tenant-provider.repository';
@@ -33,6 +36,7 @@ import {
   GetTemplateStatusHandler,
   PreviewTemplateHandler,
 } from './queries/template.query';
+import { RestoreAdmission } from './restore-admission';
 import { ScaleClusterController } from './scale-cluster.controller';
 import { StoredTemplate } from './stored-template';
 import { TemplatesController } from './templates.controller';
@@ -51,6 +55,10 @@ import { TemplatesController } from './templates.controller';
   controllers: [TemplatesController, ScaleClusterController, CreateClusterController],
   providers: [
     BackupRepository,
+    EventRepository,
+    ExportGate,
+    ExportLog,
+    RestoreAdmission,
     TenantProviderRepository,
     ClusterRevisionRepository,
     GatewayPortRepository,

@@ -8,7 +8,7 @@ import { DomainError } from '../../domain/shared/errors';
 import type { InheritedSecrets } from '../ports/cluster-secrets';
 import type { SecretRepository } from '../ports/secret.repository';
 
-interface Stored extends InheritedSecrets {
+interface Stored extends Required<InheritedSecrets> {
   /** The backup encryption key: 32 bytes in base64. */
   readonly dataKey: string;
 }
@@ -28,7 +28,7 @@ export class BackupKeys {
     return keyOf(await this.read(clusterId));
   }
 
-  async heritage(clusterId: string): Promise<InheritedSecrets> {
+  async heritage(clusterId: string): Promise<Required<InheritedSecrets>> {
     const { secretboxEncryptionSecret, k8sServiceAccountKey } = parse(await this.read(clusterId));
     return { secretboxEncryptionSecret, k8sServiceAccountKey };
   }

@@ -3,14 +3,15 @@ import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-
 /** The secrets that a cluster inherits from another cluster's backup. */
 export interface InheritedSecrets {
   readonly secretboxEncryptionSecret: string;
-  readonly k8sServiceAccountKey: string;
+  /** Without it, the cluster keeps a new signing key. */
+  readonly k8sServiceAccountKey?: string;
 }
 
 /** Each cluster's secrets bundle: created once and stored encrypted. Only its CAs are ever replaced. */
 export abstract class ClusterSecrets {
   /**
    * Creates the bundle if missing; concurrent callers get the same one. A cluster restored from another's backup inherits
-   * its encryption and signing keys.
+   * the keys in `heritage`.
    */
   abstract ensure(clusterId: string, talosVersion: string, heritage?: InheritedSecrets): Promise<void>;
   abstract has(clusterId: string): Promise<boolean>;

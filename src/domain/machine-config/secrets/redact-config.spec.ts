@@ -44,6 +44,7 @@ test.each([
     'spec: {containers: [{env: [{name: API_TOKEN, value: hush}, {name: A, value: seen}]}]}',
   ],
   ['arguments in a manifest', 'spec: {containers: [{args: [--level=seen, --auth-token=hush]}]}'],
+  ['a flag and its value', 'args: [--level, seen, --password, hush]'],
   [
     'a JSON patch',
     '[{op: add, path: /machine/token, value: hush}, {op: add, path: /machine/type, value: seen}]',
@@ -84,6 +85,36 @@ test.each([
 });
 
 test.each([
+  ['TOML', 'password = "hush"'],
+  [
+    'TOML after a version',
+    'version = 2\n[plugins."io.containerd.cri".auth]\n  username = "a"\n  password = "hush"',
+  ],
+  ['a TOML inline table', 'login = { user = "a", identitytoken = "hush" }'],
+  ['a quoted TOML key', 'version = 2\n"auth" = \'hush\''],
+  ['a TOML string of several lines', 'version = 2\nsecret = """\nhush\n"""'],
+  ['a TOML list', 'version = 2\ntokens = [\n  "hush",\n]'],
+  ['INI', 'ListenPort = 1\nPrivateKey\t=\thush'],
+  ['properties', 'level=1\nnode.session.auth.secret_key = hush'],
+  ['a shell script', 'set -e\nexport AWS_ACCESS_KEY=hush'],
+  ['a command', 'set -e\nlogin --password hush host'],
+  ['JSON on one line', '{"auths":{"r":{"auth":"hush"}}}'],
+  ['JSON in other text', 'config = {"apiKey": "hush"}'],
+  ['XML', '<server><password>hush</password></server>'],
+  ['names and values', 'user a\npassword hush'],
+  ['netrc', 'machine host login a password hush'],
+])('a secret in an embedded file is redacted: %s', (_, content) => {
+  for (const text of [content, `${content}\n`]) {
+    const redacted = redactConfig(kind('EtcFileConfig', `name: seen\ncontents: ${JSON.stringify(text)}`));
+    expect(redacted).toContain('name: seen\ncontents: "**REDACTED**"');
+    expect(redacted).not.toContain('hush');
+  }
+});
+
+test.each([
+  "content: \"version = 2\\nuse_token = true\\npassword = ''\\ntoken_file = '/a'\\n\"",
+  'description: The password of the user, if token == other.',
+  'args: [--token, --verbose, --level, debug]',
   'machine: {type: worker, nodeLabels: {a: b}, features: {kubePrism: {port: 7445}}} # a remark\n',
   'spec:\n  tolerations:\n    - key: node-role.kubernetes.io/control-plane\n  automountServiceAccountToken: true\n',
   'volumes: [{secret: {secretName: a}}, {name: token-volume}]\n',

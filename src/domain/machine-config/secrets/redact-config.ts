@@ -16,7 +16,7 @@ import {
 } from 'yaml';
 import { parseBounded } from '../../yaml/yaml-limits';
 import { parsePointer } from '../merge/json-pointer';
-import { holdsSecret, isKeyOfKeys, isSecretName } from './secret-names';
+import { assignedSecrets, holdsSecret, isKeyOfKeys, isSecretName } from './secret-names';
 import { splitDocuments } from '../../yaml/split-documents';
 
 export const REDACTED = '**REDACTED**';
@@ -46,6 +46,7 @@ export function secretValues(text: string): readonly string[] {
   );
   return values.flatMap((value) => [
     value,
+    ...assignedSecrets(value),
     ...(value.includes('\n') && value.length < text.length ? secretValues(value) : []),
   ]);
 }
@@ -94,12 +95,21 @@ class SecretFinder {
         this.visit(target, path);
       }
     } else if (isSeq(node)) {
-      node.items.forEach((item) => this.visit(item as Node, path));
+      this.visitItems(node.items as Node[], path);
     } else if (isMap(node)) {
       this.visitMap(node.items as Pair<Node, Node | null>[], path);
     } else if (isScalar(node)) {
       this.visitScalar(node, path);
     }
+  }
+
+  /** In a list of arguments, a flag names the item that follows it. */
+  private visitItems(items: readonly Node[], path: Path): void {
+    items.forEach((item, index) => {
+      const [, flag] = /^--([\w-]+)$/.exec(textOf(items[index - 1]) ?? '') ?? [];
+      const isValue = flag !== undefined && isSecretName(flag) && textOf(item)?.startsWith('-') === false;
+      this.visit(item, isValue ? [...path, flag] : path);
+    });
   }
 
   private visitMap(pairs: readonly Pair<Node, Node | null>[], path: Path): void {
@@ -141,7 +151,7 @@ class SecretFinder {
     const [, variable] = /^([\w-]+)=./s.exec(text) ?? [];
     if (variable !== undefined && isSecretName(variable)) {
       this.redact(node, `"${variable}=${REDACTED}"`);
-    } else if (text.includes('\n') && redactConfig(text) !== text) {
+    } else if (assignedSecrets(text).length > 0 || (text.includes('\n') && redactConfig(text) !== text)) {
       // Redact the whole value: it is an embedded manifest or file.
       this.redact(node, IN_PLACE);
     }

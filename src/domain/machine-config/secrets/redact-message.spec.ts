@@ -10,12 +10,14 @@ cluster:
         stringData: {db: nested-value}
 ---
 environment: [TS_AUTHKEY=tskey-12345]
+content: 'password = "in-a-file"'
 `;
 
 test.each([
   ['invalid "correct \\"horse\\" battery"', 'invalid "#"'],
   ['cannot unmarshal !!str `correct...` into int', 'cannot unmarshal !!str # into int'],
   ['unable to use "ab"', 'unable to use #'],
+  ['toml: bad value in-a-file', 'toml: bad value #'],
   ['bad key tskey-12345', 'bad key #'],
   ['manifest has nested-value', 'manifest has #'],
   ['parse "https://me:other@proxy": invalid', 'parse "#": invalid'],

@@ -47,6 +47,33 @@ export function holdsSecret(text: string): boolean {
   );
 }
 
+/** The first word of a value, after any quotes or the bracket of a list. */
+const VALUE = String.raw`(?:\[\s*)?(?:"""\s*|'''\s*|["'])?([^\s"']+)`;
+const NAME = String.raw`(?<![\w.-])([\w.-]+)`;
+/** The ways in which files give a name a value. The groups are the name and the value's first word. */
+const ASSIGNMENTS = [
+  // TOML, INI, properties and shell scripts
+  new RegExp(String.raw`${NAME}["']?[ \t]*=(?!=)[ \t]*${VALUE}`, 'g'),
+  // JSON
+  /"([\w.-]+)"\s*:\s*"([^"]+)/g,
+  // XML
+  /<([\w.-]+)>([^<\s][^<]*)/g,
+  // A flag of a command
+  new RegExp(String.raw`(?<!\S)--([\w-]+)[ \t]+(?!-)${VALUE}`, 'g'),
+  // A line of two words, as in redis.conf
+  /^[ \t]*([\w.-]+)[ \t]+(\S+)[ \t]*$/gm,
+  // netrc
+  /\blogin\s+\S+\s+(password)\s+(\S+)/g,
+];
+
+/** The values that a file of any format assigns to the names of secrets. */
+export const assignedSecrets = (text: string): readonly string[] =>
+  ASSIGNMENTS.flatMap((pattern) =>
+    [...text.matchAll(pattern)].flatMap(([, name = '', value = '']) =>
+      isSecretName(name) && !/^(?:true|false|null)$/.test(value) ? [value] : [],
+    ),
+  );
+
 function decoded(base64: string): string {
   try {
     return atob(base64.replaceAll(/\s/g, ''));

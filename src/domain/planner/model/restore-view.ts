@@ -17,4 +17,6 @@ export interface RestoreView extends Hold {
   readonly mayHaveEnded?: true;
   /** A platform operator requested it, so it is withdrawn if the cluster recovers before the wipe. */
   readonly onlyIfDown?: true;
+  /** The restore creates a cluster and is no export, so the cluster may have its source's signing key. */
+  readonly sharesSigningKey?: true;
 }

@@ -1,8 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { isManaged } from '../../../domain/clusters/cluster-spec';
+import { isManaged, type ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import { protectionAfterSync } from '../../../domain/clusters/deletion-protection';
 import { listMachineSets } from '../../../domain/clusters/list-machine-sets';
 import { listTenantPatches } from '../../../domain/clusters/list-tenant-patches';
+import { isExport } from '../../../domain/exports/restore-as-export';
 import {
   changesMachines,
   recordChange,
@@ -18,6 +19,7 @@ import { ClusterRepository } from '../../clusters/cluster.repository';
 import { restoreOf } from '../../clusters/restore-source';
 import { upgradeHoldOf, upgradeKinds } from '../../clusters/upgrade-run';
 import { WindowOverrides } from '../../clusters/window-overrides';
+import { ExportLog } from '../../exports/export-log';
 import type { OperationKind, OperationRow } from '../../operations/operation.repository';
 import { StandbyClaims } from '../../standbys/standby-claims';
 import { AuditLog } from '../../../database/audit-log';
@@ -28,6 +30,7 @@ import { CreationDefaults } from '../creation-defaults';
 import { newEndpointHost } from '../new-endpoint-host';
 import { SyncPlanner } from '../plan-sync';
 import type { ChangeTerms, CompiledTemplate, TemplateSource } from '../ports/template-compiler';
+import { RestoreAdmission } from '../restore-admission';
 import type { SyncPlan } from '../sync-plan';
 
 export interface SyncedTemplate {
@@ -70,12 +73,15 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     private readonly defaults: CreationDefaults,
     private readonly standbys: StandbyClaims,
     private readonly overrides: WindowOverrides,
+    private readonly restores: RestoreAdmission,
+    private readonly exports: ExportLog,
   ) {}
 
   async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
     const compiled = await this.planner.review(invocation.tenantId, source);
     return this.work.run(invocation.tenantId, async (tx) => {
       const plan = await this.planner.plan(tx, compiled, { lock: true, previewToken, ...terms });
+      await this.restores.admit(tx, plan, terms.role);
       const isKept = plan.action === 'none' && plan.existing !== undefined;
       const operation = isKept
         ? await this.keep(tx, invocation, plan.existing, source.template)
@@ -105,7 +111,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     plan: SyncPlan,
     { compiled, terms }: { compiled: CompiledTemplate; terms: SyncTerms },
   ): Promise<OperationRow> {
-    const { spec, existing, embeddedDiscovery } = plan;
+    const { spec, existing, embeddedDiscovery, source } = plan;
     const write = {
       spec,
       templateText: compiled.source.template,
@@ -129,7 +135,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
             ...fixes,
             endpointHost: newEndpointHost(this.config.values.CLUSTER_DOMAIN),
             ...(await this.defaults.read(isManaged(spec))),
-            ...(plan.source && { restore: beginFrom(plan.source, invocation) }),
+            ...(source && { restore: beginFrom(source, spec, invocation) }),
           })))
         : await this.clusters.update(tx, existing.id, {
             ...write,
@@ -151,7 +157,11 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       generation: cluster.generation,
       changed: plan.changes.map((change) => change.path),
       operation: operation.id,
+      ...(source && { backup: source.id, source: source.clusterName, sourceId: source.clusterId }),
     });
+    if (source !== undefined && isExport(source, spec)) {
+      await this.exports.record(tx, invocation, source, cluster.name);
+    }
     return existing === undefined && terms.awaitAcknowledgement === true
       ? this.operations.awaitAcknowledgement(tx, operation)
       : operation;
@@ -173,11 +183,12 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
 }
 
 /** Builds the restore record of a cluster created from a backup. It has nothing to wipe, so the restore begins at once. */
-function beginFrom(source: BackupRow, invocation: Invocation): StoredRestore {
+function beginFrom(source: BackupRow, spec: ClusterSpec, invocation: Invocation): StoredRestore {
   const at = new Date();
   return {
     ...restoreOf(source, invocation, 'requested by bootstrapSpec in the template', at),
     begunAt: at.toISOString(),
+    ...(!isExport(source, spec) && { sharesSigningKey: true }),
   };
 }
 

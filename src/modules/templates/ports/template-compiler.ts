@@ -1,3 +1,4 @@
+import type { AccessRole } from '../../../domain/access/roles';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { VersionSpan } from '../../../domain/kubernetes/components';
 import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
@@ -90,6 +91,8 @@ export interface ChangeTerms {
   readonly allowDowngrade: boolean;
   /** Allows upgrading a one-machine control plane that has no verified backup. */
   readonly allowUnprotected: boolean;
+  /** The caller's role. Without it, a sync that would be an export is refused. */
+  readonly role?: AccessRole;
 }
 
 export interface SpecChangeRequest extends Pick<ChangeTerms, 'allowDowngrade'> {

@@ -17,6 +17,7 @@ import {
   type TemplateSource,
 } from '../ports/template-compiler';
 import { previewSync, type SyncPreview } from '../preview-sync';
+import { RestoreAdmission } from '../restore-admission';
 import type { SyncPlan } from '../sync-plan';
 
 /** Runs every check of a template sync without writing anything. */
@@ -64,6 +65,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     private readonly clusters: ClusterRepository,
     private readonly standbys: StandbyClaims,
     private readonly gateway: GatewayPortRepository,
+    private readonly restores: RestoreAdmission,
   ) {}
 
   async execute({ tenantId, source, terms, caller }: PreviewTemplate): Promise<SyncPreview> {
@@ -82,6 +84,9 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
         compiled.existing &&
         (await this.clusters.listMachines(tx, compiled.existing.id, { size: 10_000, after: undefined }));
       const outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).then(warned, refusal);
+      if (!(outcome instanceof DomainError)) {
+        await this.restores.admit(tx, outcome, terms.role);
+      }
       return this.standbys.explain(previewSync(compiled, outcome, machines?.items ?? []));
     });
   }

@@ -1,6 +1,7 @@
 /** Executes the steps of an etcd restore. */
 import type { RestoreView } from '../../../domain/planner/model/restore-view';
 import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import { isManaged } from '../../../domain/clusters/cluster-spec';
 import { isMachineHostname } from '../../../domain/clusters/machine-hostname';
 import { damageOf } from '../../../domain/backups/evaluate-damage';
 import { DomainError } from '../../../domain/shared/errors';
@@ -70,7 +71,13 @@ export async function createSecrets(
 ): Promise<void> {
   const { id, spec, restore } = cluster;
   const heritage = restore && (await requireBackups(backups).keys.heritage(restore.clusterId));
-  await secrets.ensure(id, spec.talosVersion, heritage);
+  // With a managed cluster's signing key, the owner of a machine could sign tokens for that cluster forever.
+  const withholdsSigningKey = heritage !== undefined && !isManaged(spec) && !restore?.sharesSigningKey;
+  await secrets.ensure(
+    id,
+    spec.talosVersion,
+    withholdsSigningKey ? { secretboxEncryptionSecret: heritage.secretboxEncryptionSecret } : heritage,
+  );
 }
 
 function requireBackups(backups: RestoreTools['backups']): NonNullable<RestoreTools['backups']> {

@@ -1,0 +1,39 @@
+import { Injectable } from '@nestjs/common';
+import { decideAccess } from '../../domain/access/decide-access';
+import type { AccessRole } from '../../domain/access/roles';
+import { isExport } from '../../domain/exports/restore-as-export';
+import { DomainError } from '../../domain/shared/errors';
+import { ClusterRepository } from '../clusters/cluster.repository';
+import { ExportGate } from '../exports/export-gate';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
+import type { SyncPlan } from './sync-plan';
+
+const EXPORT = { resource: 'cluster', verb: 'export' } as const;
+
+/** Applies the role and policy of an export to a sync that restores a managed backup onto the tenant's own machines. */
+@Injectable()
+export class RestoreAdmission {
+  constructor(
+    private readonly gate: ExportGate,
+    private readonly clusters: ClusterRepository,
+  ) {}
+
+  async admit(tx: TenantTx, { source, spec }: SyncPlan, role: AccessRole | undefined): Promise<void> {
+    if (source === undefined || !isExport(source, spec)) {
+      return;
+    }
+    if (role === undefined || decideAccess({ role, ownTenant: true, access: EXPORT }) !== 'allowed') {
+      const message = `restoring a backup of the managed cluster ${source.clusterName} onto your own machines is an export, which needs the role admin`;
+      throw new DomainError('forbidden', 'FORBIDDEN', message, {
+        help: 'Ask a tenant admin to sync the template, or restore into a managed control plane.',
+      });
+    }
+    await this.gate.admit(tx);
+    // A worker of an older release would give the new cluster the source's signing key.
+    if (await this.clusters.hasOlderWorkers(tx)) {
+      throw new DomainError('refused', 'RESTORE_REFUSED', 'a worker of an older release is still running', {
+        help: 'Try again when the operator has finished upgrading Quorate.',
+      });
+    }
+  }
+}

@@ -1,0 +1,57 @@
+/** Which of its source's keys a cluster gets when it is created from a backup. */
+import type { MachineSource } from '../../src/domain/clusters/cluster-spec';
+import { StoredClusterSecrets } from '../../src/infrastructure/secrets/stored-cluster-secrets';
+import { newId } from '../../src/platform/ids';
+import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
+import { createSecrets } from '../../src/reconcile/cluster/backups/execute-restore';
+import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
+import type { StepTools } from '../../src/reconcile/cluster/step-tools';
+import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
+import { A_SPEC } from '../support/a-cluster';
+import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+import { fixtureSecrets } from '../support/machine-config-fixtures';
+
+const MANAGED = A_SPEC.controlPlane.source;
+const OWN: MachineSource = { kind: 'machines', machineIds: [newId()] };
+const SOURCE_KEY = fixtureSecrets.certs.k8sServiceAccountKey;
+
+let api: TestApi;
+beforeAll(async () => {
+  api = await createTestApi();
+});
+afterAll(() => api.close());
+
+test.each([
+  ['own', 'a managed', 'a new', OWN, {}, 'new key'],
+  ['own', 'a self-hosted', "its source's", OWN, { sharesSigningKey: true }, SOURCE_KEY],
+  ['managed', 'any', "its source's", MANAGED, {}, SOURCE_KEY],
+])(
+  'a copy on %s machines of %s cluster gets the Secrets key and %s signing key',
+  async (_where, _of, _which, source, terms, signingKey) => {
+    const name = `copy-${newId().slice(-8)}`;
+    const token = await api.token('acme', 'admin');
+    await api.send('POST', 'tenants/acme/templates:sync', {
+      token,
+      body: { template: managedTemplate(name) },
+    });
+    const { rows } = await api.sql.query<{ id: string }>('SELECT id FROM clusters WHERE name = $1', [name]);
+    const id = rows[0]?.id ?? '';
+    const store = api.app.get(SecretRepository, { strict: false });
+    const keys = new BackupKeys(store);
+    const restore = { clusterId: newId(), ...terms };
+    await keys.ensure(restore.clusterId, fixtureSecrets);
+    const serviceAccountKeys = { take: () => Promise.resolve('new key') };
+    const secrets = new StoredClusterSecrets({ store, serviceAccountKeys, now: () => new Date() });
+    const spec = { ...A_SPEC, controlPlane: { ...A_SPEC.controlPlane, source } };
+
+    await createSecrets(
+      { secrets, backups: { keys } } as unknown as StepTools,
+      { cluster: { id, spec, restore } } as unknown as ClusterRows,
+    );
+
+    expect(await secrets.load(id)).toMatchObject({
+      secretboxEncryptionSecret: fixtureSecrets.secretboxEncryptionSecret,
+      certs: { k8sServiceAccountKey: signingKey },
+    });
+  },
+);
