@@ -179,6 +179,7 @@ const GUARDS: Readonly<Record<string, string>> = {
   'modules/logs/audit-uploads.ts': 'isolation/kubernetes-audit.spec.ts',
   'modules/logs/read-logs.query.ts': 'isolation/kubernetes-audit.spec.ts',
   'modules/templates/plan-sync.ts': 'integration/api-cluster-tokens.spec.ts',
+  'modules/templates/restore-admission.ts': 'isolation/exports.spec.ts',
   'modules/identity/create-login.command.ts': 'integration/api-login.spec.ts',
   'modules/identity/sign-in.ts': 'integration/api-login.spec.ts',
   'modules/providers/agent-registration.ts': 'isolation/provider-rpc.spec.ts',
