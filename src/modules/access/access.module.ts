@@ -9,6 +9,7 @@ import { TenancyModule } from '../tenancy/tenancy.module';
 import { AccessGuard } from './access.guard';
 import { AnonymousRates } from './anonymous-rates';
 import { Authenticator } from './authenticator';
+import { CallerInterceptor } from './caller.interceptor';
 import { ClusterReachInterceptor } from './cluster-reach.interceptor';
 import { RequestCredentials } from './credential';
 import { DenialLog } from './denial-log';
@@ -36,6 +37,7 @@ import { TokenLookupRepository } from './token-lookup.repository';
     { provide: APP_GUARD, useClass: TenantStateGuard },
     { provide: APP_GUARD, useClass: FreezeGuard },
     { provide: APP_INTERCEPTOR, useClass: DenialInterceptor },
+    { provide: APP_INTERCEPTOR, useClass: CallerInterceptor },
     { provide: APP_INTERCEPTOR, useClass: ClusterReachInterceptor },
   ],
   exports: [AnonymousRates, Authenticator, RequestCredentials, SessionCookie],

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import type { Principal } from '../../domain/access/principal';
 import { actorOf } from '../../platform/http/request-context';
 import { AuditLog } from '../../database/audit-log';
@@ -30,6 +31,7 @@ export class EndBrowserSessionHandler implements ICommandHandler<EndBrowserSessi
   async execute({ sessionId, principal, requestId }: EndBrowserSession): Promise<void> {
     const { tokenId, tenantId } = principal;
     await this.work.run(tenantId, async (tx) => {
+      await lockAccess(tx);
       await this.sessions.end(tx, sessionId);
       const token = tokenId === sessionId ? await this.tokens.findById(tx, tokenId) : undefined;
       if (token !== undefined) {

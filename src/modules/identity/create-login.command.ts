@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { suspensionOf } from '../../domain/access/check-tenant-state';
 import { chooseGrant } from '../../domain/access/choose-binding';
 import { DomainError } from '../../domain/shared/errors';
@@ -41,6 +42,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
     const token = newApiToken();
     const expiresAt = new Date(Date.now() + LOGIN_MS);
     const row = await this.work.run(granted.tenantId, async (tx) => {
+      await lockAccess(tx);
       const suspended = suspensionOf(await this.tenants.own(tx));
       if (suspended !== undefined) {
         throw suspended;

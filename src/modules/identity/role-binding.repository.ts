@@ -38,9 +38,8 @@ export class RoleBindingRepository {
     return (row as unknown as RoleBindingRow | null) ?? undefined;
   }
 
-  /** Returns the bindings that still exist, with their existing clusters, and locks them against removal. */
-  async inForce(tx: TenantTx, ids: readonly string[]): Promise<readonly BindingInForce[]> {
-    await lockRoleBindings(tx);
+  /** Returns the bindings that still exist, with their existing clusters. */
+  inForce(tx: TenantTx, ids: readonly string[]): Promise<readonly BindingInForce[]> {
     return clientOf(tx).$queryRaw<BindingInForce[]>`
       SELECT ${BINDING_IN_FORCE} FROM role_bindings b WHERE b.id = ANY (${[...ids]}::uuid[])`;
   }
@@ -63,7 +62,6 @@ export class RoleBindingRepository {
   /** Ends the logins that depend on the binding, and returns their token IDs. */
   async remove(tx: TenantTx, id: string, at: Date): Promise<readonly string[]> {
     const client = clientOf(tx);
-    await lockRoleBindings(tx);
     await client.roleBinding.delete({ where: { id } });
     const ended = await client.apiToken.updateManyAndReturn({
       where: { bindingIds: { has: id }, revokedAt: null },
@@ -72,10 +70,4 @@ export class RoleBindingRepository {
     });
     return ended.map((token) => token.id);
   }
-}
-
-/** Serializes logins with the removal of role bindings, so that a removal also revokes a login in progress. */
-async function lockRoleBindings(tx: TenantTx): Promise<void> {
-  await clientOf(tx)
-    .$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('role-bindings:' || ${tx.tenantId}, 0))`;
 }

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { admitTokenRole } from '../../domain/access/admit-token';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
@@ -55,6 +56,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     const maker = inPlatform ? 'platform' : 'tenant';
     admitTokenRole({ maker, role, forClusters: request.clusters !== undefined });
     return this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const clusters = request.clusters ? await findNamed(this.clusters, tx, request.clusters) : null;
       const made = { issuer, group, role, clusters, createdBy: invocation.actor, createdAt: new Date() };
       const created = await this.bindings.create(tx, made);
@@ -88,6 +90,7 @@ export class DeleteRoleBindingHandler implements ICommandHandler<DeleteRoleBindi
 
   async execute({ invocation, id }: DeleteRoleBinding): Promise<void> {
     await this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const found = await existingRoleBinding(this.bindings, tx, id);
       const ended = await this.bindings.remove(tx, id, new Date());
       for (const objectId of ended) {

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { admitInviter, chooseMethod, type InvitationMethod } from '../../domain/access/invitation';
 import type { TokenRole } from '../../domain/access/roles';
@@ -70,6 +71,7 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
       detail,
     });
     const row = await this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       admitInviter(maker, role, firstAdmin && (await this.tokens.hasAdmin(tx)));
       if (method === 'token' && (await this.tokens.find(tx, name)) !== undefined) {
         throw new DomainError('already-exists', 'TOKEN_NAME_TAKEN', `a token named ${name} already exists`);

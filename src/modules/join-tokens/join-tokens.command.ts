@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { joinConfiguration } from '../../domain/link/join-configuration';
 import { DomainError } from '../../domain/shared/errors';
 import { listOffers } from '../../domain/version/offer-talos';
@@ -65,6 +66,7 @@ export class CreateMachineJoinTokenHandler implements ICommandHandler<CreateMach
       revokedAt: null,
     };
     return this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       if ((await this.tokens.create(tx, row)) > MAX_ACTIVE_TOKENS) {
         throw new DomainError(
           'limited',
@@ -120,6 +122,7 @@ export class RevokeMachineJoinTokenHandler implements ICommandHandler<RevokeMach
 
   execute({ invocation, id }: RevokeMachineJoinToken): Promise<void> {
     return this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       if (await this.tokens.revoke(tx, id)) {
         await this.audit.allowed(tx, invocation, 'machine-join-token.revoke', `machine-join-token/${id}`);
       }

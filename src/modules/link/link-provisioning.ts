@@ -1,6 +1,7 @@
 /** Admits machines to the tunnel: known ones by their identity token, new ones by a join token. */
 import { randomUUID } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
+import { lockAccess } from '../../database/access-lock';
 import { suspensionOf } from '../../domain/access/check-tenant-state';
 import { decideJoin } from '../../domain/link/decide-join';
 import { linkAddressOf, relayAddressOf } from '../../domain/link/link-addresses';
@@ -38,6 +39,9 @@ export interface ProvisioningParts {
   readonly audit: AuditLog;
   readonly outbox: Outbox;
 }
+
+/** Reads what a token allows at this moment. */
+type GrantLookup = () => Promise<JoinGrant | undefined>;
 
 export class LinkProvisioning {
   private readonly joinRates = new CallerRates(CALLS_PER_JOIN_TOKEN);
@@ -80,8 +84,15 @@ export class LinkProvisioning {
   }
 
   private async byJoinToken(call: ProvisionCall): Promise<string> {
-    const grant = await this.grantOf(call.joinToken);
-    const id = await this.parts.work.run(grant.tenantId, (tx) => this.join(tx, grant, call));
+    const findGrant = await this.lookupOf(call.joinToken);
+    const currentGrant = async (): Promise<JoinGrant> =>
+      (await findGrant?.()) ?? Promise.reject(linkRefused(BAD_TOKEN));
+    const grant = await currentGrant();
+    const id = await this.parts.work.run(grant.tenantId, async (tx) => {
+      await lockAccess(tx);
+      // The token may have been revoked, or the tenant suspended, before the lock was free.
+      return this.join(tx, await currentGrant(), call);
+    });
     if (id === undefined) {
       throw linkRefused(
         grant.joinTokenId === null
@@ -92,19 +103,20 @@ export class LinkProvisioning {
     return id;
   }
 
-  private async grantOf(token: string | undefined): Promise<JoinGrant> {
+  /** Verifies the token's signature and counts the call. Returns undefined for a forged token. */
+  private async lookupOf(token: string | undefined): Promise<GrantLookup | undefined> {
     for (const kind of ['join', 'request'] as const) {
       const id = this.parts.keys.verify(kind, token);
       if (id !== undefined) {
         (kind === 'join' ? this.joinRates : this.machineRates).admit(id);
-        return (await this.parts.links.findGrant(kind, id)) ?? Promise.reject(linkRefused(BAD_TOKEN));
+        return () => this.parts.links.findGrant(kind, id);
       }
     }
     const signed = readSignedToken(token);
-    return (signed && (await this.signedGrantOf(signed))) ?? Promise.reject(linkRefused(BAD_TOKEN));
+    return signed && this.signedLookupOf(signed);
   }
 
-  private async signedGrantOf(token: SignedToken): Promise<JoinGrant | undefined> {
+  private async signedLookupOf(token: SignedToken): Promise<GrantLookup | undefined> {
     const { keys, links } = this.parts;
     const { providerId, requestName } = token;
     const revision = (await this.revisions.fetch('all'))?.get(providerId);
@@ -112,7 +124,7 @@ export class LinkProvisioning {
       return undefined;
     }
     this.machineRates.admit(`${providerId}/${requestName}`);
-    return links.findSignedGrant(providerId, requestName, revision);
+    return () => links.findSignedGrant(providerId, requestName, revision);
   }
 
   /** Returns the link's ID, or undefined after recording a conflict. */

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { lockAccess } from '../../database/access-lock';
 import { suspensionOf } from '../../domain/access/check-tenant-state';
 import { evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
 import { DomainError } from '../../domain/shared/errors';
@@ -9,7 +10,7 @@ import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { AgentCall } from './provider-agent';
 import { ProviderAgentRepository, type AgentReport } from './provider-agent.repository';
 import { ProviderCa, type AgentCertificate } from './provider-ca';
-import { ProviderRepository } from './provider.repository';
+import { ProviderRepository, type ProviderOwner } from './provider.repository';
 
 const CONTRACT_VERSION = 'v1';
 
@@ -48,14 +49,7 @@ export class AgentRegistration {
       contractVersions,
       callId: requestId,
     } = registration;
-    const owner = await this.directory.findByJoinToken(hashToken(joinToken), new Date());
-    if (owner === undefined) {
-      throw new DomainError(
-        'unauthenticated',
-        'JOIN_TOKEN_INVALID',
-        'the join token is not valid: it is unknown, expired or revoked',
-      );
-    }
+    const owner = await this.ownerOf(joinToken);
     if (contractVersions.length > 0 && !contractVersions.includes(CONTRACT_VERSION)) {
       throw new DomainError(
         'refused',
@@ -63,8 +57,10 @@ export class AgentRegistration {
         `the agent does not support provider contract ${CONTRACT_VERSION}, which this server requires`,
       );
     }
-    const { providerId, tenant } = owner;
-    return this.work.run(tenant.id, async (tx) => {
+    return this.work.run(owner.tenant.id, async (tx) => {
+      await lockAccess(tx);
+      // The token may have been revoked, or the tenant suspended, before the lock was free.
+      const { providerId, tenant } = await this.ownerOf(joinToken);
       // Repairs continue during a suspension, so a known agent may replace its lost or expired certificate.
       const suspended = suspensionOf(tenant);
       if (suspended !== undefined && !(await this.agents.isRegistered(tx, providerId, name))) {
@@ -79,6 +75,18 @@ export class AgentRegistration {
       });
       return { ...certificate, providerId, agentId };
     });
+  }
+
+  private async ownerOf(joinToken: string): Promise<ProviderOwner> {
+    const owner = await this.directory.findByJoinToken(hashToken(joinToken), new Date());
+    if (owner === undefined) {
+      throw new DomainError(
+        'unauthenticated',
+        'JOIN_TOKEN_INVALID',
+        'the join token is not valid: it is unknown, expired or revoked',
+      );
+    }
+    return owner;
   }
 
   renewCertificate({ agent }: AgentCall, certificateRequestPem: string): Promise<AgentCertificate> {

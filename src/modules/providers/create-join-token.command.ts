@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { hashToken } from '../access/api-token';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
@@ -38,6 +39,7 @@ export class CreateJoinTokenHandler implements ICommandHandler<CreateJoinToken> 
     const token = `qj_${randomBytes(32).toString('base64url')}`;
     const expiresAt = new Date(Date.now() + ttlSeconds * 1000);
     return this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const provider = existingProvider(await this.providers.find(tx, name), name);
       const { id } = await this.providers.addJoinToken(tx, provider.id, hashToken(token), expiresAt);
       const detail = { id, expiresAt: expiresAt.toISOString() };

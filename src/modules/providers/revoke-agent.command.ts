@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { DomainError } from '../../domain/shared/errors';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
@@ -27,6 +28,7 @@ export class RevokeAgentHandler implements ICommandHandler<RevokeAgent> {
 
   execute({ invocation, provider: name, agent }: RevokeAgent): Promise<void> {
     return this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const provider = existingProvider(await this.providers.find(tx, name), name);
       if (!(await this.providers.revokeAgent(tx, provider.id, agent, new Date()))) {
         throw new DomainError('not-found', 'AGENT_NOT_FOUND', `there is no agent ${agent}`);

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { DomainError } from '../../domain/shared/errors';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
@@ -27,6 +28,7 @@ export class RevokeJoinTokenHandler implements ICommandHandler<RevokeJoinToken> 
 
   execute({ invocation, provider: name, id }: RevokeJoinToken): Promise<void> {
     return this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const provider = existingProvider(await this.providers.find(tx, name), name);
       const revoked = await this.providers.revokeJoinToken(tx, provider.id, id, new Date());
       if (revoked === undefined) {

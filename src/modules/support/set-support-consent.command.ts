@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
@@ -28,6 +29,7 @@ export class SetSupportConsentHandler implements ICommandHandler<SetSupportConse
   async execute({ invocation, consent }: SetSupportConsent): Promise<void> {
     const [by, at] = [invocation.actor, new Date()];
     const ended = await this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       await this.sessions.writeConsent(tx, consent === undefined ? undefined : { ...consent, by, at });
       const rows = consent === undefined ? await this.sessions.end(tx, { by, at }) : [];
       for (const row of rows) {

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { admitTokenMaker, admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import type { TokenRole } from '../../domain/access/roles';
 import { hashToken, newApiToken } from '../access/api-token';
@@ -57,6 +58,7 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
     const token = newApiToken();
     const now = new Date();
     const made = await this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const hasAdmin = maker === 'visitor' && (await this.tokens.hasAdmin(tx));
       const validFrom = admitTokenMaker(input, { hasAdmin, now });
       const begins = (validFrom ?? now).getTime();

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../access/api-token';
@@ -41,6 +42,7 @@ export class ReissueTokenHandler implements ICommandHandler<ReissueToken> {
     const now = Date.now();
     const expiresAt = ttlSeconds === undefined ? null : new Date(now + ttlSeconds * 1000);
     return this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const former = await this.tokens.find(tx, name);
       const clusters = request.clusters && (await findNamed(this.clusters, tx, request.clusters));
       const terms = { role, hash: hashToken(token), expiresAt, ...(clusters && { clusters }) };

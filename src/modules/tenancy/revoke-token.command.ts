@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { DomainError } from '../../domain/shared/errors';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from './invocation';
@@ -26,6 +27,7 @@ export class RevokeTokenHandler implements ICommandHandler<RevokeToken> {
 
   async execute({ invocation, name }: RevokeToken): Promise<void> {
     await this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const revoked = await this.tokens.revoke(tx, name, new Date());
       if (revoked === undefined) {
         throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../access/api-token';
 import { AuditLog } from '../../database/audit-log';
@@ -37,6 +38,7 @@ export class RotateTokenHandler implements ICommandHandler<RotateToken> {
     const now = new Date();
     const formerUntil = keepFormerSeconds === 0 ? null : new Date(now.getTime() + keepFormerSeconds * 1000);
     const row = await this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const rotated = await this.tokens.rotate(tx, name, { hash: hashToken(token), formerUntil }, now);
       if (rotated === undefined) {
         throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lockAccess } from '../../database/access-lock';
 import type { ExportPolicy } from '../../domain/exports/export-policy';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupBucketRepository } from '../backups/backup-bucket.repository';
@@ -44,6 +45,7 @@ export class ChangeTenantHandler implements ICommandHandler<ChangeTenant> {
       );
     }
     const entry = await this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
       const tenant = await this.tenants.lock(tx);
       if (!(await this.apply(tx, tenant, change, invocation.actor))) {
         return undefined;

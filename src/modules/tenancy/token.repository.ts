@@ -136,15 +136,13 @@ export class TokenRepository {
 
   /** Returns the token's ID, even if it was already revoked; undefined if no token has that name. */
   async revoke(tx: TenantTx, name: string, at: Date): Promise<{ id: string; changed: boolean } | undefined> {
-    const client = clientOf(tx);
-    const found = await client.apiToken.findFirst({ where: { name }, select: { id: true } });
-    if (found === null) {
-      return undefined;
-    }
-    const { count } = await client.apiToken.updateMany({
-      where: { id: found.id, revokedAt: null },
+    const { apiToken } = clientOf(tx);
+    // By name, because a reissue changes the ID.
+    const { count } = await apiToken.updateMany({
+      where: { name, revokedAt: null },
       data: { revokedAt: at },
     });
-    return { id: found.id, changed: count > 0 };
+    const found = await apiToken.findFirst({ where: { name }, select: { id: true } });
+    return found === null ? undefined : { id: found.id, changed: count > 0 };
   }
 }
