@@ -52,6 +52,7 @@ export default tseslint.config(
   {
     ignores: [
       '**/*.{cjs,mjs,js}',
+      '!tools/ci/*.cjs',
       'dist/**',
       'dist.next/**',
       'dist-console/**',
@@ -140,6 +141,18 @@ export default tseslint.config(
     rules: {
       '@typescript-eslint/explicit-module-boundary-types': 'off',
       '@typescript-eslint/no-confusing-void-expression': 'off',
+    },
+  },
+  {
+    // The CI runner starts before anything is installed, so it is JavaScript with its types in comments.
+    files: ['tools/ci/*.cjs'],
+    extends: [tseslint.configs.disableTypeChecked],
+    rules: {
+      'no-restricted-syntax': restrict(...everywhere),
+      'max-lines': 'off',
+      'no-console': 'off',
+      '@typescript-eslint/no-require-imports': 'off',
+      '@typescript-eslint/explicit-module-boundary-types': 'off',
     },
   },
   {

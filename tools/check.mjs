@@ -1,8 +1,8 @@
 // npm run check: every gate that needs no running system, two at a time. One table at the end; red is non-zero.
-//   node tools/check.mjs [name ...]   only these
+//   node tools/check.mjs [name ...]       only these
+//   node tools/check.mjs --files FILE...  all of them, but lint and format only for these files
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import fs from 'node:fs';
 import path from 'node:path';
 import { checkPackageLock, checkWords } from './check/text-rules.mjs';
 
@@ -11,12 +11,24 @@ const bin = (name) => path.join(root, 'node_modules', '.bin', name);
 /** The native compiler is four times as fast. Tools that need the compiler API use the JavaScript one. */
 const tsc = path.join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
 
+const words = process.argv.slice(2);
+const [names, files] = words[0] === '--files' ? [[], words.slice(1)] : [words, undefined];
+
+const LINTED = ['src', 'test', 'console', 'tools/ci'];
+/** A change of the rules applies to every file. */
+const linted =
+  files === undefined || files.some((file) => file.startsWith('eslint'))
+    ? LINTED
+    : files.filter(
+        (file) => /\.[cm]?[jt]sx?$/.test(file) && LINTED.some((folder) => file.startsWith(`${folder}/`)),
+      );
+
 /** Longest first, so that the short ones fill the second lane. */
 const gates = [
   {
     name: 'lint',
     says: 'ESLint, including type-aware rules',
-    run: tool('eslint', 'src', 'test', 'console', '--max-warnings', '0'),
+    run: tool('eslint', ...linted, '--max-warnings', '0', '--no-warn-ignored', '--pass-on-no-patterns'),
   },
   {
     name: 'types',
@@ -29,11 +41,27 @@ const gates = [
     run: program(process.execPath, tsc, '--noEmit', '-p', 'console'),
   },
   {
+    name: 'ci-types',
+    says: 'tsc, the CI runner',
+    run: program(process.execPath, tsc, '--noEmit', '-p', 'tools/ci'),
+  },
+  {
     name: 'dead-code',
     says: 'knip: unused files, exports, packages',
     run: tool('knip', '--no-config-hints'),
   },
-  { name: 'format', says: 'prettier', run: tool('prettier', '--check', '.', '--log-level', 'warn') },
+  {
+    name: 'format',
+    says: 'prettier',
+    run: tool(
+      'prettier',
+      '--check',
+      '--ignore-unknown',
+      '--log-level',
+      'warn',
+      ...(files?.length ? files : ['.']),
+    ),
+  },
   {
     name: 'arrows',
     says: 'import rules',
@@ -110,7 +138,6 @@ async function runAll(wanted) {
   return results;
 }
 
-const names = process.argv.slice(2);
 const unknown = names.filter((name) => !gates.some((gate) => gate.name === name));
 if (unknown.length > 0) {
   console.error(
@@ -123,6 +150,5 @@ const line = ({ ok, name, says, seconds }) =>
   `${ok ? 'ok  ' : 'FAIL'}  ${name.padEnd(15)} ${seconds.padStart(6)} s  ${says}`;
 console.log(results.map(line).join('\n'));
 const failed = results.filter((result) => !result.ok);
-if (process.env.CHECK_RESULTS)
-  fs.writeFileSync(process.env.CHECK_RESULTS, `${results.length - failed.length} ${failed.length}\n`);
+console.log(`${results.length - failed.length} passed, ${failed.length} failed`);
 process.exit(failed.length === 0 ? 0 : 1);

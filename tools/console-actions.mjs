@@ -161,7 +161,7 @@ ${rows.join('\n')}
 
 if (process.argv.includes('--check')) {
   if (!fs.existsSync(target) || fs.readFileSync(target, 'utf8') !== text)
-    faults.push('docs/reference/console-actions.md is out of date: node tools/console-actions.mjs');
+    faults.push('docs/reference/console-actions.md is out of date: run npm run generate');
 } else {
   fs.writeFileSync(target, text);
 }

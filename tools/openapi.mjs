@@ -30,9 +30,7 @@ const text = await prettier.format(JSON.stringify(document), { ...style, parser:
 if (process.argv.includes('--check')) {
   const current = fs.existsSync(target) ? fs.readFileSync(target, 'utf8') : '';
   if (current !== text) {
-    process.stderr.write(
-      'docs/reference/openapi.json is out of date: npm run setup && node tools/openapi.mjs\n',
-    );
+    process.stderr.write('docs/reference/openapi.json is out of date: run npm run generate\n');
     process.exit(1);
   }
 } else {

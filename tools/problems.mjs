@@ -32,9 +32,7 @@ ${rows.join('\n')}
 if (process.argv.includes('--check')) {
   const current = fs.existsSync(target) ? fs.readFileSync(target, 'utf8') : '';
   if (current !== text) {
-    process.stderr.write(
-      'docs/reference/problems.md is out of date: npm run setup && node tools/problems.mjs\n',
-    );
+    process.stderr.write('docs/reference/problems.md is out of date: run npm run generate\n');
     process.exit(1);
   }
 } else {

@@ -37,6 +37,6 @@ ${sections.join('\n\n')}
 if (!process.argv.includes('--check')) {
   fs.writeFileSync(target, text);
 } else if (!fs.existsSync(target) || fs.readFileSync(target, 'utf8') !== text) {
-  process.stderr.write('docs/reference/settings.md is out of date: run node tools/settings.mjs\n');
+  process.stderr.write('docs/reference/settings.md is out of date: run npm run generate\n');
   process.exit(1);
 }

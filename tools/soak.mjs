@@ -4,31 +4,18 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
+import { runSuites } from './ci/run-suites.cjs';
+import { SUITES } from './ci/suites.cjs';
+
+const SOAKED = SUITES.filter(({ soak }) => soak);
 
 const USAGE = `npm run test:soak -- [--seed N] [--runs N] [--simulation-only]
 
   --seed             the first seed (default: a new one, which is printed)
   --runs             how many simulation runs (default: 2000); each parser property gets five times as many inputs
-  --simulation-only  skip the parser fuzzing, the benchmark smoke run and the kill, service, network and install tests
+  --simulation-only  skip the parser fuzzing, and these suites: ${SOAKED.map(({ name }) => name).join(', ')}
 
-The service tests need pgbouncer, redis-server, haproxy, kubectl, git, openssl and SeaweedFS's weed on PATH.
-The network and install tests need root and the programs in test/network/README.md and test/install/README.md.`;
-
-const LONG_TESTS = [
-  'test/e2e/survives-kills.spec.ts',
-  'test/e2e/keeps-every-key.spec.ts',
-  'test/e2e/monitoring.spec.ts',
-  'test/e2e/security-review.spec.ts',
-  'test/e2e/outlives-its-machine.spec.ts',
-  'test/e2e/package.spec.ts',
-  'test/e2e/real-control-plane.spec.ts',
-  'test/e2e/stays-patched.spec.ts',
-  'test/e2e/template-changes.spec.ts',
-  'test/contract/on-kubernetes.spec.ts',
-  'test/browser/console.spec.ts',
-  'test/contract/etcd-upkeep.spec.ts',
-  'test/contract/component-flags.spec.ts',
-];
+Those suites need root, and the programs that tools/ci/suites.cjs lists. .ci/run full installs them.`;
 
 /** @returns {{ seed: number, runs: number, simulationOnly: boolean }} */
 function readOptions() {
@@ -51,12 +38,11 @@ function readOptions() {
 /**
  * @param {string[]} args
  * @param {Record<string, string>} [env]
- * @param {string} [interpreter]
  * @returns {Promise<boolean>} whether the script succeeded
  */
-function runScript(args, env = {}, interpreter = process.execPath) {
+function runScript(args, env = {}) {
   const cwd = path.resolve(import.meta.dirname, '..');
-  const child = spawn(interpreter, args, { cwd, stdio: 'inherit', env: { ...process.env, ...env } });
+  const child = spawn(process.execPath, args, { cwd, stdio: 'inherit', env: { ...process.env, ...env } });
   return new Promise((resolve) => child.once('close', (code) => resolve(code === 0)));
 }
 
@@ -82,21 +68,10 @@ if (!simulationOnly) {
   ];
   const inputs = { FUZZ_SEED: String(seed), FUZZ_RUNS: String(5 * runs) };
   results.push(await runScript(['node_modules/jest/bin/jest.js', ...fuzz], inputs));
-  const jest = [
-    'node_modules/jest/bin/jest.js',
-    ...LONG_TESTS,
-    '--selectProjects',
-    'e2e',
-    'contract',
-    'browser',
-  ];
-  results.push(await runScript(jest, { QUORATE_SOAK: '1', E2E_SEED: String(seed) }));
-  // Timers of the in-process servers outlive these tests, and would keep jest running.
-  const services = ['--runInBand', '--forceExit', '--selectProjects', 'services'];
-  results.push(await runScript(['node_modules/jest/bin/jest.js', ...services]));
-  results.push(await runScript(['bench/run.mjs', '--smoke']));
-  results.push(await runScript(['test/network/run.sh'], { NETWORK_TEST_LONG: 'true' }, 'bash'));
-  results.push(await runScript(['test/install/run.sh'], {}, 'bash'));
+  Object.assign(process.env, { QUORATE_SOAK: '1', E2E_SEED: String(seed), NETWORK_TEST_LONG: 'true' });
+  const { ok, report } = await runSuites(SOAKED);
+  console.log(report);
+  results.push(ok);
 }
 if (results.includes(false)) {
   console.error(`The soak test failed. To repeat it: ${repeat}`);

@@ -186,8 +186,6 @@ const json = `${JSON.stringify(schema, null, 2)}\n`;
 if (!process.argv.includes('--check')) {
   fs.writeFileSync(target, json);
 } else if (fs.readFileSync(target, 'utf8') !== json) {
-  process.stderr.write(
-    'docs/reference/template.schema.json is out of date: run node tools/template-schema.mjs\n',
-  );
+  process.stderr.write('docs/reference/template.schema.json is out of date: run npm run generate\n');
   process.exit(1);
 }

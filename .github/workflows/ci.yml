@@ -13,14 +13,26 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  stages:
+    runs-on: ubuntu-24.04
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(.ci/run --stages push | cut -d' ' -f1 | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+
   stage:
     name: ${{ matrix.stage }} (Node ${{ matrix.node }})
+    needs: stages
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        stage: [check, test, scenarios, world, e2e, kills, upgrade, long, network, omni, terraform]
+        stage: ${{ fromJSON(needs.stages.outputs.names) }}
         node: [22]
         include:
           - { stage: test, node: 20 }

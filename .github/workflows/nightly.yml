@@ -1,4 +1,4 @@
-# Every stage of .ci/run, with the long form of each suite.
+# Every stage of .ci/run, with the long form of each suite; coverage; and an audit of the dependencies.
 name: Nightly
 
 on:
@@ -20,6 +20,33 @@ jobs:
           persist-credentials: false
       - id: list
         run: echo "names=$(.ci/run --stages | cut -d' ' -f1 | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+
+  coverage:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm test -- --coverage
+      - uses: actions/upload-artifact@v4
+        with:
+          name: coverage
+          path: coverage
+
+  audit:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm audit --omit=dev --package-lock-only
 
   stage:
     name: ${{ matrix.stage }}

@@ -1,4 +1,4 @@
-/** Checks that docs/reference/cli.md matches `--help`. To regenerate it: QUORATE_WRITE_REFERENCE=1 npx jest cli-reference */
+/** Checks that docs/reference/cli.md matches `--help`. `npm run generate` rewrites it. */
 import type { Command } from 'commander';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

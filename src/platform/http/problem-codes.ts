@@ -10,7 +10,7 @@ import { NOTIFICATION_CODES } from './codes/notification-codes';
 import { OPERATION_CODES } from './codes/operation-codes';
 
 /**
- * All API problem codes with their HTTP status. `node tools/problems.mjs` generates docs/reference/problems.md from
+ * All API problem codes with their HTTP status. `npm run generate` writes docs/reference/problems.md from
  * them, and a test fails if a thrown code is not listed.
  */
 export const PROBLEM_CODES: Readonly<Record<string, ProblemCode>> = {

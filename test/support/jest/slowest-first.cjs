@@ -1,28 +1,15 @@
 // Starts the slowest suites first, so that none of them runs alone at the end. Jest's own order needs an earlier run.
+const path = require('node:path');
 const { default: Sequencer } = require('@jest/test-sequencer');
+const { ROOT, suiteOfSpec } = require('../../../tools/ci/select.cjs');
 
-const SLOWEST = [
-  'browser/console',
-  'world/histories',
-  'e2e/survives-kills',
-  'e2e/real-',
-  'e2e/',
-  'scenarios/backups',
-  'scenarios/talos-behavior',
-  'contract/kubernetes',
-  'contract/on-kubernetes',
-  'check/check-provider',
-  'integration/cluster-life',
-  'sdk/agent.spec',
-];
-
-function rank({ path }) {
-  const index = SLOWEST.findIndex((name) => path.includes(`/${name}`));
-  return index < 0 ? SLOWEST.length : index;
+function secondsOf(test) {
+  const spec = path.relative(ROOT, test.path);
+  return suiteOfSpec(spec)?.slow?.[spec] ?? 0;
 }
 
 module.exports = class SlowestFirst extends Sequencer {
   async sort(tests) {
-    return (await super.sort(tests)).sort((a, b) => rank(a) - rank(b));
+    return (await super.sort(tests)).sort((a, b) => secondsOf(b) - secondsOf(a));
   }
 };

@@ -1,0 +1,388 @@
+// The one table of test suites. CI, Jest, `npm run test:changed`, the soak run and the workflows derive from it.
+// Every path in it is a prefix of paths in the repository.
+
+/**
+ * @typedef {object} Suite
+ * @property {string} name
+ * @property {string} stage the argument of `.ci/run` that runs it
+ * @property {'gate' | 'default' | 'push' | 'nightly'} tier the smallest run that has it; each has those before it
+ * @property {string[]} [files] its spec files; a file belongs to the suite with the longest matching prefix
+ * @property {string[]} [projects] the Jest projects that run those files
+ * @property {string[]} [commands] shell commands that run it in place of Jest, each as one job
+ * @property {string} [prepare] a shell command to run first; exit code 3 means that an input is not available here
+ * @property {boolean} [optional] whether its own stage passes if that input is not available
+ * @property {string[]} [needs] its programs, by their names in programs.cjs
+ * @property {Record<string, string>} [env]
+ * @property {string[]} [covers] what it tests or reads without importing it
+ * @property {number} seconds how long a job takes on two cores, to start the longest first
+ * @property {Record<string, number>} [slow] the spec files that are jobs of their own, with their seconds
+ * @property {Load} [load]
+ * @property {string[]} [heavy] the spec files whose load is `heavy`
+ * @property {string} [sampleOf] a suite that has all of its tests, and replaces it when both are selected
+ * @property {boolean} [soak] whether `npm run test:soak` runs it
+ */
+
+/**
+ * What may run beside a job. A `background` job only needs CPU time, and gets what the others leave. A `heavy` job has
+ * real control planes or many servers, so two of them would starve each other. Nothing runs beside one that is `alone`.
+ * @typedef {'background' | 'normal' | 'heavy' | 'alone'} Load
+ */
+
+const SERVERS = ['redis-server', 'etcd', 'etcdctl', 'openssl', 'ps'];
+const CLIENTS = ['kubectl', 'talosctl', 'helm'];
+const TUNNELS = ['ip', 'nft', 'wg', 'wireguard-go', 'go'];
+const CONTAINERS = ['containerd', 'runc', 'busybox', '/usr/lib/cni/ptp', 'haproxy', 'curl'];
+const SANDBOX = [...SERVERS, ...CLIENTS, ...TUNNELS, ...CONTAINERS];
+
+const DEPENDENCIES = ['package-lock.json', '.swcrc', 'jest.config.cjs', 'test/support/jest/'];
+const DATABASE = ['prisma/', 'src/embedded/database/', 'test/support/global-'];
+const LINK = ['src/modules/link/', 'src/gateways/link/', 'src/infrastructure/wireguard/', 'src/app/link'];
+
+/** Compiles without optimization or debug information, like the network suite, so that both share Go's build cache. */
+const FAST_GO = { CGO_ENABLED: '0', GOFLAGS: "-buildvcs=false '-gcflags=all=-N -l -dwarf=false'" };
+
+/** @type {(first: number, runs: number, flags?: string) => string} */
+const simulate = (first, runs, flags = '') =>
+  `node test/world/main.cjs --seed ${first} --histories ${runs} ${flags}`.trim();
+
+/** @type {Suite[]} */
+const SUITES = [
+  {
+    name: 'check',
+    stage: 'check',
+    tier: 'gate',
+    commands: ['node tools/check.mjs'],
+    seconds: 240,
+  },
+  {
+    // Pure rules and single parts: no database, no processes.
+    name: 'unit',
+    stage: 'test',
+    tier: 'gate',
+    files: ['src/', 'console/src/', 'test/unit/', 'test/conformance/'],
+    projects: ['unit'],
+    // One command, for this suite and the next.
+    commands: ['npm test'],
+    covers: [
+      ...DEPENDENCIES,
+      ...['package.json', 'docker-compose.yml', '.env.example', '.ci/', '.github/'],
+      ...['tools/', 'bin/', 'proto/', 'templates/', 'monitoring/', 'deploy/helm/', 'test/fixtures/', 'docs/'],
+    ],
+    seconds: 240,
+    slow: { 'src/agent/check/check-provider.spec.ts': 40, 'src/agent/sdk/agent.spec.ts': 30 },
+  },
+  {
+    // Real PostgreSQL, in process.
+    name: 'integration',
+    stage: 'test',
+    tier: 'gate',
+    files: ['test/integration/', 'test/isolation/'],
+    projects: ['integration'],
+    commands: [],
+    covers: [
+      ...DEPENDENCIES,
+      ...DATABASE,
+      ...['proto/', 'templates/', 'test/fixtures/', 'docs/reference/openapi.json'],
+      // Worker threads load the built files.
+      'src/infrastructure/templates/',
+    ],
+    seconds: 240,
+    slow: { 'test/integration/cluster-life.spec.ts': 45 },
+  },
+  {
+    // Clusters on simulated machines.
+    name: 'scenarios',
+    stage: 'scenarios',
+    tier: 'default',
+    files: ['test/scenarios/'],
+    projects: ['scenarios'],
+    needs: SERVERS,
+    covers: [...DEPENDENCIES, ...DATABASE, 'src/simulator/', 'proto/', 'templates/'],
+    seconds: 300,
+    slow: { 'test/scenarios/backups.spec.ts': 100, 'test/scenarios/talos-behavior.spec.ts': 100 },
+  },
+  {
+    // The fault simulation's regression scenarios, its mutants and the seeds 1 to 20.
+    name: 'simulation',
+    stage: 'scenarios',
+    tier: 'default',
+    files: ['test/world/'],
+    projects: ['scenarios'],
+    covers: ['src/domain/', 'src/reconcile/', 'src/database/', 'src/infrastructure/prisma/', 'test/world/'],
+    seconds: 200,
+  },
+  {
+    name: 'seeds',
+    stage: 'scenarios',
+    tier: 'default',
+    commands: [simulate(21, 40), simulate(61, 40)],
+    seconds: 45,
+    load: 'background',
+  },
+  {
+    // The other suites do not depend on the queue backend.
+    name: 'redis',
+    stage: 'scenarios',
+    tier: 'default',
+    commands: [
+      'node tools/ci/with-redis.cjs npx jest test/integration/queue.spec.ts test/integration/cluster-life.spec.ts --selectProjects integration --runInBand --forceExit',
+    ],
+    needs: ['redis-server'],
+    covers: ['src/infrastructure/bullmq/', 'src/infrastructure/redis/'],
+    seconds: 70,
+  },
+  {
+    name: 'world',
+    stage: 'world',
+    tier: 'push',
+    commands: [simulate(1000, 100), simulate(1100, 100), simulate(1200, 30, '--autoscaled')],
+    covers: ['src/domain/planner/', 'src/reconcile/cluster/', 'test/world/'],
+    seconds: 110,
+    load: 'background',
+  },
+  {
+    // Adapters and generated files against the real programs. A missing program fails.
+    name: 'contract',
+    stage: 'e2e',
+    tier: 'default',
+    files: ['test/contract/'],
+    projects: ['contract'],
+    needs: [...SANDBOX, 'promtool'],
+    covers: [...DEPENDENCIES, 'test/contract/', 'monitoring/', 'templates/', 'proto/talos/'],
+    seconds: 200,
+    slow: { 'test/contract/kubernetes-adapters.spec.ts': 200 },
+    heavy: ['test/contract/kubernetes-adapters'],
+    soak: true,
+  },
+  {
+    // Whole installations, as processes.
+    name: 'e2e',
+    stage: 'e2e',
+    tier: 'default',
+    files: ['test/e2e/'],
+    projects: ['e2e'],
+    needs: [...SERVERS, ...CLIENTS, 'grpcurl'],
+    covers: [...DEPENDENCIES, 'src/', 'bin/', 'prisma/', 'proto/', 'templates/', 'tools/', 'README.md'],
+    seconds: 200,
+    slow: {
+      'test/e2e/real-quickstart.spec.ts': 240,
+      'test/e2e/main-job.spec.ts': 100,
+      'test/e2e/start.spec.ts': 100,
+      'test/e2e/outlives-the-api.spec.ts': 100,
+    },
+    heavy: ['test/e2e/real-'],
+  },
+  {
+    // The console of a running installation, in Chromium.
+    name: 'browser',
+    stage: 'e2e',
+    tier: 'default',
+    files: ['test/browser/'],
+    projects: ['browser'],
+    needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
+    covers: [
+      'console/',
+      'docs/reference/openapi.json',
+      'src/modules/browser-sessions/',
+      'src/platform/http/',
+    ],
+    seconds: 400,
+    soak: true,
+  },
+  {
+    name: 'kills',
+    stage: 'kills',
+    tier: 'push',
+    files: ['test/e2e/survives-kills'],
+    projects: ['e2e'],
+    needs: [...SERVERS, ...CLIENTS],
+    covers: ['src/reconcile/', 'src/infrastructure/prisma/reconcile/', 'src/infrastructure/bullmq/'],
+    seconds: 240,
+    load: 'heavy',
+    soak: true,
+  },
+  {
+    name: 'one-kill',
+    stage: 'kills',
+    tier: 'default',
+    sampleOf: 'kills',
+    commands: [
+      "npx jest test/e2e/survives-kills --selectProjects e2e --testNamePattern 'is created once despite random server kills'",
+    ],
+    needs: [...SERVERS, ...CLIENTS],
+    seconds: 90,
+    load: 'heavy',
+  },
+  {
+    // The rolling upgrade from the last release.
+    name: 'upgrade',
+    stage: 'upgrade',
+    tier: 'default',
+    files: ['test/services/rolling-upgrade'],
+    projects: ['services'],
+    prepare: 'node tools/previous-release.mjs',
+    needs: [...SERVERS, ...CLIENTS, 'haproxy'],
+    covers: ['prisma/', 'proto/', 'src/database/statements/', 'src/domain/patch/', 'tools/previous-release'],
+    seconds: 240,
+    load: 'heavy',
+    soak: true,
+  },
+  {
+    // The Helm chart and the KubeVirt provider, on a real API server.
+    name: 'chart',
+    stage: 'long',
+    tier: 'push',
+    files: ['test/contract/on-kubernetes'],
+    projects: ['contract'],
+    needs: SANDBOX,
+    covers: ['deploy/helm/', 'src/agent/providers/kubevirt/', 'docs/how-to/kubernetes.md'],
+    seconds: 240,
+    load: 'heavy',
+    soak: true,
+  },
+  {
+    // The end-to-end tests that take several minutes each.
+    name: 'long',
+    stage: 'long',
+    tier: 'push',
+    files: [
+      'autoscaling',
+      'cluster-export',
+      'incidents',
+      'keeps-every-key',
+      'monitoring',
+      'outlives-its-machine',
+      'package',
+      'real-control-plane',
+      'security-review',
+      'stays-patched',
+      'template-changes',
+    ].map((name) => `test/e2e/${name}.spec.ts`),
+    projects: ['e2e'],
+    needs: [...SANDBOX, 'promtool', 'grpcurl'],
+    covers: [
+      ...['src/reconcile/', 'src/domain/planner/', 'src/agent/sdk/', 'src/gateways/autoscaler/'],
+      ...['src/modules/autoscaling/', 'src/modules/exports/', 'src/modules/monitoring/', 'src/modules/logs/'],
+      ...['src/domain/exports/', 'package.json', 'docs/how-to/gitops.md', 'docs/how-to/write-a-provider.md'],
+    ],
+    seconds: 400,
+    slow: {
+      'test/e2e/autoscaling.spec.ts': 300,
+      'test/e2e/cluster-export.spec.ts': 240,
+      'test/e2e/incidents.spec.ts': 300,
+      'test/e2e/keeps-every-key.spec.ts': 240,
+      'test/e2e/monitoring.spec.ts': 240,
+      'test/e2e/outlives-its-machine.spec.ts': 240,
+      'test/e2e/real-control-plane.spec.ts': 300,
+    },
+    heavy: ['test/e2e/real-'],
+    soak: true,
+  },
+  {
+    // PgBouncer, TLS-only PostgreSQL, Redis Sentinel and SeaweedFS.
+    name: 'services',
+    stage: 'services',
+    tier: 'nightly',
+    files: ['test/services/'],
+    projects: ['services'],
+    needs: [...SERVERS, ...CLIENTS, 'haproxy', 'pgbouncer', 'git', 'weed'],
+    covers: [
+      ...['src/database/prisma/', 'src/infrastructure/redis/', 'src/infrastructure/bullmq/'],
+      ...['src/infrastructure/backup/', 'tools/prepare.mjs'],
+    ],
+    seconds: 240,
+    load: 'heavy',
+    soak: true,
+  },
+  {
+    // Machines behind NAT, with real WireGuard and kubelets.
+    name: 'network',
+    stage: 'network',
+    tier: 'push',
+    files: ['test/network/'],
+    projects: ['network'],
+    commands: ['npm run test:network'],
+    needs: [...SANDBOX, 'kubelet'],
+    covers: [
+      ...LINK,
+      ...['test/network/', 'src/domain/link/', 'src/domain/konnectivity/', 'src/platform/network/'],
+      ...['src/gateways/kube/', 'src/simulator/link/'],
+    ],
+    seconds: 420,
+    load: 'alone',
+    soak: true,
+  },
+  {
+    // The bridge to Omni's providers, with Omni's client.
+    name: 'omni',
+    stage: 'omni',
+    tier: 'push',
+    files: ['test/omni/'],
+    projects: ['omni'],
+    commands: ['npm run test:omni'],
+    needs: [...SERVERS, ...TUNNELS],
+    covers: [...LINK, 'test/omni/', 'src/agent/providers/omni/', 'proto/omni/', 'deploy/omni/'],
+    seconds: 300,
+    load: 'heavy',
+  },
+  {
+    // The image and the Helm chart on a real kubelet.
+    name: 'install',
+    stage: 'install',
+    tier: 'nightly',
+    files: ['test/install/'],
+    projects: ['install'],
+    commands: ['npm run test:install'],
+    needs: [...SANDBOX, 'kubelet', 'buildah', 'conntrack', 'debootstrap'],
+    covers: [
+      ...['test/install/', 'Dockerfile', '.dockerignore', 'deploy/helm/', 'src/app/admin/'],
+      ...['docs/tutorial.md', 'docs/how-to/restore-the-platform.md'],
+    ],
+    seconds: 540,
+    load: 'alone',
+    soak: true,
+  },
+  {
+    // The Terraform provider under OpenTofu, and under HashiCorp Terraform if that is installed.
+    name: 'terraform',
+    stage: 'terraform',
+    tier: 'default',
+    files: ['test/terraform/'],
+    projects: ['terraform', 'hashicorp-terraform'],
+    prepare: 'cd deploy/terraform-provider && go generate ./... && go build ./... && go vet ./...',
+    needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
+    env: FAST_GO,
+    covers: [
+      ...['test/terraform/', 'deploy/terraform-provider/'],
+      ...['docs/reference/openapi.json', 'docs/how-to/terraform.md'],
+    ],
+    seconds: 400,
+  },
+  {
+    // Sample files with their verdicts, which are not part of the repository.
+    name: 'cases',
+    stage: 'cases',
+    tier: 'default',
+    prepare: 'test -d "$QUORATE_CASES_DIR" || { echo "There is no $QUORATE_CASES_DIR."; exit 3; }',
+    optional: true,
+    commands: ['node tools/check-cases.mjs'],
+    env: { QUORATE_CASES_DIR: process.env.QUORATE_CASES_DIR ?? '../shared/cases' },
+    covers: ['src/domain/templates/', 'src/domain/machine-config/', 'src/domain/version/', 'test/cases/'],
+    seconds: 20,
+    load: 'background',
+  },
+  {
+    // Every benchmark at a small size, to show that it still runs.
+    name: 'bench',
+    stage: 'bench',
+    tier: 'nightly',
+    commands: ['npm run bench -- --smoke'],
+    needs: [...SANDBOX, 'chromium-headless-shell'],
+    covers: ['bench/'],
+    seconds: 600,
+    load: 'alone',
+    soak: true,
+  },
+];
+
+module.exports = { SUITES };
