@@ -29,8 +29,8 @@ import { SimulatedMachine } from './machine/simulated-machine';
 import { switchPower } from './machine/lifecycle/switch-power';
 import { bootsLinked } from './link/link-settings';
 import { UnsupportedMachineError } from './control-api/data-center';
+import { GIB } from './units';
 
-const GIB = 1024 ** 3;
 const REPEAT_WARNING_MS = 10 * 60_000;
 
 export interface DataCenterOptions {

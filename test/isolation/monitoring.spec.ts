@@ -1,6 +1,7 @@
 /** The collection job and the monitoring and usage routes, with two tenants that use the same cluster name. */
 import type { MachineReading } from '../../src/domain/monitoring/derive-sample';
-import { floorTo, HOUR_MS } from '../../src/domain/monitoring/samples';
+import { floorTo } from '../../src/domain/monitoring/samples';
+import { HOUR_MS } from '../../src/domain/shared/units';
 import { CollectionRepository } from '../../src/modules/monitoring/collection.repository';
 import { ControlPlaneRepository } from '../../src/modules/monitoring/control-plane.repository';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';

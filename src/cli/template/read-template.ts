@@ -3,6 +3,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { CliError, usageError } from '../cli-error';
 import type { Terminal } from '../terminal/terminal';
+import { MIB } from '../units';
 import { referencedFiles } from './referenced-files';
 import { decodeText } from './decode-text';
 import { TemplateFolder } from './template-folder';
@@ -15,7 +16,6 @@ export interface TemplateBody {
 }
 
 /** The server's size limits, checked here because the server drops a larger body without an explanation. */
-const MIB = 1024 * 1024;
 const MAX_FILE_BYTES = 16 * MIB;
 const MAX_TOTAL_BYTES = 32 * MIB;
 

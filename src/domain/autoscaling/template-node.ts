@@ -2,6 +2,7 @@
 import type { ClusterSpec, MachineSetSpec } from '../clusters/cluster-spec';
 import type { ConfigValue } from '../machine-config/config-document';
 import { itemsIn, mapIn, textIn } from '../machine-config/validate/field-rule';
+import { MIB } from '../shared/units';
 import type { MachineShape } from '../sizes/size-tiers';
 import { readField } from '../templates/cluster-rules';
 import { listConfigTargets } from '../templates/config-targets';
@@ -22,7 +23,6 @@ export interface TemplateNode {
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
-const MIB = 1024 * 1024;
 const DEFAULT_MAX_PODS = 110;
 
 /** The estimates are low: if one were high, the autoscaler would add a machine for a pod that does not fit on it. */

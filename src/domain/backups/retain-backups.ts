@@ -2,6 +2,7 @@
  * Backup retention: keeps the latest few, then the newest of each hour, day and week. The newest verified and the newest
  * test-restored backup are always kept. A deleted cluster keeps its backups until its retention ends.
  */
+import { DAY_MS, HOUR_MS } from '../shared/units';
 
 export interface Retention {
   readonly last: number;
@@ -26,8 +27,6 @@ export interface KeptBackup extends Dated {
   readonly proven?: boolean;
 }
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 /** The epoch was a Thursday; weeks begin on Mondays, in UTC. */
 const MONDAY_MS = 3 * DAY_MS;
 

@@ -2,7 +2,7 @@
  * Schedules integrity checks. Each backup is read back after a day and then weekly, and one per cluster is test-restored
  * weekly.
  */
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../shared/units';
 
 export const READ_EVERY_MS = 7 * DAY_MS;
 export const FIRST_READ_MS = DAY_MS;

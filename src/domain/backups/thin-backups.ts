@@ -3,6 +3,7 @@
  * recent ones, so that frequent backups take at most 1.5 times the storage of hourly ones. Requested backups come on top:
  * they never displace others.
  */
+import { DAY_MS } from '../shared/units';
 import {
   DEFAULT_RETENTION,
   displacements,
@@ -22,7 +23,6 @@ export interface ClusterBackup extends DatedBackup, KeptBackup {
   readonly inUse: boolean;
 }
 
-const DAY_MS = 86_400_000;
 /** The kept backups may exceed the hourly, daily and weekly ones by this factor. */
 const BUDGET = 1.4;
 /** An hour of backups at the shortest interval. */

@@ -1,5 +1,6 @@
 /** The weekly periods in which the platform may begin to disrupt a cluster. */
 import { DateTime, IANAZone } from 'luxon';
+import { DAY_MS } from '../shared/units';
 
 export const WEEKDAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 export type Weekday = (typeof WEEKDAYS)[number];
@@ -26,7 +27,6 @@ export const isTimeZone = (name: string): boolean => /^[A-Za-z]/.test(name) && I
 export const isDate = (text: string): boolean =>
   /^\d{4}-\d\d-\d\d$/.test(text) && DateTime.fromISO(text, { zone: 'utc' }).isValid;
 
-const DAY_MS = 86_400_000;
 /** Calendar days are counted in UTC, where each is equally long. */
 const dateOf = (day: number): string => new Date(day).toISOString().slice(0, 10);
 

@@ -1,11 +1,11 @@
 /** When the support of a cluster's minor versions ends. */
 import { kubernetesSupportEndsOn } from '../releases/kubernetes-releases';
 import { supportEndedOn } from '../releases/release';
+import { DAY_MS } from '../shared/units';
 import { minorOf } from '../version/parse-version';
 import { PART_NAMES, VERSION_PARTS, type VersionPart } from '../version/resolve-versions';
 import type { VersionContext, VersionPair } from '../version/version-verdict';
 
-const DAY_MS = 86_400_000;
 const WARNING_DAYS = 60;
 
 /** As YYYY-MM-DD. A Talos minor version has a date once the next one is released, and then the policy's grace period. */

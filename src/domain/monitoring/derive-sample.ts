@@ -1,6 +1,7 @@
 /** Turns two scrapes of a control plane into one sample. Requests are summed; other metrics take the worst machine. */
+import { HOUR_MS } from '../shared/units';
 import { type Buckets, quantileOfIncrease } from './histogram';
-import { HOUR_MS, type MetricValues, rollUp, type Rollup, type Sample } from './samples';
+import { type MetricValues, rollUp, type Rollup, type Sample } from './samples';
 
 export interface ApiServerCounters {
   /** The process start time. A change means that its counters were reset. */

@@ -1,6 +1,7 @@
+import { HOUR_MS } from '../shared/units';
 import { adviseSize } from './advise-size';
 import { advanceMonitor, type MachineReading, type Scrape } from './derive-sample';
-import { HOUR_MS, type MetricValues, type Sample } from './samples';
+import { type MetricValues, type Sample } from './samples';
 import { gridOf, onGrid } from './time-series';
 
 const MINUTE = 60_000;

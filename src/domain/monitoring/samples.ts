@@ -1,4 +1,5 @@
 /** The metrics kept for each control plane, and how samples combine over time. An absent value is a gap. */
+import { HOUR_MS } from '../shared/units';
 
 /** Metric values are stored by position: only append to this list. */
 export const METRIC_NAMES = [
@@ -30,7 +31,6 @@ const COMBINED: Partial<Record<MetricName, (a: number, b: number) => number>> = 
   certificateValidSeconds: Math.min,
 };
 
-export const HOUR_MS = 3_600_000;
 export const RAW_RETENTION_MS = 24 * HOUR_MS;
 export const HOURLY_RETENTION_MS = 30 * 24 * HOUR_MS;
 

@@ -1,7 +1,7 @@
 /** Lays stored samples on an even time grid, and accounts for the time without samples. */
+import { HOUR_MS } from '../shared/units';
 import {
   floorTo,
-  HOUR_MS,
   HOURLY_RETENTION_MS,
   RAW_RETENTION_MS,
   rollUp,

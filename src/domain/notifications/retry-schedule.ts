@@ -1,10 +1,17 @@
+import { HOUR_MS, MINUTE_MS } from '../shared/units';
 import { TEST_TYPE, type Notification } from './notification';
 
-const MINUTE = 60_000;
-const HOUR = 60 * MINUTE;
-
 /** The wait after each failed attempt. Together they outlast an outage of one day. */
-const RETRY_DELAYS_MS = [5_000, MINUTE, 5 * MINUTE, 30 * MINUTE, 2 * HOUR, 5 * HOUR, 8 * HOUR, 10 * HOUR];
+const RETRY_DELAYS_MS = [
+  5_000,
+  MINUTE_MS,
+  5 * MINUTE_MS,
+  30 * MINUTE_MS,
+  2 * HOUR_MS,
+  5 * HOUR_MS,
+  8 * HOUR_MS,
+  10 * HOUR_MS,
+];
 
 /** Returns undefined if the delivery has failed for good. A test is not retried, because a user waits for its result. */
 export const retryDelayMs = ({ type }: Pick<Notification, 'type'>, attempts: number): number | undefined =>
@@ -14,7 +21,7 @@ export const retryDelayMs = ({ type }: Pick<Notification, 'type'>, attempts: num
 export const GONE = 410;
 
 /** A longer `Retry-After` would also hold back the tests of a corrected webhook. */
-const LONGEST_PAUSE_MS = HOUR;
+const LONGEST_PAUSE_MS = HOUR_MS;
 
 /** Reads a `Retry-After` header, which has seconds or a date. Returns undefined if it asks for no pause. */
 export function pauseAskedBy(retryAfter: string | undefined, now: Date): number | undefined {

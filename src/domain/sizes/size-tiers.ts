@@ -1,4 +1,5 @@
 /** Size tiers of managed control planes. Operators add their own, and may edit or retire the built-in ones. */
+import { GIB } from '../shared/units';
 
 export interface MachineShape {
   readonly cpus: number;
@@ -27,7 +28,6 @@ export interface ChosenSize {
   readonly tier?: TierResources;
 }
 
-const GIB = 1024 ** 3;
 export const DEFAULT_ETCD_QUOTA_BYTES = 2 * GIB;
 const shape = (cpus: number, memoryGib: number, diskGib: number): MachineShape => ({
   cpus,

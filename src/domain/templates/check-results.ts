@@ -8,7 +8,8 @@ import { validateDocuments } from '../machine-config/validate/validate-machine-c
 import { NEWEST_CONFIG_REVISION } from '../patch/config-revisions';
 import { platformPatches } from '../patch/platform-patches';
 import type { Violation } from '../shared/errors';
-import { inMib, MIB } from '../yaml/yaml-limits';
+import { MIB } from '../shared/units';
+import { inMib } from '../yaml/yaml-limits';
 import type { Place } from '../yaml/yaml-tree';
 import { checkLeftRunning, checkWorkerPatch } from './check-idle-patches';
 import { checkWorkerNode } from './check-worker-node';

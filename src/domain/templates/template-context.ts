@@ -1,8 +1,9 @@
 /** State shared by all template readers: the report and the attached files. */
+import { MIB } from '../shared/units';
 import type { SizeTier } from '../sizes/size-tiers';
 import type { Fault, Report } from '../yaml/report';
 import type { YamlNode } from '../yaml/yaml-tree';
-import { inMib, MIB } from '../yaml/yaml-limits';
+import { inMib } from '../yaml/yaml-limits';
 
 export interface TemplateContext {
   readonly report: Report;

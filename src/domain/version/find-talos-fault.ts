@@ -1,9 +1,8 @@
 /** Finds why a Talos version is not allowed: syntax, minimum, pre-release, catalog, withdrawal, policy or support. */
 import { findMinor, findRelease, supportEndedOn } from '../releases/release';
+import { DAY_MS } from '../shared/units';
 import { compareVersions, minorOf, readVersion } from './parse-version';
 import type { VersionContext } from './version-verdict';
-
-const DAY_MS = 24 * 3600 * 1000;
 
 export interface TalosTarget {
   readonly version: string;

@@ -1,7 +1,7 @@
 /** Limits on tenant YAML, checked before any expensive work and without recursion. */
 import { Lexer, Parser, type CST } from 'yaml';
+import { MIB } from '../shared/units';
 
-export const MIB = 1024 * 1024;
 export const MAX_TEXT_BYTES = 16 * MIB;
 export const MAX_DEPTH = 64;
 /** The maximum number of lexer tokens. The parser needs about 250 bytes for each. */

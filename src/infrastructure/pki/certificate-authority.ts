@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import type { CertificateAndKey } from '../../domain/machine-config/secrets/secrets-bundle';
+import { HOUR_MS } from '../../domain/shared/units';
 import { exportKeyPem, generateKeyPair, importPrivateKey, signingAlgorithm, type KeyKind } from './key-pairs';
 import { x509, type CryptoKey } from './webcrypto';
 
-const HOUR = 3_600_000;
 /** CAs are valid for ten years, as in Talos. */
-const CA_VALIDITY_MS = 87_600 * HOUR;
+const CA_VALIDITY_MS = 87_600 * HOUR_MS;
 /** A machine whose clock is behind, for example before its first NTP sync, must accept new CAs and leaves. */
-const BACKDATE_MS = HOUR;
+const BACKDATE_MS = HOUR_MS;
 
 export interface CaRequest {
   readonly kind: KeyKind;

@@ -6,13 +6,13 @@ import type {
   CertificateAndKey,
   SecretsBundle,
 } from '../../domain/machine-config/secrets/secrets-bundle';
+import { HOUR_MS } from '../../domain/shared/units';
 import { CertificateAuthority, type LeafRequest } from '../pki/certificate-authority';
 import { toStandardLabel } from '../pki/pem-labels';
 import type { ClientIdentity } from './talos-connection';
 
-const HOUR = 3_600_000;
 /** There is no revocation, so no certificate lives longer than a day. */
-const TTL_MS = 24 * HOUR;
+const TTL_MS = 24 * HOUR_MS;
 const RENEW_MS = TTL_MS / 2;
 /** Three identities per cluster. Clusters are visited in turn, so a cache smaller than the fleet would never hit. */
 const CACHED_IDENTITIES = 15_000;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { INVITATION_METHODS, INVITATION_STATES, stateOfInvitation } from '../../domain/access/invitation';
 import { TOKEN_ROLES } from '../../domain/access/roles';
+import { DAY_SECONDS } from '../../domain/shared/units';
 import { Name, PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -10,7 +11,6 @@ import type { CreatedInvitation } from './invitations.command';
 
 const Method = z.enum(INVITATION_METHODS);
 const Role = z.enum(TOKEN_ROLES);
-const DAY = 86_400;
 
 export const InvitationTerms = {
   name: Name.describe('Who it is for. It becomes the name of their token.'),
@@ -20,8 +20,8 @@ export const InvitationTerms = {
   ttlSeconds: z
     .int()
     .min(60)
-    .max(30 * DAY)
-    .default(7 * DAY),
+    .max(30 * DAY_SECONDS)
+    .default(7 * DAY_SECONDS),
 };
 
 const fields = {

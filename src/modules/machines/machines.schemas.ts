@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { LINK_STATES } from '../../domain/link/link-state';
+import { GIB } from '../../domain/shared/units';
 import { Name, optionalTimeOf, PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -57,7 +58,6 @@ export function presentMachine(row: MachineRow): z.output<typeof MachineView> {
   };
 }
 
-const GIB = 1024 ** 3;
 export const ShapeFields = {
   cpus: z.int().min(1).max(1024),
   memoryBytes: z

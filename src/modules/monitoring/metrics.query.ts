@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { adviseSize } from '../../domain/monitoring/advise-size';
 import { rankHealth, rankVerdict } from '../../domain/monitoring/rank-health';
-import { availabilityOf, byMetric, HOUR_MS } from '../../domain/monitoring/samples';
+import { availabilityOf, byMetric } from '../../domain/monitoring/samples';
 import {
   availabilityWindowStart,
   gridOf,
@@ -9,6 +9,7 @@ import {
   unknownSeconds,
   type MetricsRange,
 } from '../../domain/monitoring/time-series';
+import { HOUR_MS } from '../../domain/shared/units';
 import { Config } from '../../platform/config/config';
 import { timeOf } from '../../platform/http/names';
 import type { RequestContext } from '../../platform/http/request-context';

@@ -1,6 +1,7 @@
 import { Logger } from '@nestjs/common';
 import { selectNews } from '../../domain/releases/extend-catalogue';
 import { SHIPPED_RELEASES } from '../../domain/releases/shipped-releases';
+import { MINUTE_MS } from '../../domain/shared/units';
 import type { ImageFactory } from './ports/image-factory';
 import type { ReleaseFeed } from './ports/release-feed';
 
@@ -16,7 +17,6 @@ export interface RefreshReleasesOptions {
   readonly jitter: () => number;
 }
 
-const MINUTE_MS = 60_000;
 const INTERVAL_MS = 60 * MINUTE_MS;
 /** The claim outlasts the Image Factory timeout. When it expires, another replica takes over. */
 const CLAIM_MS = 5 * MINUTE_MS;

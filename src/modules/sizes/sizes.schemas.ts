@@ -1,10 +1,10 @@
 import { z } from 'zod';
+import { GIB } from '../../domain/shared/units';
 import { BUILT_IN_TIERS, hasResources } from '../../domain/sizes/size-tiers';
 import { Count, Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import type { SizeRow, SizeUse } from './size.repository';
 
-const GIB = 2 ** 30;
 const gibibytes = (min: number, max: number) => {
   const range = `must be between ${min} and ${max} GiB`;
   return z

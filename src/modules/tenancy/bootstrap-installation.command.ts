@@ -1,12 +1,12 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { InstallationProfile } from '../../domain/clusters/installation-profile';
+import { GIB } from '../../domain/shared/units';
 import { hashToken } from '../access/api-token';
 import { InstallationRepository } from './installation.repository';
 
 export const PLATFORM_TENANT = 'platform';
 export const DEMO_TENANT = 'demo';
 
-const GIB = 1024 ** 3;
 const SMALL = {
   name: 'small',
   shape: { cpus: 2, memoryBytes: 4 * GIB, diskBytes: 20 * GIB },

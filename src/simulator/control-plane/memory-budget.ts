@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import os from 'node:os';
+import { MB } from '../units';
 
-const MB = 1e6;
 const CONTROL_PLANE_BYTES = 500 * MB;
 const HEADROOM_BYTES = 250 * MB;
 /** For this long after its reservation, a control plane may not show in the host's memory usage. */

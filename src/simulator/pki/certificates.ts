@@ -2,10 +2,10 @@
 import 'reflect-metadata'; // must be imported before @peculiar/x509
 import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
+import { DAY_MS } from '../units';
 
 x509.cryptoProvider.set(webcrypto as never);
 
-const DAY_MS = 24 * 3_600_000;
 const ED25519 = { name: 'Ed25519' };
 
 export interface KeyPairPem {

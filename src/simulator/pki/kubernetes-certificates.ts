@@ -3,10 +3,10 @@ import 'reflect-metadata'; // must be imported before @peculiar/x509
 import { createPrivateKey, randomBytes, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
+import { YEAR_MS } from '../units';
 import { authorityKeyId, type KeyPairPem } from './certificates';
 
 const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-const YEAR_MS = 365 * 86_400_000;
 
 export const CLUSTER_SANS: readonly string[] = [
   'kubernetes',

@@ -5,9 +5,8 @@ import { machineClassShape, machineShape } from '../../output/shapes';
 import { showList, type WatchFlags } from '../../watch/show';
 import { type Session, countFlag } from '../session';
 import { parseLabels } from '../../output/labels';
+import { GIB } from '../../units';
 import { featuresOf, noClasses, noMachines } from './machine-hints';
-
-const GIB = 1024 ** 3;
 
 export interface MachineFlags extends WatchFlags {
   readonly search?: string;

@@ -1,9 +1,9 @@
 import type { Size } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { printList, printOne, type ListShape } from '../../output/print-result';
+import { GIB } from '../../units';
 import { type Session, countFlag } from '../session';
 
-const GIB = 2 ** 30;
 const inGib = (bytes: number): string => `${bytes / GIB} GiB`;
 
 const SHAPE: ListShape<Size> = {

@@ -1,11 +1,11 @@
 import type { StandbyPools } from '../../api/api-types';
 import { isTable, printForPrograms, printList, type Format, type ListShape } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
+import { GIB } from '../../units';
 import { countFlag, type Session } from '../session';
 
 type Pool = StandbyPools['items'][number];
 
-const GIB = 2 ** 30;
 const versionOf = ({ version, chosen }: Pool['talos']): string =>
   chosen === version ? version : `${version} (follows ${chosen ?? 'default'})`;
 

@@ -3,6 +3,7 @@ import { hasOutage } from '../../machines/machine-outages';
 import { confirmedPower } from '../../machines/machine-presence';
 import { REPAIR_ACTIONS, type Repair, type RepairAction } from '../../machines/repair';
 import { mayDisrupt } from '../../quorum/check-membership-change';
+import { MINUTE_MS } from '../../shared/units';
 import { type Contribution, waitingFor } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
@@ -13,16 +14,15 @@ import { awaitRunningBackup, tryBackup } from '../disruption/await-backup';
 import { NOT_MACHINE_FAULT } from './replacement-rules';
 import type { HealthProblem } from '../observe/unhealthy-machines';
 
-const MINUTE = 60_000;
 /** How long to wait for a machine to recover after each repair action, before trying the next. */
 export const REPAIR_WAIT_MS: Readonly<Record<RepairAction, number>> = {
-  RestartKubelet: 2 * MINUTE,
-  Reboot: 5 * MINUTE,
-  PowerCycle: 5 * MINUTE,
-  PowerOn: 5 * MINUTE,
+  RestartKubelet: 2 * MINUTE_MS,
+  Reboot: 5 * MINUTE_MS,
+  PowerCycle: 5 * MINUTE_MS,
+  PowerOn: 5 * MINUTE_MS,
 };
 /** A machine that fails again within this time after a repair gets the next repair action, not the first. */
-export const RELAPSE_MS = 60 * MINUTE;
+export const RELAPSE_MS = 60 * MINUTE_MS;
 
 export const REPAIR_WORDS: Readonly<Record<RepairAction, string>> = {
   RestartKubelet: 'restarting its kubelet',
@@ -110,7 +110,7 @@ export const restartingMachine = (snapshot: ClusterSnapshot): MachineView | unde
       // A machine may look healthy just after a repair was sent, while its reboot is still pending.
       (history.unhealthySince !== undefined ||
         (repair.request === undefined
-          ? snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE
+          ? snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE_MS
           : repair.request.at === repairAsked?.at.toISOString())),
   );
 

@@ -2,14 +2,13 @@
 import { MANAGED_BACKUP_SECONDS, SHORTEST_BACKUP_SECONDS } from '../../backups/backup-interval';
 import { isManaged, type ClusterFeatures, type ClusterSpec } from '../../clusters/cluster-spec';
 import { AUDIT_POLICY_NAMES } from '../../logs/audit-policies';
+import { HOUR_SECONDS } from '../../shared/units';
 import { openFields, type Fields } from '../../yaml/fields';
 import { readAuthorizedNetworks } from './read-authorized-networks';
 import { readSeconds } from './read-seconds';
 import type { TemplateContext } from '../template-context';
 import { FEATURE_FIELDS } from '../template-fields';
 import { talosHas } from '../../version/talos-capabilities';
-
-const HOUR = 3600;
 
 /** The spec's interval if the template names none. */
 const defaultBackupSeconds = (managed: boolean): number => (managed ? MANAGED_BACKUP_SECONDS : 0);
@@ -117,7 +116,7 @@ function checkEncryption(fields: Fields, talosVersion: string): void {
 function readBackupInterval(fields: Fields): number | undefined {
   const spot = fields.get('backupConfiguration');
   const backup = spot && openFields(spot, { keys: ['interval'] }, fields.report);
-  const bounds = { min: SHORTEST_BACKUP_SECONDS, max: 24 * HOUR, default: NaN, zeroIsOff: true };
+  const bounds = { min: SHORTEST_BACKUP_SECONDS, max: 24 * HOUR_SECONDS, default: NaN, zeroIsOff: true };
   const seconds = backup === undefined ? NaN : readSeconds(backup, 'interval', bounds);
   return Number.isNaN(seconds) ? undefined : seconds;
 }

@@ -6,11 +6,10 @@ import {
   type ApplyConfigurationRequest,
   type ApplyConfigurationResponse,
 } from '../../../generated/proto/talos/machine/machine';
+import { MIB } from '../../units';
 import { reserveMemory } from '../backends/choose-backend';
 import type { Machine } from '../machine-environment';
 import { failedPrecondition, invalidArgument, unimplemented } from '../api/talos-error';
-
-const ONE_MIB = 1 << 20;
 
 export async function applyConfiguration(
   machine: Machine,
@@ -35,7 +34,7 @@ function requireIdle(machine: Machine): void {
 }
 
 function validate(machine: Machine, { data }: ApplyConfigurationRequest): Verdict {
-  if (data.length > ONE_MIB) {
+  if (data.length > MIB) {
     throw invalidArgument('configuration is too large');
   }
   try {
