@@ -1,5 +1,6 @@
-import { Metadata, status, type ServiceError } from '@grpc/grpc-js';
+import { Metadata, status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
 import { DomainError, type ErrorKind } from '../domain/shared/errors';
+import { serveUnary, type UnaryWork } from '../platform/serve-unary';
 
 const STATUS: Readonly<Record<ErrorKind, status>> = {
   invalid: status.INVALID_ARGUMENT,
@@ -28,6 +29,19 @@ export function toServiceError(error: unknown): ServiceError {
     metadata.set('quorate-code', error.code);
   }
   return Object.assign(new Error(details), { name: 'ServiceError', code, details, metadata });
+}
+
+/** A gateway's handler. `onFault` gets each unexpected error, because the client is not told its details. */
+export function unaryHandler<Request, Response>(
+  onFault: (error: unknown, path: string) => void,
+  work: UnaryWork<Request, Response>,
+): handleUnaryCall<Request, Response> {
+  return serveUnary(work, (error, call) => {
+    if (!(error instanceof DomainError)) {
+      onFault(error, call.getPath());
+    }
+    return toServiceError(error);
+  });
 }
 
 function describe({ message, violations }: DomainError): string {

@@ -13,6 +13,7 @@ import {
   type ReportFailureRequest,
   type ReportProgressRequest,
 } from '../../generated/proto/quorate/provider/v1/provider';
+import { serveUnary } from '../../platform/serve-unary';
 import { LocalAuthority, type ServerPair } from './local-authority';
 import type { LocalLink } from './local-link';
 import { LocalPowerQueue } from './local-power-queue';
@@ -270,17 +271,12 @@ export class LocalProviderService {
       }
       return handle(call.request, call);
     };
-    return (call, done) => {
-      work(call).then(
-        (response) => done(null, response),
-        (error: unknown) => {
-          const { code, details } =
-            error instanceof Refusal ? error : { code: status.UNAVAILABLE, details: String(error) };
-          this.refusals.push(`${call.getPath()}: ${details}`);
-          done({ code, details });
-        },
-      );
-    };
+    return serveUnary(work, (error, call) => {
+      const { code, details } =
+        error instanceof Refusal ? error : { code: status.UNAVAILABLE, details: String(error) };
+      this.refusals.push(`${call.getPath()}: ${details}`);
+      return { code, details };
+    });
   }
 
   private async offer(

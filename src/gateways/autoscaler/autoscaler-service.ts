@@ -4,10 +4,9 @@ import { readAutoscalerUri, type AutoscalerIdentity } from '../../domain/autosca
 import type { TemplateNode } from '../../domain/autoscaling/template-node';
 import { findGroup, type Instance, type NodeGroup } from '../../domain/planner/autoscaling/node-groups';
 import { cancelGrowth, growPool, removeNodes } from '../../domain/planner/autoscaling/scale-pool';
-import { DomainError } from '../../domain/shared/errors';
 import * as wire from '../../generated/proto/autoscaler/externalgrpc';
 import { unknownAutoscaler, type AutoscaledPools } from '../../modules/autoscaling/autoscaled-pools';
-import { toServiceError } from '../grpc-status';
+import { unaryHandler } from '../grpc-status';
 import { verifiedUri } from '../provider/verify-client';
 
 export interface AutoscalerServiceParts {
@@ -30,26 +29,19 @@ export function createAutoscalerService({
   caPem,
   onFault,
 }: AutoscalerServiceParts): wire.CloudProviderServer {
-  const unary =
-    <In, Out>(handle: (caller: AutoscalerIdentity, request: In) => Promise<Out>): handleUnaryCall<In, Out> =>
-    (call, respond) => {
-      const answer = async (): Promise<Out> => {
+  const unary = <In, Out>(
+    handle: (caller: AutoscalerIdentity, request: In) => Promise<Out>,
+  ): handleUnaryCall<In, Out> =>
+    unaryHandler(
+      (error, path) => onFault(path, error),
+      async (call) => {
         const caller = readAutoscalerUri(verifiedUri(call, await caPem(), new Date()) ?? '');
         if (caller === undefined) {
           throw unknownAutoscaler();
         }
         return handle(caller, call.request);
-      };
-      answer().then(
-        (response) => respond(null, response),
-        (error: unknown) => {
-          if (!(error instanceof DomainError)) {
-            onFault(call.getPath(), error);
-          }
-          respond(toServiceError(error));
-        },
-      );
-    };
+      },
+    );
   const constant = <Out>(response: Out): handleUnaryCall<wire.Empty, Out> =>
     unary((caller) => pools.list(caller).then(() => response));
   const command = <In>(

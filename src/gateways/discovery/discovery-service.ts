@@ -3,8 +3,8 @@ import { checkAffiliateId, checkUpdate, MAX_AFFILIATES } from '../../domain/disc
 import type { AffiliateUpdateRequest, ClusterServer } from '../../generated/proto/talos/discovery/discovery';
 import { KeyedQueue } from '../../platform/keyed-queue';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
-import { toServiceError } from '../grpc-status';
-import { unaryHandler, type FaultHandler } from '../link/listeners';
+import { toServiceError, unaryHandler } from '../grpc-status';
+import type { FaultHandler } from '../link/listeners';
 import { AffiliateFeed, toMessage, type Watch } from './affiliate-feed';
 import type { AffiliateChanges, AffiliateRepository } from './affiliate.repository';
 import { clientAddress } from './client-address';

@@ -1,8 +1,6 @@
-import { status, type handleUnaryCall, type ServerUnaryCall } from '@grpc/grpc-js';
 import { once } from 'node:events';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import type { Target } from '../../platform/network/machine-dialer';
-import { toServiceError } from '../grpc-status';
 
 const MAX_CONNECTIONS = 50_000;
 const KEEP_ALIVE_MS = 30_000;
@@ -31,23 +29,3 @@ export async function listen(server: Server, { host, port }: Target): Promise<Li
     },
   };
 }
-
-export const unaryHandler =
-  <Q, R>(
-    onFault: FaultHandler,
-    work: (call: ServerUnaryCall<Q, R>) => R | Promise<R>,
-  ): handleUnaryCall<Q, R> =>
-  (call, done) => {
-    Promise.resolve(call)
-      .then(work)
-      .then(
-        (response) => done(null, response),
-        (error: unknown) => {
-          const failure = toServiceError(error);
-          if (failure.code === status.INTERNAL) {
-            onFault(error);
-          }
-          done(failure);
-        },
-      );
-  };

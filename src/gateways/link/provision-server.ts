@@ -10,7 +10,8 @@ import {
 } from '../../generated/proto/talos/link/link';
 import type { LinkProvisioning, ProvisionCall } from '../../modules/link/link-provisioning';
 import { isUuid } from '../../platform/http/names';
-import { unaryHandler, type FaultHandler, type Listener } from './listeners';
+import { unaryHandler } from '../grpc-status';
+import type { FaultHandler, Listener } from './listeners';
 import type { PacketRelay } from './packet-relay';
 import { listenPublicly, type PublicPort } from '../public-grpc-port';
 

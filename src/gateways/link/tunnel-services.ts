@@ -26,10 +26,11 @@ import type { Peer } from '../../modules/link/link.repository';
 import type { MachineReports } from '../../modules/link/machine-reports';
 import { SOCKET_BUFFER_BYTES, splitEndpoint, type Target } from '../../platform/network/machine-dialer';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
+import { unaryHandler } from '../grpc-status';
 import type { EndpointRepository } from '../kube/endpoint.repository';
 import { dialFirst, joinSockets } from '../kube/join-sockets';
 import { readKernelLog } from './kernel-log-sink';
-import { listen, unaryHandler, type FaultHandler, type Listener } from './listeners';
+import { listen, type FaultHandler, type Listener } from './listeners';
 import { receiveHello, upstreamsFor } from '../kube/route-hello';
 
 export type TunnelService = keyof typeof LINK_PORTS;

@@ -1,5 +1,5 @@
 /** Translates the provider contract v1 into module calls. It contains no business rules. */
-import type { handleUnaryCall, sendUnaryData, ServerUnaryCall } from '@grpc/grpc-js';
+import type { handleUnaryCall, ServerUnaryCall } from '@grpc/grpc-js';
 import {
   Action,
   FailureCode,
@@ -20,7 +20,7 @@ import type { AgentWork } from '../../modules/providers/agent-work';
 import type { ClaimedRequest } from '../../modules/providers/machine-request.repository';
 import type { AgentCall, ProviderAgent } from '../../modules/providers/provider-agent';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
-import { toServiceError } from '../grpc-status';
+import { unaryHandler } from '../grpc-status';
 import { describeOperation, readPowerReport } from './power-messages';
 import {
   MAX_STATE_KEY,
@@ -78,23 +78,14 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
   const openPolls = new Set<() => void>();
   closing.addEventListener('abort', () => openPolls.forEach((end) => end()));
 
-  const answer =
-    <Q, R>(
-      rpc: string,
-      work: (request: Q, call: ServerUnaryCall<Q, R>) => Promise<R>,
-    ): handleUnaryCall<Q, R> =>
-    (call: ServerUnaryCall<Q, R>, done: sendUnaryData<R>) => {
-      work(call.request, call).then(
-        (response) => done(null, response),
-        (error: unknown) => {
-          const failure = toServiceError(error);
-          if (failure.details === 'internal error') {
-            parts.onFault(rpc, error);
-          }
-          done(failure);
-        },
-      );
-    };
+  const answer = <Q, R>(
+    rpc: string,
+    work: (request: Q, call: ServerUnaryCall<Q, R>) => Promise<R>,
+  ): handleUnaryCall<Q, R> =>
+    unaryHandler(
+      (error) => parts.onFault(rpc, error),
+      (call) => work(call.request, call),
+    );
 
   const known = <Q, R>(
     rpc: string,

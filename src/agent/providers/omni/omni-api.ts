@@ -17,6 +17,7 @@ import {
   type ListRequest,
   type StateServer,
 } from '../../../generated/proto/talos/cosi/state';
+import { serveUnary } from '../../../platform/serve-unary';
 import { messageOf } from '../../sdk/provider-connection';
 import { Refusal } from '../../sdk/refusal';
 import { create, destroy, notFound, update } from './provider-writes';
@@ -46,17 +47,11 @@ export async function startOmniApi(
       throw new Refusal(status.UNAUTHENTICATED, 'sign the call with OMNI_SERVICE_ACCOUNT_KEY');
     }
   };
-  const unary =
-    <Q, R>(answer: (request: Q) => R | Promise<R>): handleUnaryCall<Q, R> =>
-    (call, done) => {
-      Promise.resolve(call)
-        .then(authenticate)
-        .then(() => answer(call.request))
-        .then(
-          (response) => done(null, response),
-          (error: unknown) => done(failureOf(error)),
-        );
-    };
+  const unary = <Q, R>(answer: (request: Q) => R | Promise<R>): handleUnaryCall<Q, R> =>
+    serveUnary((call) => {
+      authenticate(call);
+      return answer(call.request);
+    }, failureOf);
   const stream =
     <Q, R>(answer: (call: ServerWritableStream<Q, R>) => void): handleServerStreamingCall<Q, R> =>
     (call) => {
