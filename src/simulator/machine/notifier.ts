@@ -1,5 +1,6 @@
 /** Notifies waiters of changes in a cluster, so that they need not poll. */
 import { EventEmitter, once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Fallback poll, for unannounced changes from another process or real etcd. */
 const FALLBACK_MS = 5_000;
@@ -31,22 +32,12 @@ export class Notifier {
   }
 }
 
+/** Sets no timer for a delay of 0, and rejects with the signal's own reason. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
-  if (ms <= 0) {
-    return;
+  if (ms > 0) {
+    await sleep(ms, undefined, { signal }).catch(() => signal.throwIfAborted());
   }
-  await new Promise<void>((resolve, reject) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      reject(signal.reason as Error);
-    };
-    const timer = setTimeout(() => {
-      signal.removeEventListener('abort', end);
-      resolve();
-    }, ms);
-    signal.addEventListener('abort', end, { once: true });
-  });
 }
 
 /** Stops waiting, and rejects, when the signal aborts. The work itself continues. */
