@@ -32,6 +32,25 @@ const LAST_V1ALPHA1_LAYOUT = '1.13';
 /** Names are the tenant's text, and become part of paths and shell commands. */
 export const safeName = (name: string): string => name.replace(/[^A-Za-z0-9-]+/g, '-').slice(0, 63);
 
+const printClusterSection = (section: ConfigMap): string => printConfigDocuments([{ cluster: section }]);
+
+/** Numbers the files in the order in which their patches are added. */
+class PatchFiles {
+  readonly contents = new Map<string, string>();
+
+  /** Returns the file's path. */
+  add({ name, content }: PatchSpec): string {
+    const number = String(this.contents.size + 1).padStart(3, '0');
+    const path = `talos/${number}-${safeName(name)}.yaml`;
+    this.contents.set(path, content);
+    return path;
+  }
+
+  addAll(patches: readonly PatchSpec[]): string[] {
+    return patches.map((patch) => this.add(patch));
+  }
+}
+
 /** @param talosVersion the backup's version, which stands in for that of a cluster that is no longer known. */
 export function exportPatches(
   cluster: ExportedCluster | undefined,
@@ -39,30 +58,44 @@ export function exportPatches(
   secretsKey: string,
 ): ExportPatches {
   const { spec, createdWithTalos = talosVersion } = cluster ?? {};
-  const files: Record<string, string> = {};
-  let count = 0;
-  const add = ({ name, content }: PatchSpec): string => {
-    const path = `talos/${String((count += 1)).padStart(3, '0')}-${safeName(name)}.yaml`;
-    files[path] = content;
-    return path;
-  };
-  const print = (section: ConfigMap): string => printConfigDocuments([{ cluster: section }]);
-  files[SECRETS_KEY_FILE] = print({ secretboxEncryptionSecret: secretsKey });
-  // talosctl would choose other subnets for an IPv6 endpoint, but the snapshot's Services have addresses in these.
-  const subnets = { name: 'subnets', content: print({ network: IPV4_SUBNETS }) };
-  const shared = [subnets, ...newClusterDefaults(createdWithTalos), ...(spec?.patches ?? [])];
-  const worker = shared.map(add);
-  const own = spec && [...spec.controlPlane.patches, ...quotaPatches(etcdQuotaOf(spec.controlPlane.source))];
-  const isShared = (_: string, index: number): boolean => (shared[index] as PatchSpec).workersOnly !== true;
+  const files = new PatchFiles();
+  const controlPlane: string[] = [];
+  const worker: string[] = [];
+  for (const patch of clusterWidePatches(spec, createdWithTalos)) {
+    const path = files.add(patch);
+    worker.push(path);
+    if (patch.workersOnly !== true) {
+      controlPlane.push(path);
+    }
+  }
+  controlPlane.push(...files.addAll(controlPlanePatches(spec)), SECRETS_KEY_FILE);
+  const pools = (spec?.workers ?? [])
+    .filter(({ patches }) => patches.length > 0)
+    .map(({ name, patches }) => ({ name: safeName(name), patches: files.addAll(patches) }));
   return {
-    files,
+    files: {
+      [SECRETS_KEY_FILE]: printClusterSection({ secretboxEncryptionSecret: secretsKey }),
+      ...Object.fromEntries(files.contents),
+    },
     layout: talosHas('generatesKubernetesDocuments', createdWithTalos)
       ? LAST_V1ALPHA1_LAYOUT
       : minorOf(createdWithTalos),
-    controlPlane: [...worker.filter(isShared), ...(own ?? []).map(add), SECRETS_KEY_FILE],
+    controlPlane,
     worker,
-    pools: (spec?.workers ?? [])
-      .filter(({ patches }) => patches.length > 0)
-      .map(({ name, patches }) => ({ name: safeName(name), patches: patches.map(add) })),
+    pools,
   };
+}
+
+function clusterWidePatches(spec: ClusterSpec | undefined, createdWithTalos: string): readonly PatchSpec[] {
+  // talosctl would choose other subnets for an IPv6 endpoint, but the snapshot's Services have addresses in these.
+  const subnets = { name: 'subnets', content: printClusterSection({ network: IPV4_SUBNETS }) };
+  return [subnets, ...newClusterDefaults(createdWithTalos), ...(spec?.patches ?? [])];
+}
+
+function controlPlanePatches(spec: ClusterSpec | undefined): readonly PatchSpec[] {
+  if (spec === undefined) {
+    return [];
+  }
+  const { patches, source } = spec.controlPlane;
+  return [...patches, ...quotaPatches(etcdQuotaOf(source))];
 }

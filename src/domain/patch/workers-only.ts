@@ -35,7 +35,10 @@ const kindOf = (document: YamlNode): string | undefined => {
   return kind?.kind === 'scalar' ? kind.text : undefined;
 };
 
-/** Kinds that start with `Kube` are cluster settings. That includes KubeSpan, which workers share. */
+/**
+ * Whether a document has only machine settings. Kinds that start with `Kube` count as cluster settings, and so does
+ * KubeSpan: the control plane and the workers must agree on it.
+ */
 function isOfMachine(document: YamlNode): boolean {
   const kind = kindOf(document);
   return document.kind === 'map' && (kind === undefined ? onlyMachine(document) : !kind.startsWith('Kube'));

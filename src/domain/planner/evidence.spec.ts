@@ -124,16 +124,16 @@ describe('a restore in which etcd has started', () => {
   ])('where %s gets %s', (_, expected, given) => {
     expect(actions(given)).toEqual([expected]);
   });
+});
 
-  test('that joined the old etcd is not called lost, and its stray member is removed', () => {
-    const given = backedUp(1)
-      .members(also('x', 'old'))
-      .with({ strays: [{ memberId: 'x', since: T0 }] });
-    const { conditions, stuck } = plan(given);
-    expect(conditions.find(({ type }) => type === 'EtcdHealthy')?.reason).toBe('MembersUnhealthy');
-    expect(stuck).toEqual([]);
-    expect(stepsOf(given)).toEqual(['RemoveMember old']);
-  });
+test('a new machine that joined the old etcd has the former member removed, and is not reported as stuck', () => {
+  const given = backedUp(1)
+    .members(also('x', 'old'))
+    .with({ strays: [{ memberId: 'x', since: T0 }] });
+  const { conditions, stuck } = plan(given);
+  expect(conditions.find(({ type }) => type === 'EtcdHealthy')?.reason).toBe('MembersUnhealthy');
+  expect(stuck).toEqual([]);
+  expect(stepsOf(given)).toEqual(['RemoveMember old']);
 });
 
 describe.each<[string, Partial<MachineFacts>]>([

@@ -84,7 +84,8 @@ export class WebhookRepository {
     { events, ...change }: WebhookChange,
   ): Promise<WebhookRow> {
     const data = { ...change, name, ...(events && { events: [...new Set(events)] }) };
-    // The change was checked against this host and header, so a concurrent one must not pair either with another.
+    // Update only if the host and the auth header are still those that the caller checked. Otherwise two concurrent
+    // updates could send one host's header to another host.
     const [row] = await clientOf(tx).webhook.updateManyAndReturn({ where: { id, host, authSecretId }, data });
     if (row === undefined) {
       await this.get(tx, name);

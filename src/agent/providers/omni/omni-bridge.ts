@@ -156,26 +156,26 @@ export class OmniBridge implements BaseProvider {
     throwIfAborted(work.signal);
     await requests.tearDown(name);
     // Omni's client reports a failed deletion only in its log.
-    if (
-      (await waitFor(work, this.limits.deleteMs, () => !requests.hasRecord(name) || undefined)) === undefined
-    ) {
+    const isDeleted = await waitFor(work, this.limits.deleteMs, () => !requests.hasRecord(name));
+    if (!isDeleted) {
       throw failure(session.processProblem ?? 'the provider has not deleted the VM yet; see the agent log');
     }
     await requests.forget(name);
   }
 }
 
-/** Returns the first result of `ask`, or undefined after `limitMs`. */
+/** Polls while `ask` returns undefined or false, for at most `limitMs`. Returns its last result. */
 async function waitFor<T>(
   { signal }: LeasedWork,
   limitMs: number,
-  ask: () => T | undefined | Promise<T | undefined>,
+  ask: () => T | Promise<T>,
   pollMs = POLL_MS,
-): Promise<T | undefined> {
+): Promise<T> {
   for (const end = performance.now() + limitMs; ; ) {
     throwIfAborted(signal);
     const result = await ask();
-    if (result !== undefined || performance.now() >= end) {
+    const isPending = result === undefined || result === false;
+    if (!isPending || performance.now() >= end) {
       return result;
     }
     await pause(pollMs, signal);

@@ -87,23 +87,25 @@ export function removeNodes(
   requireScalable(snapshot);
   const instances = new Map(group.instances.map((instance) => [instance.id, instance]));
   const removed = new Set<Instance>();
-  const refusals = nodes.flatMap((node) => {
+  const refusals: string[] = [];
+  for (const node of nodes) {
     const instance = instances.get(node.providerId);
     if (instance === undefined) {
-      return `${JSON.stringify(node.name.slice(0, 80))} is not in pool ${group.set.name}`;
+      refusals.push(`${JSON.stringify(node.name.slice(0, 80))} is not in pool ${group.set.name}`);
+      continue;
     }
     if (instance.state === 'deleting' || removed.has(instance)) {
-      return [];
+      continue;
     }
     const isAtMinimum = group.set.replicas - removed.size <= group.minSize;
     const why =
       whyStays(snapshot, instance, node) ?? (isAtMinimum ? 'the pool is at its minimum' : undefined);
-    if (why !== undefined) {
-      return `${instance.request?.name ?? instance.id} stays, because ${why}`;
+    if (why === undefined) {
+      removed.add(instance);
+    } else {
+      refusals.push(`${instance.request?.name ?? instance.id} stays, because ${why}`);
     }
-    removed.add(instance);
-    return [];
-  });
+  }
   return {
     changes: removed.size === 0 ? [] : [shrink(snapshot, group, [...removed])],
     refusal: refusals.length === 0 ? undefined : refused(firstFew(refusals)),
@@ -147,13 +149,11 @@ function shrink({ now }: ClusterSnapshot, { set }: NodeGroup, instances: readonl
 
 /** Updates why each pool is not growing. The autoscaler does not ask for more than `maxSize`, so no refusal would show it. */
 export function updateLimits({ now }: ClusterSnapshot, groups: readonly NodeGroup[]): Scaling {
-  const changes = groups.flatMap(({ set, maxSize, cap, instances }): PoolChange[] => {
+  const changes = groups.flatMap((group): PoolChange[] => {
+    const { set, maxSize, cap } = group;
     const stored = set.growthLimit;
-    const failedAt = Date.parse(stored?.failedAt ?? '');
-    const isFailing =
-      now.getTime() - failedAt < FAILURE_SHOWN_MS &&
-      !instances.some(({ machine }) => machine !== undefined && machine.firstSeenAt.getTime() > failedAt);
-    const limit = (maxSize <= set.replicas ? cap : undefined) ?? (isFailing ? stored : undefined);
+    const reachedCap = maxSize <= set.replicas ? cap : undefined;
+    const limit = reachedCap ?? recentFailure(group, now);
     if (limit?.message === stored?.message) {
       return [];
     }
@@ -161,4 +161,15 @@ export function updateLimits({ now }: ClusterSnapshot, groups: readonly NodeGrou
     return [{ setId: set.id, growthLimit: limit ?? null, ...(event && { event }) }];
   });
   return { changes };
+}
+
+/** The pool's last failure to grow, unless it is old or a machine has appeared since. */
+function recentFailure({ set: { growthLimit }, instances }: NodeGroup, now: Date): GrowthLimit | undefined {
+  if (growthLimit?.failedAt === undefined) {
+    return undefined;
+  }
+  const failedAt = new Date(growthLimit.failedAt);
+  const isRecent = now.getTime() - failedAt.getTime() < FAILURE_SHOWN_MS;
+  const hasGrown = instances.some(({ machine }) => machine !== undefined && machine.firstSeenAt > failedAt);
+  return isRecent && !hasGrown ? growthLimit : undefined;
 }

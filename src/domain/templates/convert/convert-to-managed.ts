@@ -161,7 +161,10 @@ class TemplateConverter {
       .filter(({ contents }) => !isMap(contents) || !substitution.replaced.has(contents));
   }
 
-  /** In a half-converted template, unlisted machines are the former control plane and stay for now. */
+  /**
+   * Drops the Machine documents that no machine set lists. It drops none if the ControlPlane names neither machines nor
+   * a class: the unlisted ones are then its former machines, which `convertControlPlane` converts.
+   */
   private dropUnlisted(controlPlane: YAMLMap, workerIds: ReadonlySet<string>): void {
     if (!controlPlane.has('machines') && !controlPlane.has('machineClass')) {
       return;

@@ -132,19 +132,31 @@ const isOutageConfirmed = ({ cluster }: ClusterSnapshot, servers: readonly Machi
       hasOutage(machine, 'serving') || (cluster.alarm === 'unavailable' && machine.facts?.link !== 'Unknown'),
   );
 
+/** When the planned work must end, if it explains the outage of every machine that is not still starting. */
+function plannedDowntimeEnd(snapshot: ClusterSnapshot, servers: readonly MachineView[]): Date | undefined {
+  const ends: number[] = [];
+  for (const machine of servers) {
+    const end = plannedUntil(snapshot, machine);
+    if (end !== undefined) {
+      ends.push(end.getTime());
+    } else if (!isStarting(snapshot, machine)) {
+      return undefined;
+    }
+  }
+  return ends.length === 0 ? undefined : new Date(Math.max(...ends));
+}
+
 function judgeSilence(snapshot: ClusterSnapshot, servers: readonly MachineView[]): Verdict {
   const { now, cluster } = snapshot;
-  const ends = servers
-    .filter((machine) => plannedUntil(snapshot, machine) !== undefined || !isStarting(snapshot, machine))
-    .map((machine) => plannedUntil(snapshot, machine)?.getTime() ?? 0);
-  if (cluster.alarm !== 'unavailable' && ends.length > 0 && !ends.includes(0)) {
+  const plannedEnd = plannedDowntimeEnd(snapshot, servers);
+  if (cluster.alarm !== 'unavailable' && plannedEnd !== undefined) {
     return {
       status: 'unavailable',
       reason: 'PlannedDowntime',
       message: `${DOWN} for planned work. ${PODS}`,
       planned: true,
       actor: 'nobody',
-      next: `It should be back before ${formatTime(new Date(Math.max(...ends)))}.`,
+      next: `It should be back before ${formatTime(plannedEnd)}.`,
     };
   }
   if (isOutageConfirmed(snapshot, servers)) {
