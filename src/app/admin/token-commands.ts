@@ -37,14 +37,9 @@ function recover({ inPlatformTenant }: OpenPlatform, reason: string): Promise<st
       hash: hashToken(token),
       expiresAt,
     });
-    await new PrismaAuditLog().append(tx, {
-      actor: 'quorate-admin',
-      action: 'token.recover',
-      object: `token/${name}`,
-      outcome: 'allowed',
-      requestId,
-      detail: { reason, expiresAt: expiresAt.toISOString() },
-    });
+    const by = { actor: 'quorate-admin', requestId };
+    const detail = { reason, expiresAt: expiresAt.toISOString() };
+    await new PrismaAuditLog().allowed(tx, by, 'token.recover', `token/${name}`, detail);
     return token;
   });
 }

@@ -32,8 +32,7 @@ export class SetBackupBucketHandler implements ICommandHandler<SetBackupBucket> 
     await this.buckets.keepSecret(row.id, secretAccessKey);
     await this.work.run(invocation.tenantId, async (tx) => {
       await this.rows.set(tx, row);
-      const entry = { action: 'backup-bucket.set', object: 'backup-bucket', outcome: 'allowed' } as const;
-      await this.audit.append(tx, { ...invocation, ...entry, detail: { ...place } });
+      await this.audit.allowed(tx, invocation, 'backup-bucket.set', 'backup-bucket', { ...place });
     });
     await this.buckets.forgetLeft();
     return row;
@@ -58,12 +57,7 @@ export class RemoveBackupBucketHandler implements ICommandHandler<RemoveBackupBu
   async execute({ invocation }: RemoveBackupBucket): Promise<void> {
     await this.work.run(invocation.tenantId, async (tx) => {
       if (await this.rows.leave(tx, new Date())) {
-        const entry = {
-          action: 'backup-bucket.remove',
-          object: 'backup-bucket',
-          outcome: 'allowed',
-        } as const;
-        await this.audit.append(tx, { ...invocation, ...entry });
+        await this.audit.allowed(tx, invocation, 'backup-bucket.remove', 'backup-bucket');
       }
     });
     await this.buckets.forgetLeft();

@@ -39,9 +39,8 @@ export class EndBrowserSessionHandler implements ICommandHandler<EndBrowserSessi
       }
       // Wakes the watches, so that those of this session close.
       await this.outbox.append(tx, { kind: 'Token', objectId: tokenId, change: 'updated' });
-      const object = `browser-session/${sessionId}`;
-      const entry = { actor: actorOf(principal), action: 'browser-session.end', object, requestId };
-      await this.audit.append(tx, { ...entry, outcome: 'allowed' });
+      const by = { actor: actorOf(principal), requestId };
+      await this.audit.allowed(tx, by, 'browser-session.end', `browser-session/${sessionId}`);
     });
   }
 }

@@ -51,14 +51,9 @@ export class OpenBrowserSessionHandler implements ICommandHandler<OpenBrowserSes
       const expiresAt = new Date(now.getTime() + LONGEST_MS);
       const times = { openedAt: now, seenAt: now, expiresAt };
       await this.sessions.create(tx, { id, tokenId, hash: hashToken(secret), ...times });
-      const entry = { actor: actorOf(principal), requestId, outcome: 'allowed' } as const;
+      const caller = { actor: actorOf(principal), requestId };
       const detail = { by: by.link !== undefined ? 'link' : by.id !== undefined ? 'login' : 'token' };
-      await this.audit.append(tx, {
-        ...entry,
-        action: 'browser-session.open',
-        object: `browser-session/${id}`,
-        detail,
-      });
+      await this.audit.allowed(tx, caller, 'browser-session.open', `browser-session/${id}`, detail);
     });
     return { secret };
   }

@@ -5,8 +5,6 @@ import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { FreezeRepository } from './freeze.repository';
 
-const AUDITED = { object: 'platform', outcome: 'allowed' } as const;
-
 export class FreezePlatform extends Command<Hold> {
   constructor(
     /** The command runs in the platform tenant. */
@@ -29,12 +27,7 @@ export class FreezePlatformHandler implements ICommandHandler<FreezePlatform> {
     const freeze = { by: invocation.actor, at: new Date(), reason };
     await this.work.run(invocation.tenantId, async (tx) => {
       await this.repository.set(tx, freeze);
-      await this.audit.append(tx, {
-        ...invocation,
-        ...AUDITED,
-        action: 'platform.freeze',
-        detail: { reason },
-      });
+      await this.audit.allowed(tx, invocation, 'platform.freeze', 'platform', { reason });
     });
     return freeze;
   }
@@ -60,7 +53,7 @@ export class UnfreezePlatformHandler implements ICommandHandler<UnfreezePlatform
   execute({ invocation }: UnfreezePlatform): Promise<void> {
     return this.work.run(invocation.tenantId, async (tx) => {
       if (await this.repository.end(tx)) {
-        await this.audit.append(tx, { ...invocation, ...AUDITED, action: 'platform.unfreeze' });
+        await this.audit.allowed(tx, invocation, 'platform.unfreeze', 'platform');
       }
     });
   }

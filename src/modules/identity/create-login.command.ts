@@ -71,8 +71,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         groups: bindings.map(({ issuer, group }) => `${issuer}:${group}`),
         ...(clusters && { clusters: clusters.map(({ name }) => name) }),
       };
-      const entry = { actor: `user:${subject}`, action: 'login', object, outcome: 'allowed' } as const;
-      await this.audit.append(tx, { ...entry, requestId, detail });
+      await this.audit.allowed(tx, { actor: `user:${subject}`, requestId }, 'login', object, detail);
       return created;
     });
     return { row, token };

@@ -7,7 +7,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../access/api-token';
 import { PublicUrl } from '../identity/admit-redirect';
 import { hasIssuer, IdentityProviders } from '../identity/identity-providers';
-import { AuditLog, type AuditEntry } from '../../database/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository } from '../tenancy/token.repository';
@@ -63,13 +63,6 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     const expiresAt = new Date(now.getTime() + request.ttlSeconds * 1000);
     const firstAdmin = maker === 'visitor';
     const detail = { name, role, method, expiresAt: expiresAt.toISOString() };
-    const entryOf = (id: string): AuditEntry => ({
-      ...invocation,
-      action: 'invitation.create',
-      object: `invitation/${id}`,
-      outcome: 'allowed',
-      detail,
-    });
     const row = await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       admitInviter(maker, role, firstAdmin && (await this.tokens.hasAdmin(tx)));
@@ -95,12 +88,15 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
         hash: hashToken(code),
         createdBy: invocation.actor,
       });
-      await this.audit.append(tx, entryOf(created.id));
+      await this.audit.allowed(tx, invocation, 'invitation.create', `invitation/${created.id}`, detail);
       return created;
     });
     if (firstAdmin) {
       await this.work.run(home, (tx) =>
-        this.audit.append(tx, { ...entryOf(row.id), detail: { ...detail, tenant: invocation.tenantId } }),
+        this.audit.allowed(tx, invocation, 'invitation.create', `invitation/${row.id}`, {
+          ...detail,
+          tenant: invocation.tenantId,
+        }),
       );
     }
     // A URL fragment stays out of server logs and Referer headers.

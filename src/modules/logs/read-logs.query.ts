@@ -41,13 +41,9 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
     const plane = await this.access.controlPlane(call, call.params.cluster, call.query.machine);
     if (call.principal.isPlatform) {
       // Logs name the tenant's objects, so the tenant can see who read them.
-      const entry = {
-        action: 'logs.get',
-        object: `cluster/${call.params.cluster}`,
-        outcome: 'allowed',
-      } as const;
+      const object = `cluster/${call.params.cluster}`;
       await this.work.run(call.tenant.id, (tx) =>
-        this.audit.append(tx, { ...invocationOf(call), ...entry, detail: { component } }),
+        this.audit.allowed(tx, invocationOf(call), 'logs.get', object, { component }),
       );
     }
     if (component === 'audit') {

@@ -22,16 +22,18 @@ import {
 } from './webhook.repository';
 
 /** The audit log gets only the host, because the rest of a URL can hold a credential. */
-const auditEntry = (
-  invocation: Invocation,
-  verb: string,
-  { name, format, host, events, enabled, authHeaderName }: WebhookRow,
-): AuditEntry => ({
-  ...invocation,
-  action: `webhook.${verb}`,
-  object: `webhook/${name}`,
-  outcome: 'allowed',
-  detail: { format, host, events, enabled, ...(authHeaderName !== null && { authHeaderName }) },
+const auditDetail = ({
+  format,
+  host,
+  events,
+  enabled,
+  authHeaderName,
+}: WebhookRow): AuditEntry['detail'] => ({
+  format,
+  host,
+  events,
+  enabled,
+  ...(authHeaderName !== null && { authHeaderName }),
 });
 
 async function sealHeader(
@@ -102,7 +104,13 @@ export class CreateWebhookHandler implements ICommandHandler<CreateWebhook> {
         ...header,
         createdBy: invocation.actor,
       });
-      await this.audit.append(tx, auditEntry(invocation, 'create', webhook));
+      await this.audit.allowed(
+        tx,
+        invocation,
+        'webhook.create',
+        `webhook/${webhook.name}`,
+        auditDetail(webhook),
+      );
       return { webhook, signingSecret };
     });
   }
@@ -147,7 +155,13 @@ export class UpdateWebhookHandler implements ICommandHandler<UpdateWebhook> {
     };
     return this.work.run(invocation.tenantId, async (tx) => {
       const updated = await this.webhooks.update(tx, found, change);
-      await this.audit.append(tx, auditEntry(invocation, 'update', updated));
+      await this.audit.allowed(
+        tx,
+        invocation,
+        'webhook.update',
+        `webhook/${updated.name}`,
+        auditDetail(updated),
+      );
       return updated;
     });
   }
@@ -183,7 +197,13 @@ export class DeleteWebhookHandler implements ICommandHandler<DeleteWebhook> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const webhook = await this.webhooks.get(tx, name);
       await this.webhooks.remove(tx, webhook.id);
-      await this.audit.append(tx, auditEntry(invocation, 'delete', webhook));
+      await this.audit.allowed(
+        tx,
+        invocation,
+        'webhook.delete',
+        `webhook/${webhook.name}`,
+        auditDetail(webhook),
+      );
     });
   }
 }
@@ -211,7 +231,13 @@ export class TestWebhookHandler implements ICommandHandler<TestWebhook> {
       // The lock keeps concurrent requests from queuing a test each.
       const tenant = await this.tenants.lock(tx);
       const webhook = await this.webhooks.get(tx, name);
-      await this.audit.append(tx, auditEntry(invocation, 'test', webhook));
+      await this.audit.allowed(
+        tx,
+        invocation,
+        'webhook.test',
+        `webhook/${webhook.name}`,
+        auditDetail(webhook),
+      );
       return this.webhooks.queueTest(tx, webhook.id, testNotification(tenant.name, name, new Date()));
     });
   }

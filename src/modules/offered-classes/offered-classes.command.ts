@@ -1,16 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { admitOffer } from '../../domain/providers/check-offer';
-import { AuditLog, type AuditEntry } from '../../database/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { OfferedClassRepository, type NewOfferedClass } from './offered-class.repository';
-
-const entryOf = (invocation: Invocation, verb: string, name: string): AuditEntry => ({
-  ...invocation,
-  action: `offered-class.${verb}`,
-  object: `offered-class/${name}`,
-  outcome: 'allowed',
-});
 
 export class CreateOfferedClass extends Command<void> {
   constructor(
@@ -34,7 +27,10 @@ export class CreateOfferedClassHandler implements ICommandHandler<CreateOfferedC
       const { name, shape, ...terms } = offered;
       admitOffer(await this.classes.provider(tx, offered.provider), offered.sharedNetwork);
       await this.classes.create(tx, offered);
-      await this.audit.append(tx, { ...entryOf(invocation, 'create', name), detail: { ...terms, ...shape } });
+      await this.audit.allowed(tx, invocation, 'offered-class.create', `offered-class/${name}`, {
+        ...terms,
+        ...shape,
+      });
     });
   }
 }
@@ -60,7 +56,9 @@ export class SetOfferedClassQuotaHandler implements ICommandHandler<SetOfferedCl
   execute({ invocation, name, defaultQuota }: SetOfferedClassQuota): Promise<void> {
     return this.work.run(invocation.tenantId, async (tx) => {
       await this.classes.setDefaultQuota(tx, name, defaultQuota);
-      await this.audit.append(tx, { ...entryOf(invocation, 'set-quota', name), detail: { defaultQuota } });
+      await this.audit.allowed(tx, invocation, 'offered-class.set-quota', `offered-class/${name}`, {
+        defaultQuota,
+      });
     });
   }
 }
@@ -85,7 +83,7 @@ export class DeleteOfferedClassHandler implements ICommandHandler<DeleteOfferedC
   execute({ invocation, name }: DeleteOfferedClass): Promise<void> {
     return this.work.run(invocation.tenantId, async (tx) => {
       await this.classes.remove(tx, name);
-      await this.audit.append(tx, entryOf(invocation, 'delete', name));
+      await this.audit.allowed(tx, invocation, 'offered-class.delete', `offered-class/${name}`);
     });
   }
 }

@@ -34,8 +34,7 @@ export class WriteQuotaHandler implements ICommandHandler<WriteQuota> {
     }
     return this.work.run(invocation.tenantId, async (tx) => {
       await this.quotas.write(tx, limits);
-      const entry = { action: 'quota.write', object: 'quota', outcome: 'allowed' } as const;
-      await this.audit.append(tx, { ...invocation, ...entry, detail: { ...limits } });
+      await this.audit.allowed(tx, invocation, 'quota.write', 'quota', { ...limits });
     });
   }
 }

@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { PolicyPart } from '../../domain/version/version-policy';
 import { refuseOtherVersion } from '../../platform/http/if-match';
-import { AuditLog, type AuditEntry } from '../../database/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import type { NamedPolicy } from './version-policy.query';
 import { VersionPolicyRepository } from './version-policy.repository';
 
@@ -29,22 +29,18 @@ export class WriteVersionPolicyHandler implements ICommandHandler<WriteVersionPo
 
   async execute({ invocation, named, policy, etag }: WriteVersionPolicy): Promise<void> {
     const { key, name } = named;
-    const entry: AuditEntry = {
-      ...invocation,
-      action: 'version-policy.write',
-      object: `version-policy/${key.scope}${name === '' ? '' : `/${name}`}`,
-      outcome: 'allowed',
-      detail: { ...policy },
-    };
+    const object = `version-policy/${key.scope}${name === '' ? '' : `/${name}`}`;
+    const record = (tx: TenantTx): Promise<void> =>
+      this.audit.allowed(tx, invocation, 'version-policy.write', object, { ...policy });
     await this.work.run(invocation.tenantId, async (tx) => {
       const before = await this.policies.lock(tx, key);
       refuseOtherVersion(etag, before?.version ?? 0);
       await this.policies.write(tx, key, { policy, updatedBy: invocation.actor, updatedAt: new Date() });
-      await this.audit.append(tx, entry);
+      await record(tx);
     });
     if (key.scope === 'tenant') {
       // The tenant's own audit log records the policy change.
-      await this.work.run(key.subject, (tx) => this.audit.append(tx, entry));
+      await this.work.run(key.subject, record);
     }
   }
 }

@@ -29,18 +29,28 @@ export class SupportRecord {
       objectId: row.id,
       change: isNew ? 'created' : 'updated',
     });
-    await this.audit.append(tx, entryOf(invocation, change, row));
+    await this.record(tx, invocation, change, row);
   }
 
   async inPlatform(invocation: Invocation, change: Change, row: SupportSessionRow): Promise<void> {
-    await this.work.run(row.staffTenantId, (tx) => this.audit.append(tx, entryOf(invocation, change, row)));
+    await this.work.run(row.staffTenantId, (tx) => this.record(tx, invocation, change, row));
+  }
+
+  private record(
+    tx: TenantTx,
+    invocation: Invocation,
+    change: Change,
+    row: SupportSessionRow,
+  ): Promise<void> {
+    const object = `support-session/${row.id}`;
+    return this.audit.allowed(tx, invocation, `support-session.${change}`, object, detailOf(change, row));
   }
 }
 
-function entryOf({ actor, requestId }: Invocation, change: Change, row: SupportSessionRow): AuditEntry {
-  const { id, staff, reason, clusters, elevation, expiresAt } = row;
+function detailOf(change: Change, row: SupportSessionRow): AuditEntry['detail'] {
+  const { staff, reason, clusters, elevation, expiresAt } = row;
   const names = clusters.map(({ name }) => name);
-  const detail = {
+  return {
     open: { staff, reason, clusters: names, expiresAt: expiresAt.toISOString() },
     elevate: {
       staff,
@@ -49,6 +59,4 @@ function entryOf({ actor, requestId }: Invocation, change: Change, row: SupportS
     },
     end: { staff },
   }[change];
-  const object = `support-session/${id}`;
-  return { actor, requestId, action: `support-session.${change}`, object, outcome: 'allowed', detail };
 }

@@ -44,8 +44,7 @@ export class IssueTalosconfigHandler implements ICommandHandler<IssueTalosconfig
     const { tenantId } = invocation;
     const cluster = await this.work.run(tenantId, async (tx) => {
       const found = existing(await this.clusters.find(tx, name), name);
-      const entry = { action: 'talosconfig.create', object: `cluster/${name}`, outcome: 'allowed' } as const;
-      await this.audit.append(tx, { ...invocation, ...entry, detail: { ttlSeconds } });
+      await this.audit.allowed(tx, invocation, 'talosconfig.create', `cluster/${name}`, { ttlSeconds });
       return found;
     });
     const expiresAt = new Date(Date.now() + ttlSeconds * 1000);

@@ -28,15 +28,8 @@ export class CreateTenantHandler implements ICommandHandler<CreateTenant> {
     const { id } = await this.tenants.create({ name, displayName });
     // Audit the creation in both the platform's log and the new tenant's.
     for (const tenantId of [invocation.tenantId, id]) {
-      await this.work.run(tenantId, (tx) =>
-        this.audit.append(tx, {
-          ...invocation,
-          ...(tenantId === id && { actor: asStaff(invocation.actor) }),
-          action: 'tenant.create',
-          object: `tenant/${name}`,
-          outcome: 'allowed',
-        }),
-      );
+      const by = tenantId === id ? { ...invocation, actor: asStaff(invocation.actor) } : invocation;
+      await this.work.run(tenantId, (tx) => this.audit.allowed(tx, by, 'tenant.create', `tenant/${name}`));
     }
     return { id };
   }

@@ -6,7 +6,7 @@ import { hashToken, newApiToken } from '../access/api-token';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { findNamed } from '../clusters/existing-cluster';
 import { QuotaRepository } from '../quota/quota.repository';
-import { AuditLog, type AuditEntry } from '../../database/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from './invocation';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
@@ -75,24 +75,20 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
       });
       await this.quotas.admit(tx, 'tokens');
       await this.outbox.append(tx, { kind: 'Token', objectId: row.id, change: 'created' });
-      const entry: AuditEntry = {
-        ...invocation,
-        action: 'token.create',
-        object: `token/${name}`,
-        outcome: 'allowed',
-        detail: {
-          role,
-          expiresAt: expiresAt?.toISOString() ?? null,
-          ...(clusters && { clusters: clusters.map((cluster) => cluster.name) }),
-          ...(validFrom && { recovery, validFrom: validFrom.toISOString() }),
-        },
+      const detail = {
+        role,
+        expiresAt: expiresAt?.toISOString() ?? null,
+        ...(clusters && { clusters: clusters.map((cluster) => cluster.name) }),
+        ...(validFrom && { recovery, validFrom: validFrom.toISOString() }),
       };
-      await this.audit.append(tx, entry);
-      return { row, entry };
+      await this.audit.allowed(tx, invocation, 'token.create', `token/${name}`, detail);
+      return { row, detail };
     });
     if (maker === 'visitor') {
-      const detail = { ...made.entry.detail, tenant: invocation.tenantId };
-      await this.work.run(home, (tx) => this.audit.append(tx, { ...made.entry, detail }));
+      const detail = { ...made.detail, tenant: invocation.tenantId };
+      await this.work.run(home, (tx) =>
+        this.audit.allowed(tx, invocation, 'token.create', `token/${name}`, detail),
+      );
     }
     return { row: made.row, token };
   }

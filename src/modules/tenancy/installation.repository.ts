@@ -83,13 +83,8 @@ export class InstallationRepository {
       const { provider, providerJoinToken: tokens } = clientOf(tx);
       const { name } = await provider.findUniqueOrThrow({ where: { id: providerId } });
       const audit = (action: string, id: string): Promise<void> =>
-        new PrismaAuditLog().append(tx, {
-          actor: 'seed',
-          action,
-          object: `provider/${name}`,
-          outcome: 'allowed',
-          requestId: newId(),
-          detail: { id },
+        new PrismaAuditLog().allowed(tx, { actor: 'seed', requestId: newId() }, action, `provider/${name}`, {
+          id,
         });
       // Join tokens created through the API always expire, so one without an expiry came from the server's settings.
       const earlier = { providerId, expiresAt: null, hash: { not: hash } };

@@ -4,7 +4,7 @@ import type { ExportPolicy } from '../../domain/exports/export-policy';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupBucketRepository } from '../backups/backup-bucket.repository';
 import { QuotaRepository } from '../quota/quota.repository';
-import { AuditLog, type AuditEntry } from '../../database/audit-log';
+import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from './invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { TenantRepository, type TenantRow } from './tenant.repository';
@@ -44,25 +44,20 @@ export class ChangeTenantHandler implements ICommandHandler<ChangeTenant> {
         `you cannot ${change.verb} the platform's own tenant`,
       );
     }
-    const entry = await this.work.run(invocation.tenantId, async (tx) => {
+    const { verb, ...detail } = change;
+    const record = (tx: TenantTx, { name }: TenantRow): Promise<void> =>
+      this.audit.allowed(tx, invocation, `tenant.${verb}`, `tenant/${name}`, detail);
+    const changed = await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const tenant = await this.tenants.lock(tx);
       if (!(await this.apply(tx, tenant, change, invocation.actor))) {
         return undefined;
       }
-      const { verb, ...detail } = change;
-      const done: AuditEntry = {
-        ...invocation,
-        action: `tenant.${verb}`,
-        object: `tenant/${tenant.name}`,
-        outcome: 'allowed',
-        detail,
-      };
-      await this.audit.append(tx, done);
-      return done;
+      await record(tx, tenant);
+      return tenant;
     });
-    if (entry !== undefined) {
-      await this.work.run(home, (tx) => this.audit.append(tx, entry));
+    if (changed !== undefined) {
+      await this.work.run(home, (tx) => record(tx, changed));
     }
   }
 

@@ -48,12 +48,8 @@ export class BackUpClusterHandler implements ICommandHandler<BackUpCluster> {
       const at = new Date();
       await this.backups.ask(tx, cluster, at);
       await this.notices.post(tx, caller, cluster.id, 'requested a backup', reason);
-      const entry = { action: 'cluster.back-up', object: `cluster/${name}`, outcome: 'allowed' } as const;
-      await this.audit.append(tx, {
-        ...invocation,
-        ...entry,
-        detail: { ...(reason !== undefined && { reason }) },
-      });
+      const detail = reason === undefined ? {} : { reason };
+      await this.audit.allowed(tx, invocation, 'cluster.back-up', `cluster/${name}`, detail);
       return at;
     });
   }
