@@ -1,4 +1,5 @@
 import type { Prisma } from '../../generated/prisma/client';
+import { INSERT_OUTBOX } from './write-outbox';
 
 /**
  * Announces a change of the machines `m` that the SQL condition `which` selects. Notifies watchers, and reconciles each
@@ -9,7 +10,7 @@ export async function announceMachines(
   which: Prisma.Sql,
 ): Promise<void> {
   await client.$executeRaw`
-    INSERT INTO outbox (tenant_id, kind, object_id, change, hint_key)
+    ${INSERT_OUTBOX}
     SELECT DISTINCT m.tenant_id, 'Machine', m.id, 'updated', 'cluster:' || coalesce(m.cluster_id, s.cluster_id)
     FROM machines m
     LEFT JOIN machine_sets s ON m.cluster_id IS NULL AND s.tenant_id = m.tenant_id AND (

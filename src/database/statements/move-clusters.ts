@@ -1,5 +1,6 @@
 import { INITIAL_CONFIG_ID } from '../../domain/patch/platform-config';
 import { Prisma } from '../../generated/prisma/client';
+import { INSERT_OUTBOX } from './write-outbox';
 
 /** Gives a fleet upgrade's platform config to the clusters that began, takes it from those that left, and wakes both. */
 export const moveClusters = (
@@ -25,5 +26,5 @@ export const moveClusters = (
     UPDATE clusters c SET platform_config_id = CASE WHEN begins THEN ${platformConfigId} ELSE previous_config_id END
     FROM due WHERE c.id = due.cluster_id RETURNING c.tenant_id, c.id
   )
-  INSERT INTO outbox (tenant_id, kind, object_id, change, hint_key)
+  ${INSERT_OUTBOX}
   SELECT tenant_id, 'Cluster', id, 'updated', 'cluster:' || id FROM moved`;

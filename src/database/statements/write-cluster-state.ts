@@ -7,21 +7,11 @@ import type { Removal } from '../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';
 import type { ClusterEvent, RequestEnd, StatusWrite } from '../../reconcile/cluster/cluster-state.repository';
 import { newId } from '../../platform/ids';
+import type { OutboxEntry } from '../outbox';
 import { json, removalFrom, straysFrom } from './json-columns';
+import { INSERT_OUTBOX, writeOutbox } from './write-outbox';
 
 type Tx = Prisma.TransactionClient;
-type Change = 'created' | 'updated' | 'deleted';
-
-interface OutboxEntry {
-  readonly kind: 'Cluster' | 'ClusterMachine' | 'Operation';
-  readonly objectId: string;
-  readonly change: Change;
-}
-
-/** Writes outbox rows in one statement. They queue no reconcile, because the reconciler schedules its own next run. */
-async function writeOutbox(tx: Tx, tenantId: string, entries: readonly OutboxEntry[]): Promise<void> {
-  await tx.outbox.createMany({ data: entries.map((one) => ({ tenantId, ...one })) });
-}
 
 export async function putClusterCondition(
   tx: Tx,
@@ -84,8 +74,8 @@ export const eventWrites = (
     RETURNING tenant_id, id, count
   ),
   announced AS (
-    INSERT INTO outbox (tenant_id, kind, object_id, change)
-    SELECT tenant_id, 'Event', id, CASE count WHEN 1 THEN 'created' ELSE 'updated' END FROM event
+    ${INSERT_OUTBOX}
+    SELECT tenant_id, 'Event', id, CASE count WHEN 1 THEN 'created' ELSE 'updated' END, NULL FROM event
   )`;
 
 export async function recordEvent(

@@ -10,6 +10,7 @@ import { readClusterRecords } from '../../database/statements/read-cluster-recor
 import { rowsOf } from '../../database/statements/read-cluster-state';
 import { recordEvent } from '../../database/statements/write-cluster-state';
 import type { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clusterChanged, writeOutbox } from '../../database/statements/write-outbox';
 import { readHeadroom } from './headroom.repository';
 
 type Tx = Prisma.TransactionClient;
@@ -91,8 +92,5 @@ async function write(
   if (event !== undefined) {
     await recordEvent(tx, cluster, event);
   }
-  const { tenantId, id } = cluster;
-  await tx.outbox.createMany({
-    data: [{ tenantId, kind: 'Cluster', objectId: id, change: 'updated', hintKey: `cluster:${id}` }],
-  });
+  await writeOutbox(tx, cluster.tenantId, [clusterChanged(cluster.id)]);
 }

@@ -6,6 +6,7 @@ import { json } from '../../database/statements/json-columns';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { afterCommit, clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { OPEN } from '../../database/statements/machine-request-statements';
+import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
 import { newId } from '../../platform/ids';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 
@@ -120,7 +121,7 @@ export class StandbyRepository {
         SET standby_timeline = NULL, recovery = coalesce(recovery, jsonb_build_object('at', now(), 'backupAt', now()))
         WHERE tenant_id = standby_tenant_id() AND id = ${id}::uuid RETURNING tenant_id, id
       )
-      INSERT INTO outbox (tenant_id, kind, object_id, change, hint_key)
+      ${INSERT_OUTBOX}
       SELECT tenant_id, 'Cluster', id, 'updated', 'cluster:' || id FROM held`;
   }
 

@@ -8,6 +8,7 @@ import { IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-st
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
+import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
 import { lockQuota } from '../quota/quota.repository';
@@ -118,9 +119,9 @@ export class TenantRepository {
     });
     // These entries close the tenant's watches and tunnels.
     await client.$executeRaw`
-      INSERT INTO outbox (tenant_id, kind, object_id, change)
-      SELECT tenant_id, 'Token', id, 'updated' FROM api_tokens WHERE revoked_at IS NULL
-      UNION ALL SELECT tenant_id, 'Machine', id, 'deleted' FROM machines`;
+      ${INSERT_OUTBOX}
+      SELECT tenant_id, 'Token', id, 'updated', NULL FROM api_tokens WHERE revoked_at IS NULL
+      UNION ALL SELECT tenant_id, 'Machine', id, 'deleted', NULL FROM machines`;
     await client.apiToken.updateMany(revoke);
     await client.invitation.updateMany({ ...revoke, where: { revokedAt: null, acceptedAt: null } });
     await client.providerAgent.updateMany(revoke);

@@ -31,6 +31,7 @@ import { recordDrill } from './record-drill';
 import { backupFrom } from '../../../database/statements/json-columns';
 import { recordEvent } from '../../../database/statements/write-cluster-state';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { clusterChanged, writeOutbox } from '../../../database/statements/write-outbox';
 
 type Tx = Prisma.TransactionClient;
 
@@ -357,13 +358,5 @@ async function putBackupSummary(
 ): Promise<void> {
   await mergeBackupStatus(tx, clusterId, standing);
   // Trigger a reconcile of the cluster, because a step may be waiting for this backup.
-  await tx.outbox.create({
-    data: {
-      tenantId,
-      kind: 'Cluster',
-      objectId: clusterId,
-      change: 'updated',
-      hintKey: `cluster:${clusterId}`,
-    },
-  });
+  await writeOutbox(tx, tenantId, [clusterChanged(clusterId)]);
 }

@@ -9,6 +9,7 @@ import type {
 import { FencedOut, type Lease } from '../../../reconcile/runtime/lease';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { eventWrites } from '../../../database/statements/write-cluster-state';
+import { INSERT_OUTBOX } from '../../../database/statements/write-outbox';
 
 type Database = Pick<SystemPrisma, '$queryRaw'>;
 
@@ -161,8 +162,8 @@ export function writeClusterStatus(database: Database, lease: Lease, status: Sta
       RETURNING id, count
     ),
     told AS (
-      INSERT INTO outbox (tenant_id, kind, object_id, change)
-      SELECT c.tenant_id, news.* FROM cluster c, (
+      ${INSERT_OUTBOX}
+      SELECT c.tenant_id, news.*, NULL FROM cluster c, (
         SELECT 'Cluster', id, 'updated' FROM cluster
         UNION ALL SELECT 'ClusterMachine', id, CASE version WHEN 1 THEN 'created' ELSE 'updated' END FROM put
         UNION ALL SELECT 'ClusterMachine', id, 'deleted' FROM removed
