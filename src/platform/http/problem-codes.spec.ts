@@ -32,6 +32,9 @@ function sources(): string[] {
   );
 }
 
+const isRegistry = (file: string): boolean =>
+  file === 'platform/http/problem-codes.ts' || file.startsWith('platform/http/codes/');
+
 const read = (file: string): string => readFileSync(path.join(SRC, file), 'utf8');
 const codesIn = (text: string): string[] => [...text.matchAll(CODE)].map(([, code]) => code ?? '');
 
@@ -63,8 +66,7 @@ describe('the registry of problem codes', () => {
   });
 
   test('lists no code that nothing can throw', () => {
-    const registry = ['problem-codes.ts', 'codes-elsewhere.ts'];
-    const elsewhere = sources().filter((file) => !registry.includes(path.basename(file)));
+    const elsewhere = sources().filter((file) => !isRegistry(file));
     const spelled = new Set(elsewhere.flatMap((file) => codesIn(read(file))));
     const listed = [...Object.keys(PROBLEM_CODES), ...INTERNAL_CODES, ...AGENT_CODES, ...TALOS_CODES];
     expect(listed.filter((code) => !spelled.has(code))).toEqual([]);
