@@ -13,6 +13,7 @@ import { PrismaClusterStateRepository } from '../infrastructure/prisma/clusters/
 import { PrismaAffiliateRepository } from '../infrastructure/prisma/discovery/prisma-affiliate.repository';
 import { OutboxRelay } from '../infrastructure/prisma/events/outbox-relay';
 import { pruneOutbox } from '../infrastructure/prisma/events/outbox-relay-statements';
+import { ClockRepair } from '../infrastructure/prisma/clock/clock-repair';
 import { HistoryPruner } from '../infrastructure/prisma/events/prune-history';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
@@ -151,6 +152,11 @@ const providers = [
     [Config, OutboxRelay, ReconcileLog],
     ({ values }, relay, log) => new ReconcileLeader({ url: sessionUrls(values).system, log }, relay),
   ),
+  provide(
+    ClockRepair,
+    [ReconcilePool, BullmqReconcileQueue, ReconcileLog],
+    (pool, queue, log) => new ClockRepair(pool, queue, log),
+  ),
   FleetRepository,
   BreakerRepository,
   provide(
@@ -201,6 +207,7 @@ export class WorkerModule implements OnModuleInit {
     private readonly breakers: BreakerMonitor,
     private readonly jobs: PeriodicJobs,
     private readonly exclusive: ExclusiveRuns,
+    private readonly clockRepair: ClockRepair,
     private readonly history: HistoryPruner,
     private readonly fleet: FleetRepository,
     private readonly breakerStore: BreakerRepository,
@@ -228,6 +235,7 @@ export class WorkerModule implements OnModuleInit {
       this.metrics.hinted('sweep', keys.length);
       await this.queue.enqueue(keys);
     });
+    jobs.register('clockRepair', () => this.clockRepair.run());
     jobs.register('prune', () =>
       this.exclusive.run('prune', async (session) => {
         await pruneOutbox(session);

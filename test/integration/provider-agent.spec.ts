@@ -3,6 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
+import { IdentityStore } from '../../src/agent/sdk/identity-store';
 import { Agent } from '../../src/agent/sdk/agent';
 import { AgentLog } from '../../src/agent/sdk/agent-log';
 import {
@@ -137,6 +139,23 @@ it('adopts the machine that a stopped agent began, and creates no second one', a
   await phase(id, 'Provisioned');
   expect([...fleet.machines.values()]).toEqual([begun]);
   expect(await world.requestRow(id)).toMatchObject({ machine_id: begun?.machineId });
+});
+
+it.each([
+  ['expired 60 days ago', -61, 'without a join token', true],
+  ['was issued by a fast clock', 61, 'without a join token', true],
+  ['expired 99 days ago', -100, 'by registering again', false],
+])('with a certificate that %s (day %i), works %s', async (_, days, _how, renews) => {
+  const { agentId } = await world.join(provider, 'site-1');
+  const { keyPem, certificateRequestPem } = await createCertificateRequest('site-1');
+  const ca = world.caAt(() => new Date(Date.now() + days * 86_400_000));
+  const { certificatePem } = await ca.signAgentCertificate(certificateRequestPem, provider.id, agentId);
+  const identity = { keyPem, certificatePem, caPem: await ca.caPem(), agentId, providerId: provider.id };
+  const store = new IdentityStore(path.join(dir, 'site-1'));
+  await store.save(identity);
+  startAgent('site-1', renews ? 'qj_expired' : provider.joinToken);
+  await phase(await world.request(provider), 'Provisioned');
+  expect((await store.load())?.agentId === agentId).toBe(renews);
 });
 
 it('keeps its identity across a restart, in owner-only files', async () => {

@@ -131,6 +131,7 @@ describe('row-level security', () => {
       ...(OPEN_TO_SUPPORT.includes(table) ? ['support_access'] : []),
       'system_access',
       'tenant_isolation',
+      ...(['machines', 'reconcile_keys'].includes(table) ? ['verdict_age'] : []),
     ];
     expect(rows).toEqual(
       rows.map(({ relname }) => ({

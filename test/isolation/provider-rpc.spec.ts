@@ -106,13 +106,18 @@ describe('isolation at the provider gateway', () => {
     return { keyPem, certificatePem: await authority.signCsr(certificateRequestPem, leaf) };
   }
 
-  async function refusedEverywhere(otherCaller: TestAgent, status = 'UNAUTHENTICATED'): Promise<void> {
+  async function refusedEverywhere(
+    otherCaller: TestAgent,
+    status = 'UNAUTHENTICATED',
+    except?: Rpc,
+  ): Promise<void> {
+    const rpcs = WITH_CERTIFICATE.filter((rpc) => rpc !== except);
     const before = await everything();
     const answers: string[] = [];
-    for (const rpc of WITH_CERTIFICATE) {
+    for (const rpc of rpcs) {
       answers.push(`${rpc}: ${(await otherCaller.refusal(rpc, body(rpc))).status}`);
     }
-    expect(answers).toEqual(WITH_CERTIFICATE.map((rpc) => `${rpc}: ${status}`));
+    expect(answers).toEqual(rpcs.map((rpc) => `${rpc}: ${status}`));
     expect(await everything()).toEqual(before);
   }
 
@@ -130,18 +135,35 @@ describe('isolation at the provider gateway', () => {
     await refusedEverywhere(await world.connect(await forge(await world.ca.caPem())), 'UNAVAILABLE');
   });
 
-  it('refuses expired and not-yet-valid certificates', async () => {
+  /** Connects as the agent, with a one-day certificate that was issued that many days from now. */
+  async function issuedIn(days: number, { agentId }: TestAgent): Promise<TestAgent> {
+    const ca = world.caAt(() => new Date(Date.now() + days * 86_400_000));
+    const { keyPem, certificateRequestPem } = await createCertificateRequest('x');
+    return world.connect({
+      keyPem,
+      ...(await ca.signAgentCertificate(certificateRequestPem, victim.id, agentId)),
+    });
+  }
+
+  it.each([-90, -2, 2])('accepts a certificate from day %i only for its renewal', async (days) => {
     const agent = await world.join(victim);
-    for (const days of [-2, 2]) {
-      const ca = world.caAt(() => new Date(Date.now() + days * 86_400_000));
-      const { keyPem, certificateRequestPem } = await createCertificateRequest('x');
-      const key = {
-        keyPem,
-        ...(await ca.signAgentCertificate(certificateRequestPem, victim.id, agent.agentId)),
-      };
-      await refusedEverywhere(await world.connect(key));
-    }
-    expect(await agent.offered()).toEqual([]);
+    const lapsed = await issuedIn(days, agent);
+    await refusedEverywhere(lapsed, 'UNAUTHENTICATED', 'renewCertificate');
+    const { keyPem, certificateRequestPem } = await createCertificateRequest('x');
+    const { certificatePem } = await lapsed.call('renewCertificate', { certificateRequestPem });
+    expect(await (await world.connect({ keyPem, certificatePem })).offered()).toEqual([]);
+  });
+
+  it('refuses a certificate that expired over 90 days ago', async () => {
+    await refusedEverywhere(await issuedIn(-92, await world.join(victim)));
+  });
+
+  it('refuses the expired certificate of a revoked or replaced agent', async () => {
+    const [revoked, replaced] = [await world.join(victim), await world.join(victim, 'replaced')];
+    await world.sql(`UPDATE provider_agents SET revoked_at = now() WHERE id = $1`, [revoked.agentId]);
+    await world.join(victim, 'replaced');
+    await refusedEverywhere(await issuedIn(-2, revoked));
+    await refusedEverywhere(await issuedIn(-2, replaced));
   });
 
   it('refuses a server certificate used as a client certificate', async () => {

@@ -130,6 +130,14 @@ const sweep = async (store = world.store): Promise<void> => {
   await worker.deleteExpired();
 };
 
+/** Lets time pass with Quorate running. */
+async function passRunning(ms: number): Promise<void> {
+  for (let left = ms; left > 0; left -= 6 * HOUR) {
+    await world.repository.watchRetention(world.now());
+    world.pass(Math.min(left, 6 * HOUR));
+  }
+}
+
 test('backups continue after a failure in a store that denies deletes', async () => {
   const [clusterId = ''] = await world.addClusters('write-once', 1);
   const denied = () => Promise.reject(new Error('AccessDenied'));
@@ -426,7 +434,7 @@ describe('a stored backup', () => {
     await world.repository.retire([backupId], world.now());
     await world.sql.query('DELETE FROM clusters WHERE id = $1', [id]);
     await sweep();
-    world.pass(31 * DAY);
+    await passRunning(31 * DAY);
     await sweep();
     expect(await world.store.list(id)).toEqual([backupId]);
     await world.tools().archive.verify({ clusterId: id, id: backupId }, await world.keys.load(id));
@@ -440,15 +448,37 @@ describe('a stored backup', () => {
     await backUp(id, world.tools());
     await world.sql.query('DELETE FROM clusters WHERE id = $1', [id]);
     await sweep();
-    world.pass(29 * DAY);
+    await passRunning(29 * DAY);
     await sweep();
     expect([await world.faults(id), (await world.store.list(id)).length]).toEqual([[], 1]);
-    world.pass(2 * DAY);
+    await passRunning(2 * DAY);
     await sweep();
     expect(await world.store.list(id)).toEqual([]);
     await expect(world.keys.load(id)).rejects.toThrow('the backup encryption key was destroyed');
     expect(await one('SELECT id AS it FROM etcd_backups WHERE cluster_id = $1', id)).toBeUndefined();
   });
+
+  test.each([
+    ['this release', 'SELECT $1::uuid'],
+    ['0.4.0', 'UPDATE backup_schedules SET retention_seen_at = NULL WHERE cluster_id = $1'],
+  ])(
+    'of a cluster that %s deleted outlasts steps of the clock, and then expires',
+    async (release, asStored) => {
+      const [id = ''] = await world.addClusters(`stepped-${release.length}`, 1);
+      await backUp(id, world.tools());
+      await world.sql.query('DELETE FROM clusters WHERE id = $1', [id]);
+      await sweep();
+      await world.sql.query(asStored, [id]);
+      for (const days of [61, 400]) {
+        world.pass(days * DAY);
+        await sweep();
+        expect([await world.faults(id), (await world.store.list(id)).length]).toEqual([[], 1]);
+      }
+      await passRunning(31 * DAY);
+      await sweep();
+      expect(await world.store.list(id)).toEqual([]);
+    },
+  );
 
   test('that was never recorded is also removed after its cluster is deleted', async () => {
     const [id = ''] = await world.addClusters('unlisted', 1);
@@ -461,7 +491,7 @@ describe('a stored backup', () => {
     await world.sql.query('DELETE FROM clusters WHERE id = $1', [id]);
     await sweep();
     expect(await world.store.list(id)).toHaveLength(1);
-    world.pass(31 * DAY);
+    await passRunning(31 * DAY);
     const locked = { delete: () => Promise.reject(new Error('it is locked')) };
     await sweep(Object.assign(Object.create(world.store) as BackupStore, locked));
     world.pass(HOUR);

@@ -43,14 +43,14 @@ export async function createCertificateRequest(agentName: string): Promise<KeyWi
   };
 }
 
-/** Why the server could not accept this identity, or undefined. */
-export function identityProblem(identity: AgentIdentity, caPem: string, now: Date): string | undefined {
+/** Why the server could not accept this identity, or undefined. Without `now`, its expiry is not checked. */
+export function identityProblem(identity: AgentIdentity, caPem: string, now?: Date): string | undefined {
   try {
     const certificate = new X509Certificate(identity.certificatePem);
     if (!certificate.checkPrivateKey(createPrivateKey(identity.keyPem))) {
       return 'its key belongs to another certificate';
     }
-    if (now.getTime() >= Date.parse(certificate.validTo)) {
+    if (now !== undefined && now.getTime() >= Date.parse(certificate.validTo)) {
       return 'its certificate has expired';
     }
     const roots = certificatesOf(caPem);

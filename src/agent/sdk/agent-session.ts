@@ -1,4 +1,4 @@
-/** Registers the agent, renews its certificate, and registers again after a rejection. */
+/** Registers the agent and renews its certificate, also an expired one. It registers again if that is refused. */
 import { status } from '@grpc/grpc-js';
 import { readFile } from 'node:fs/promises';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
@@ -42,7 +42,7 @@ export class AgentSession {
   private readonly registration = new BackOff({ firstMs: 500, maxMs: 5_000 });
   private readonly refusal = new BackOff({ firstMs: 2_000, maxMs: 60_000 });
   private mustWaitMs = 0;
-  private refused: string | undefined;
+  private refused: AgentIdentity | undefined;
   private isUnreachable = false;
 
   constructor(private readonly options: SessionOptions) {}
@@ -146,35 +146,64 @@ export class AgentSession {
   private async establish(): Promise<Standing> {
     const { store, log } = this.options;
     const stored = this.refused === undefined ? await store.load() : undefined;
-    if (stored === undefined || stored.certificatePem === this.refused) {
-      return this.connect(await this.register());
+    if (stored === undefined) {
+      return this.connect(await this.obtainIdentity(this.refused));
     }
     const problem = identityProblem(stored, await this.trusted(stored), new Date());
     if (problem === undefined) {
       return this.connect(stored);
     }
-    log.info('the stored identity is invalid, registering again', { reason: problem });
-    return this.connect(await this.register());
+    log.info('the stored identity is invalid, getting a new one', { reason: problem });
+    return this.connect(await this.obtainIdentity(stored));
   }
 
-  private async register(): Promise<AgentIdentity> {
+  private async obtainIdentity(former: AgentIdentity | undefined): Promise<AgentIdentity> {
     const { signal, log, store } = this.options;
     for (;;) {
       await pause(this.mustWaitMs, signal);
       throwIfAborted(signal);
       try {
-        const identity = await this.registerOnce();
+        const renewed = former && (await this.renewLapsed(former));
+        const identity = renewed ?? (await this.registerOnce());
         await store.save(identity);
         this.registration.reset();
         this.isUnreachable = false;
         // Delay the next registration, unless a call succeeds first.
         this.mustWaitMs = this.refusal.nextMs();
-        log.info('registered', { agentId: identity.agentId, providerId: identity.providerId });
+        log.info(renewed === undefined ? 'registered' : 'certificate renewed', {
+          agentId: identity.agentId,
+          providerId: identity.providerId,
+        });
         return identity;
       } catch (error) {
         throwIfAborted(signal);
         this.mustWaitMs = this.planRegistration(error);
       }
+    }
+  }
+
+  /** Needs no join token, which has usually expired. Returns undefined if the server refuses, as for a revoked agent. */
+  private async renewLapsed(former: AgentIdentity): Promise<AgentIdentity | undefined> {
+    const trusted = await this.trusted(former);
+    if (identityProblem(former, trusted) !== undefined) {
+      return undefined;
+    }
+    const { keyPem, certificateRequestPem } = await createCertificateRequest(this.options.agentName);
+    const connection = new ProviderConnection(this.options.endpoint, trusted, former);
+    try {
+      const { certificatePem, caPem } = await connection.call(
+        ProviderServiceService.renewCertificate,
+        { certificateRequestPem },
+        this.limits(),
+      );
+      return { ...former, keyPem, certificatePem, caPem };
+    } catch (error) {
+      if (statusOf(error) === status.UNAUTHENTICATED) {
+        return undefined;
+      }
+      throw error;
+    } finally {
+      connection.retire();
     }
   }
 
@@ -250,8 +279,8 @@ export class AgentSession {
     if (dropped?.identity.certificatePem !== identity.certificatePem) {
       return; // a late rejection of an older certificate
     }
-    this.refused = identity.certificatePem;
-    this.options.log.warn('the certificate is no longer accepted, registering again', { reason });
+    this.refused = identity;
+    this.options.log.warn('the certificate is no longer accepted, getting a new one', { reason });
     this.standing = undefined;
     this.live = undefined;
     dropped.connection.retire();

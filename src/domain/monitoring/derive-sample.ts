@@ -1,5 +1,6 @@
 /** Turns two scrapes of a control plane into one sample. Requests are summed; other metrics take the worst machine. */
 import { HOUR_MS } from '../shared/units';
+import { isFromFuture } from '../shared/clock-skew';
 import { type Buckets, quantileOfIncrease } from './histogram';
 import { type MetricValues, rollUp, type Rollup, type Sample } from './samples';
 
@@ -50,7 +51,7 @@ export interface MonitorState {
 const STALE_INTERVALS = 2.5;
 
 export const isFresh = (scrapedAt: number, now: number, intervalMs: number): boolean =>
-  now - scrapedAt <= STALE_INTERVALS * intervalMs;
+  now - scrapedAt <= STALE_INTERVALS * intervalMs && !isFromFuture(scrapedAt, now);
 
 /** @param slot the start of the interval that the scrape stands for. */
 export function advanceMonitor(

@@ -10,6 +10,8 @@ test.each([
   { last: ago(31), health: 'Degraded' },
   { last: ago(120), health: 'Degraded' },
   { last: ago(121), health: 'Offline' },
+  { last: ago(-60), health: 'Healthy' },
+  { last: ago(-3600), health: 'Offline' },
 ])('a provider with the last heartbeat $last is $health', ({ last, health }) => {
   expect(evaluateHeartbeat(last, now)).toBe(health);
 });

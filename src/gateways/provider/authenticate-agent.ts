@@ -1,8 +1,10 @@
+import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
+import { DAY_MS } from '../../domain/shared/units';
 import { DomainError } from '../../domain/shared/errors';
 import type { ProviderAgent } from '../../modules/providers/provider-agent';
 import { readAgentUri } from '../../modules/providers/provider-ca';
 import type { ProviderRepository } from '../../modules/providers/provider.repository';
-import { verifiedUri, type AnyCall } from './verify-client';
+import { lapsedUri, verifiedUri, type AnyCall } from './verify-client';
 
 /** One message for all causes, so that unauthenticated clients learn nothing. */
 const refusal = (): DomainError =>
@@ -12,13 +14,21 @@ const refusal = (): DomainError =>
     'a client certificate from this installation is required; register with a join token',
   );
 
+/** How long after its certificate has expired an agent can still renew it, so that an outage locks no agent out. */
+const RENEWABLE_MS = 90 * DAY_MS;
+
 export async function authenticateAgent(
-  call: AnyCall,
+  call: AnyCall & { getPath(): string },
   caPem: string,
   directory: ProviderRepository,
   now: Date,
 ): Promise<ProviderAgent> {
-  const identity = readAgentUri(verifiedUri(call, caPem, now) ?? '');
+  // A renewal also accepts a certificate that is not valid yet, which a fast clock has issued.
+  const uri =
+    call.getPath() === ProviderServiceService.renewCertificate.path
+      ? lapsedUri(call, caPem, new Date(now.getTime() - RENEWABLE_MS))
+      : verifiedUri(call, caPem, now);
+  const identity = readAgentUri(uri ?? '');
   const agent = identity && (await directory.findAgent(identity.providerId, identity.agentId));
   if (agent === undefined) {
     throw refusal();

@@ -1,6 +1,7 @@
 /** The provider gateway: gRPC over TLS, with client certificates checked on each call. */
 import { experimental, Server, type ServerCredentials } from '@grpc/grpc-js';
 import { createServer, type AddressInfo, type Server as NetServer } from 'node:net';
+import { ServerCertificate, type ServerCertificateSource } from '../server-certificate';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
 import type { CertificateWithKey } from '../../modules/providers/provider-ca';
 import { createProviderService, type ProviderServiceParts } from './provider-service';
@@ -17,37 +18,32 @@ const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 /** After this drain time, unfinished calls are cancelled and agents retry on another replica. */
 const DRAIN_MS = 2_000;
 
-/** The server certificate is renewed daily, because the process may outlive it. */
-const RENEW_MS = 24 * 3_600_000;
-
-export interface ProviderGatewayOptions extends Omit<ProviderServiceParts, 'closing'> {
+export interface ProviderGatewayOptions
+  extends Omit<ProviderServiceParts, 'closing'>,
+    ServerCertificateSource {
   readonly host: string;
   readonly port: number;
-  readonly certificate: () => Promise<CertificateWithKey>;
   /** The service that clusters' autoscalers call on the same port. */
   readonly autoscaler?: CloudProviderServer;
-  readonly renewMs?: number;
   readonly maxConnections?: number;
 }
 
 export class ProviderGateway {
   private server: Server | undefined;
   private tcpServer: NetServer | undefined;
-  private renewal: NodeJS.Timeout | undefined;
+  private readonly certificate: ServerCertificate;
   private readonly closing = new AbortController();
 
-  constructor(private readonly options: ProviderGatewayOptions) {}
+  constructor(private readonly options: ProviderGatewayOptions) {
+    this.certificate = new ServerCertificate(options);
+  }
 
   /** Starts listening and returns the port. */
   async start(): Promise<number> {
-    const { host, port, caPem, certificate } = this.options;
-    const identity = new RenewedIdentity(Buffer.from(await caPem()), await certificate());
-    this.renewal = setInterval(() => {
-      certificate().then(
-        (next) => identity.replace(next),
-        (error: unknown) => this.options.onFault('server certificate renewal', error),
-      );
-    }, this.options.renewMs ?? RENEW_MS).unref();
+    const { host, port } = this.options;
+    const first = await this.certificate.issue();
+    const identity = new RenewedIdentity(Buffer.from(first.caPem), first);
+    this.certificate.keepRenewed((next) => identity.replace(next));
     const server = new Server({
       // An agent needs streams only for its polls and a few requests; more is a bug or an attack.
       'grpc.max_concurrent_streams': 100,
@@ -85,7 +81,7 @@ export class ProviderGateway {
       return;
     }
     this.closing.abort();
-    clearInterval(this.renewal);
+    this.certificate.stop();
     this.tcpServer?.close();
     await new Promise<void>((resolve) => {
       const force = setTimeout(() => {

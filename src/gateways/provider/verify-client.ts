@@ -27,6 +27,20 @@ export function verifiedUri(call: AnyCall, caPem: string, now: Date): string | u
   return found !== undefined && found.validFrom <= now && now < found.validTo ? found.uri : undefined;
 }
 
+interface CallWithSocket {
+  readonly call: { readonly stream: { readonly session?: { readonly socket: TLSSocket } } };
+}
+
+/**
+ * Like `verifiedUri`, for any certificate from this CA that was not yet expired at `since`. grpc-js hides a certificate
+ * that TLS did not accept, so this reads its socket. The handshake has still proven that the caller has the key.
+ */
+export function lapsedUri(call: AnyCall, caPem: string, since: Date): string | undefined {
+  const presented = (call as unknown as CallWithSocket).call.stream.session?.socket.getPeerCertificate();
+  const found = presented?.raw === undefined ? undefined : verifyCertificate(presented, caPem);
+  return found !== undefined && since < found.validTo ? found.uri : undefined;
+}
+
 function verifyCertificate(
   { raw, fingerprint256 }: PeerCertificate,
   caPem: string,

@@ -10,7 +10,8 @@ import {
   type ServerHttp2Session,
   type ServerHttp2Stream,
 } from 'node:http2';
-import type { TLSSocket } from 'node:tls';
+import type { SecureContextOptions, TLSSocket } from 'node:tls';
+import { ServerCertificate, type ServerIdentity } from '../server-certificate';
 import { DomainError } from '../../domain/shared/errors';
 import type { TalosRole } from '../../domain/talos-access/check-talos-call';
 import { PROBLEM_CODES } from '../../platform/http/problem-codes';
@@ -51,7 +52,6 @@ const HANDSHAKE_MS = 10_000;
 /** Streams can be idle for hours; keepalive frees the slots of dead clients. */
 const KEEP_ALIVE_MS = 30_000;
 const IDLE_MS = 10 * 60_000;
-const RENEW_MS = 24 * 3_600_000;
 const DRAIN_MS = 2_000;
 const WINDOW_BYTES = 1024 * 1024;
 
@@ -62,15 +62,22 @@ const NOT_FORWARDED = new Set(
   ),
 );
 
+const contextOf = ({
+  caPem: ca,
+  certificatePem: cert,
+  keyPem: key,
+}: ServerIdentity): SecureContextOptions => ({ ca, cert, key });
+
 export class TalosProxy {
   private server: Http2SecureServer | undefined;
-  private renewal: NodeJS.Timeout | undefined;
+  private readonly certificate: ServerCertificate;
   private readonly sessions = new Map<ServerHttp2Session, Visitor | undefined>();
   private readonly sockets = new Set<TLSSocket>();
   private readonly calls: OpenCalls;
   private readonly connections = new OpenConnections({ perTenant: CONNECTIONS_PER_TENANT });
 
   constructor(private readonly options: TalosProxyOptions) {
+    this.certificate = new ServerCertificate(options);
     this.calls = new OpenCalls({
       perTenant: options.callsPerTenant ?? CALLS_PER_TENANT,
       confirm: (credential) => options.admission.confirm(credential),
@@ -80,9 +87,9 @@ export class TalosProxy {
 
   /** Starts listening and returns the port. */
   async start(): Promise<number> {
-    const { host, port, onFault } = this.options;
+    const { host, port } = this.options;
     const server = createSecureServer({
-      ...(await this.identity()),
+      ...contextOf(await this.certificate.issue()),
       requestCert: true,
       // Token callers have no certificate; each call is authenticated.
       rejectUnauthorized: false,
@@ -103,12 +110,7 @@ export class TalosProxy {
     server.on('stream', (stream, headers) => void this.route(stream, headers));
     server.on('sessionError', () => undefined);
     this.server = server;
-    const renew = (): void =>
-      void this.identity().then(
-        (identity) => server.setSecureContext(identity),
-        (error: unknown) => onFault('server certificate renewal', error),
-      );
-    this.renewal = setInterval(renew, RENEW_MS).unref();
+    this.certificate.keepRenewed((identity) => server.setSecureContext(contextOf(identity)));
     this.calls.start();
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
@@ -124,7 +126,7 @@ export class TalosProxy {
     if (server === undefined) {
       return;
     }
-    clearInterval(this.renewal);
+    this.certificate.stop();
     this.calls.stop();
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     this.sessions.forEach((_, session) => session.close());
@@ -132,11 +134,6 @@ export class TalosProxy {
     const force = setTimeout(() => this.sockets.forEach((socket) => socket.destroy()), DRAIN_MS);
     await closed;
     clearTimeout(force);
-  }
-
-  private async identity(): Promise<{ ca: string; cert: string; key: string }> {
-    const { certificatePem: cert, keyPem: key } = await this.options.certificate();
-    return { ca: await this.options.caPem(), cert, key };
   }
 
   private greet(session: ServerHttp2Session): void {

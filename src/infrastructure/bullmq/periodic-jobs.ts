@@ -11,6 +11,7 @@ import type { QueueConnection } from './queue-connection';
 /** How often each job looks for due work, in milliseconds. */
 export class JobIntervals {
   sweep = 10_000;
+  clockRepair = 10_000;
   prune = 60_000;
   backups = 5_000;
   backupCleanup = 15_000;
@@ -46,6 +47,10 @@ const NAME = 'periodic';
 /** How long a stopping worker waits for its jobs. Their claims expire, so another worker repeats unfinished work. */
 const STOP_MS = 10_000;
 const ONCE = { attempts: 1, removeOnComplete: true, removeOnFail: true };
+
+/** Whether a scheduler's next tick is further away than its interval, by more than `slackMs`. */
+const isTickAhead = ({ next = 0, every = 0 }: { next?: number; every?: number }, slackMs: number): boolean =>
+  next > Date.now() + every + slackMs;
 
 export class PeriodicJobs {
   private readonly jobs = new Map<JobName, PeriodicJob>();
@@ -119,7 +124,10 @@ export class PeriodicJobs {
     job.running = undefined;
   }
 
-  /** Recreates schedulers that a flush removed or whose next tick was lost. Without a queue, runs due jobs directly. */
+  /**
+   * Recreates schedulers that a flush removed, whose next tick was lost, or that wait for a time that the clock was set
+   * back from. Without a queue, runs due jobs directly.
+   */
   private async keepSchedulers(isStarting: boolean): Promise<void> {
     try {
       const stored = await this.queue.getJobSchedulers();
@@ -127,11 +135,12 @@ export class PeriodicJobs {
       for (const name of this.jobs.keys()) {
         const every = this.intervals[name];
         const found = stored.find(({ key }) => key === name);
-        if (isStarting && found !== undefined && found.every !== every) {
-          // An upsert would keep the old offset, which can delay the ticks by the old interval.
+        const isAhead = found !== undefined && isTickAhead(found, this.intervals.schedulerCheck);
+        if (isAhead || (isStarting && found !== undefined && found.every !== every)) {
+          // An upsert would keep the next tick, or the old offset, which can delay the ticks by the old interval.
           await this.queue.removeJobScheduler(name);
         }
-        if (isStarting || (found?.next ?? 0) < overdue) {
+        if (isStarting || isAhead || (found?.next ?? 0) < overdue) {
           await this.queue.upsertJobScheduler(name, { every }, { opts: ONCE });
         }
       }

@@ -29,6 +29,12 @@ test('a client certificate is cached for half of its lifetime, then reissued', a
   expect((await identities.talosAdmin(secrets)).crt).not.toBe(first.crt);
 });
 
+test('a client certificate from the future is reissued after the clock is set back', async () => {
+  const first = await identities.talosAdmin(secrets);
+  now = START - 2 * HOUR;
+  expect((await identities.talosAdmin(secrets)).crt).not.toBe(first.crt);
+});
+
 test('each CA rotation phase replaces it at once', async () => {
   const seen = new Set<string>();
   let bundle = secrets;

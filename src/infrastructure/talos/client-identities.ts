@@ -1,5 +1,6 @@
 import { LRUCache } from 'lru-cache';
 import { createHash } from 'node:crypto';
+import { isFromFuture } from '../../domain/shared/clock-skew';
 import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
 import type {
   Authorities,
@@ -21,7 +22,7 @@ type Subject = Pick<LeafRequest, 'commonName' | 'organizations' | 'kind'>;
 
 /** Short-lived client certificates for the platform's calls to machines. */
 export class ClientIdentities {
-  private readonly cache: LRUCache<string, Promise<ClientIdentity>>;
+  private readonly cache: LRUCache<string, { issued: Promise<ClientIdentity>; at: number }>;
 
   constructor(private readonly now: () => Date) {
     this.cache = new LRUCache({
@@ -64,11 +65,12 @@ export class ClientIdentities {
     const trusted = of === 'etcd' ? secrets.certs.etcd.crt : trustedBundle(secrets, of);
     const key = createHash('sha256').update(trusted).update(JSON.stringify(subject)).digest('hex');
     const cached = this.cache.get(key);
-    if (cached !== undefined) {
-      return cached;
+    const at = this.now().getTime();
+    if (cached !== undefined && !isFromFuture(cached.at, at)) {
+      return cached.issued;
     }
     const issued = this.issue(secrets.certs[of], trusted, subject);
-    this.cache.set(key, issued);
+    this.cache.set(key, { issued, at });
     issued.catch(() => this.cache.delete(key));
     return issued;
   }

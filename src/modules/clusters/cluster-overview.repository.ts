@@ -5,7 +5,7 @@ import type { TenantReader } from '../../database/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { partOfName } from '../../database/prisma/part-of-name';
 import { readRows } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { VERDICT_STATUS } from '../../database/statements/verdict-status';
+import { currentVerdict, VERDICT_STATUS } from '../../database/statements/verdict-status';
 
 const { sql } = Prisma;
 
@@ -15,7 +15,7 @@ const OVERVIEW = sql`
            version, state, conditions, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
            upgrade_hold AS "upgradeHold", kubernetes_span AS "kubernetesSpan", bootstrapped_at AS "bootstrappedAt", backup, restore,
            ca_rotation AS "caRotation", deletion_protection AS "deletionProtection", maintenance,
-           verdict, running_versions AS "runningVersions",
+           ${currentVerdict()} AS verdict, running_versions AS "runningVersions",
            created_at AS "createdAt", updated_at AS "updatedAt",
            (SELECT json_build_object('talosVersion', "talosVersion", 'kubernetesVersion', "kubernetesVersion",
                      'follows', coalesce(follows, '[]'), 'labels', labels,
@@ -73,7 +73,8 @@ export async function listOverviews(
     search !== undefined && sql`name ILIKE ${`%${partOfName(search).contains}%`}`,
     states !== undefined &&
       sql`CASE WHEN delete_requested_at IS NULL THEN state ELSE 'Deleting' END = ANY(${states}::text[])`,
-    verdicts !== undefined && sql`${VERDICT_STATUS} = ANY(${verdicts}::text[])`,
+    verdicts !== undefined &&
+      sql`(SELECT ${VERDICT_STATUS} FROM (SELECT ${currentVerdict()} AS verdict) shown) = ANY(${verdicts}::text[])`,
     talosVersion !== undefined && sql`spec ->> 'talosVersion' = ${talosVersion}`,
     kubernetesVersion !== undefined && sql`spec ->> 'kubernetesVersion' = ${kubernetesVersion}`,
   ].filter((filter) => filter !== false);

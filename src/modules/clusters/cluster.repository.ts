@@ -31,7 +31,7 @@ import type {
   StoredRestore,
   StoredUpgradeHold,
 } from './cluster-rows';
-import { IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
+import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
 
 export interface SpecWrite {
@@ -79,6 +79,13 @@ export class ClusterRepository {
     return rowOf(await clientOf(tx).cluster.findFirst({ where: { name } }));
   }
 
+  /** A row has the stored verdict, which may be stale. Call this before showing it. */
+  async withCurrentVerdict(tx: TenantTx, row: ClusterRow): Promise<ClusterRow> {
+    const [shown] = await clientOf(tx).$queryRaw<Pick<ClusterRow, 'verdict'>[]>`
+      SELECT ${currentVerdict()} AS verdict FROM clusters WHERE id = ${row.id}::uuid`;
+    return { ...row, ...shown };
+  }
+
   findOverview(
     reader: TenantReader,
     by: { name: string } | { id: string },
@@ -95,7 +102,8 @@ export class ClusterRepository {
       SELECT CASE WHEN delete_requested_at IS NULL THEN state ELSE 'Deleting' END AS state,
              spec->>'talosVersion' AS "talosVersion", spec->>'kubernetesVersion' AS "kubernetesVersion",
              ${VERDICT_STATUS} AS verdict, ${IS_PLANNED} AS planned, count(*)::int AS count
-      FROM clusters GROUP BY 1, 2, 3, 4, 5`;
+      FROM (SELECT state, delete_requested_at, spec, ${currentVerdict()} AS verdict FROM clusters OFFSET 0) clusters
+      GROUP BY 1, 2, 3, 4, 5`;
   }
 
   async listStuck(tx: TenantTx, { size, after }: PageRequest): Promise<Page<ClusterRow>> {

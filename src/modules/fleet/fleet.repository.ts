@@ -9,7 +9,7 @@ import { cutPage, type Page, type PageRequest } from '../../platform/http/paging
 import type { ClusterGroup } from '../clusters/cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
-import { IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
+import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 
 /** Reasons why a cluster needs attention. The reconcile runtime's signals come last. */
 export const FLEET_SIGNALS = [
@@ -136,7 +136,7 @@ const MUST_SERVE = Prisma.sql`
  */
 const FLEET = Prisma.sql`
   SELECT c.id, t.name AS tenant, c.name, c.managed, c.created_at AS "createdAt",
-         c.verdict, c.running_versions AS "runningVersions",
+         ${currentVerdict('c')} AS verdict, c.running_versions AS "runningVersions",
          CASE WHEN c.delete_requested_at IS NULL THEN c.state ELSE 'Deleting' END AS state,
          c.spec->>'talosVersion' AS "talosVersion", c.spec->>'kubernetesVersion' AS "kubernetesVersion",
          coalesce(c.stuck->0->>'waitsFor', unready->>'reason') AS "waitsFor",

@@ -61,7 +61,7 @@ export class MetricsCollector {
         })),
       );
     }
-    if (now - this.prunedAt >= PRUNE_EVERY_MS) {
+    if (Math.abs(now - this.prunedAt) >= PRUNE_EVERY_MS) {
       this.prunedAt = now;
       await repository.prune(now);
     }

@@ -1,5 +1,6 @@
 /** Ports for reading collected metrics. Times are milliseconds since the epoch. */
 import { Injectable } from '@nestjs/common';
+import { currentVerdict } from '../../database/statements/verdict-status';
 import { isFresh } from '../../domain/monitoring/derive-sample';
 import { byMetric, type Sample, type Uptime } from '../../domain/monitoring/samples';
 import type { Grid } from '../../domain/monitoring/time-series';
@@ -41,7 +42,8 @@ export const currentSample = (
 ): Sample | undefined => (latest !== null && isFresh(scrapedAt ?? 0, now, intervalMs) ? latest : undefined);
 
 const COLUMNS = Prisma.sql`
-  c.id, c.name, c.managed, c.verdict, CASE WHEN c.managed THEN c.spec #>> '{controlPlane,source,size}' END AS size,
+  c.id, c.name, c.managed, ${currentVerdict('c')} AS verdict,
+  CASE WHEN c.managed THEN c.spec #>> '{controlPlane,source,size}' END AS size,
   c.spec #> '{controlPlane,source,tier}' AS tier,
   date_part('epoch', m.since) * 1000 AS since, (m.state #>> '{scrape,at}')::float8 AS "scrapedAt", m.state -> 'latest' AS latest`;
 const CLUSTERS = Prisma.sql`clusters c LEFT JOIN cluster_monitors m ON m.cluster_id = c.id`;

@@ -4,7 +4,7 @@ import type { InstallationProfile } from '../../domain/clusters/installation-pro
 import type { ExportPolicy } from '../../domain/exports/export-policy';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
-import { IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
+import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
@@ -64,7 +64,8 @@ export class TenantRepository {
       SELECT tenant_id AS id, count(*)::int AS total,
              count(*) FILTER (WHERE ${VERDICT_STATUS} = 'at-risk' AND NOT ${IS_PLANNED})::int AS "atRisk",
              count(*) FILTER (WHERE ${VERDICT_STATUS} = 'unavailable' AND NOT ${IS_PLANNED})::int AS unavailable
-      FROM clusters WHERE tenant_id = ANY(${tenantIds}::uuid[]) GROUP BY 1`;
+      FROM (SELECT tenant_id, ${currentVerdict()} AS verdict FROM clusters
+            WHERE tenant_id = ANY(${tenantIds}::uuid[]) OFFSET 0) clusters GROUP BY 1`;
     return new Map(rows.map(({ id, ...counts }) => [id, counts]));
   }
 

@@ -133,7 +133,9 @@ export class BackupWorker {
   /** Deletes each backup's stored object before its database row, so that none is left untracked. */
   async deleteExpired(signal?: AbortSignal): Promise<void> {
     const { repository, archive, keys, now, log } = this.parts;
-    const goneBefore = new Date(now().getTime() - KEPT_AFTER_DELETION_MS);
+    const checkedAt = now();
+    await repository.watchRetention(checkedAt);
+    const goneBefore = new Date(checkedAt.getTime() - KEPT_AFTER_DELETION_MS);
     for (const clusterId of await repository.listForgotten(goneBefore)) {
       const left = await repository.listKept(clusterId);
       await repository.retire(

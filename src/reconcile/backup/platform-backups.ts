@@ -84,7 +84,7 @@ export class PlatformBackupWorker {
   /** Returns -1 if no backup is known. Other workers take backups too, so an old listing is renewed in the background. */
   ageSeconds(): number {
     const now = this.parts.now().getTime();
-    if (now - this.listedAt >= LIST_EVERY_MS) {
+    if (Math.abs(now - this.listedAt) >= LIST_EVERY_MS) {
       this.list().catch(() => undefined);
     }
     return this.newest === undefined ? -1 : (now - this.newest.getTime()) / 1000;

@@ -20,7 +20,8 @@ export type VerdictReason =
   | 'RestoreOverdue'
   | 'Creating'
   | 'Deleting'
-  | 'NotProbed';
+  | 'NotProbed'
+  | 'Stale';
 
 /** A verdict that webhooks are told about. */
 export type Alarm = Extract<VerdictStatus, 'at-risk' | 'unknown' | 'unavailable'>;
@@ -55,4 +56,14 @@ export const NOT_PROBED: StoredVerdict = {
   message: 'The cluster has not been probed yet.',
   actor: 'nobody',
   next: '',
+};
+
+/** Shown in place of a stored verdict that no recent probe confirms. */
+export const STALE: StoredVerdict = {
+  status: 'unknown',
+  reason: 'Stale',
+  message: 'The cluster has not been probed recently, so its health is not known.',
+  actor: 'platform',
+  next: 'The verdict returns with the next probe.',
+  alarm: 'unknown',
 };

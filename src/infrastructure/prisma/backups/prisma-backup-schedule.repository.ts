@@ -6,8 +6,10 @@ import {
 } from '../../../domain/backups/backup-interval';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
+import { KEPT_AFTER_DELETION_MS } from '../../../domain/backups/retain-backups';
 import { FIRST_READ_MS } from '../../../domain/backups/schedule-inspection';
 import { formatTime } from '../../../domain/shared/format-time';
+import { DAY_MS } from '../../../domain/shared/units';
 import { newId } from '../../../platform/ids';
 import type { BackupName } from '../../../reconcile/backup/backup-archive';
 import {
@@ -74,7 +76,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
              OR EXISTS (SELECT FROM machines m WHERE m.cluster_id = c.id AND m.facts ->> 'kubernetesReady' = 'true'))
       ON CONFLICT (cluster_id) DO UPDATE SET due_at = EXCLUDED.due_at`;
     await this.prisma.$executeRaw`
-      UPDATE backup_schedules SET orphaned_at = ${now}, due_at = NULL, claimed_by = NULL
+      UPDATE backup_schedules SET orphaned_at = ${now}, retention_seen_at = ${now}, due_at = NULL, claimed_by = NULL
       WHERE orphaned_at IS NULL AND NOT EXISTS (SELECT FROM clusters c WHERE c.id = cluster_id)`;
   }
 
@@ -270,6 +272,18 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
 
   async forget(id: string): Promise<void> {
     await this.prisma.etcdBackup.deleteMany({ where: { id, retiredAt: { not: null } } });
+  }
+
+  /** Earlier releases recorded no gaps, so the clusters that they deleted keep their backups for at least another day. */
+  async watchRetention(now: Date): Promise<void> {
+    const earliest = new Date(now.getTime() - KEPT_AFTER_DELETION_MS + DAY_MS);
+    await this.prisma.$executeRaw`
+      UPDATE backup_schedules SET retention_seen_at = ${now}, orphaned_at = CASE
+        WHEN retention_seen_at IS NULL THEN greatest(orphaned_at, ${earliest})
+        WHEN retention_seen_at < ${now}::timestamptz - interval '6 hours' THEN orphaned_at + (${now}::timestamptz - retention_seen_at)
+        ELSE orphaned_at END
+      WHERE orphaned_at IS NOT NULL AND (retention_seen_at IS NULL
+        OR retention_seen_at NOT BETWEEN ${now}::timestamptz - interval '1 hour' AND ${now}::timestamptz + interval '1 hour')`;
   }
 
   async listForgotten(goneBefore: Date): Promise<string[]> {

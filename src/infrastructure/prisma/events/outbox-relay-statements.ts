@@ -12,8 +12,11 @@ export interface PublishedBatch {
   readonly lagSeconds: number;
 }
 
-/** Marks a key as due. `due_at` always ends up after `started_at`, which tells a running reconcile to run again. */
-const DUE_NOW = `due_at = greatest(clock_timestamp(), k.started_at + interval '1 microsecond')`;
+/**
+ * Marks a key as due. `due_at` always ends up after `started_at`, which tells a running reconcile to run again. A key
+ * that is overdue stays so, because that shows its verdict to be stale.
+ */
+const DUE_NOW = `due_at = greatest(least(k.due_at, clock_timestamp()), k.started_at + interval '1 microsecond')`;
 
 /** Numbers new outbox rows, makes their clusters due for a reconcile and notifies watches, in one round trip. */
 const PUBLISH = `

@@ -43,7 +43,7 @@ export class SetClusterPauseHandler implements ICommandHandler<SetClusterPause> 
       );
       admitToPause(caller, cluster);
       if (cluster.pause?.reason === reason) {
-        return cluster;
+        return this.clusters.withCurrentVerdict(tx, cluster);
       }
       const at = new Date().toISOString();
       const by = isPlatformRole(caller.role) ? PLATFORM_OPERATOR : invocation.actor;
@@ -64,7 +64,7 @@ export class SetClusterPauseHandler implements ICommandHandler<SetClusterPause> 
         `cluster/${name}`,
         { ...(reason !== undefined && { reason }) },
       );
-      return row;
+      return this.clusters.withCurrentVerdict(tx, row);
     });
   }
 }

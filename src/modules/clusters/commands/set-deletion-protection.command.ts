@@ -31,14 +31,14 @@ export class SetDeletionProtectionHandler implements ICommandHandler<SetDeletion
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       if (cluster.deletionProtection === isProtected) {
-        return cluster;
+        return this.clusters.withCurrentVerdict(tx, cluster);
       }
       refuse(refuseWhileDeleting(cluster));
       const row = await this.clusters.setDeletionProtection(tx, cluster.id, isProtected);
       await this.operations.announce(tx, cluster.id);
       const action = isProtected ? 'cluster.protect' : 'cluster.unprotect';
       await this.audit.allowed(tx, invocation, action, `cluster/${name}`);
-      return row;
+      return this.clusters.withCurrentVerdict(tx, row);
     });
   }
 }

@@ -128,9 +128,11 @@ export class ExplainClusterHandler implements IQueryHandler<ExplainCluster> {
 
   async execute({ tenantId, name }: ExplainCluster): Promise<ExplainedCluster> {
     const maintenance = await this.queries.execute(new GetMaintenance(tenantId, name));
-    const row = maintenance.cluster;
-    const replacements = await this.work.run(tenantId, (tx) => this.clusters.lastReplacements(tx, row.id));
-    return { row, replacements, maintenance };
+    return this.work.run(tenantId, async (tx) => ({
+      row: await this.clusters.withCurrentVerdict(tx, maintenance.cluster),
+      replacements: await this.clusters.lastReplacements(tx, maintenance.cluster.id),
+      maintenance,
+    }));
   }
 }
 

@@ -57,7 +57,7 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
       );
       const backups = await this.backups.list(tx, { cluster: name }, first(20));
       return {
-        row,
+        row: await this.clusters.withCurrentVerdict(tx, row),
         replacements: await this.clusters.lastReplacements(tx, row.id),
         machines: machines.items.filter(({ managed }) => managed),
         operations: operations.items,

@@ -129,7 +129,8 @@ export class GetTemplateStatusHandler implements IQueryHandler<GetTemplateStatus
   async execute({ tenantId, source }: GetTemplateStatus): Promise<TemplateStatus> {
     const { spec } = await this.compiler.compile(tenantId, source);
     return this.work.run(tenantId, async (tx) => {
-      const cluster = await this.clusters.find(tx, spec.name);
+      const found = await this.clusters.find(tx, spec.name);
+      const cluster = found && (await this.clusters.withCurrentVerdict(tx, found));
       const { items } = await this.operations.list(tx, { cluster: spec.name }, { size: 1, after: undefined });
       const inSync =
         cluster !== undefined && diffClusterSpec(withActualProtection(cluster), spec).length === 0;

@@ -1,0 +1,100 @@
+/** A verdict is shown only while probes confirm it. */
+import { Client } from 'pg';
+import { publishBatch } from '../../src/infrastructure/prisma/events/outbox-relay-statements';
+import { FleetRepository } from '../../src/modules/fleet/fleet.repository';
+import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+
+const SERVING = { status: 'available', reason: 'Serving', message: 'It serves.', actor: 'nobody', next: '' };
+let api: TestApi;
+let admin: string;
+let scoped: string;
+let staff: string;
+
+beforeAll(async () => {
+  api = await createTestApi();
+  [admin, staff] = [await api.token('acme', 'admin'), await api.token('platform', 'platform-admin')];
+  await api.send('POST', 'tenants/acme/templates:sync', {
+    token: admin,
+    body: { template: managedTemplate('shop') },
+  });
+  const body = { name: 'shop', role: 'viewer', clusters: ['shop'] };
+  scoped = (await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body.token;
+  await api.sql.query(`UPDATE clusters SET state = 'Ready', verdict = $1`, [SERVING]);
+  await api.sql.query(`
+    INSERT INTO reconcile_keys (key, tenant_id) SELECT 'cluster:' || id, tenant_id FROM clusters;
+    INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id)
+    SELECT id, '${api.tenantIds.platform}', id, 'a:1', 'a:2', id FROM clusters`);
+});
+afterAll(() => api.close());
+
+interface Times {
+  readonly due: string;
+  readonly reconciled: string;
+  readonly failures?: number;
+  readonly probed?: string;
+}
+
+async function setTimes({ due, reconciled, failures = 0, probed = reconciled }: Times): Promise<void> {
+  await api.sql.query(
+    `UPDATE reconcile_keys SET due_at = now() + $1, started_at = now() + $2, finished_at = now() + $2, failures = $3`,
+    [due, reconciled, failures],
+  );
+  await api.sql.query('UPDATE machines SET facts_at = now() + $1', [probed]);
+}
+
+const read = async (path: string, token = admin): ReturnType<TestApi['send']> =>
+  api.send('GET', path, { token });
+const status = async (): Promise<unknown> => (await read('tenants/acme/clusters/shop')).body.verdict.status;
+
+test.each<[string, Times, string]>([
+  ['is idle and watched', { due: '2 min', reconciled: '-25 min' }, 'available'],
+  ['has just become due', { due: '-1 min', reconciled: '-25 min' }, 'available'],
+  ['is probed, but a step fails', { due: '4 min', reconciled: '-1 min', failures: 9 }, 'available'],
+  ['has been due for six minutes', { due: '-6 min', reconciled: '-25 min' }, 'unknown'],
+  ['was reconciled in the future', { due: '61 days', reconciled: '61 days' }, 'unknown'],
+  ['is idle, and due two hours late', { due: '2 hours', reconciled: '-1 min' }, 'unknown'],
+  [
+    'fails before any probe',
+    { due: '4 min', reconciled: '-1 min', failures: 9, probed: '-1 hour' },
+    'unknown',
+  ],
+])('a serving cluster that %s (%j) is %s', async (_, times, expected) => {
+  await setTimes(times);
+  expect(await status()).toBe(expected);
+});
+
+test('a requested reconcile that no worker runs does not make the verdict fresh', async () => {
+  await setTimes({ due: '-6 min', reconciled: '-25 min' });
+  const relay = new Client(api.database.systemUrl);
+  await relay.connect();
+  expect((await publishBatch(relay).finally(() => relay.end())).keys).toHaveLength(1);
+  expect(await status()).toBe('unknown');
+});
+
+test('every view of a cluster shows its stale verdict as unknown', async () => {
+  await setTimes({ due: '-6 min', reconciled: '-25 min' });
+  const cluster = 'tenants/acme/clusters/shop';
+  const post = (path: string, body: object): ReturnType<TestApi['send']> =>
+    api.send('POST', path, { token: admin, body });
+  const views = {
+    scoped: await read(cluster, scoped),
+    list: await read('tenants/acme/clusters?verdict=unknown'),
+    explain: await read(`${cluster}/explain`),
+    metrics: await read(`${cluster}/metrics`),
+    controlPlane: await read(`${cluster}/control-plane`, staff),
+    fleet: await read('fleet/clusters?verdict=unknown&needsAttention=true', staff),
+    template: await post('tenants/acme/templates:status', { template: managedTemplate('shop') }),
+    pause: await post(`${cluster}:pause`, { reason: 'to look' }),
+    protect: await post(`${cluster}:protect`, {}),
+  };
+  const fresh = Object.entries(views).filter(
+    ([, { text }]) => !text.includes('"status":"unknown","reason":"Stale"'),
+  );
+  expect(fresh.map(([name]) => name)).toEqual([]);
+  expect((await read('tenants/acme/clusters?verdict=available')).body.items).toEqual([]);
+  expect((await read('tenants/acme/clusters:summary')).body.verdicts).toEqual([
+    { value: 'unknown', count: 1 },
+  ]);
+  const { groups } = await api.app.get(FleetRepository).count();
+  expect(groups).toMatchObject([{ verdict: 'unknown', planned: false, count: 1 }]);
+});
