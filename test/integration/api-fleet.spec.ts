@@ -7,9 +7,11 @@ import { newId } from '../../src/platform/ids';
 import { Metrics } from '../../src/platform/metrics/metrics';
 import { createTestApi, HIDDEN_PROVIDER, type Answered, type TestApi } from '../support/api';
 import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
+import { expectSince } from '../support/expect-since';
 
 const TEMPLATE = (name: string): string =>
   `kind: Cluster\nname: ${name}\nkubernetes:\n  version: v1.31.1\ntalos:\n  version: v1.8.2\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: xs\n`;
+const STARTED = Date.now();
 const SINCE = '2026-12-01T08:00:00.000Z';
 const condition = (type: string, status: string, reason: string): object => ({
   type,
@@ -89,7 +91,7 @@ test('worker metrics have the fleet counts, without tenant or cluster names', as
 test('each fleet signal count equals the length of its cluster list', async () => {
   const { status, body } = await read('fleet');
   expect([status, body.clusters.total]).toEqual([200, 4]);
-  expect(Date.now() - Date.parse(body.at as string)).toBeLessThan(60_000);
+  expectSince(STARTED, body.at as string);
   expect(body.waits).toEqual([{ value: 'QuorumLost', count: 1, since: SINCE }]);
   const figures = body.signals as { value: string; count: number; since: string }[];
   expect(Object.fromEntries(figures.map(({ value, count }) => [value, count]))).toEqual({

@@ -23,9 +23,10 @@ describe('a kubeconfig', () => {
     await api.sql.query(`UPDATE clusters SET bootstrapped_at = now() WHERE name = 'ready'`);
     expect((await ask({ breakGlass: true })).status).toBe(403);
     expect((await ask({ ttlSeconds: 86_401 })).status).toBe(422);
+    const before = Date.now();
     const { body } = await ask({});
     expect(body.kubeconfig).toMatch(/^kubeconfig of ready for token:operator-/);
-    expect(new Date(body.expiresAt).getTime() - Date.now()).toBeGreaterThan(3_500_000);
+    expect(new Date(body.expiresAt).getTime() - before).toBeGreaterThan(3_500_000);
     const audit = await api.sql.query(
       `SELECT actor, detail FROM audit_events WHERE action = 'kubeconfig.create'`,
     );

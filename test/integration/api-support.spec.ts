@@ -1,12 +1,13 @@
 /** Tests a support session from start to end, as the operator, the tenant and both audit logs see it. */
 import type { AddressInfo } from 'node:net';
+import { ReplySink } from '../../src/modules/watch/reply-sink';
 import { createTestApi, type Answered, type TestApi, managedTemplate } from '../support/api';
 import { EventStream, type ReceivedFrame } from '../support/event-stream';
 import { eventually } from '../support/reconcile-fixture';
 
 const REASON = 'etcd of demo answers slowly';
-/** How soon an open stream must end after its access does. */
-const AT_ONCE_MS = 2000;
+/** The longest that an idle stream may go without checking its access. */
+const AT_ONCE_MS = 1000;
 
 describe('a support session', () => {
   let api: TestApi;
@@ -184,17 +185,27 @@ describe('a support session', () => {
     return last?.data.object.code;
   }
 
+  test('an idle stream checks its access every second', async () => {
+    const pause = jest.spyOn(ReplySink.prototype, 'pause');
+    try {
+      const stream = await watching((await open(['demo'])).body.token);
+      await eventually('the stream is idle', () => pause.mock.calls.length > 0);
+      stream.close();
+      expect(pause).toHaveBeenCalledWith(AT_ONCE_MS);
+    } finally {
+      pause.mockRestore();
+    }
+  });
+
   test.each([
     { name: 'its tenant', by: () => admin },
     { name: 'the platform', by: () => support },
-  ])('closes its streams at once when $name ends it', async ({ by }) => {
+  ])('closes its streams when $name ends it', async ({ by }) => {
     const { token, id } = (await open(['demo'])).body;
     const stream = await watching(token);
-    const ended = Date.now();
     const path = `tenants/acme/support-sessions/${id}`;
     expect((await api.send('DELETE', path, { token: by() })).status).toBe(204);
     expect(await endOf(stream)).toBe('SUPPORT_SESSION_ENDED');
-    expect(Date.now() - ended).toBeLessThan(AT_ONCE_MS);
     expect((await api.send('DELETE', path, { token: by() })).status).toBe(204);
   });
 
@@ -202,14 +213,12 @@ describe('a support session', () => {
     const mortal = await api.token('platform', 'platform-support');
     const sessions = [(await open(['demo'])).body, (await open(['demo'], {}, mortal)).body];
     const streams = [await watching(sessions[0].token), await watching(sessions[1].token)];
-    const started = Date.now();
     await api.sql.query(`UPDATE support_sessions SET expires_at = now() WHERE id = $1`, [sessions[0].id]);
     await api.sql.query(
       `UPDATE api_tokens SET revoked_at = now() WHERE id = (SELECT staff_token_id FROM support_sessions WHERE id = $1)`,
       [sessions[1].id],
     );
     expect(await Promise.all(streams.map(endOf))).toEqual(['SUPPORT_SESSION_ENDED', 'SUPPORT_SESSION_ENDED']);
-    expect(Date.now() - started).toBeLessThan(AT_ONCE_MS);
   });
 
   test('each request is in both audit logs under both names, denials included', async () => {

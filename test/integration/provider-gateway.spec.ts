@@ -5,6 +5,7 @@ import { chooseAction } from '../../src/domain/providers/choose-action';
 import { REQUEST_PHASES } from '../../src/domain/planner/model/cluster-snapshot';
 import { FailureCode } from '../../src/generated/proto/quorate/provider/v1/provider';
 import { newId } from '../../src/platform/ids';
+import { expectSince } from '../support/expect-since';
 import {
   createProviderFixture,
   machine,
@@ -135,13 +136,12 @@ describe('the offered work', () => {
   });
 
   it('wakes a waiting poll when a request is inserted', async () => {
-    const began = performance.now();
+    // The call's deadline is shorter than this wait, so a poll that is not woken fails.
     const polled = agent.offered(30);
     const early = await Promise.race([polled, new Promise((resolve) => setImmediate(resolve, 'waits'))]);
     expect(early).toBe('waits');
     const id = await world.request(provider);
     expect(await polled).toEqual([id]);
-    expect(performance.now() - began).toBeLessThan(10_000);
   });
 });
 
@@ -202,9 +202,10 @@ describe('leases', () => {
 
   it('come with the action and details of the request', async () => {
     const id = await world.request(provider);
+    const before = Date.now();
     const { lease, request } = await agent.claim(id);
     expect(lease).toMatchObject({ fencingToken: 1n, durationSeconds: 60 });
-    expect(Math.abs((lease?.expiresAt?.getTime() ?? 0) - Date.now() - 60_000)).toBeLessThan(10_000);
+    expectSince(before, lease?.expiresAt, 60_000);
     expect(request).toMatchObject({
       requestId: id,
       clusterId: (await world.requestRow(id))?.['cluster_id'],
@@ -300,15 +301,14 @@ describe('reports', () => {
   it('of a failure schedule a retry only if it is retryable', async () => {
     const [again, never] = [await world.request(provider), await world.request(provider)];
     const token = await agent.claimToken(again);
+    const before = Date.now();
     await agent.call('reportFailure', failed(again, token, { retryAfterSeconds: 120 }));
     await agent.call('reportFailure', failed(again, token));
     await agent.call('reportFailure', failed(never, await agent.claimToken(never), { retryable: false }));
     const row = await world.requestRow(again);
     expect(row).toMatchObject({ phase: 'Failed', lease_holder: null });
     expect(row?.['last_error']).toMatchObject({ code: 'QUOTA_EXCEEDED', message: 'no room' });
-    const inSeconds = ((row?.['next_attempt_at'] as Date).getTime() - Date.now()) / 1000;
-    expect(inSeconds).toBeGreaterThan(100);
-    expect(inSeconds).toBeLessThan(130);
+    expectSince(before, row?.['next_attempt_at'] as Date, 120_000);
     expect(await world.requestRow(never)).toMatchObject({ phase: 'Failed', next_attempt_at: null });
     expect(await agent.offered()).toEqual([]);
     await world.sql(`UPDATE machine_requests SET next_attempt_at = now() WHERE id = $1`, [again]);

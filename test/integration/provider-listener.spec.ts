@@ -1,6 +1,7 @@
 /** Tests the provider gateway's input validation, long polls, version checks and shutdown. */
 import type { ServiceError } from '@grpc/grpc-js';
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { newId } from '../../src/platform/ids';
@@ -148,26 +149,22 @@ it('refuses an agent with only unsupported contract versions, and accepts one th
 });
 
 describe('polls', () => {
-  it('return within a second of a new request', async () => {
-    const delays: number[] = [];
-    // A long poll checks by itself only after three seconds, so one quick answer proves that the notification works.
-    while (Math.min(...delays, Infinity) > 1_000 && delays.length < 3) {
-      const polled = agent.offered(20);
-      await agent.call('heartbeat', { softwareVersion: '1', inFlight: 0 });
-      const wrote = performance.now();
-      const id = await world.request(provider);
-      expect(await polled).toEqual([id]);
-      delays.push(performance.now() - wrote);
-      await agent.claim(id);
-    }
-    expect(Math.min(...delays)).toBeLessThan(1_000);
+  it('are woken by the database when their provider gets a request', async () => {
+    const wake = jest.fn();
+    const unsubscribe = world.signal.subscribe(provider.id, wake);
+    const id = await world.request(provider);
+    await eventually('the notification', () => wake.mock.calls.length > 0);
+    unsubscribe();
+    expect(await agent.offered()).toEqual([id]);
+    await agent.claim(id);
   });
 
-  it('return empty when their wait time ends', async () => {
-    const began = performance.now();
+  it('return empty when their wait time ends, and not before', async () => {
     expect(await agent.offered(0)).toEqual([]);
-    expect(await agent.offered(1)).toEqual([]);
-    expect(performance.now() - began).toBeGreaterThan(950);
+    const shorter = sleep(900, 'still waiting');
+    const polled = agent.offered(1);
+    expect(await Promise.race([shorter, polled])).toBe('still waiting');
+    expect(await polled).toEqual([]);
   });
 
   it('clamp an excessive wait time and request limit', async () => {

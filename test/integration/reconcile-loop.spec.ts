@@ -241,7 +241,7 @@ describe('reconcile loop', () => {
     expect(await loop.run(key)).toBe('settled');
     const row = await world.keyRow(key);
     expect(row).toMatchObject({ owner: null, failures: 0, last_error: null });
-    expect(Math.abs((row?.due_in_ms ?? 0) - SLOW_RESYNC_MS)).toBeLessThan(10_000);
+    expect(Math.abs((row?.delay_ms ?? 0) - SLOW_RESYNC_MS)).toBeLessThan(10_000);
     expect(await loop.run(key)).toBe('not-due');
     expect(wakes).toBe(0);
   });
@@ -261,7 +261,7 @@ describe('reconcile loop', () => {
       Object.assign(reconciler, { hasChanged, planValidMs });
       reconciler.plans = [plan({ requeueAfterMs: 10_000, longestWaitMs: 60_000 })];
       expect(await loop.run(key)).toBe('requeued');
-      waits.push(Math.round(((await world.keyRow(key))?.due_in_ms ?? 0) / 1000));
+      waits.push(Math.round(((await world.keyRow(key))?.delay_ms ?? 0) / 1000));
       // The time is over: all of it lies further back.
       await world.sql(
         `UPDATE reconcile_keys SET finished_at = finished_at - (due_at - now()), due_at = now() WHERE key = $1`,
@@ -287,7 +287,7 @@ describe('reconcile loop', () => {
       ['B', 'done'],
       ['Reboot', 'done'],
     ]);
-    expect((await world.keyRow(key))?.due_in_ms).toBeLessThan(1000);
+    expect((await world.keyRow(key))?.delay_ms).toBeLessThan(1000);
   });
 
   test('runs parallel steps together, and observes again in the same reconcile', async () => {
@@ -364,7 +364,7 @@ describe('reconcile loop', () => {
       expect(await loop.run(key)).toBe('failed');
       const row = await world.keyRow(key);
       expect(row).toMatchObject({ failures, last_error: 'AGENT_OFFLINE: no answer', owner: null });
-      expect(Math.abs((row?.due_in_ms ?? 0) - delay)).toBeLessThan(500);
+      expect(Math.abs((row?.delay_ms ?? 0) - delay)).toBeLessThan(500);
       expect(reconciler.shown).toHaveLength(failures < 3 ? 0 : 1); // one or two in a row are nobody's concern
     }
     expect(reconciler.executed).toEqual(['Reach', 'Reach', 'Reach']);
@@ -464,7 +464,7 @@ describe('reconcile loop', () => {
     expect(await world.loop({ reconciler }, { maxRounds: 3, journalKeep: 2 }).run(key)).toBe('requeued');
     expect(reconciler.executed).toHaveLength(3);
     expect(await journalOf(id)).toHaveLength(2);
-    expect((await world.keyRow(key))?.due_in_ms).toBeGreaterThan(500);
+    expect((await world.keyRow(key))?.delay_ms).toBeGreaterThan(500);
   });
 
   test('a plan that makes progress is requeued at once at the round limit', async () => {
@@ -472,7 +472,7 @@ describe('reconcile loop', () => {
     const reconciler = new FakeReconciler();
     reconciler.plan = () => plan({ steps: [step(`Step${reconciler.executed.length}`)] });
     expect(await world.loop({ reconciler }, { maxRounds: 3 }).run(key)).toBe('requeued');
-    expect((await world.keyRow(key))?.due_in_ms).toBeLessThan(100);
+    expect((await world.keyRow(key))?.delay_ms).toBeLessThan(100);
   });
 
   test('forgetting a machine request deletes its provider patches', async () => {

@@ -299,7 +299,8 @@ test('the faults reject-config, unreachable, hang and slow take effect and can b
     Promise.race([answered, new Promise((resolve) => setTimeout(resolve, 150, false))]),
   ).resolves.toBe(false);
   await cloud.setFault('m-1', { kind: 'slow', delayMs: 200 });
-  const started = Date.now();
-  await caller.version();
-  expect(Date.now() - started).toBeGreaterThanOrEqual(190);
+  const shorter = new Promise((resolve) => setTimeout(resolve, 190, 'still waiting'));
+  const slow = caller.version();
+  expect(await Promise.race([shorter, slow])).toBe('still waiting');
+  await slow;
 });

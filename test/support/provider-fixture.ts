@@ -188,6 +188,7 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
     tenant,
     work,
     requests,
+    signal,
     endpoint,
     /** Unexpected errors; tests expect none. */
     faults,

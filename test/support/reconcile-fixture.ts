@@ -20,27 +20,13 @@ import {
 import type { ReconcileLog } from '../../src/reconcile/runtime/reconcile-metrics';
 import type { Reconciler } from '../../src/reconcile/runtime/reconciler';
 import { createTestDatabase } from './database';
+import { poll, type Probe } from './poll';
 
 export const silent: ReconcileLog = { debug() {}, info() {}, warn() {}, error() {} };
 
-/** Polls until `probe` gives something else than undefined or false. */
-export async function eventually<T>(
-  what: string,
-  probe: () => Promise<T | undefined | false> | T | undefined | false,
-  withinMs = 15_000,
-): Promise<T> {
-  const end = performance.now() + withinMs;
-  for (;;) {
-    const value = await probe();
-    if (value !== undefined && value !== false) {
-      return value;
-    }
-    if (performance.now() > end) {
-      throw new Error(`not within ${withinMs} ms: ${what}`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
+/** Polls until the probe holds. An error of the probe fails at once. */
+export const eventually = <T>(what: string, probe: Probe<T>, withinMs = 15_000): Promise<T> =>
+  poll(what, probe, { withinMs, everyMs: 10, retriesErrors: false });
 
 export function step(type: string, more: Partial<Step> = {}): Step {
   return { type, target: 'm1', because: 'the test says so', disruptive: false, deadlineMs: 10_000, ...more };
@@ -103,6 +89,8 @@ export interface KeyRow {
   failures: number;
   last_error: string | null;
   due_in_ms: number;
+  /** From the end of the last reconcile until the key is due. Unlike `due_in_ms`, it does not shrink while a test runs. */
+  delay_ms: number;
 }
 
 export async function createReconcileFixture() {
@@ -150,7 +138,8 @@ export async function createReconcileFixture() {
 
     async keyRow(key: string): Promise<KeyRow | undefined> {
       const [row] = await sql<KeyRow>(
-        `SELECT owner, fence, failures, last_error, extract(epoch FROM due_at - now())::float8 * 1000 AS due_in_ms
+        `SELECT owner, fence, failures, last_error, extract(epoch FROM due_at - now())::float8 * 1000 AS due_in_ms,
+                (extract(epoch FROM due_at - finished_at) * 1000)::float8 AS delay_ms
          FROM reconcile_keys WHERE key = $1`,
         [key],
       );

@@ -37,6 +37,7 @@ import { generateSecretsBundle } from '../../src/infrastructure/pki/generate-sec
 import { toStandardLabel } from '../../src/infrastructure/pki/pem-labels';
 import type { MachineView } from '../../src/simulator/control-api/control-api-types';
 import { SimulatedDataCenter, type DataCenterOptions } from '../../src/simulator/simulated-data-center';
+import { poll, type Probe } from './poll';
 
 export const TALOS_VERSION = '1.13.9';
 const DAY_MS = 86_400_000;
@@ -61,26 +62,9 @@ export async function startDataCenter(
   return dataCenter;
 }
 
-/** Polls until the check holds. A timeout error includes its last result. */
-export async function until<T>(
-  what: string,
-  check: () => Promise<T | undefined | false> | T | undefined | false,
-  timeoutMs = 20_000,
-): Promise<T> {
-  let last = '';
-  for (const end = Date.now() + timeoutMs; Date.now() < end; ) {
-    try {
-      const value = await check();
-      if (value !== undefined && value !== false) {
-        return value;
-      }
-    } catch (error) {
-      last = error instanceof Error ? error.message : String(error);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
-  throw new Error(`not within ${timeoutMs} ms: ${what}${last === '' ? '' : ` (${last})`}`);
-}
+/** Polls until the probe holds, also through errors: a machine refuses calls while it boots. */
+export const until = <T>(what: string, probe: Probe<T>, withinMs = 20_000): Promise<T> =>
+  poll(what, probe, { withinMs, everyMs: 25, retriesErrors: true });
 
 export async function newSecrets(): Promise<SecretsBundle> {
   // 2048 instead of Talos's 4096 bits: only the form matters here, and it takes a tenth of the time.

@@ -307,10 +307,9 @@ describe('leases', () => {
     startAgent();
     service.ask('a');
     await until(() => provider.works.length === 1);
-    const since = performance.now();
     service.goAway();
     await until(() => provider.works[0]!.signal.aborted);
-    expect(performance.now() - since).toBeLessThan(2_500);
+    expect(provider.works[0]!.signal.reason).toMatchObject({ message: 'the lease expired' });
   });
 
   it('delivers its report after an outage shorter than the lease', async () => {
@@ -360,10 +359,11 @@ describe('stopping', () => {
     const agent = startAgent({ drainMs: 200 });
     service.ask('a');
     await until(() => provider.works.length === 1);
-    const since = performance.now();
-    await agent.stop();
-    expect(performance.now() - since).toBeLessThan(2_000);
+    const stopped = agent.stop();
+    // Timers fire in order, however late, so this one follows the drain's and precedes the default's.
+    await pause(400, new AbortController().signal);
     expect(provider.works[0]!.signal.aborted).toBe(true);
+    await stopped;
     expect(service.failures).toEqual([]);
   });
 });

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { expectSince } from '../../../test/support/expect-since';
 import { DomainError } from '../../domain/shared/errors';
 import { DirectoryBackupStore } from '../../infrastructure/backup/directory-backup-store';
 import { WrappingKey } from '../../infrastructure/secrets/envelope';
@@ -31,13 +32,14 @@ const read = async (archive: PlatformArchive, id: string): Promise<Buffer | stri
 };
 
 test('an archive is readable after a key rotation only while its key is configured', async () => {
+  const before = Date.now();
   const id = newId();
   await new PlatformArchive(store, [old]).write(id, stream(), calm);
   const rotated = new PlatformArchive(store, [current, old]);
   expect(Buffer.concat(records).equals((await read(rotated, id)) as Buffer)).toBe(true);
   const [listed] = await rotated.list();
   expect(listed?.id).toBe(id);
-  expect(Math.abs(Date.now() - (listed?.takenAt.getTime() ?? 0))).toBeLessThan(60_000);
+  expectSince(before, listed?.takenAt);
   expect(await read(new PlatformArchive(store, [current]), id)).toBe('SECRET_UNREADABLE');
 });
 
