@@ -27,6 +27,10 @@ export class Exemptions {
     return name !== undefined;
   }
 
+  get applied(): readonly Exemption[] {
+    return [...this.counts.keys()];
+  }
+
   add(other: Exemptions): void {
     other.counts.forEach((count, name) => this.increase(name, count));
   }

@@ -3,7 +3,8 @@ require('./load.cjs');
 const { main } = require('./run-scenarios');
 
 main(process.argv.slice(2)).then(
-  (code) => process.exit(code),
+  // Exit only once the output is written, because a pipe takes it asynchronously.
+  (code) => process.stdout.write('', () => process.exit(code)),
   (error) => {
     console.error(error);
     process.exit(1);

@@ -36,6 +36,11 @@ export interface Scenario {
   readonly forbidsHalt?: boolean;
 }
 
+export interface NamedScenario {
+  readonly name: string;
+  readonly scenario: Scenario;
+}
+
 const MINUTE = 60_000;
 const FIRST_SIZES = ['xs', 'm', 'm', 'xl'] as const;
 const TROUBLED_MS = [5 * MINUTE, 15 * MINUTE, 25 * MINUTE] as const;
@@ -44,8 +49,8 @@ const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
 const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
 
-/** Adds an operator's requests, the platform's maintenance and discovery outages to some scenarios. It is separate from `drawScenario`, whose seeds regression scenarios name. */
-export function withOperatorRequests(scenario: Scenario): Scenario {
+/** Adds an operator's requests, the platform's maintenance and discovery outages to some scenarios. It has its own random numbers. */
+function withOperatorRequests(scenario: Scenario): Scenario {
   const random = new SeededRandom(scenario.seed + 1_000_003);
   const requests = Array.from({ length: random.chance(0.25) ? random.between(1, 6) : 0 }, () => ({
     at: random.between(2 * MINUTE, 20 * MINUTE),
@@ -76,7 +81,7 @@ export function withOperatorRequests(scenario: Scenario): Scenario {
 }
 
 /** Adds an autoscaler to a scenario, and upgrades and machine faults for it to meet. */
-export function withAutoscaler(scenario: Scenario): Scenario {
+function withAutoscaler(scenario: Scenario): Scenario {
   const random = new SeededRandom(scenario.seed + 2_000_003);
   const kinds = ['changeTalos', 'changeKubernetes', 'changeConfig', 'hangMachine', 'destroyMachine'] as const;
   const others = Array.from({ length: random.between(2, 4) }, () => ({
@@ -88,7 +93,16 @@ export function withAutoscaler(scenario: Scenario): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, start, ...others].sort((a, b) => a.at - b.at) };
 }
 
-export function drawScenario(seed: number): Scenario {
+/** The random scenarios of `count` seeds, from `first` on. */
+export function drawScenarios(first: number, count: number, isAutoscaled = false): NamedScenario[] {
+  return Array.from({ length: count }, (_, index) => {
+    const seed = first + index;
+    const scenario = withOperatorRequests(drawScenario(seed));
+    return { name: `seed ${seed}`, scenario: isAutoscaled ? withAutoscaler(scenario) : scenario };
+  });
+}
+
+function drawScenario(seed: number): Scenario {
   const random = new SeededRandom(seed);
   const clusters = Array.from({ length: random.chance(0.5) ? 2 : 1 }, () => ({
     size: random.pick(FIRST_SIZES) ?? 'm',
@@ -166,9 +180,11 @@ export class Simulation {
     );
   }
 
-  static async run(scenario: Scenario): Promise<Simulation> {
+  /** @param soleInvariant if given, the run goes on after any other violation. */
+  static async run(scenario: Scenario, soleInvariant?: string): Promise<Simulation> {
     startOver();
     const simulation = new Simulation(scenario);
+    simulation.world.soleInvariant = soleInvariant;
     const giveBack = simulation.world.clock.rule();
     try {
       await simulation.run();

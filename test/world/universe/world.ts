@@ -72,6 +72,8 @@ export class World implements Surroundings {
 
   /** The first invariant violation. */
   broken: string | undefined;
+  /** If set, violations of other invariants are ignored. */
+  soleInvariant: string | undefined;
 
   constructor(
     seed: number,
@@ -108,7 +110,9 @@ export class World implements Surroundings {
   }
 
   break(sentence: string): void {
-    this.broken ??= sentence;
+    if (this.soleInvariant === undefined || sentence.startsWith(`${this.soleInvariant}:`)) {
+      this.broken ??= sentence;
+    }
   }
 
   note(...words: readonly string[]): void {

@@ -1,0 +1,87 @@
+/** Searches for a scenario that detects a mutant. */
+import { inspect } from 'node:util';
+import type { IncidentKind } from './incidents';
+import { withMutant, type Mutant } from './mutants';
+import { REGRESSION_SCENARIOS } from './regression-scenarios';
+import type { Result } from './report';
+import { drawScenarios, Simulation, type NamedScenario } from './scenario';
+
+/** Mutants that show that a particular invariant can fail. Any invariant may catch the others. */
+export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
+  requestedRebootUnchecked: 'keepsQuorum',
+  requestedPowerCycleUnchecked: 'keepsQuorum',
+  powerCycleNeverWithdrawn: 'keepsQuorum',
+  unwipedJoinerDestroyed: 'keepsQuorum',
+  hungApiIsLoss: 'keepsAcknowledgedWrites',
+  inventoryIsProof: 'isNotDownWhileServing',
+  oneProbeIsSilence: 'actsOnlyOnLastingFaults',
+  slowApiIsDown: 'keepsServingMachine',
+  missingNodeIsFault: 'ignoresTenantSignals',
+  silenceSkipsFinalBackup: 'backsUpBeforeDeletion',
+  repairInterruptsBackup: 'waitsForRunningBackup',
+  voterLeavesFirst: 'keepsVoterUntilReplaced',
+  windowIgnored: 'keepsToWindow',
+  busyMachineScaledDown: 'scalesDownSafely',
+  removalOnlyLowersTarget: 'leavesRemovalsToAutoscaler',
+  anyEtcdIsRestored: 'reportsRestoresTruly',
+  restoreAlwaysAdvised: 'advisesNoRestoreWhileServing',
+};
+
+/** How many random scenarios are tried, besides the regression scenarios. */
+const MAX_MUTANT_RUNS = 60;
+
+/** The incident or seed that is known to expose a mutant. It only saves time: the other scenarios are tried after it. */
+const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number>> = {
+  requestedRebootUnchecked: 'repairAfterFault',
+  requestedPowerCycleUnchecked: 'repairAfterFault',
+  powerCycleNeverWithdrawn: 'faultAfterPowerCycleOrder',
+  unwipedJoinerDestroyed: 'joinerReturnsLate',
+  windowIgnored: 'platformMaintenance',
+  oneProbeIsSilence: 'providerDeniesMachine',
+  slowApiIsDown: 'slowMachine',
+  missingNodeIsFault: 'blockNode',
+  silenceSkipsFinalBackup: 'silenceDuringDeletion',
+  repairInterruptsBackup: 'hangDuringBackup',
+  voterLeavesFirst: 'replaceWithoutProvider',
+  anyEtcdIsRestored: 'providerDeniesMachine',
+  restoreAlwaysAdvised: 'hangTalosApi',
+  inventoryIsProof: 'emptyInventory',
+  hungApiIsLoss: 'hangTalosApi',
+  restoreWithoutBackup: 'restoreOldThenLose',
+  restoreKeepsHistory: 'restoreOldThenLose',
+  quorumOffByOne: 20,
+  gateOpensEarly: 1373,
+  resetBeforeLeave: 'replaceWithoutProvider',
+  removalByName: 25,
+  unknownIsHealthy: 20,
+  downgradeAllowed: 'changeTalos',
+  olderKubernetesAllowed: 'changeKubernetes',
+  restoreWithoutWipe: 'restore',
+  busyMachineScaledDown: 'autoscale',
+  removalOnlyLowersTarget: 'autoscale',
+};
+
+function scenariosFor(mutant: Mutant): readonly NamedScenario[] {
+  const hint = TRY_FIRST[mutant];
+  const isLikely = ({ scenario: { seed, incidents } }: NamedScenario): boolean =>
+    seed === hint || incidents.some(({ kind }) => kind === hint);
+  const all = [...REGRESSION_SCENARIOS, ...drawScenarios(1, MAX_MUTANT_RUNS)];
+  return [...all.filter(isLikely), ...all.filter((one) => !isLikely(one))];
+}
+
+export async function catchMutant(mutant: Mutant): Promise<Result> {
+  const name = `mutant ${mutant}`;
+  const invariant = CAUGHT_BY[mutant];
+  const scenarios = scenariosFor(mutant);
+  try {
+    for (const { scenario } of scenarios) {
+      const { broken } = await withMutant(mutant, () => Simulation.run(scenario, invariant));
+      if (broken !== undefined) {
+        return { name, caught: `caught by seed ${scenario.seed}: ${broken}` };
+      }
+    }
+  } catch (error) {
+    return { name, failure: inspect(error) };
+  }
+  return { name, failure: `survived ${scenarios.length} runs: ${invariant ?? 'every invariant'} held` };
+}
