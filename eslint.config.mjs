@@ -38,6 +38,11 @@ const banned = {
     message:
       'Node collects a timeout that only AbortSignal.any refers to: use withTimeout, or limitTime in an agent.',
   },
+  fixtureCast: {
+    selector: 'TSAsExpression > .typeAnnotation Identifier[name=/^(ClusterRows|StepTools)$/]',
+    message:
+      'A cast hides a missing field until run time: use the builders in test/support/cluster-rows.ts and step-tools.ts.',
+  },
   closeByOnce: {
     selector: 'CallExpression[callee.name="once"][arguments.1.value="close"]',
     message:
@@ -45,7 +50,13 @@ const banned = {
   },
 };
 
-const everywhere = [banned.enums, banned.defaultExport, banned.barrel, banned.lostTimeout];
+const everywhere = [
+  banned.enums,
+  banned.defaultExport,
+  banned.barrel,
+  banned.lostTimeout,
+  banned.fixtureCast,
+];
 const restrict = (...rules) => ['error', ...rules];
 
 export default tseslint.config(

@@ -5,9 +5,9 @@ import { beginRestore } from '../../src/database/statements/write-restore';
 import { backupFrom } from '../../src/database/statements/json-columns';
 import type { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
-import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
 import type { BackupStore } from '../../src/reconcile/ports/backup-store';
 import { BackupFixture } from '../support/backup-fixture';
+import { clusterRows } from '../support/cluster-rows';
 
 const MINUTE = 60_000;
 let world: BackupFixture;
@@ -141,11 +141,7 @@ describe('after a restore', () => {
     const running = await claim(id);
     const restore = { backupId, clusterId: id, takenAt: world.now(), at: world.now(), formerNodes: [] };
     await world.sql.query('UPDATE clusters SET restore = $2 WHERE id = $1', [id, restore]);
-    const rows = {
-      cluster: { id, manifests: {}, restore },
-      machines: [],
-      sets: [],
-    } as unknown as ClusterRows;
+    const rows = clusterRows({ cluster: { id, restore: { ...restore, by: 'token:ann', reason: '' } } });
     await beginRestore(world.prisma, rows, world.now());
     expect(await takeBackup(world.tools(), running, new AbortController().signal)).toBe('lost');
     expect(await claim(id)).toBeUndefined();

@@ -1,16 +1,15 @@
 /** Tests that reset calls are stored as the planner needs them to decide when to skip a machine's wipe. */
-import { PLACEHOLDER_SECRETS } from '../../src/domain/machine-config/render/placeholder-secrets';
 import { DomainError } from '../../src/domain/shared/errors';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
 import { machineOf } from '../../src/database/statements/machine-row';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { newId } from '../../src/platform/ids';
-import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
-import type { StepTools } from '../../src/reconcile/cluster/step-tools';
 import { resetMachine } from '../../src/reconcile/cluster/teardown/execute-reset';
 import { later } from '../support/a-cluster';
+import { aSetRow, clusterRows } from '../support/cluster-rows';
 import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
+import { stepTools } from '../support/step-tools';
 
 let world: ReconcileFixture;
 beforeAll(async () => {
@@ -43,14 +42,13 @@ test('failed and accepted reset calls are stored until the machine gets a new co
     return { resetSentAt, resetAttempts };
   };
   const resetAt = async (at: Date, reset: () => Promise<void>) => {
-    const secrets = { load: () => Promise.resolve(PLACEHOLDER_SECRETS) };
-    const tools = { store, secrets, talos: { reset }, now: () => at } as unknown as StepTools;
-    const rows = {
-      cluster: { id, spec: {} },
-      sets: [{ id: '', role: 'worker' }],
+    const tools = stepTools({ store, talos: { reset }, now: () => at });
+    const rows = clusterRows({
+      cluster: { id },
+      sets: [aSetRow({ id: '', role: 'worker' })],
       machines: [await machine()],
-    };
-    return resetMachine(tools, machineId, rows as unknown as ClusterRows, acquired.lease);
+    });
+    return resetMachine(tools, machineId, rows, acquired.lease);
   };
   const failure = new DomainError('unavailable', 'TALOS_UNAVAILABLE', 'connection refused');
   const [first, second, third] = [later(1000), later(2000), later(3000)];

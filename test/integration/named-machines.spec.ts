@@ -1,8 +1,8 @@
 /** A template may list any machine ID, but a set gets the machine only if it is the tenant's own and is free. */
-import type { ClusterRow } from '../../src/reconcile/cluster/cluster-rows';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { newId } from '../../src/platform/ids';
+import { aClusterRow } from '../support/cluster-rows';
 import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
 
 let world: ReconcileFixture;
@@ -39,7 +39,7 @@ test.each([
   }
   const prisma = new SystemPrisma({ url: world.database.systemUrl, poolSize: 1 });
   const store = new PrismaClusterStateRepository(prisma, world.writes);
-  await store.allocateMachine(acquired.lease, { id, tenantId } as ClusterRow, machineId, setId, 'w-1');
+  await store.allocateMachine(acquired.lease, aClusterRow({ id, tenantId }), machineId, setId, 'w-1');
   await prisma.$disconnect();
   const rows = await world.sql('SELECT 1 FROM machines WHERE cluster_id = $1 AND machine_set_id = $2', [
     id,

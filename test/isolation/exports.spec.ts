@@ -12,10 +12,10 @@ import { Config } from '../../src/platform/config/config';
 import { newId } from '../../src/platform/ids';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
-import type { ClusterRow } from '../../src/reconcile/cluster/cluster-rows';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { word } from '../support/a-running-control-plane';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
+import { aClusterRow } from '../support/cluster-rows';
 import { newSecrets, temporaryDirectory } from '../support/simulated-cloud';
 
 const { dir, remove } = temporaryDirectory();
@@ -77,7 +77,7 @@ const deleteCluster = ({ clusterId: id }: Stored): Promise<void> =>
   api.app
     .get(SystemPrisma)
     .$transaction((tx) =>
-      deleteClusterRows(tx, { id, tenantId: api.tenantIds.acme } as ClusterRow, `cluster:${id}`),
+      deleteClusterRows(tx, aClusterRow({ id, tenantId: api.tenantIds.acme }), `cluster:${id}`),
     );
 
 async function notifications(): Promise<unknown[]> {

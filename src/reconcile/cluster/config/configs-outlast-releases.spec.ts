@@ -8,9 +8,11 @@
  */
 import { createTwoFilesPatch } from 'diff';
 import { A_SPEC } from '../../../../test/support/a-cluster';
+import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
+import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
-import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
+import type { ClusterRow, PatchRow } from '../cluster-rows';
 import {
   inputHash,
   machineConfigInput,
@@ -26,12 +28,7 @@ const PATCH: PatchRow = {
   origin: 'tenant',
   content: 'machine: {nodeLabels: {team: orders}}',
 };
-const machine = {
-  id: 'a',
-  setId: 'set',
-  hostname: 'orders-a',
-  history: { schematicId: 'f00d' },
-} as MachineRow;
+const machine = aMachineRow('a', { hostname: 'orders-a', history: { schematicId: 'f00d' } });
 const settings = {
   publicUrl: 'https://quorate.test',
   providerAddress: 'providers.test:8081',
@@ -47,14 +44,17 @@ function inputOf(
   over: Partial<ClusterRow> = {},
   more: Partial<ConfigSettings> = {},
 ): SecretlessInput {
-  const set = { id: 'set', name: 'set', role } as ClusterRows['sets'][number];
+  const set = aSetRow({ name: 'set', role });
   const cluster = {
-    ...{ name: 'orders', endpointHost: 'orders.example', managed: true, hiddenNodes: false },
-    ...{ spec: A_SPEC, createdWithTalos, schematics: {}, ...over },
-  } as ClusterRow;
-  const rows: Partial<ClusterRows> = { cluster, sets: [set], machines: [], patches: [PATCH] };
+    name: 'orders',
+    endpointHost: 'orders.example',
+    managed: true,
+    createdWithTalos,
+    ...over,
+  };
+  const rows = clusterRows({ cluster, sets: [set], patches: [PATCH] });
   const link = more.linkUrl === undefined ? {} : { linked: true as const };
-  return machineConfigInput(rows as ClusterRows, set, { ...machine, ...link }, { ...settings, ...more });
+  return machineConfigInput(rows, set, { ...machine, ...link }, { ...settings, ...more });
 }
 
 test.each<[string, SecretlessInput, string]>([
@@ -91,11 +91,11 @@ test.each<[Role, boolean, string]>([
   ['worker', true, '4d28ed8cba8e3cb0c8f19ed4ef44b378d86ea26435e9c357888eaa395c547820'],
   ['worker', false, 'ee9d0a504fee4746e45625b382630daceaddcd578a72e6a17e72cb2203597425'],
 ])('a linked %s (managed: %s) with every platform patch keeps its config hash', (role, managed, hash) => {
-  const spec = {
+  const spec: ClusterSpec = {
     ...A_SPEC,
     features: { ...A_SPEC.features, diskEncryption: true, konnectivity: true },
-    controlPlane: { ...A_SPEC.controlPlane, source: { kind: 'managed', size: 'xl' } },
-  } as ClusterRow['spec'];
+    controlPlane: { ...A_SPEC.controlPlane, source: { kind: 'managed', provider: 'default', size: 'xl' } },
+  };
   const input = inputOf(
     role,
     '1.13.9',
@@ -105,10 +105,10 @@ test.each<[Role, boolean, string]>([
   expect(inputHash(input)).toBe(hash);
 });
 
-const WITH_FEATURES = {
+const WITH_FEATURES: Partial<ClusterRow> = {
   ...{ id: 'orders-id', hiddenNodes: true, konnectivityDefault: true },
   spec: { ...A_SPEC, features: { ...A_SPEC.features, auditLog: 'metadata', workloadIdentity: true } },
-} as Partial<ClusterRow>;
+};
 
 test.each<[Role, number | undefined, string]>([
   ['control-plane', undefined, '7880b8e24ac1b39d79cc06bab87eeeba27e066ba26ec436f3441b2ecdf6dcc50'],

@@ -1,11 +1,11 @@
+import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { stepTools } from '../../../../test/support/step-tools';
 import type { RestartStage } from '../../../domain/kubernetes/restart-stages';
-import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
+import type { CaRotationView, WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
 import { step } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { StartedRestart } from '../../ports/kubernetes-objects';
 import type { Lease } from '../../runtime/lease';
-import type { ClusterRows } from '../cluster-rows';
-import type { ClusterEvent } from '../cluster-state.repository';
 import { executeStep } from '../execute-step';
 import type { StepTools } from '../step-tools';
 
@@ -22,35 +22,31 @@ type Cluster = (stage: RestartStage, minute: number) => Promise<StartedRestart>;
 /** Runs the step once a minute until the restart is done. Returns the stage of each try, and the events. */
 async function restart(cluster: Cluster): Promise<{ tries: string; reasons: string[] }> {
   const [tries, reasons]: [string[], string[]] = [[], []];
-  const caRotation: { at: Date; restart?: WorkloadRestart } = { at: new Date(0) };
-  const store = {
-    withEvent({ reason }: ClusterEvent): unknown {
-      reasons.push(reason);
-      return this;
-    },
-    recordWorkloadRestart: async (...args: [Lease, string, WorkloadRestart]) =>
-      (caRotation.restart = args[2]),
+  const caRotation: CaRotationView & { restart?: WorkloadRestart } = {
+    at: new Date(0),
+    by: 'token:ann',
+    reason: '',
   };
-  const rows = {
-    cluster: { id: 'c', caRotation },
-    sets: [{ id: 's', role: 'control-plane' }],
-    machines: [{ id: 'a', setId: 's' }],
-  } as unknown as ClusterRows;
+  const rows = clusterRows({ cluster: { caRotation }, machines: [aMachineRow('a')] });
   for (let minute = 0; minute < 30 && caRotation.restart?.done !== true; minute++) {
-    const restartSystemWorkloads = (
-      ...[, , stage]: [unknown, Date, RestartStage]
-    ): Promise<StartedRestart> => {
-      tries.push(stage);
-      return cluster(stage, minute);
-    };
-    const tools = {
-      store,
+    const tools: StepTools = stepTools({
+      store: {
+        withEvent: ({ reason }) => {
+          reasons.push(reason);
+          return tools.store;
+        },
+        recordWorkloadRestart: async (_lease, _id, recorded) => void (caRotation.restart = recorded),
+      },
       now: () => new Date(minute * 60_000),
-      secrets: { load: async () => ({}) },
-      kubernetes: { restartSystemWorkloads },
-    };
+      kubernetes: {
+        restartSystemWorkloads: (_via, _at, stage) => {
+          tries.push(stage);
+          return cluster(stage, minute);
+        },
+      },
+    });
     const next = step('RestartSystemWorkloads', 'c', '', { viaMachineId: 'a' });
-    await executeStep(tools as unknown as StepTools, next, rows, {} as Lease);
+    await executeStep(tools, next, rows, {} as Lease);
   }
   return { tries: tries.join(' '), reasons };
 }

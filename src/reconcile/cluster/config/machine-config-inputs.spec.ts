@@ -1,5 +1,8 @@
 import { A_SPEC } from '../../../../test/support/a-cluster';
+import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
+import { SETTINGS } from '../../../../test/support/step-tools';
+import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
 import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
 import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
@@ -7,25 +10,12 @@ import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
 import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
 import { goodInput, inputHash, machineConfigInput, onlyTogglesAutoscaler } from './machine-config-inputs';
 
-const set = { id: 'cps', name: 'control-planes', role: 'control-plane' } as ClusterRows['sets'][number];
-const machine = { id: 'a', setId: 'cps', hostname: 'a', history: {} } as MachineRow;
-const settings = {
-  publicUrl: 'https://quorate.test',
-  providerAddress: 'providers.test:8081',
-  gatewayAddress: 'gateway.test:1',
-  gatewayPort: 1,
-  clusterPorts: { first: 20_000, last: 20_099 },
-  discoveryUrl: 'https://discovery',
-};
+const set = aSetRow();
+const machine = aMachineRow('a');
+const settings = SETTINGS;
 
-function inputOf(patches: readonly Partial<PatchRow>[], row: Partial<MachineRow> = {}) {
-  const cluster = { name: 'demo', spec: A_SPEC, createdWithTalos: '1.13.9', schematics: {} };
-  const rows = {
-    machines: [],
-    cluster: cluster as unknown as ClusterRow,
-    sets: [set],
-    patches,
-  } as unknown as ClusterRows;
+function inputOf(patches: readonly Omit<PatchRow, 'content'>[], row: Partial<MachineRow> = {}) {
+  const rows = clusterRows({ patches: patches.map((patch) => ({ ...patch, content: '' })) });
   return machineConfigInput(rows, set, { ...machine, ...row }, settings);
 }
 
@@ -44,15 +34,10 @@ it.each([
   ['turned off', true, false, '1.13.9', true],
   ['turned on with another change', false, true, '1.13.8', false],
 ])('an autoscaler that is %s is told from other changes', (_what, before, after, talosVersion, expected) => {
-  const rowsWith = (isOn: boolean, spec: object): ClusterRows => {
-    const workers = isOn ? [{ source: { kind: 'class', autoscale: { min: 0, max: 1 } } }] : [];
-    const cluster = {
-      name: 'demo',
-      spec: { ...A_SPEC, ...spec, workers },
-      createdWithTalos: '1.13.9',
-      schematics: {},
-    };
-    return { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
+  const rowsWith = (isOn: boolean, spec: Partial<ClusterSpec>): ClusterRows => {
+    const source = { kind: 'class', className: 'small', size: 0, autoscale: { min: 0, max: 1 } } as const;
+    const workers = isOn ? [{ ...A_SPEC.controlPlane, role: 'worker', source } as const] : [];
+    return clusterRows({ cluster: { spec: { ...A_SPEC, ...spec, workers } } });
   };
   const configHash = inputHash(
     machineConfigInput(rowsWith(before, { talosVersion }), set, machine, settings),
@@ -84,8 +69,7 @@ it.each([
   { role: 'control-plane', hiddenNodes: false, hidden: false },
   { role: 'worker', hiddenNodes: true, hidden: false },
 ] as const)('a $role of a cluster with hidden nodes ($hiddenNodes) is hidden: $hidden', (one) => {
-  const cluster = { spec: A_SPEC, schematics: {}, hiddenNodes: one.hiddenNodes } as unknown as ClusterRow;
-  const rows = { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
+  const rows = clusterRows({ cluster: { hiddenNodes: one.hiddenNodes } });
   const input = machineConfigInput(rows, { ...set, role: one.role }, machine, settings);
   expect(input.skipNodeRegistration).toBe(one.hidden);
 });
@@ -99,34 +83,16 @@ it.each([
 ] as const)(
   'in a new cluster (managed: %s), KubePrism of a %s (linked: %s) uses %s',
   (managed, role, linked, url) => {
-    const cluster = {
-      ...{ spec: A_SPEC, createdWithTalos: '1.13.9', schematics: {}, managed, endpointHost: 'demo.test' },
-      ...{ gatewayPortOnDemand: true, gatewayPort: 20_000 },
-    };
-    const rows = { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
+    const rows = clusterRows({ cluster: { managed, gatewayPortOnDemand: true, gatewayPort: 20_000 } });
     const row = { ...machine, ...(linked && { linked }) };
     expect(machineConfigInput(rows, { ...set, role }, row, settings).kubePrismEndpoint).toBe(url);
   },
 );
 
 describe('config fixes', () => {
-  const spec = { ...A_SPEC, features: { ...A_SPEC.features, auditLog: 'metadata' } };
-  const rowsWith = (more: Partial<ClusterRow>): ClusterRows => {
-    const cluster = {
-      id: 'id',
-      name: 'demo',
-      spec,
-      managed: true,
-      createdWithTalos: '1.13.9',
-      schematics: {},
-    };
-    return {
-      machines: [],
-      cluster: { ...cluster, ...more },
-      sets: [set],
-      patches: [],
-    } as unknown as ClusterRows;
-  };
+  const spec: ClusterSpec = { ...A_SPEC, features: { ...A_SPEC.features, auditLog: 'metadata' } };
+  const rowsWith = (more: Partial<ClusterRow>): ClusterRows =>
+    clusterRows({ cluster: { spec, managed: true, ...more } });
 
   it("at revision 1, the API server mounts the machine's roots and its clients tolerate a failed lookup", () => {
     const input = machineConfigInput(rowsWith({ configRevision: 1 }), set, machine, settings);
@@ -157,16 +123,9 @@ it.each([
 ] as const)(
   'a %s (hidden nodes: %s, Talos %s) bypasses a KubeSpan peer that is down: %s',
   (role, hiddenNodes, createdWithTalos, bypasses) => {
-    const cluster = {
-      name: 'demo',
-      spec: A_SPEC,
-      schematics: {},
-      managed: true,
-      platformConfig: { revision: 1 },
-      hiddenNodes,
-      createdWithTalos,
-    };
-    const rows = { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
+    const rows = clusterRows({
+      cluster: { managed: true, platformConfig: { revision: 1 }, hiddenNodes, createdWithTalos },
+    });
     const input = machineConfigInput(rows, { ...set, role }, machine, settings);
     const text = renderMachineConfig({ ...input, secrets: fixtureSecrets });
     expect(text.includes('allowDownPeerBypass: true')).toBe(bypasses);

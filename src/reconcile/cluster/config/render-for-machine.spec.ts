@@ -1,37 +1,40 @@
 import { A_SPEC } from '../../../../test/support/a-cluster';
-import { PLACEHOLDER_SECRETS } from '../../../domain/machine-config/render/placeholder-secrets';
+import { aDisk } from '../../../../test/support/a-disk';
+import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { stepTools } from '../../../../test/support/step-tools';
+import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { ConfigMode, RunningImage } from '../../ports/talos-machines';
-import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 import { renderForMachine } from './render-for-machine';
 
 const METAL: RunningImage = { platform: 'metal', secureBoot: false, schematicId: '' };
 
 const toolsFor = (image: RunningImage): StepTools =>
-  ({
-    secrets: { load: async () => PLACEHOLDER_SECRETS },
+  stepTools({
     talos: {
       readRunningImage: async () => image,
-      listDisks: async () =>
-        ['/dev/sda', '/dev/sdb'].map((dev_path) => ({ dev_path, size: 1e11, content: 'data', symlinks: [] })),
+      listDisks: async () => ['sda', 'sdb'].map((name) => aDisk(name, { content: 'data' })),
     },
-    settings: { gatewayPort: 443, discoveryUrl: 'https://discovery.test/', linkUrl: 'https://link.test' },
-  }) as unknown as StepTools;
+    settings: { linkUrl: 'https://link.test' },
+  });
 
 function render(
   content: string,
   mode: ConfigMode = 'maintenance',
-  own: object = {},
+  own: Partial<ClusterSpec['machines'][number]> = {},
   { image = METAL, createdWithTalos = A_SPEC.talosVersion, linked = false } = {},
 ) {
-  const machine = { id: 'm', setId: 's', hostname: 'assigned', history: {}, linked } as MachineRow;
-  const spec = { ...A_SPEC, machines: [{ machineId: 'm', ...own }] };
-  const rows = {
-    cluster: { name: 'a', endpointHost: 'a.test', createdWithTalos, spec, schematics: {} },
-    sets: [{ id: 's', name: 'workers', role: 'worker' }],
+  const machine = aMachineRow('m', { hostname: 'assigned', ...(linked && { linked }) });
+  const spec = {
+    ...A_SPEC,
+    machines: [{ machineId: 'm', patches: [], labels: {}, annotations: {}, locked: false, ...own }],
+  };
+  const rows = clusterRows({
+    cluster: { createdWithTalos, spec },
+    sets: [aSetRow({ name: 'workers', role: 'worker' })],
     machines: [machine],
     patches: [{ name: 'p', weight: 100, origin: 'tenant', content }],
-  } as unknown as ClusterRows;
+  });
   return renderForMachine(toolsFor(image), rows, machine, mode);
 }
 

@@ -1,13 +1,14 @@
 import { aCluster, T0 } from '../../../../test/support/a-cluster';
+import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { stepTools } from '../../../../test/support/step-tools';
 import { NODE_RETRY_MS } from '../../../domain/planner/disruption/plan-node-cleanup';
 import { step } from '../../../domain/planner/model/cluster-step';
 import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
 import { planCluster } from '../../../domain/planner/plan-cluster';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
-import type { ClusterRows } from '../cluster-rows';
+import type { MachineRow } from '../cluster-rows';
 import { executeStep } from '../execute-step';
-import type { StepTools } from '../step-tools';
 
 const REFUSAL = 'failed calling webhook "nodes.example.com"';
 const task = (action: NodeTask['action'], agoMs = 0): NodeTask => ({
@@ -19,42 +20,40 @@ const task = (action: NodeTask['action'], agoMs = 0): NodeTask => ({
 /** Runs one step against an API server that refuses or accepts every change of a Node. */
 async function run(
   planned: Parameters<typeof executeStep>[1],
-  given: { tasks?: object; machine?: object; refuses?: true },
+  given: { tasks?: Record<string, NodeTask>; machine?: Partial<MachineRow>; refuses?: true },
 ) {
   const seen = {
     calls: [] as string[],
     tasks: { ...given.tasks } as Record<string, NodeTask | undefined>,
     drain: undefined as unknown,
   };
-  const call = (verb: string) => async (_via: unknown, node: string) => {
+  const call = (verb: string, node: string): void => {
     seen.calls.push(`${verb} ${node}`);
     if (given.refuses) {
       throw new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', REFUSAL);
     }
-    return [];
   };
-  const store = {
-    withEvent: () => store,
-    recordEvent: async () => undefined,
-    recordDrain: async (_lease: Lease, _id: string, drain: unknown) => void (seen.drain = drain),
-    recordNodeTask: async (_lease: Lease, node: string, one?: NodeTask) => void (seen.tasks[node] = one),
-  };
-  const tools = {
-    store,
-    now: () => T0,
-    settings: {},
-    secrets: { load: async () => ({ cluster: {} }) },
+  const tools = stepTools({
+    store: {
+      recordEvent: async () => undefined,
+      recordDrain: async (_lease, _id, drain) => void (seen.drain = drain),
+      recordNodeTask: async (_lease, node, one) => void (seen.tasks[node] = one),
+    },
     discovery: { list: async () => [] },
-    nodes: { delete: call('delete'), uncordon: call('uncordon'), drain: call('drain') },
-  } as unknown as StepTools;
-  const rows = {
-    cluster: { id: 'c', spec: { features: {} }, nodeCleanup: given.tasks },
-    sets: [{ id: 's', role: 'control-plane' }],
-    machines: [
-      { id: 'cp', setId: 's', hostname: 'cp', history: {} },
-      ...(given.machine ? [{ id: 'w', hostname: 'w', history: {}, ...given.machine }] : []),
-    ],
-  } as unknown as ClusterRows;
+    nodes: {
+      delete: async (_via, node) => call('delete', node),
+      uncordon: async (_via, node) => call('uncordon', node),
+      drain: async (_via, node) => {
+        call('drain', node);
+        return { left: [], budgets: [] };
+      },
+    },
+  });
+  const workers = given.machine ? [aMachineRow('w', { setId: 'workers', ...given.machine })] : [];
+  const rows = clusterRows({
+    cluster: { nodeCleanup: given.tasks },
+    machines: [aMachineRow('cp'), ...workers],
+  });
   await executeStep(tools, planned, rows, {} as Lease);
   return seen;
 }
@@ -79,7 +78,13 @@ test.each<[string, NodeTask['action'], Parameters<typeof run>[1], string[], bool
   ['stays while the API refuses it', 'delete', { refuses: true }, ['delete w'], true],
   ['is dropped if a machine has that name again', 'delete', { machine: {} }, [], false],
   ['is done for a machine in service', 'uncordon', { machine: {} }, ['uncordon w'], false],
-  ['is dropped during a new drain', 'uncordon', { machine: { drain: {} } }, [], false],
+  [
+    'is dropped during a new drain',
+    'uncordon',
+    { machine: { drain: { startedAt: T0, triedAt: T0, left: [] } } },
+    [],
+    false,
+  ],
 ])('a task %s (%s)', async (_title, action, given, calls, stays) => {
   const seen = await run(step('CleanUpNode', 'w', '', FIELDS), { ...given, tasks: { w: task(action, 1) } });
   expect([seen.calls, seen.tasks['w']]).toEqual([calls, stays ? task(action) : undefined]);

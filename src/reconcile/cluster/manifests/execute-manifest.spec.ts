@@ -1,10 +1,11 @@
+import { A_SPEC } from '../../../../test/support/a-cluster';
+import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { stepTools } from '../../../../test/support/step-tools';
 import { ObjectError, type ObjectFault } from '../../../domain/manifest/object-error';
-import type { KubernetesObject } from '../../../domain/manifest/read-manifest';
 import { step } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
-import type { ClusterRows, ManifestRecord } from '../cluster-rows';
+import type { ManifestRecord } from '../cluster-rows';
 import { executeStep } from '../execute-step';
-import type { StepTools } from '../step-tools';
 import { hashOf } from './manifest-records';
 
 const content = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {debug: yes}\n';
@@ -21,34 +22,26 @@ async function apply(
   text = content,
 ): Promise<Outcome> {
   const outcome: Outcome = {};
-  const tools = {
+  const tools = stepTools({
     now: () => new Date(minute * 60_000),
-    settings: {},
-    secrets: { load: async () => ({}) },
-    store: {
-      recordManifest: async (...args: [Lease, string, string, ManifestRecord]) => {
-        outcome.record = args[3];
-      },
-    },
+    store: { recordManifest: async (_lease, _id, _name, record) => void (outcome.record = record) },
     kubernetes: {
       delete: async () => undefined,
-      apply: async (_: unknown, [object]: [KubernetesObject]) => {
-        outcome.data = object.body['data'];
-        if (fault !== undefined) {
+      apply: async (_via, [object]) => {
+        outcome.data = object?.body['data'];
+        if (object !== undefined && fault !== undefined) {
           throw new ObjectError(object, fault, 'failed');
         }
       },
     },
-  } as unknown as StepTools;
-  const rows = {
+  });
+  const rows = clusterRows({
     cluster: {
-      id: 'c',
-      spec: { features: {}, workers: [], manifests: [{ name: 'm', mode: 'full', content: text }] },
-      manifests: { m: before },
+      spec: { ...A_SPEC, manifests: [{ name: 'm', mode: 'full', content: text }] },
+      manifests: before === undefined ? {} : { m: before },
     },
-    sets: [{ id: 's', role: 'control-plane' }],
-    machines: [{ id: 'a', setId: 's' }],
-  } as unknown as ClusterRows;
+    machines: [aMachineRow('a')],
+  });
   await executeStep(
     tools,
     step('ApplyManifest', 'm', '', { name: 'm', viaMachineId: 'a' }),

@@ -1,28 +1,25 @@
+import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { stepTools } from '../../../../test/support/step-tools';
+import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Affiliate } from '../../ports/discovery';
-import type { ClusterRows, MachineRow } from '../cluster-rows';
-import type { StepTools } from '../step-tools';
+import type { MachineRow } from '../cluster-rows';
 import { deleteFormerRecords } from './execute-discovery';
 
-const machine = (hostname: string, facts: object, history = {}): MachineRow =>
-  ({ id: hostname, hostname, gone: false, facts, history }) as unknown as MachineRow;
+const machine = (hostname: string, facts: MachineFacts, history = {}): MachineRow =>
+  aMachineRow(hostname, { facts, history });
 const record = (id: string, hostname: string): Affiliate => ({ id, nodeId: id, hostname });
 
 /** Returns the IDs of the records that are deleted before `wiped` gets its config. */
 async function deletedFor(wiped: MachineRow, other: MachineRow, list: () => Promise<Affiliate[]>) {
   const deleted: string[] = [];
-  const tools = {
-    settings: {},
-    now: () => new Date(0),
-    secrets: { load: async () => ({ cluster: { id: 'id', secret: 'secret' } }) },
-    discovery: { list, delete: async (_: string, id: string) => void deleted.push(id) },
-  } as unknown as StepTools;
-  const rows = { cluster: { id: 'c' }, machines: [wiped, other] } as unknown as ClusterRows;
+  const tools = stepTools({ discovery: { list, delete: async (_cluster, id) => void deleted.push(id) } });
+  const rows = clusterRows({ machines: [wiped, other] });
   await deleteFormerRecords(tools, rows, wiped);
   return deleted;
 }
 
-const maintenance = { contact: 'maintenance' };
+const maintenance = { contact: 'maintenance' } as const;
 const renamed = { hostname: 'shared' };
 
 test.each([

@@ -1,8 +1,10 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
+import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { stepTools } from '../../../../test/support/step-tools';
+import type { EtcdMemberFact, MachineFacts } from '../../../domain/machines/machine-facts';
 import { remember } from '../../../domain/machines/machine-history';
 import { planRemediation } from '../../../domain/planner/remediation/plan-remediation';
 import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/observe/unhealthy-machines';
-import type { ClusterRows } from '../cluster-rows';
 import { probeMachines, type ProbeTerms } from './probe-machines';
 
 const NOW = new Date('2026-01-01T00:00:00Z');
@@ -13,31 +15,22 @@ test.each([
   ['in the future, after the clock was set back, is probed', 3_600_000, 1],
 ])('a machine last seen %s (offset %i ms, %i probes)', async (_, ms, times) => {
   const probe = jest.fn().mockResolvedValue({ contact: 'unreachable' });
-  const machine = { id: 'a', setId: 's', history: {}, factsAt: new Date(NOW.getTime() + ms) };
-  const rows = {
-    cluster: { spec: { features: {} }, state: 'Ready', generation: 1, observedGeneration: 1 },
-    sets: [{ id: 's', role: 'control-plane' }],
-    machines: [machine],
-    operations: [],
-  } as unknown as ClusterRows;
-  const tools = { talos: { probe }, nodes: {} } as unknown as Parameters<typeof probeMachines>[0];
+  const rows = clusterRows({ machines: [aMachineRow('a', { factsAt: new Date(NOW.getTime() + ms) })] });
+  const tools = stepTools({ talos: { probe } });
   await probeMachines(tools, rows, { now: () => NOW, secrets: undefined });
   expect(probe).toHaveBeenCalledTimes(times);
 });
 
 test('a control plane that was probed just before its first worker got a config is asked about CoreDNS', async () => {
   const probe = jest.fn().mockResolvedValue({ contact: 'unreachable' });
-  const facts = { contact: 'configured', kubernetesReady: true };
-  const rows = {
-    cluster: { spec: { features: {} }, state: 'Ready', generation: 1, observedGeneration: 1 },
-    sets: [{ id: 's', role: 'control-plane' }],
+  const facts = { contact: 'configured', kubernetesReady: true } as const;
+  const rows = clusterRows({
     machines: [
-      { id: 'a', setId: 's', history: {}, facts, factsAt: new Date(NOW.getTime() - 100) },
-      { id: 'w', setId: 'workers', history: {}, factsAt: NOW, configAppliedAt: NOW },
+      aMachineRow('a', { facts, factsAt: new Date(NOW.getTime() - 100) }),
+      aMachineRow('w', { setId: 'workers', factsAt: NOW, configAppliedAt: NOW }),
     ],
-    operations: [],
-  } as unknown as ClusterRows;
-  const tools = { talos: { probe }, nodes: {} } as unknown as Parameters<typeof probeMachines>[0];
+  });
+  const tools = stepTools({ talos: { probe } });
   await probeMachines(tools, rows, { now: () => NOW, secrets: undefined });
   expect(probe.mock.calls).toMatchObject([[{ role: 'control-plane', hasWorkers: true }]]);
 });
@@ -45,21 +38,15 @@ test('a control plane that was probed just before its first worker got a config 
 test('members that were probed at different moments of a change are probed again', async () => {
   const members = ['a', 'b'].map((id) => ({ id, hostname: id, isLearner: false }));
   const joined = { id: 'c', hostname: 'c', isLearner: true };
-  const facts = (memberId: string, list: object[]): object => ({
+  const facts = (memberId: string, list: EtcdMemberFact[]): MachineFacts => ({
     contact: 'configured',
     etcd: { memberId, leaderId: 'a', isLearner: false, alarms: [], members: list },
   });
   const probe = jest.fn().mockResolvedValue(facts('b', [...members, joined]));
-  const rows = {
-    cluster: { spec: { features: {} }, state: 'Ready', generation: 1, observedGeneration: 1 },
-    sets: [{ id: 's', role: 'control-plane' }],
-    machines: [
-      { id: 'a', setId: 's', history: {}, factsAt: NOW, facts: facts('a', members) },
-      { id: 'b', setId: 's', history: {} },
-    ],
-    operations: [],
-  } as unknown as ClusterRows;
-  const tools = { talos: { probe }, nodes: {} } as unknown as Parameters<typeof probeMachines>[0];
+  const rows = clusterRows({
+    machines: [aMachineRow('a', { factsAt: NOW, facts: facts('a', members) }), aMachineRow('b')],
+  });
+  const tools = stepTools({ talos: { probe } });
   const seen = await probeMachines(tools, rows, { now: () => NOW, secrets: undefined });
   expect(seen.map(({ machineId, facts: { etcd } }) => [machineId, etcd?.members.length])).toEqual([
     ['a', 3],
@@ -81,14 +68,16 @@ test.each([
     .machine('a', 'ready', { history: { healthyAt: T0, memberId: 'a' } })
     .set({ id: 'workers', name: 'workers', role: 'worker', sourceKind: 'class', replicas: 1 })
     .machine('w', 'down', { setId: 'workers', history, factsAt: later(UNHEALTHY_LIMIT_MS - 60_000) });
-  const rows = { ...cluster.build(), operations: [] } as unknown as ClusterRows;
-  const tools = {
-    talos: { probe: () => Promise.resolve({ contact: 'unreachable' }) },
-    nodes: {
-      isReady: (_via: unknown, name: string) =>
-        Promise.resolve(name === 'storage-1' ? isNodeReady : undefined),
-    },
-  } as unknown as Parameters<typeof probeMachines>[0];
+  const { sets, machines } = cluster.build();
+  const rows = clusterRows({
+    cluster: { state: 'Degraded', bootstrappedAt: T0 },
+    sets,
+    machines: machines.map((machine) => aMachineRow(machine.id, machine)),
+  });
+  const tools = stepTools({
+    talos: { probe: async () => ({ contact: 'unreachable' }) },
+    nodes: { isReady: async (_via, name) => (name === 'storage-1' ? isNodeReady : undefined) },
+  });
 
   const seen = await probeMachines(tools, rows, { now: () => now, secrets: {} as ProbeTerms['secrets'] });
 

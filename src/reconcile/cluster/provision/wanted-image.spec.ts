@@ -1,20 +1,17 @@
 import { A_SPEC } from '../../../../test/support/a-cluster';
+import { aClusterRow, aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { remember, type MachineHistory } from '../../../domain/machines/machine-history';
 import type { ClusterSnapshot } from '../../../domain/planner/model/cluster-snapshot';
 import { planSchematics } from '../../../domain/planner/provision/plan-schematics';
 import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
-import type { ClusterRows } from '../cluster-rows';
+import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { outdatedSchematics, unregistered, wantedImage, withImages, type WantedImage } from './wanted-image';
 
 const FACTORY = 'factory.test';
 const KEY = `${FACTORY} ${PLAIN_SCHEMATIC}`;
 
-const rowsWith = (schematics: object, machines: object[] = []): ClusterRows =>
-  ({
-    cluster: { spec: A_SPEC, schematics },
-    sets: [{ id: 's', name: A_SPEC.controlPlane.name, replicas: 1 }],
-    machines,
-  }) as unknown as ClusterRows;
+const rowsWith = (schematics: ClusterRow['schematics'], machines: MachineRow[] = []): ClusterRows =>
+  clusterRows({ cluster: { schematics }, machines });
 
 describe('the plain schematic', () => {
   it('is registered once with each private factory, and never with the public one', () => {
@@ -31,7 +28,9 @@ describe('the plain schematic', () => {
     ['does not keep a running cluster waiting for the factory', { healthyAt: new Date(0) }, 0],
   ])('%s', (_name, history, waiting) => {
     const now = new Date(0);
-    const rows = rowsWith({ [KEY]: { failure: { at: now, message: 'down' } } }, [{ setId: 's', history }]);
+    const rows = rowsWith({ [KEY]: { failure: { at: now, message: 'down' } } }, [
+      aMachineRow('m', { history }),
+    ]);
     const snapshot = { unregistered: unregistered(rows, FACTORY), now } as unknown as ClusterSnapshot;
     expect(planSchematics(snapshot).waiting).toHaveLength(waiting);
     expect(withImages(rows, FACTORY).sets[0]).not.toHaveProperty('awaitsImage');
@@ -42,8 +41,8 @@ describe('the overlay of a board', () => {
   const overlay = { image: 'siderolabs/sbc-raspberrypi', name: 'rpi_generic' };
   const history = { schematicId: 'own', overlay };
   const imageOf = (systemExtensions: string[] | undefined, own: MachineHistory): WantedImage => {
-    const workers = [{ ...A_SPEC.controlPlane, name: 'boards', role: 'worker', systemExtensions }];
-    const cluster = { spec: { ...A_SPEC, workers }, schematics: {} } as unknown as ClusterRows['cluster'];
+    const workers = [{ ...A_SPEC.controlPlane, name: 'boards', role: 'worker' as const, systemExtensions }];
+    const cluster = aClusterRow({ spec: { ...A_SPEC, workers } });
     return wantedImage(cluster, undefined, 'boards', { id: 'm', history: own });
   };
 

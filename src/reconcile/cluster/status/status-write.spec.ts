@@ -1,3 +1,4 @@
+import { anOperationRow, clusterRows, type RowValues } from '../../../../test/support/cluster-rows';
 import type { ClusterPlan } from '../../../domain/planner/model/cluster-plan';
 import { failingCondition } from '../../../domain/planner/status/failing-condition';
 import { step } from '../../../domain/planner/model/cluster-step';
@@ -12,18 +13,12 @@ const T0 = new Date('2026-01-01T00:00:00Z');
 const failing = { ...failingCondition(new TypeError('x')), lastTransitionTime: T0.toISOString() };
 const explain = { summary: '', next: [], waiting: [], refused: [] };
 
-function rows(conditions: ClusterRow['conditions']): ClusterRows {
-  const cluster = { state: 'Pending', generation: 1, observedGeneration: 1, conditions, explain, stuck: [] };
-  return {
-    cluster: {
-      ...cluster,
-      verdict: { ...NOT_PROBED, since: T0.toISOString() },
-      runningVersions: NONE_RUNNING,
-      spec: { talosVersion: '1.13.9' },
-    },
-    operations: [],
-    projections: [],
-  } as unknown as ClusterRows;
+function rows(conditions: ClusterRow['conditions'], { cluster, ...more }: RowValues = {}): ClusterRows {
+  const verdict = { ...NOT_PROBED, since: T0.toISOString() };
+  return clusterRows({
+    cluster: { state: 'Pending', conditions, explain, verdict, runningVersions: NONE_RUNNING, ...cluster },
+    ...more,
+  });
 }
 
 function plan(more: Partial<ClusterPlan>): ClusterPlan {
@@ -49,8 +44,7 @@ describe('a reconcile failure', () => {
   });
 
   it('appears on the running step of an operation', () => {
-    const operations = [{ id: 'o', kind: 'create', state: 'Running', steps: [], message: '' }];
-    const given = { ...rows([failing]), operations } as unknown as ClusterRows;
+    const given = rows([failing], { operations: [anOperationRow('create')] });
     const steps = [step('CreateSecrets', 'demo', 'it has none', {})];
     const progress = [{ name: 'Secrets made', state: 'running', message: 'waiting' }] as const;
     expect(statusWrite(given, plan({ steps, progress }), T0)?.operations[0]?.steps).toMatchObject([
@@ -72,7 +66,7 @@ describe('the operation of an upgrade that was aborted', () => {
     reason: 'wrong',
     talosVersion: '',
     kubernetesVersion: '',
-  };
+  } as const;
   const aborted: ConditionDraft = {
     type: 'TalosUpToDate',
     status: 'False',
@@ -80,21 +74,10 @@ describe('the operation of an upgrade that was aborted', () => {
     message: 'aborted by ann',
   };
   const stateAfter = (createdAt: Date, complete: boolean, conditions = [aborted]): unknown => {
-    const operation = {
-      id: 'o',
-      kind: 'upgrade',
-      state: 'Running',
-      steps: [],
-      generation: 1,
-      message: '',
-      createdAt,
-    };
-    const before = rows([]);
-    const given = {
-      ...before,
-      cluster: { ...before.cluster, upgradeHold: hold },
-      operations: [operation],
-    } as unknown as ClusterRows;
+    const given = rows([], {
+      cluster: { upgradeHold: hold },
+      operations: [anOperationRow('upgrade', { createdAt })],
+    });
     const written = statusWrite(given, plan({ conditions, complete }), T0);
     return written?.operations.map(({ state, error }) => [state, error?.code]);
   };
@@ -116,8 +99,7 @@ describe('the operation of an upgrade that was aborted', () => {
 
 test('only the CA rotation operation waits for the new CAs', () => {
   const kinds = ['update', 'rotate-ca'];
-  const operations = kinds.map((kind) => ({ kind, state: 'Running', steps: [], message: '', createdAt: T0 }));
-  const given = { ...rows([]), operations } as unknown as ClusterRows;
+  const given = rows([], { operations: kinds.map((kind) => anOperationRow(kind)) });
   const progress = [{ name: CA_STAGE, state: 'running', message: '' }] as const;
   const written = statusWrite(given, plan({ complete: true, progress }), T0);
   expect(written?.operations).toMatchObject([
@@ -132,8 +114,7 @@ test.each([
 ] as const)('a condition that changed to %s with reason %s raises the event %s', (status, reason, told) => {
   const before = { ...failing, type: 'BackedUp', status: status === 'True' ? 'False' : 'True' } as const;
   const conditions = [{ type: 'BackedUp', status, reason, message: 'why' } as const];
-  const given = rows([before]);
-  const living = { ...given, cluster: { ...given.cluster, state: 'Ready' } } as ClusterRows;
+  const living = rows([before], { cluster: { state: 'Ready' } });
   const written = statusWrite(living, plan({ state: 'Ready', conditions }), T0);
   expect(written?.events).toEqual([{ type: 'Normal', reason: told, message: 'why' }]);
 });
@@ -143,8 +124,7 @@ test.each([
   ['BackupMissed', []],
 ] as const)('an overdue first backup whose reason was %s raises the events %j', (reason, raised) => {
   const missed = { type: 'BackedUp', status: 'False', reason: 'BackupMissed', message: 'none yet' } as const;
-  const given = rows([{ ...failing, type: 'BackedUp', reason }]);
-  const living = { ...given, cluster: { ...given.cluster, state: 'Ready' } } as ClusterRows;
+  const living = rows([{ ...failing, type: 'BackedUp', reason }], { cluster: { state: 'Ready' } });
   const written = statusWrite(living, plan({ state: 'Ready', conditions: [missed] }), T0);
   expect(written?.events.map((event) => event.reason)).toEqual(raised);
 });
@@ -154,8 +134,8 @@ test.each([
   ['UpgradeTimedOut', 'UPGRADE_TIMED_OUT'],
   ['VersionAhead', 'VERSION_AHEAD'],
 ] as const)('an operation fails when TalosUpToDate has the reason %s', (reason, code) => {
-  const operation = { id: 'o', kind: 'update', state: 'Running', steps: [], message: '', createdAt: T0 };
-  const given = { ...rows([]), operations: [operation] } as unknown as ClusterRows;
+  const operation = anOperationRow('update');
+  const given = rows([], { operations: [operation] });
   const condition = { type: 'TalosUpToDate', status: 'False', reason, message: '' } as const;
   const written = statusWrite(given, plan({ conditions: [condition] }), T0);
   expect(written?.operations).toMatchObject([{ state: 'Failed', error: { code } }]);
@@ -171,8 +151,8 @@ test.each([
   ['upgrade', 'Locked', 'Succeeded'],
   ['upgrade-kubernetes', 'Locked', 'Succeeded'],
 ] as const)('a %s operation whose remaining upgrade is %s becomes %s', (kind, reason, is) => {
-  const operation = { id: 'o', kind, state: 'Pending', steps: [], message: '', createdAt: T0 };
-  const given = { ...rows([]), operations: [operation] } as unknown as ClusterRows;
+  const operation = anOperationRow(kind, { state: 'Pending' });
+  const given = rows([], { operations: [operation] });
   const left = { type: 'TalosUpToDate', status: 'False', reason, message: '' } as const;
   const written = statusWrite(given, plan({ conditions: [left], complete: true }), T0);
   expect(written?.operations.map(({ state }) => state)).toEqual([is]);
@@ -183,10 +163,10 @@ test.each([
   ['restore', true, 'Succeeded'],
   ['upgrade-kubernetes', true, 'Failed'],
 ])('a halted upgrade does not fail later unrelated operations: %s, done: %s, %s', (kind, complete, is) => {
-  const operation = { id: 'o', kind, state: 'Pending', steps: [], message: '', createdAt: T0 };
+  const operation = anOperationRow(kind, { state: 'Pending' });
   const halted = { type: 'TalosUpToDate', status: 'False', reason: 'RolledBack', message: '' } as const;
   const before = rows([{ ...halted, lastTransitionTime: T0.toISOString() }]);
-  const given = { ...before, operations: [operation] } as unknown as ClusterRows;
+  const given = { ...before, operations: [operation] };
   const written = statusWrite(given, plan({ conditions: [halted], complete }), T0);
   expect(written?.operations.map(({ state }) => state)).toEqual([is]);
 });
@@ -198,14 +178,14 @@ test.each([
   ['remediate', true, 'Succeeded'],
   ['upgrade', false, 'Running'],
 ])('an earlier rejection fails only template changes: %s, done: %s, %s', (kind, complete, is) => {
-  const operation = { id: 'o', kind, state: 'Pending', steps: [], message: '', createdAt: T0 };
+  const operation = anOperationRow(kind, { state: 'Pending' });
   for (const [type, reason] of [
     ['ManifestsApplied', 'ManifestRefused'],
     ['ConfigAccepted', 'ConfigRejected'],
   ] as const) {
     const refused = { type, status: 'False', reason, message: '' } as const;
     const before = rows([{ ...refused, lastTransitionTime: T0.toISOString() }]);
-    const given = { ...before, operations: [operation] } as unknown as ClusterRows;
+    const given = { ...before, operations: [operation] };
     const written = statusWrite(given, plan({ conditions: [refused], complete }), T0);
     expect(written?.operations.map(({ state }) => state)).toEqual([is]);
   }
@@ -215,9 +195,9 @@ test.each([
   ['running', 'Running'],
   ['done', 'Succeeded'],
 ] as const)('an update of a ready cluster whose removal of workers is %s is %s', (state, expected) => {
-  const steps = [{ name: REMOVAL_STAGE, state: 'pending', message: '' }];
-  const operation = { id: 'o', kind: 'update', state: 'Pending', steps, message: '', createdAt: T0 };
-  const given = { ...rows([]), operations: [operation] } as unknown as ClusterRows;
+  const steps = [{ name: REMOVAL_STAGE, state: 'pending', message: '' }] as const;
+  const operation = anOperationRow('update', { state: 'Pending', steps });
+  const given = rows([], { operations: [operation] });
   const written = statusWrite(
     given,
     plan({ complete: true, progress: [{ name: REMOVAL_STAGE, state, message: '' }] }),
@@ -236,8 +216,7 @@ test.each([
   ['VersionAhead', []],
 ] as const)('TalosUpToDate that turns true from %s raises the events %j', (reason, raised) => {
   const done = { type: 'TalosUpToDate', status: 'True', reason: 'AllAtVersion', message: '' } as const;
-  const given = rows([{ ...failing, ...done, status: 'False', reason }]);
-  const living = { ...given, cluster: { ...given.cluster, state: 'Ready' } } as ClusterRows;
+  const living = rows([{ ...failing, ...done, status: 'False', reason }], { cluster: { state: 'Ready' } });
   const written = statusWrite(living, plan({ state: 'Ready', conditions: [done] }), T0);
   expect(written?.events.map((event) => event.reason)).toEqual(raised);
 });

@@ -1,5 +1,6 @@
+import { A_SPEC, T0 } from '../../../../test/support/a-cluster';
+import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { allAt } from '../../../domain/kubernetes/components';
-import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { kubernetesOf } from './machine-kubernetes';
 
 const kubernetes = { versions: allAt('control-plane', '1.35.2') };
@@ -9,13 +10,13 @@ test.each([
   ['the older version that another machine was sent', { kubernetes }, '1.35.2'],
   [
     'the desired version when the other machine rejected its config',
-    { kubernetes, configRejection: {} },
+    { kubernetes, configRejection: { hash: 'hash', at: T0, message: 'invalid' } },
     '1.36.3',
   ],
 ])('before bootstrap, a machine gets %s', (_, other, version) => {
-  const rows = {
-    cluster: { spec: { kubernetesVersion: '1.36.3' } },
-    machines: [other],
-  } as unknown as ClusterRows;
-  expect(kubernetesOf(rows, 'worker', {} as MachineRow).versions).toEqual({ kubelet: version });
+  const rows = clusterRows({
+    cluster: { spec: { ...A_SPEC, kubernetesVersion: '1.36.3' } },
+    machines: [aMachineRow('other', other)],
+  });
+  expect(kubernetesOf(rows, 'worker', aMachineRow('new')).versions).toEqual({ kubelet: version });
 });
