@@ -78,6 +78,10 @@ export default tseslint.config(
   {
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     rules: {
+      // eslint-suppressions.json counts the older violations of these two. After fixing one, run
+      // `npx eslint --prune-suppressions FILE`.
+      complexity: ['error', { max: 15, variant: 'modified' }],
+      'no-nested-ternary': 'error',
       curly: 'error',
       eqeqeq: 'error',
       'max-lines': ['error', { max: 400 }],
@@ -160,7 +164,9 @@ export default tseslint.config(
     extends: [tseslint.configs.disableTypeChecked],
     rules: {
       'no-restricted-syntax': restrict(...everywhere),
+      complexity: 'off',
       'max-lines': 'off',
+      'no-nested-ternary': 'off',
       'no-console': 'off',
       '@typescript-eslint/no-require-imports': 'off',
       '@typescript-eslint/explicit-module-boundary-types': 'off',
@@ -174,7 +180,9 @@ export default tseslint.config(
     files: ['**/*.spec.ts', 'test/**/*.ts'],
     rules: {
       'no-restricted-syntax': restrict(...everywhere, banned.closeByOnce),
+      complexity: 'off',
       'max-lines': 'off',
+      'no-nested-ternary': 'off',
       'no-console': 'off',
       '@typescript-eslint/no-non-null-assertion': 'off',
       '@typescript-eslint/no-unsafe-assignment': 'off',
