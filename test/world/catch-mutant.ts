@@ -52,11 +52,11 @@ const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number>> = {
   quorumOffByOne: 20,
   gateOpensEarly: 1373,
   resetBeforeLeave: 'replaceWithoutProvider',
-  removalByName: 25,
+  removalByName: 'joinerReturnsLate',
   unknownIsHealthy: 20,
-  downgradeAllowed: 'changeTalos',
+  downgradeAllowed: 5,
   olderKubernetesAllowed: 'changeKubernetes',
-  restoreWithoutWipe: 'restore',
+  restoreWithoutWipe: 'restoreOldThenLose',
   busyMachineScaledDown: 'autoscale',
   removalOnlyLowersTarget: 'autoscale',
 };
@@ -74,10 +74,10 @@ export async function catchMutant(mutant: Mutant): Promise<Result> {
   const invariant = CAUGHT_BY[mutant];
   const scenarios = scenariosFor(mutant);
   try {
-    for (const { scenario } of scenarios) {
+    for (const { name: catcher, scenario } of scenarios) {
       const { broken } = await withMutant(mutant, () => Simulation.run(scenario, invariant));
       if (broken !== undefined) {
-        return { name, caught: `caught by seed ${scenario.seed}: ${broken}` };
+        return { name, caught: `caught by "${catcher}": ${broken}` };
       }
     }
   } catch (error) {

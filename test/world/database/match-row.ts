@@ -34,6 +34,9 @@ function isCompound(key: string, wanted: unknown): wanted is Where {
 }
 
 function meets(value: unknown, wanted: unknown): boolean {
+  if (typeof wanted === 'string') {
+    return value === wanted;
+  }
   if (wanted === null || typeof wanted !== 'object' || wanted instanceof RealDate) {
     return compare(value, wanted) === 0;
   }
@@ -68,7 +71,8 @@ function holds(value: unknown, operator: string, operand: unknown): boolean {
 
 /** 0: equal; NaN: not comparable. */
 export function compare(a: unknown, b: unknown): number {
-  const [x, y] = [plain(a), plain(b)];
+  const x = plain(a);
+  const y = plain(b);
   return x === y ? 0 : x === null || y === null ? NaN : x < y ? -1 : 1;
 }
 
