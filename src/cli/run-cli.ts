@@ -1,6 +1,7 @@
 import { CommanderError, type Command } from 'commander';
 import { CliExit, CliError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
+import { nameFullDisk } from './full-disk';
 import { buildProgram } from './program/build-program';
 import { type ProgramContext, pathOf } from './program/declare-leaf';
 
@@ -91,7 +92,8 @@ export async function runCli(args: readonly string[], context: ProgramContext): 
   try {
     await program.parseAsync([...args], { from: 'user' });
     return EXIT.ok;
-  } catch (error) {
+  } catch (thrown) {
+    const error = nameFullDisk(thrown);
     const command = commandOf(program, args);
     if (error instanceof CommanderError) {
       return reportUsage(context, error, { command, args });

@@ -1,4 +1,5 @@
 import { Metadata, status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
+import { nameFullDatabase } from '../platform/database-full';
 import { DomainError, type ErrorKind } from '../domain/shared/errors';
 import { serveUnary, type UnaryWork } from '../platform/serve-unary';
 
@@ -19,7 +20,8 @@ const MAX_FAULTS = 8;
 const MAX_FAULT_LENGTH = 250;
 
 /** Unexpected errors are returned without details. */
-export function toServiceError(error: unknown): ServiceError {
+export function toServiceError(thrown: unknown): ServiceError {
+  const error = nameFullDatabase(thrown);
   const [code, details] =
     error instanceof DomainError
       ? [STATUS[error.kind], describe(error)]

@@ -2,8 +2,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Client } from 'pg';
 import { awaitDatabase } from '../../src/app/await-database';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { WORKER_SESSION } from '../../src/database/statements/worker-sessions';
+import { DAY_MS, HOUR_MS } from '../../src/domain/shared/units';
+import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
+import { JobIntervals, PeriodicJobs } from '../../src/infrastructure/bullmq/periodic-jobs';
+import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
+import { StoredProviderCa } from '../../src/infrastructure/pki/stored-provider-ca';
+import { StoredTalosProxyCa } from '../../src/infrastructure/pki/stored-talos-proxy-ca';
+import { StoredClusterSecrets } from '../../src/infrastructure/secrets/stored-cluster-secrets';
 import { loadConfig } from '../../src/platform/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
@@ -11,13 +20,23 @@ import { createTestApi, managedTemplate, startApi, type TestApi } from '../suppo
 import { until } from '../support/simulated-cloud';
 import { doctor } from '../support/doctor';
 import { freePort } from '../support/free-port';
+import { queueBackend } from '../support/queue-backend';
+import { silent } from '../support/reconcile-fixture';
 
 const BACKUP_DIR = mkdtempSync(path.join(tmpdir(), 'doctor-'));
 const SECRETS_KEY = Buffer.alloc(32, 3).toString('base64');
 let api: TestApi;
 let env: NodeJS.ProcessEnv;
+/** Stands in for a worker, which is known by its database session. */
+let worker: Client;
+async function connectWorker(): Promise<void> {
+  worker = new Client({ connectionString: api.database.systemUrl, application_name: WORKER_SESSION });
+  await worker.connect();
+}
+
 beforeAll(async () => {
   api = await createTestApi({ SECRETS_KEY });
+  await connectWorker();
   await api.token('platform', 'platform-admin');
   await api.app.get(SecretRepository).putIfAbsent('one', Buffer.from('secret'));
   env = {
@@ -29,6 +48,7 @@ beforeAll(async () => {
   };
 });
 afterAll(async () => {
+  await worker.end();
   await api.close();
   rmSync(BACKUP_DIR, { recursive: true });
 });
@@ -113,6 +133,162 @@ it("warns of a platform agent's problem and of what it cannot do, until it is re
   );
   await api.send('DELETE', 'tenants/platform/providers/pve/agents/bridge', { token });
   expect(await doctor(env)).toBe('');
+});
+
+describe('an installation that stands still', () => {
+  const KEY = `INSERT INTO reconcile_keys (key, tenant_id, due_at) SELECT 'cluster:' || id, tenant_id, now() + $1 FROM clusters`;
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    await api.sql.query(
+      'DELETE FROM reconcile_keys; DELETE FROM journal_outbox; DELETE FROM outbox; DELETE FROM machines',
+    );
+  });
+
+  it('fails without a worker', async () => {
+    await worker.end();
+    try {
+      await until('it fails', async () => /^FAIL {2}jobs: No worker is running/.test(await doctor(env)));
+    } finally {
+      await connectWorker();
+    }
+  });
+
+  it.each([
+    ['an hour ago', -HOUR_MS, /^FAIL {2}jobs: These jobs are overdue: journal\./],
+    ['in 61 days', 61 * DAY_MS, /^FAIL {2}jobs: The clock was set back.*: journal\./],
+  ])('fails if a job last ran %s, until a worker runs it again', async (_, offsetMs, expected) => {
+    const settings = { ...env, ...queueBackend() };
+    const start = async (): Promise<PeriodicJobs> => {
+      const queue = { queueUrl: settings.QUEUE_URL, systemUrl: api.database.systemUrl, poolSize: 3 };
+      const jobs = new PeriodicJobs(await connectQueues(queue), new JobIntervals(), silent);
+      jobs.register('journal', () => Promise.resolve());
+      await jobs.start();
+      return jobs;
+    };
+    const realNow = Date.now;
+    jest.spyOn(Date, 'now').mockImplementation(() => realNow() + offsetMs);
+    await (await start()).stop();
+    jest.restoreAllMocks();
+    expect(await doctor(settings)).toMatch(expected);
+    const jobs = await start();
+    await until('it passes', async () => (await doctor(settings)) === '').finally(() => jobs.stop());
+    await api.sql.query('DELETE FROM bullmq.job; DELETE FROM bullmq.scheduler');
+  });
+
+  it.each([
+    [
+      'the journal',
+      `INSERT INTO journal_outbox (table_name, key, changed_at) VALUES ('tenants', '{}', now() - interval '6 min')`,
+      /journal is 6 minutes behind/,
+    ],
+    [
+      'the outbox',
+      `INSERT INTO outbox (tenant_id, kind, object_id, change, created_at) SELECT tenant_id, 'Cluster', id, 'updated', now() - interval '6 min' FROM clusters`,
+      /outbox is 6 minutes behind/,
+    ],
+  ])('fails if %s is not drained', async (_, write, expected) => {
+    await api.sql.query(write);
+    expect(await doctor(env)).toMatch(new RegExp(`^FAIL {2}jobs: The ${expected.source}`));
+  });
+
+  it.each([
+    ['2 min', /^$/],
+    ['-6 min', /^FAIL {2}probes: 1 cluster has not been probed for 5 minutes: acme\/old\./],
+    ['61 days', /^FAIL {2}jobs: The clock was set back.*reconcile_keys[^]*FAIL {2}probes: .*acme\/old/],
+  ])('with a cluster that is due in %s, reports %s', async (due, expected) => {
+    await api.sql.query(KEY, [due]);
+    expect(await doctor(env)).toMatch(expected);
+  });
+
+  it.each([
+    ['has a heartbeat', 'now()', 'NULL', true],
+    ['is silent', `now() - interval '3 min'`, 'NULL', false],
+    ['has a heartbeat from the future', `now() + interval '1 day'`, 'NULL', false],
+    ['is revoked', 'now()', 'now()', false],
+  ])(
+    'with a platform provider that has a machine and whose agent %s (%s, %s), passes: %s',
+    async (_, heartbeat, revoked, passes) => {
+      await api.sql.query(`
+      UPDATE provider_agents SET last_heartbeat_at = ${heartbeat}, revoked_at = ${revoked}, problem = NULL, lacks_inventory = false;
+      INSERT INTO machines (id, tenant_id, provider_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint)
+      SELECT id, tenant_id, id, 'vm', 'a:1', 'a:2' FROM providers WHERE name = 'pve'`);
+      expect(await doctor(env)).toMatch(passes ? /^$/ : /^FAIL {2}providers: .*no working agent: pve\./);
+    },
+  );
+
+  it('fails for a platform provider that has a request and has never had an agent', async () => {
+    await api.sql.query(`
+      INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec)
+      SELECT p.id, p.tenant_id, c.id, c.id, p.id, 'a', '{}' FROM providers p, clusters c WHERE p.alias = 'default'`);
+    const report = await doctor(env);
+    await api.sql.query('DELETE FROM machine_requests');
+    expect(report).toMatch(/^FAIL {2}providers: /);
+  });
+});
+
+describe.each([
+  [
+    'The provider CA',
+    'ca replace provider',
+    (store: SecretRepository, now: () => Date) => new StoredProviderCa(store, now).caPem(),
+  ],
+  [
+    "The Talos proxy's CA",
+    'ca replace talos-proxy',
+    (store: SecretRepository, now: () => Date) => new StoredTalosProxyCa(store, now).caPem(),
+  ],
+  [
+    'The CAs of acme/old',
+    'cluster rotate-ca',
+    async (store: SecretRepository, now: () => Date) => {
+      const { id } = await api.app.get(SystemPrisma).cluster.findFirstOrThrow();
+      const serviceAccountKeys = { take: () => Promise.resolve('unused') };
+      await new StoredClusterSecrets({ store, now, serviceAccountKeys }).ensure(id, '1.13.9');
+      await api.sql.query('UPDATE secrets SET created_at = $1 WHERE cluster_id = $2', [now(), id]);
+    },
+  ],
+])('%s', (name, fix, create) => {
+  afterEach(() => api.sql.query(`DELETE FROM secrets WHERE name <> 'one'`));
+
+  it.each([
+    [8.9, '^$'],
+    [9.1, `^warn {2}CAs: ${name} will expire on .*${fix}`],
+    [10.1, `^FAIL {2}CAs: ${name} expired on .*${fix}`],
+    [-1, `^FAIL {2}CAs: ${name} will not be valid before `],
+  ])('at an age of %d years is reported as %s', async (years, expected) => {
+    await create(api.app.get(SecretRepository), () => new Date(Date.now() - years * 365 * DAY_MS));
+    expect(await doctor(env)).toMatch(new RegExp(expected));
+  });
+});
+
+it('names a full database disk, and so does the API', async () => {
+  const token = await api.token('acme', 'admin');
+  const staff = await api.token('platform', 'platform-admin');
+  await api.sql.query(`
+    CREATE FUNCTION full_on_write() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'could not extend file' USING ERRCODE = '53100'; END $$;
+    CREATE FUNCTION full_on_create() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'could not extend file' USING ERRCODE = '53100'; END $$;
+    CREATE TRIGGER disk BEFORE INSERT ON api_tokens EXECUTE FUNCTION full_on_write();
+    CREATE TRIGGER disk BEFORE INSERT ON tenants EXECUTE FUNCTION full_on_write();
+    CREATE EVENT TRIGGER disk ON ddl_command_start WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS') EXECUTE FUNCTION full_on_create()`);
+  const report = await doctor(env);
+  const answers = [
+    await api.send('POST', 'tenants/acme/tokens', { token, body: { name: 'ci', role: 'viewer' } }),
+    await api.send('POST', 'tenants', { token: staff, body: { name: 'initech' } }),
+  ];
+  await api.sql.query('DROP FUNCTION full_on_write, full_on_create CASCADE');
+  expect(report).toMatch(/^FAIL {2}disk: .*could not extend file\n +The database's disk is full/);
+  expect(report).not.toMatch(/password|GRANT/);
+  expect(answers.map(({ status, body }) => [status, body.code])).toEqual([
+    [503, 'DATABASE_FULL'],
+    [503, 'DATABASE_FULL'],
+  ]);
+});
+
+it('names a full backup disk', async () => {
+  const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
+  const put = jest.spyOn(DirectoryBackupStore.prototype, 'put').mockRejectedValue(full);
+  const report = await doctor(env).finally(() => put.mockRestore());
+  expect(report).toMatch(/^FAIL {2}backups: .*ENOSPC.*\n +The disk of BACKUP_DIR is full/);
 });
 
 it('notices a role that bypasses tenant isolation', async () => {

@@ -75,6 +75,11 @@ const databaseUrls = (change: Partial<URL>) =>
 
 async function restartWith(settings: Record<string, string>) {
   world.env = { ...world.env, ...settings };
+  // The fixture acts as the provider's agent, but sends no heartbeats.
+  await world.sql.query(`
+    INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, last_heartbeat_at)
+    SELECT id, tenant_id, id, 'fixture', '1', now() FROM providers
+    ON CONFLICT (id) DO UPDATE SET last_heartbeat_at = now()`);
   expect(await doctor(world.env)).toBe('');
   await world.restartWorker();
 }

@@ -2,6 +2,7 @@
 // or through their own pg connection. The import rules refuse any other. Review each addition for isolation.
 module.exports = [
   'app/admin/adopt-machines.ts',
+  'app/admin/check-authorities.ts',
   'app/admin/doctor-checks.ts',
   'app/admin/find-etcd-backups.ts',
   'app/admin/open-platform.ts',

@@ -1,6 +1,8 @@
-/** The `doctor` check for what the agents of the platform's providers cannot do, and for the faults that they report. */
+/** The `doctor` checks of the platform's providers: whether they have agents, what those cannot do, and their faults. */
+import { evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
+import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
 import { withClient } from '../../infrastructure/prisma/database-checks';
-import type { ConfigValues } from '../../platform/config/config';
+import { ConfigError, type ConfigValues } from '../../platform/config/config';
 
 interface AgentRow {
   readonly name: string;
@@ -25,4 +27,27 @@ export async function findAgentProblems(values: ConfigValues): Promise<string | 
     ...(isBlind ? [`Agent ${name} ${BLIND}`] : []),
   ]);
   return lines.length === 0 ? undefined : lines.join('\n      ');
+}
+
+const IN_USE = `
+  SELECT p.name, max(a.last_heartbeat_at) FILTER (WHERE a.last_heartbeat_at < now() + interval '${CLOCK_SKEW_MS} milliseconds') AS "lastHeartbeatAt"
+  FROM providers p JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform'
+  LEFT JOIN provider_agents a ON a.provider_id = p.id AND a.revoked_at IS NULL
+  WHERE EXISTS (SELECT FROM machines m WHERE m.tenant_id = p.tenant_id AND m.provider_id = p.id AND m.gone_at IS NULL)
+     OR EXISTS (SELECT FROM machine_requests r WHERE r.tenant_id = p.tenant_id AND r.provider_id = p.id AND r.phase <> 'Deprovisioned')
+  GROUP BY 1 ORDER BY 1`;
+
+/** Throws if a provider of the platform has machines or requests, but no agent that is online. */
+export async function checkProviders(values: ConfigValues): Promise<void> {
+  const { rows } = await withClient(values.DATABASE_SYSTEM_URL, (client) =>
+    client.query<{ name: string; lastHeartbeatAt: Date | null }>(IN_USE),
+  );
+  const offline = rows.filter(({ lastHeartbeatAt }) =>
+    ['Offline', 'NeverSeen'].includes(evaluateHeartbeat(lastHeartbeatAt, new Date())),
+  );
+  if (offline.length > 0) {
+    throw new ConfigError(
+      `These providers have machines or requests, but no working agent: ${offline.map(({ name }) => name).join(', ')}. Read their agents' logs. An agent that was revoked, or away for 90 days, needs a new join token: quorate provider token NAME --tenant platform.`,
+    );
+  }
 }

@@ -3,6 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
+import { isDatabaseFull } from '../../platform/database-full';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { checkPooling, checkSchema, withClient } from '../../infrastructure/prisma/database-checks';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
@@ -20,7 +21,11 @@ import { storeOf } from '../backup-parts';
 import { checkConnectionBudget } from '../connection-budget';
 import { activeExampleTokens, examplePasswords, exampleSettings } from '../example-credentials';
 import { secretKeys } from '../secret-keys';
-import { findAgentProblems } from './check-provider-agents';
+import { checkAuthorities } from './check-authorities';
+import { checkJobs } from './check-jobs';
+import { checkProbes } from './check-probes';
+import { openPlatform } from './open-platform';
+import { checkProviders, findAgentProblems } from './check-provider-agents';
 import { findRegisteredNodes } from './check-registered-nodes';
 import { findMisspelledSettings } from './check-setting-names';
 import { findSilentAuditLogs } from './check-silent-audit-logs';
@@ -46,10 +51,10 @@ export const doctorChecks = (env: NodeJS.ProcessEnv, resolve: Resolve = lookup):
     warns: true,
     run: async () => findMisspelledSettings(env),
   },
-  ...checksOf(loadConfig(env).values, resolve),
+  ...checksOf(env, loadConfig(env).values, resolve),
 ];
 
-const checksOf = (values: ConfigValues, resolve: Resolve): Check[] => [
+const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve): Check[] => [
   { name: 'DATABASE_URL', fix: CONNECTION_FIX, run: () => checkLogin(values.DATABASE_URL, false) },
   {
     name: 'DATABASE_SYSTEM_URL',
@@ -70,7 +75,18 @@ const checksOf = (values: ConfigValues, resolve: Resolve): Check[] => [
     run: () => checkConnectionBudget(values),
   },
   { name: 'schema', needs: 'DATABASE_SYSTEM_URL', fix: CONNECTION_FIX, run: () => checkSchema(values) },
+  { name: 'disk', needs: 'schema', fix: CONNECTION_FIX, run: () => checkDisk(values) },
   { name: 'secrets', needs: 'schema', fix: CONNECTION_FIX, run: () => checkSecrets(values) },
+  {
+    name: 'CAs',
+    needs: 'secrets',
+    fix: CONNECTION_FIX,
+    warns: true,
+    run: () => {
+      const open = openPlatform(env);
+      return checkAuthorities(open).finally(() => open.close());
+    },
+  },
   {
     name: 'nodes',
     needs: 'schema',
@@ -86,7 +102,10 @@ const checksOf = (values: ConfigValues, resolve: Resolve): Check[] => [
     run: () => findSilentAuditLogs(values),
   },
   { name: 'agents', needs: 'schema', fix: CONNECTION_FIX, warns: true, run: () => findAgentProblems(values) },
+  { name: 'providers', needs: 'schema', fix: CONNECTION_FIX, run: () => checkProviders(values) },
   queueCheck(values),
+  { name: 'jobs', needs: 'queue', fix: CONNECTION_FIX, run: () => checkJobs(values) },
+  { name: 'probes', needs: 'schema', fix: CONNECTION_FIX, run: () => checkProbes(values) },
   {
     name: 'backups',
     fix: 'Check BACKUP_DIR, or the BACKUP_BUCKET settings. Quorate must write, list, read and delete there.',
@@ -114,6 +133,16 @@ async function checkLogin(url: string, isSystem: boolean): Promise<void> {
         : "This role sees every tenant's rows. Log in as quorate_app.",
     );
   }
+}
+
+/** Writes a few pages and rolls back. The queue's check reports any other reason for which that fails. */
+async function checkDisk({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
+  const write = 'BEGIN; CREATE TABLE bullmq.doctor AS SELECT generate_series(1, 1000); ROLLBACK';
+  await withClient(DATABASE_SYSTEM_URL, (client) => client.query(write)).catch((error: unknown) => {
+    if (isDatabaseFull(error)) {
+      throw error;
+    }
+  });
 }
 
 async function checkSecrets(values: ConfigValues): Promise<void> {

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { isDatabaseFull } from '../../platform/database-full';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { ConfigError, loadConfig } from '../../platform/config/config';
 import { within } from '../../platform/within';
@@ -10,7 +11,7 @@ const CHECK_LIMIT_MS = 30_000;
 export function declareDoctor(program: Command, env: NodeJS.ProcessEnv, say: (line: string) => void): void {
   program
     .command('doctor')
-    .description('Check the database, queue, backup store, DNS names and secrets')
+    .description('Check the database, queue, workers, providers, backup store, DNS names, secrets and CAs')
     .action(() => runChecks(doctorChecks(env), say));
   program
     .command('check-settings')
@@ -38,11 +39,21 @@ export async function runChecks(checks: readonly Check[], say: (line: string) =>
       say(warns === true && typeof result === 'string' ? `warn  ${name}: ${result}` : `ok    ${name}`);
     } catch (error) {
       say(
-        `FAIL  ${name}: ${error instanceof ConfigError ? error.message : `${reasonOf(error)}\n      ${fix}`}`,
+        `FAIL  ${name}: ${error instanceof ConfigError ? error.message : `${reasonOf(error)}\n      ${fixForFullDisk(error) ?? fix}`}`,
       );
     }
   }
   if (passed.size < checks.length) {
     throw new Error(`${checks.length - passed.size} of ${checks.length} checks did not pass`);
   }
+}
+
+function fixForFullDisk(error: unknown): string | undefined {
+  if (isDatabaseFull(error)) {
+    return "The database's disk is full. Enlarge it or free space on it; Quorate then recovers by itself.";
+  }
+  const { code } = (error ?? {}) as NodeJS.ErrnoException;
+  return code === 'ENOSPC' || code === 'EDQUOT'
+    ? 'The disk of BACKUP_DIR is full. Enlarge it or free space on it.'
+    : undefined;
 }

@@ -3,6 +3,7 @@ import 'reflect-metadata';
 import { Command } from 'commander';
 import { declarePlatform } from './platform-commands';
 import { declareToken } from './token-commands';
+import { declareCa } from './ca-commands';
 import { declareDoctor } from './doctor-command';
 
 async function main(): Promise<void> {
@@ -13,6 +14,7 @@ async function main(): Promise<void> {
   declarePlatform(program, process.env, say);
   declareDoctor(program, process.env, say);
   declareToken(program, process.env, say);
+  declareCa(program, process.env, say);
   await program.parseAsync();
 }
 

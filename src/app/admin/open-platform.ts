@@ -28,6 +28,7 @@ const serviceAccountKeys = { take: () => Promise.reject(new Error('quorate-admin
 export interface OpenPlatform {
   /** Throws ConfigError if no backup store is configured. */
   readonly backups: () => PlatformBackupParts;
+  readonly secrets: () => PrismaSecretRepository;
   readonly ownerUrl: () => string;
   readonly recovered: PrismaRecoveredClusters;
   readonly etcdBackups: () => EtcdBackupTools;
@@ -52,6 +53,7 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
       const records = new PgPlatformRecords(sessionUrls(values).system, system);
       return { records, archive, now, newId };
     },
+    secrets,
     ownerUrl: () => loadOwnerUrl(env),
     recovered: new PrismaRecoveredClusters(
       system,

@@ -32,6 +32,8 @@ export interface ClusterRecords {
   readonly runningBackups: readonly Pick<Prisma.BackupScheduleGetPayload<object>, 'startedAt'>[];
   /** The revision of the cluster's secrets; null until it has any. */
   readonly secretsRevision: number | null;
+  /** How often the provider CA was replaced; null until it exists. */
+  readonly providerCaRevision?: number | null;
   /** No journal record has that revision yet. */
   readonly secretsPending?: boolean;
   /** Whether a deleted cluster's discovery records were removed, according to the step journal. */
@@ -118,6 +120,9 @@ export async function readClusterRecords(
         WHERE cluster_id = c.id AND claimed_until > now()
       ),
       'secretsRevision', (SELECT revision FROM secrets WHERE cluster_id = c.id),
+      'providerCaRevision', (
+        SELECT revision FROM secrets WHERE name = 'provider-ca' AND tenant_id = (SELECT id FROM tenants WHERE kind = 'platform')
+      ),
       'secretsPending', EXISTS (
         SELECT FROM journal_outbox WHERE table_name = 'secrets'
           AND key = (SELECT jsonb_build_object('id', id) FROM secrets WHERE cluster_id = c.id)
@@ -134,7 +139,7 @@ export async function readClusterRecords(
   return Object.fromEntries(records) as ClusterRecords;
 }
 
-const PLAIN = ['secretsRevision', 'secretsPending', 'affiliatesCleaned'];
+const PLAIN = ['secretsRevision', 'providerCaRevision', 'secretsPending', 'affiliatesCleaned'];
 
 function revived(name: string, value: unknown): unknown {
   if (PLAIN.includes(name)) {

@@ -71,6 +71,7 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
       ...clusterOf(record, records.secretsRevision),
       ...backupOf(records),
       affiliatesCleaned: records.affiliatesCleaned,
+      ...given('providerCaRevision', records.providerCaRevision || null),
       ...(records.secretsPending === true && { secretsPending: true }),
       ...(records.freezes[0] && { freeze: records.freezes[0] }),
     },

@@ -15,6 +15,8 @@ export interface AutoscalerPlacement {
   readonly hiddenNodes: boolean;
   /** The autoscaler reads its CA only at start, so each phase of a CA rotation replaces the pod. */
   readonly secretsRevision: number;
+  /** How often the provider gateway's CA was replaced, if ever. Each time changes the files and the pod. */
+  readonly providerCaRevision?: number | undefined;
 }
 
 /** PEM texts. An identity has a certificate and its key in one file, so that they are replaced together. */
@@ -59,6 +61,7 @@ export function autoscalerPatch({
   kubernetesVersion,
   hiddenNodes,
   secretsRevision,
+  providerCaRevision,
 }: AutoscalerPlacement): WeightedPatch {
   const identity = pathOf('quorateIdentity');
   const cloudConfig = {
@@ -68,6 +71,7 @@ export function autoscalerPatch({
     cacert: pathOf('quorateCa'),
     grpc_timeout: '20s',
   };
+  const caRevision = providerCaRevision?.toString();
   const files = {
     apiVersion: 'v1alpha1',
     kind: 'ExtensionServiceConfig',
@@ -76,9 +80,13 @@ export function autoscalerPatch({
       { mountPath: '/cloud-config', content: JSON.stringify(cloudConfig) },
       { mountPath: '/kubeconfig', content: JSON.stringify(KUBECONFIG) },
       ...CREDENTIALS.map((name) => ({ mountPath: `/${name}.pem`, content: placeholderOf(name) })),
+      ...(caRevision === undefined ? [] : [{ mountPath: '/provider-ca-revision', content: caRevision }]),
     ],
   };
-  const annotations = { 'quorate.dev/secrets-revision': String(secretsRevision) };
+  const annotations = {
+    'quorate.dev/secrets-revision': String(secretsRevision),
+    ...(caRevision !== undefined && { 'quorate.dev/provider-ca-revision': caRevision }),
+  };
   const metadata = { name: AUTOSCALER.name, namespace: AUTOSCALER.namespace, annotations };
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: autoscalerPodSpec(kubernetesVersion) };
   const documents = hiddenNodes ? [{ machine: { pods: [pod] } }, files] : [files];

@@ -3,6 +3,7 @@
  * its due work in PostgreSQL, so ticks may be lost or repeated.
  */
 import { Queue, Worker, type IQueueBackend, type Job } from 'bullmq';
+import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
 import { within } from '../../platform/within';
 import { reasonOf } from '../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../reconcile/runtime/reconcile-metrics';
@@ -51,6 +52,28 @@ const ONCE = { attempts: 1, removeOnComplete: true, removeOnFail: true };
 /** Whether a scheduler's next tick is further away than its interval, by more than `slackMs`. */
 const isTickAhead = ({ next = 0, every = 0 }: { next?: number; every?: number }, slackMs: number): boolean =>
   next > Date.now() + every + slackMs;
+
+/** Workers take a tick at once, even while the job's last run goes on. */
+const STALLED_MS = 60_000;
+
+/** Lists the jobs whose next tick no worker has taken, or is too far away. Closes the connection. */
+export async function findStalledJobs(
+  connection: QueueConnection,
+): Promise<{ overdue: string[]; ahead: string[] }> {
+  const queue = new Queue(NAME, { connection: connection.producer }, connection.backend);
+  // The calls below reject with the same error.
+  queue.on('error', () => undefined);
+  try {
+    const stored = await queue.getJobSchedulers();
+    return {
+      overdue: stored.filter(({ next = 0 }) => next < Date.now() - STALLED_MS).map(({ key }) => key),
+      ahead: stored.filter((one) => isTickAhead(one, CLOCK_SKEW_MS)).map(({ key }) => key),
+    };
+  } finally {
+    await queue.close();
+    await connection.close();
+  }
+}
 
 export class PeriodicJobs {
   private readonly jobs = new Map<JobName, PeriodicJob>();

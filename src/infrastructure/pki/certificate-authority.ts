@@ -5,7 +5,7 @@ import { exportKeyPem, generateKeyPair, importPrivateKey, signingAlgorithm, type
 import { x509, type CryptoKey } from './webcrypto';
 
 /** CAs are valid for ten years, as in Talos. */
-const CA_VALIDITY_MS = 87_600 * HOUR_MS;
+export const CA_VALIDITY_MS = 87_600 * HOUR_MS;
 /** A machine whose clock is behind, for example before its first NTP sync, must accept new CAs and leaves. */
 const BACKDATE_MS = HOUR_MS;
 

@@ -6,32 +6,30 @@ import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-
 import { AutoscalerCertificates } from '../../reconcile/ports/autoscaler-certificates';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { CertificateAuthority } from './certificate-authority';
-import type { StoredCa } from './stored-ca';
 import { providerAuthority } from './stored-provider-ca';
 
 /** As long as a CA, because a paused cluster gets no new config. A CA rotation revokes both certificates. */
 const TTL_MS = 87_600 * 3_600_000;
 
 export class IssuedAutoscalerCertificates extends AutoscalerCertificates {
-  private readonly gatewayCa: StoredCa;
-
   constructor(
-    store: SecretRepository,
+    private readonly store: SecretRepository,
     private readonly now: () => Date,
   ) {
     super();
-    this.gatewayCa = providerAuthority(store, now);
   }
 
   async issue(clusterId: string, secrets: SecretsBundle): Promise<AutoscalerCredentials> {
     const request = { commonName: AUTOSCALER.user, usage: 'client', now: this.now(), ttlMs: TTL_MS } as const;
     const uris = [autoscalerUri({ clusterId, revision: secrets.revision ?? 0 })];
     const kubernetes = await (await CertificateAuthority.load(secrets.certs.k8s)).issue(request);
-    const quorate = await (await this.gatewayCa.authority()).issue({ ...request, uris });
+    // Read each time: a config that is sent because the CA was replaced must have the new one.
+    const gatewayCa = providerAuthority(this.store, this.now);
+    const quorate = await (await gatewayCa.authority()).issue({ ...request, uris });
     return {
       kubernetesCa: trustedBundle(secrets, 'k8s'),
       kubernetesIdentity: kubernetes.crt + kubernetes.key,
-      quorateCa: await this.gatewayCa.pem(),
+      quorateCa: await gatewayCa.pem(),
       quorateIdentity: quorate.crt + quorate.key,
     };
   }

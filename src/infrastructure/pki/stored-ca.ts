@@ -43,6 +43,27 @@ export class StoredCa {
     return { certificatePem: crt, keyPem: key };
   }
 
+  async exists(): Promise<boolean> {
+    return (await this.options.store.revisionOf(this.options.secret)) !== undefined;
+  }
+
+  /** Stores a new CA, and returns its certificate. Running processes keep the old one. */
+  async replace(): Promise<string> {
+    const { store, secret } = this.options;
+    if (!(await store.replace(secret, (await store.revisionOf(secret)) ?? 0, await this.create()))) {
+      throw new Error('the CA was replaced by another command at the same time');
+    }
+    this.loaded = undefined;
+    return this.pem();
+  }
+
+  private async create(): Promise<Buffer> {
+    const { name: organization, now } = this.options;
+    return Buffer.from(
+      JSON.stringify(await CertificateAuthority.create({ kind: 'p256', organization, now: now() })),
+    );
+  }
+
   private load(): Promise<{ pem: string; authority: CertificateAuthority }> {
     this.loaded ??= this.make().catch((error: unknown) => {
       this.loaded = undefined;
@@ -53,12 +74,8 @@ export class StoredCa {
 
   /** If replicas race, the first stored CA wins. */
   private async make(): Promise<{ pem: string; authority: CertificateAuthority }> {
-    const { store, secret, name: organization, now } = this.options;
-    const create = async (): Promise<Buffer> =>
-      Buffer.from(
-        JSON.stringify(await CertificateAuthority.create({ kind: 'p256', organization, now: now() })),
-      );
-    const stored = (await store.get(secret)) ?? (await store.putIfAbsent(secret, await create()));
+    const { store, secret } = this.options;
+    const stored = (await store.get(secret)) ?? (await store.putIfAbsent(secret, await this.create()));
     const pair = JSON.parse(Buffer.from(stored).toString('utf8')) as CertificateAndKey;
     return { pem: pair.crt, authority: await CertificateAuthority.load(pair) };
   }

@@ -3,6 +3,9 @@ import { callerUri, TalosProxyCa, type TalosCallerId } from '../../modules/talos
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { StoredCa } from './stored-ca';
 
+export const talosProxyAuthority = (store: SecretRepository, now: () => Date): StoredCa =>
+  new StoredCa({ store, now, secret: 'talos-door-ca', name: 'quorate talos door' });
+
 export class StoredTalosProxyCa extends TalosProxyCa {
   private readonly ca: StoredCa;
 
@@ -11,7 +14,7 @@ export class StoredTalosProxyCa extends TalosProxyCa {
     private readonly now: () => Date,
   ) {
     super();
-    this.ca = new StoredCa({ store, now, secret: 'talos-door-ca', name: 'quorate talos door' });
+    this.ca = talosProxyAuthority(store, now);
   }
 
   caPem(): Promise<string> {

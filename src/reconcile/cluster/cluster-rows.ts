@@ -89,6 +89,8 @@ export interface ClusterRow {
   readonly secretsRevision: number;
   /** No journal record has that revision yet. */
   readonly secretsPending?: true;
+  /** How often the CA of the autoscaler's gateway was replaced; absent if never. */
+  readonly providerCaRevision?: number;
   readonly affiliatesCleaned: boolean;
   readonly deleteRequestedAt?: Date;
   readonly teardownStartedAt?: Date;

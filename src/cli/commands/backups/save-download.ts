@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { nameFullDisk } from '../../full-disk';
 import { UnreachableError } from '../../api/api-client';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
@@ -47,7 +48,9 @@ export async function saveDownload(
     await rename(part, file);
   } catch (error) {
     await rm(part, { force: true });
-    throw written > 0 && error instanceof UnreachableError ? brokeOff(written, bytes) : error;
+    throw written > 0 && error instanceof UnreachableError
+      ? brokeOff(written, bytes)
+      : nameFullDisk(error, path.dirname(file));
   }
   terminal.err(`Wrote ${target}, ${bytes} bytes\n`);
 }

@@ -1,4 +1,4 @@
-import { readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fakeOperation, problem, type FakeApiServer } from '../../../../test/fakes/api-server';
 import { CLUSTER, MACHINE, PREVIEW, TEMPLATE, useCli } from '../../../../test/fakes/cli';
@@ -238,6 +238,13 @@ describe('template', () => {
       expect(statSync(path.join(terminal.cwd, 'out/shop.yaml')).mode & 0o077).toBe(0);
       expect(await terminal.run('template', 'export', 'shop', '--dir', 'out')).toBe(5);
       expect(await terminal.run('template', 'export', 'shop', '--dir', 'out', '--overwrite')).toBe(0);
+    });
+
+    (existsSync('/dev/full') ? test : test.skip)('names the folder if its disk is full', async () => {
+      exported({ 'full.yaml': 'machine: {}\n' });
+      symlinkSync('/dev/full', path.join(terminal.cwd, 'full.yaml'));
+      expect(await terminal.run('template', 'export', 'shop', '--dir', '.', '--overwrite')).toBe(1);
+      expect(terminal.stderr).toContain(`Error: the disk of ${terminal.cwd} is full`);
     });
 
     test('writes nothing outside the folder, whatever paths the server sends', async () => {

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { nameFullDisk } from '../../full-disk';
 import type {
   ExportedTemplate,
   RenderedTemplate,
@@ -142,10 +143,14 @@ export function writeFiles(
       next: 'choose another --dir, or add --overwrite',
     });
   }
-  for (const { file, text } of targets) {
-    mkdirSync(path.dirname(file), { recursive: true });
-    // Only the owner may read the exported files, because patches may hold secrets.
-    writeFileSync(file, text, { mode: 0o600 });
+  try {
+    for (const { file, text } of targets) {
+      mkdirSync(path.dirname(file), { recursive: true });
+      // Only the owner may read the exported files, because patches may hold secrets.
+      writeFileSync(file, text, { mode: 0o600 });
+    }
+  } catch (error) {
+    throw nameFullDisk(error, root);
   }
   terminal.err(`Wrote ${targets.map(({ file }) => path.relative(terminal.cwd, file)).join(', ')}\n`);
 }

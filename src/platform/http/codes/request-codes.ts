@@ -75,6 +75,12 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Retry the request later.',
   },
+  DATABASE_FULL: {
+    status: 503,
+    title: "The database's disk is full",
+    retryable: true,
+    help: 'Ask the platform operator to enlarge the disk or free space on it, then retry. Running clusters are not affected.',
+  },
   QUOTA_EXCEEDED: {
     status: 429,
     title: 'Tenant quota exceeded',

@@ -47,6 +47,20 @@ it.each([
   expect(onlyTogglesAutoscaler(rows, { ...machine, configHash }, settings, input)).toBe(expected);
 });
 
+it.each([
+  ['an autoscaler on hidden nodes', true, true, true],
+  ['an autoscaler on registered nodes', true, false, true],
+  ['no autoscaler', false, true, false],
+])('a new provider CA and %s (%s, %s): the config changes: %s', (_what, autoscales, hiddenNodes, changes) => {
+  const source = { kind: 'class', className: 'small', size: 0, autoscale: { min: 0, max: 1 } } as const;
+  const workers = autoscales ? [{ ...A_SPEC.controlPlane, role: 'worker', source } as const] : [];
+  const hashOf = (values: Partial<ClusterRow>): string => {
+    const rows = clusterRows({ cluster: { spec: { ...A_SPEC, workers }, hiddenNodes, ...values } });
+    return inputHash(machineConfigInput(rows, set, machine, settings));
+  };
+  expect(hashOf({ providerCaRevision: 1 }) !== hashOf({})).toBe(changes);
+});
+
 it('applies provider patches in name order', () => {
   const patch = (name: string) => ({ name, weight: 600, origin: 'provider' as const });
   expect(inputOf([patch('b'), patch('a')]).patches.map(({ name }) => name)).toEqual(['a', 'b']);

@@ -182,6 +182,7 @@ const placementOf = (
     kubernetesOf(rows, 'control-plane', machine).versions.apiServer ?? rows.cluster.spec.kubernetesVersion,
   hiddenNodes: rows.cluster.hiddenNodes,
   secretsRevision: rows.cluster.secretsRevision,
+  providerCaRevision: rows.cluster.providerCaRevision,
 });
 
 /** Whether a control-plane machine would have this config if the autoscaler had not been turned on or off. */

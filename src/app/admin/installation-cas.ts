@@ -1,0 +1,16 @@
+/** The CAs of the installation's own listeners, by their names in admin commands. */
+import { providerAuthority } from '../../infrastructure/pki/stored-provider-ca';
+import { talosProxyAuthority } from '../../infrastructure/pki/stored-talos-proxy-ca';
+
+export const INSTALLATION_CAS = {
+  provider: {
+    name: 'The provider CA',
+    authority: providerAuthority,
+    next: 'Then give each agent the new CA and a join token. Autoscalers get new certificates by themselves.',
+  },
+  'talos-proxy': {
+    name: "The Talos proxy's CA",
+    authority: talosProxyAuthority,
+    next: 'Then users need new talosconfigs, and support sessions new kubeconfigs.',
+  },
+} as const;
