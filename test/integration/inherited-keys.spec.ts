@@ -1,19 +1,30 @@
 /** Which of its source's keys a cluster gets when it is created from a backup. */
 import type { MachineSource } from '../../src/domain/clusters/cluster-spec';
+import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { StoredClusterSecrets } from '../../src/infrastructure/secrets/stored-cluster-secrets';
 import { newId } from '../../src/platform/ids';
+import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
 import { createSecrets } from '../../src/reconcile/cluster/backups/execute-restore';
-import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
-import type { StepTools } from '../../src/reconcile/cluster/step-tools';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
-import { A_SPEC } from '../support/a-cluster';
+import { A_SPEC, T0 } from '../support/a-cluster';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+import { clusterRows } from '../support/cluster-rows';
 import { fixtureSecrets } from '../support/machine-config-fixtures';
+import { stepTools } from '../support/step-tools';
 
 const MANAGED = A_SPEC.controlPlane.source;
 const OWN: MachineSource = { kind: 'machines', machineIds: [newId()] };
 const SOURCE_KEY = fixtureSecrets.certs.k8sServiceAccountKey;
+
+const unexpected = (): never => {
+  throw new Error('creating secrets reads no backup');
+};
+const UNUSED = {
+  archive: new BackupArchive(new DirectoryBackupStore('/nonexistent')),
+  repository: { listKept: unexpected },
+  snapshots: { take: unexpected, upload: unexpected },
+};
 
 let api: TestApi;
 beforeAll(async () => {
@@ -23,7 +34,7 @@ afterAll(() => api.close());
 
 test.each([
   ['own', 'a managed', 'a new', OWN, {}, 'new key'],
-  ['own', 'a self-hosted', "its source's", OWN, { sharesSigningKey: true }, SOURCE_KEY],
+  ['own', 'a self-hosted', "its source's", OWN, { sharesSigningKey: true } as const, SOURCE_KEY],
   ['managed', 'any', "its source's", MANAGED, {}, SOURCE_KEY],
 ])(
   'a copy on %s machines of %s cluster gets the Secrets key and %s signing key',
@@ -38,15 +49,24 @@ test.each([
     const id = rows[0]?.id ?? '';
     const store = api.app.get(SecretRepository, { strict: false });
     const keys = new BackupKeys(store);
-    const restore = { clusterId: newId(), ...terms };
+    const restore = {
+      clusterId: newId(),
+      backupId: 'b',
+      takenAt: T0,
+      at: T0,
+      by: 'ann',
+      reason: '',
+      formerNodes: [],
+      ...terms,
+    };
     await keys.ensure(restore.clusterId, fixtureSecrets);
     const serviceAccountKeys = { take: () => Promise.resolve('new key') };
     const secrets = new StoredClusterSecrets({ store, serviceAccountKeys, now: () => new Date() });
     const spec = { ...A_SPEC, controlPlane: { ...A_SPEC.controlPlane, source } };
 
     await createSecrets(
-      { secrets, backups: { keys } } as unknown as StepTools,
-      { cluster: { id, spec, restore } } as unknown as ClusterRows,
+      stepTools({ secrets, backups: { ...UNUSED, keys } }),
+      clusterRows({ cluster: { id, spec, restore } }),
     );
 
     expect(await secrets.load(id)).toMatchObject({
