@@ -3,14 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellBlocks } from '../support/shell-blocks';
-import { READY_MS, until, type Installation } from './support/installation';
+import { AS_RELEASED, READY_MS, until, type Installation } from './support/installation';
 import { readStarter, shell, startRealInstallation, STEP_MS } from './support/real-installation';
 
 jest.setTimeout(STEP_MS);
 
 let installation: Installation;
 beforeAll(async () => {
-  installation = await startRealInstallation();
+  installation = await startRealInstallation(AS_RELEASED);
 });
 afterAll(() => installation.remove());
 

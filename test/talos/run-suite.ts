@@ -1,7 +1,7 @@
 /** `npm run test:talos`: one cluster's life cycle on real Talos machines, in a temporary installation. */
 import { createInterface } from 'node:readline';
 import { CommanderError } from 'commander';
-import { Installation } from '../e2e/support/installation';
+import { AS_RELEASED, Installation } from '../e2e/support/installation';
 import { agentMode, agentModeSettings } from './agent-mode/agent-mode';
 import { startAgents } from './agents';
 import { identifyMachine, localAddressFor, type TalosMachine } from './machines';
@@ -44,7 +44,7 @@ async function runSuite(options: SuiteOptions, machines: readonly TalosMachine[]
   print(
     `Starting Quorate on ${host} for Talos ${options.talosVersion} and Kubernetes ${options.kubernetesVersion}`,
   );
-  const installation = await Installation.start(envAt);
+  const installation = await Installation.start((port) => ({ ...AS_RELEASED, ...envAt(port) }));
   print(`Data and logs: ${installation.dir}`);
   const mode = options.agent
     ? agentMode(installation, options, options.agent)

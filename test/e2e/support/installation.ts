@@ -1,6 +1,6 @@
 /** Runs one embedded installation as real processes, with its own data directory and ports. */
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -12,6 +12,12 @@ const run = promisify(execFile);
 export const READY_MS = 240_000;
 /** Shorter than the hook's timeout, so that a failed start reports its cause and leaves nothing running. */
 const BOOT_MS = READY_MS - 40_000;
+
+/** Test installations have these settings by default. `AS_RELEASED` undoes them. */
+export const SAVE_CPU = {
+  NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require ${JSON.stringify(join(__dirname, 'save-cpu.cjs'))}`,
+};
+export const AS_RELEASED = { NODE_OPTIONS: process.env['NODE_OPTIONS'] };
 
 export interface CliResult {
   readonly code: number;
@@ -35,7 +41,8 @@ export async function freeBasePort(): Promise<number> {
     // Stay above the ports of simulated machines, which may be assigned long before anything listens on them.
     const base = 32_000 + Math.floor(Math.random() * 76) * 10;
     const free = await Promise.all(Array.from({ length: 7 }, (_, i) => isFree(base + i)));
-    if (free.every(Boolean) && (await reserve(base + 9))) {
+    // Hold the block's unused last port, because other suites look before the block is in use.
+    if (free.every(Boolean) && (await holdPort(base + 9)) !== undefined) {
       return base;
     }
   }
@@ -45,12 +52,12 @@ export async function freeBasePort(): Promise<number> {
 /** Ten ports of its own, below those of simulated machines. The default would overlap other test installations. */
 export const clusterPorts = (base: number): string => `${base - 20_000}-${base - 19_991}`;
 
-/** Holds a block's unused last port until this process ends, because other suites look before the block is in use. */
-function reserve(port: number): Promise<boolean> {
+/** Listens on a port until the server is closed or this process ends. Returns undefined if the port is in use. */
+export function holdPort(port: number): Promise<Server | undefined> {
   return new Promise((answer) => {
     const server = createServer().unref();
-    server.once('error', () => answer(false));
-    server.listen(port, '127.0.0.1', () => answer(true));
+    server.once('error', () => answer(undefined));
+    server.listen(port, '127.0.0.1', () => answer(server));
   });
 }
 
@@ -118,7 +125,8 @@ export class Installation {
   async boot(): Promise<void> {
     const env = {
       ...process.env,
-      // Each pregenerated key costs seconds of CPU, and is lost when a test kills the server.
+      ...SAVE_CPU,
+      // A pregenerated key is lost when a test kills the server.
       KEY_POOL_SIZE: '1',
       MACHINE_OUTAGE_SECONDS: '5',
       SIMULATOR_KUBERNETES: 'simulated',
