@@ -8,70 +8,26 @@ import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { parse } from 'yaml';
 import { autoscalerManifest } from '../../src/domain/autoscaling/autoscaler-manifest';
 import { AutoscalerClient } from './support/autoscaler-client';
-import { READY_MS, until, type Installation } from './support/installation';
-import { shell, startRealInstallation, STEP_MS } from './support/real-installation';
+import {
+  BATCH,
+  cluster,
+  eventually,
+  FIXED,
+  installation,
+  instances,
+  named,
+  nodes,
+  sh,
+  startShop,
+  target,
+  untilTwoInstancesHaveNodes,
+  type KubeNode,
+} from './support/autoscaling-fixture';
 
-jest.setTimeout(STEP_MS);
+startShop(FIXED);
 
-const cluster = (name: string, pools = ''): string => `kind: Cluster
-name: ${name}
-kubernetes: { version: v1.34.3 }
-talos: { version: v1.13.9 }
----
-kind: ControlPlane
-managed: { enabled: true, size: xs }
-${pools}`;
-const FIXED = `---
-kind: Workers
-name: fixed
-machineClass: { name: small, size: 1 }
-`;
-const BATCH = `---
-kind: Workers
-name: batch
-machineClass: { name: small, autoscale: { min: 0, max: 3 } }
-patches:
-  - name: pool
-    inline:
-      machine:
-        nodeLabels: { pool: batch }
-        kubelet: { extraConfig: { registerWithTaints: [{ key: batch, value: only, effect: NoSchedule }] } }
-`;
-
-interface KubeNode {
-  readonly metadata: { readonly name: string; readonly labels: object; readonly annotations?: object };
-  readonly spec: { readonly providerID?: string; readonly taints?: readonly object[] };
-  readonly status: { readonly capacity: object; readonly allocatable: object };
-}
-interface Instance {
-  readonly id: string;
-  readonly status: { readonly instanceState: string };
-}
-
-let installation: Installation;
 let autoscaler: AutoscalerClient;
-beforeAll(async () => {
-  installation = await startRealInstallation({ CONTROL_PLANE_NODES: 'hidden' });
-  await sh('quorate template sync -f shop --wait\nquorate cluster kubeconfig shop > kubeconfig', {
-    shop: cluster('shop', FIXED),
-  });
-});
-afterAll(() => installation.remove());
 
-const sh = (script: string, files?: Record<string, string>): Promise<string> =>
-  shell(installation, script, files);
-const eventually = (what: string, check: () => Promise<void>): Promise<boolean> =>
-  until(what, READY_MS, () => check().then(() => true));
-const nodes = async (selector = 'pool=batch'): Promise<KubeNode[]> =>
-  (JSON.parse(await sh(`kubectl get nodes -l '${selector}' -o json`)) as { items: KubeNode[] }).items;
-const named = ({ metadata, spec }: KubeNode): object => ({
-  name: metadata.name,
-  providerID: spec.providerID,
-});
-const target = async (): Promise<number> =>
-  (await autoscaler.call<{ targetSize: number }>('NodeGroupTargetSize', { id: 'batch' })).targetSize;
-const instances = async (): Promise<Instance[]> =>
-  (await autoscaler.call<{ instances: Instance[] }>('NodeGroupNodes', { id: 'batch' })).instances;
 const bootIds = (): Promise<object[]> =>
   installation.sql("SELECT facts ->> 'bootId' AS id FROM machines WHERE cluster_id IS NOT NULL ORDER BY 1");
 
@@ -155,104 +111,89 @@ test("Kubernetes decodes the template Node, with the pool's label, taint and sha
   });
 });
 
-test("the pool grows from zero, and only its Nodes get the instances' IDs", async () => {
-  expect(await target()).toBe(0);
-  await autoscaler.call('NodeGroupIncreaseSize', { id: 'batch', delta: 2 });
-  expect(await target()).toBe(2);
-  await eventually('two running instances have Nodes', async () => {
-    const running = (await instances()).filter(({ status }) => status.instanceState === 'instanceRunning');
-    expect(running).toHaveLength(2);
-    expect((await nodes()).map(({ spec }) => spec.providerID).sort()).toEqual(
-      running.map(({ id }) => id).sort(),
+describe('with two workers in the pool', () => {
+  beforeAll(async () => {
+    await autoscaler.call('NodeGroupIncreaseSize', { id: 'batch', delta: 2 });
+    await untilTwoInstancesHaveNodes(autoscaler);
+  });
+
+  test('a sync of the same template changes nothing, and keeps the target', async () => {
+    expect(await sh('quorate template diff -f shop 2>&1\nquorate template sync -f shop --wait 2>&1')).toMatch(
+      /already matches the template\nshop: unchanged/,
+    );
+    expect(await target(autoscaler)).toBe(2);
+  });
+
+  test("another cluster's credential neither sees nor changes the pool", async () => {
+    await sh('quorate template sync -f other --wait', {
+      other: cluster('other', BATCH.replace('name: batch', 'name: theirs')),
+    });
+    const other = await AutoscalerClient.of(installation, 'other');
+    const node = named((await nodes())[0]!);
+    expect(await other.call('NodeGroups')).toMatchObject({ nodeGroups: [{ id: 'theirs' }] });
+    expect(await other.call('NodeGroupForNode', { node })).toEqual({ nodeGroup: null });
+    await expect(other.call('NodeGroupIncreaseSize', { id: 'batch', delta: 1 })).rejects.toThrow(
+      'Code: NotFound',
+    );
+    await expect(other.call('NodeGroupDeleteNodes', { id: 'batch', nodes: [node] })).rejects.toThrow(
+      'Code: NotFound',
+    );
+    await expect(other.call('NodeGroupDeleteNodes', { id: 'theirs', nodes: [node] })).rejects.toThrow(
+      'is not in pool theirs',
+    );
+    expect(await target(autoscaler)).toBe(2);
+    await sh('quorate cluster delete other --confirm other --wait');
+  });
+
+  test('a locked machine is protected and stays, and the named other one is removed without a replacement', async () => {
+    const [locked, unneeded] = (await nodes()) as [KubeNode, KubeNode];
+    await sh(`quorate cluster machine lock shop ${locked.metadata.name} --reason test`);
+    await eventually('only the locked Node is protected', async () => {
+      const protections = (await nodes()).map(
+        ({ metadata }) =>
+          'cluster-autoscaler.kubernetes.io/scale-down-disabled' in (metadata.annotations ?? {}),
+      );
+      expect(protections).toEqual([true, false]);
+    });
+    await expect(
+      autoscaler.call('NodeGroupDeleteNodes', { id: 'batch', nodes: [named(locked)] }),
+    ).rejects.toThrow('because it is locked');
+    await autoscaler.call('NodeGroupDeleteNodes', { id: 'batch', nodes: [named(unneeded)] });
+    expect(await target(autoscaler)).toBe(1);
+    await eventually('only the locked machine is left', async () => {
+      expect((await instances(autoscaler)).map(({ id }) => id)).toEqual([locked.spec.providerID]);
+      expect((await nodes()).map(named)).toEqual([named(locked)]);
+    });
+    await sh(`quorate cluster machine unlock shop ${locked.metadata.name}`);
+  });
+
+  test('the timeline shows both changes', async () => {
+    const timeline = JSON.stringify((await installation.api('/tenants/demo/clusters/shop/timeline')).body);
+    expect(timeline).toContain('pool batch grows from 0 to 2 workers');
+    expect(timeline).toContain('pool batch shrinks from 2 to 1 worker');
+  });
+
+  test('after a CA rotation the old credentials are refused, and the new ones work', async () => {
+    await sh('quorate cluster rotate-ca shop --reason test --confirm shop --wait --timeout 4m');
+    await eventually('the old certificate is refused', () =>
+      expect(autoscaler.call('Refresh')).rejects.toThrow('Code: Unauthenticated'),
+    );
+    const before = autoscaler;
+    autoscaler = await AutoscalerClient.of(installation, 'shop');
+    expect(autoscaler.pods).not.toEqual(before.pods);
+    expect(await target(autoscaler)).toBe(1);
+    expect(await autoscaler.kubectl('get', 'nodes', '-l', 'pool=batch', '-o', 'name')).toMatch(
+      /^node\/shop-batch-\S+$/,
     );
   });
-  const [[inPool], [fixed]] = [await nodes(), await nodes('!pool')];
-  expect(fixed!.spec.providerID).toBeUndefined();
-  expect(await autoscaler.call('NodeGroupForNode', { node: named(inPool!) })).toMatchObject({
-    nodeGroup: { id: 'batch' },
+
+  test('a fixed size ends the autoscaling, keeps the machine, and removes the files and permissions', async () => {
+    await sh('quorate cluster pool autoscale shop batch --size 1 --wait');
+    await expect(AutoscalerClient.of(installation, 'shop')).rejects.toThrow('no autoscaler files');
+    await eventually('the autoscaler has no pools and no rights', async () => {
+      expect(await autoscaler.call('NodeGroups')).toEqual({ nodeGroups: [] });
+      await expect(autoscaler.kubectl('get', 'nodes')).rejects.toThrow('Forbidden');
+    });
+    expect(await sh('quorate cluster pool list shop')).toMatch(/^batch +small +1 +1$/m);
   });
-  expect(await autoscaler.call('NodeGroupForNode', { node: named(fixed!) })).toEqual({ nodeGroup: null });
-  await expect(autoscaler.call('NodeGroupDecreaseTargetSize', { id: 'batch', delta: -1 })).rejects.toThrow(
-    '0 machine requests that can be cancelled',
-  );
-});
-
-test('a sync of the same template changes nothing, and keeps the target', async () => {
-  expect(await sh('quorate template diff -f shop 2>&1\nquorate template sync -f shop --wait 2>&1')).toMatch(
-    /already matches the template\nshop: unchanged/,
-  );
-  expect(await target()).toBe(2);
-});
-
-test("another cluster's credential neither sees nor changes the pool", async () => {
-  await sh('quorate template sync -f other --wait', {
-    other: cluster('other', BATCH.replace('name: batch', 'name: theirs')),
-  });
-  const other = await AutoscalerClient.of(installation, 'other');
-  const node = named((await nodes())[0]!);
-  expect(await other.call('NodeGroups')).toMatchObject({ nodeGroups: [{ id: 'theirs' }] });
-  expect(await other.call('NodeGroupForNode', { node })).toEqual({ nodeGroup: null });
-  await expect(other.call('NodeGroupIncreaseSize', { id: 'batch', delta: 1 })).rejects.toThrow(
-    'Code: NotFound',
-  );
-  await expect(other.call('NodeGroupDeleteNodes', { id: 'batch', nodes: [node] })).rejects.toThrow(
-    'Code: NotFound',
-  );
-  await expect(other.call('NodeGroupDeleteNodes', { id: 'theirs', nodes: [node] })).rejects.toThrow(
-    'is not in pool theirs',
-  );
-  expect(await target()).toBe(2);
-  await sh('quorate cluster delete other --confirm other --wait');
-});
-
-test('a locked machine is protected and stays, and the named other one is removed without a replacement', async () => {
-  const [locked, unneeded] = (await nodes()) as [KubeNode, KubeNode];
-  await sh(`quorate cluster machine lock shop ${locked.metadata.name} --reason test`);
-  await eventually('only the locked Node is protected', async () => {
-    const protections = (await nodes()).map(
-      ({ metadata }) =>
-        'cluster-autoscaler.kubernetes.io/scale-down-disabled' in (metadata.annotations ?? {}),
-    );
-    expect(protections).toEqual([true, false]);
-  });
-  await expect(
-    autoscaler.call('NodeGroupDeleteNodes', { id: 'batch', nodes: [named(locked)] }),
-  ).rejects.toThrow('because it is locked');
-  await autoscaler.call('NodeGroupDeleteNodes', { id: 'batch', nodes: [named(unneeded)] });
-  expect(await target()).toBe(1);
-  await eventually('only the locked machine is left', async () => {
-    expect((await instances()).map(({ id }) => id)).toEqual([locked.spec.providerID]);
-    expect((await nodes()).map(named)).toEqual([named(locked)]);
-  });
-  await sh(`quorate cluster machine unlock shop ${locked.metadata.name}`);
-});
-
-test('the timeline shows both changes', async () => {
-  const timeline = JSON.stringify((await installation.api('/tenants/demo/clusters/shop/timeline')).body);
-  expect(timeline).toContain('pool batch grows from 0 to 2 workers');
-  expect(timeline).toContain('pool batch shrinks from 2 to 1 worker');
-});
-
-test('after a CA rotation the old credentials are refused, and the new ones work', async () => {
-  await sh('quorate cluster rotate-ca shop --reason test --confirm shop --wait --timeout 4m');
-  await eventually('the old certificate is refused', () =>
-    expect(autoscaler.call('Refresh')).rejects.toThrow('Code: Unauthenticated'),
-  );
-  const before = autoscaler;
-  autoscaler = await AutoscalerClient.of(installation, 'shop');
-  expect(autoscaler.pods).not.toEqual(before.pods);
-  expect(await target()).toBe(1);
-  expect(await autoscaler.kubectl('get', 'nodes', '-l', 'pool=batch', '-o', 'name')).toMatch(
-    /^node\/shop-batch-\S+$/,
-  );
-});
-
-test('a fixed size ends the autoscaling, keeps the machine, and removes the files and permissions', async () => {
-  await sh('quorate cluster pool autoscale shop batch --size 1 --wait');
-  await expect(AutoscalerClient.of(installation, 'shop')).rejects.toThrow('no autoscaler files');
-  await eventually('the autoscaler has no pools and no rights', async () => {
-    expect(await autoscaler.call('NodeGroups')).toEqual({ nodeGroups: [] });
-    await expect(autoscaler.kubectl('get', 'nodes')).rejects.toThrow('Forbidden');
-  });
-  expect(await sh('quorate cluster pool list shop')).toMatch(/^batch +small +1 +1$/m);
 });
