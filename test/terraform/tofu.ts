@@ -1,18 +1,14 @@
-/** Builds the provider, and runs OpenTofu or Terraform with it. A filesystem mirror is the only source of providers. */
-import { execFile, spawn } from 'node:child_process';
+/** Runs OpenTofu or Terraform with the provider. A filesystem mirror is the only source of providers. */
+import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
-import { promisify } from 'node:util';
-import { inflateRawSync } from 'node:zlib';
+import { delimiter, join } from 'node:path';
+import { strFromU8, unzipSync } from 'fflate';
+import { buildProvider, PROVIDER_DIR } from './build-provider';
 
 /** `tofu` or `terraform`, from jest.config.cjs. */
 declare const TERRAFORM_PROGRAM: string;
 
-export const PROVIDER_DIR = resolve(__dirname, '../../deploy/terraform-provider');
 export const EXAMPLE_DIR = join(PROVIDER_DIR, 'example');
-
-export const inProviderDir = async (program: string, ...args: string[]): Promise<string> =>
-  (await promisify(execFile)(program, args, { cwd: PROVIDER_DIR })).stdout;
 
 /** Where conda-forge's package puts the Kubernetes provider, in an environment on PATH. */
 function findKubernetesProvider(): string {
@@ -26,13 +22,13 @@ function findKubernetesProvider(): string {
   return found;
 }
 
-/** Installs the provider into a mirror in `home`, with the guide's script. */
+/** Installs Quorate's and Kubernetes's providers into a mirror in `home`. */
 export async function installProviders(home: string): Promise<void> {
   const mirror = join(home, 'mirror');
   const registry = TERRAFORM_PROGRAM === 'tofu' ? 'registry.opentofu.org' : 'registry.terraform.io';
   const kubernetes = join(mirror, registry, 'hashicorp/kubernetes');
   cpSync(findKubernetesProvider(), kubernetes, { recursive: true });
-  await inProviderDir('sh', 'install.sh', mirror);
+  cpSync(await buildProvider(), mirror, { recursive: true });
   writeFileSync(
     join(home, 'tofurc'),
     `provider_installation {\n  filesystem_mirror { path = ${JSON.stringify(mirror)} }\n}\n`,
@@ -79,11 +75,8 @@ export class Workspace {
 
   /** The contents of a plan file, which is a ZIP archive. */
   unzip(name: string): string {
-    const zip = readFileSync(join(this.dir, name));
-    const headers = [...zip.toString('latin1').matchAll(/PK\p{Cc}{2}.{26}tf/gsu)];
-    return headers
-      .map(({ index }) => index + 30 + zip.readUInt16LE(index + 26) + zip.readUInt16LE(index + 28))
-      .map((start) => inflateRawSync(zip.subarray(start)).toString())
+    return Object.values(unzipSync(readFileSync(join(this.dir, name))))
+      .map((file) => strFromU8(file))
       .join('\n');
   }
 
@@ -100,6 +93,8 @@ export class Workspace {
         TF_INPUT: '0',
         // Terraform would ask HashiCorp for its newest version.
         CHECKPOINT_DISABLE: '1',
+        // The key for TLS to a provider's local socket takes 80% of a plan's CPU time in an unoptimized build.
+        TF_DISABLE_PLUGIN_TLS: '1',
         ...this.env,
         ...env,
       },
@@ -121,8 +116,8 @@ export class Workspace {
     return this.start(command, env).output;
   }
 
-  async succeed(command: string): Promise<string> {
-    const output = await this.tofu(command);
+  async succeed(command: string, env?: NodeJS.ProcessEnv): Promise<string> {
+    const output = await this.tofu(command, env);
     expect(output).toMatch(/^exit 0/);
     return output;
   }

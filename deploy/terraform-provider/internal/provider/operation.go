@@ -15,10 +15,12 @@ import (
 
 const (
 	firstPoll = 250 * time.Millisecond
-	lastPoll  = 5 * time.Second
 	// The key in a cluster's private state for the operation that an apply started and did not see succeed.
 	pendingKey = "pending_operation"
 )
+
+// lastPoll is the longest interval between two polls.
+var lastPoll = 5 * time.Second
 
 // wait polls an operation until it ends. It outlasts an outage of the API, because the operation does too.
 func (s *session) wait(ctx context.Context, id string, timeout time.Duration) error {

@@ -1,0 +1,92 @@
+/** Applies that are interrupted, time out or meet changes by others. The tests run in order. */
+import { READY_MS, until } from '../e2e/support/installation';
+import { APPLY, example, get, installation, post, startInstallation, untilMatch } from './fixture';
+import type { Workspace } from './tofu';
+
+startInstallation();
+
+describe('clusters without workers', () => {
+  /** Stops the agent for managed control planes meanwhile, so that no creation can finish. */
+  async function withoutAgent(work: () => Promise<void>): Promise<void> {
+    const pid = await until('the agent runs', READY_MS, () => installation.pidOf('agent-platform'));
+    process.kill(pid, 'SIGSTOP');
+    await work().finally(() => process.kill(pid, 'SIGCONT'));
+  }
+
+  const finished = new Map<string, Workspace>();
+
+  test.each([
+    ['SIGINT', 'v1.34', 'is still being created'],
+    ['SIGKILL', 'v1.34.3', 'exit SIGKILL'],
+  ] as const)('after %s, the next apply finishes the same cluster', async (signal, version, ending) => {
+    const name = signal.toLowerCase();
+    const path = `/tenants/demo/clusters/${name}`;
+    const interrupted = await example();
+    interrupted.edit('cluster.yaml', 'name: shop', `name: ${name}`);
+    interrupted.edit('cluster.yaml', 'v1.34', version);
+    interrupted.edit('cluster.yaml', 'size: 2', 'size: 0');
+    await withoutAgent(async () => {
+      const run = interrupted.start(APPLY);
+      await untilMatch(path, /"generation"/);
+      run.signal(signal);
+      expect(await run.output).toMatch(ending);
+      const { token } = await post('/tenants/demo/tokens', { name, role: 'operator' });
+      const colleague = await example();
+      colleague.write('cluster.yaml', interrupted.read('cluster.yaml'));
+      expect(await colleague.tofu(APPLY, { QUORATE_TOKEN: String(token) })).toMatch(
+        /^exit 1 .*already exists\. To manage it/,
+      );
+      expect(await interrupted.succeed('plan -out=saved')).toContain(', 0 to destroy');
+    });
+    const { id } = await get(path);
+    await interrupted.succeed('apply saved');
+    expect(await get(path)).toMatchObject({ id, state: 'Ready' });
+    finished.set(name, interrupted);
+  });
+
+  test('another state does not take over a finished cluster, even with the same token and template', async () => {
+    const other = await example();
+    other.write('cluster.yaml', String(finished.get('sigkill')?.read('cluster.yaml')));
+    expect(await other.tofu(APPLY)).toMatch(/^exit 1 .*Cluster sigkill already exists\. To manage it/);
+  });
+
+  test('after an upgrade by the platform, a minor version and the former exact version give empty plans', async () => {
+    const upgrade = { kubernetesVersion: '1.34.14', stages: [], reason: 'a security fix' };
+    await post('/fleet/upgrades', upgrade, installation.quickstart.operatorToken);
+    for (const name of finished.keys()) {
+      await untilMatch(`/tenants/demo/clusters/${name}`, /"kubernetesVersion":"1\.34\.14"/);
+    }
+    expect(await finished.get('sigint')?.expectNoChanges()).toContain('No changes');
+    expect(await finished.get('sigkill')?.expectNoChanges()).toContain('The platform upgraded the cluster');
+  });
+
+  test('an aborted upgrade fails the apply, and its repetition', async () => {
+    const path = '/tenants/demo/clusters/sigkill';
+    await post(`${path}:pause`, { reason: 'holds the upgrade' });
+    finished.get('sigkill')?.edit('cluster.yaml', 'v1.34.3', 'v1.34.15');
+    const first = finished.get('sigkill')?.tofu(APPLY);
+    await untilMatch(path, /"kubernetesVersion":"1\.34\.15"/);
+    await post(`${path}/upgrade:abort`, { reason: 'wrong version' });
+    await post(`${path}:resume`, {});
+    expect(await first).toMatch(/^exit 1 .*UPGRADE_ABORTED/);
+    expect(await finished.get('sigkill')?.tofu(APPLY)).toMatch(/^exit 1 .*UPGRADE_ABORTED/);
+  });
+
+  test('a creation that times out fails, and leaves the cluster in the state as tainted', async () => {
+    const late = await example();
+    late.edit('cluster.yaml', 'size: 2', 'size: 0');
+    late.edit('main.tf', '  files = {', '  timeouts { create = "1s" }\n  files = {');
+    await withoutAgent(async () => {
+      expect(await late.tofu(APPLY)).toMatch(/^exit 1 .*did not finish within 1s.*untaint/);
+    });
+    expect(await late.succeed('plan')).toMatch(/is tainted, so (it )?must be replaced/);
+  });
+
+  test('a cluster that was deleted by another client is planned again', async () => {
+    const other = await example();
+    await other.succeed('import quorate_cluster.shop sigint');
+    await installation.api('/tenants/demo/clusters/sigint', { method: 'DELETE' });
+    await untilMatch('/tenants/demo/clusters/sigint', /CLUSTER_NOT_FOUND/);
+    expect(await other.succeed('plan')).toContain('1 to add, 0 to change, 0 to destroy');
+  });
+});

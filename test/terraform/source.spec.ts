@@ -1,0 +1,30 @@
+/** The provider's source and its example. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { BUILD_MS, buildProvider, inProviderDir } from './build-provider';
+import { EXAMPLE_DIR } from './tofu';
+
+jest.setTimeout(BUILD_MS);
+
+describe('the source', () => {
+  // The build generates the API client.
+  beforeAll(buildProvider, BUILD_MS);
+
+  test('passes go vet', () => expect(inProviderDir('go', 'vet', './...')).resolves.toBe(''));
+
+  test('passes the unit tests of its API client', async () => {
+    expect(await inProviderDir('go', 'test', './internal/api')).toMatch(/^ok/);
+  });
+
+  test('is formatted by gofmt and tofu fmt', async () => {
+    expect(await inProviderDir('gofmt', '-l', '.')).toBe('');
+    expect(await inProviderDir('tofu', 'fmt', '-diff', '-write=false', 'example')).toBe('');
+  });
+
+  test('the guide shows each file of the example unchanged', () => {
+    const guide = readFileSync(join(__dirname, '../../docs/how-to/terraform.md'), 'utf8');
+    for (const name of readdirSync(EXAMPLE_DIR).filter((file) => /\.(tf|yaml)$/.test(file))) {
+      expect(guide).toContain(`\n${readFileSync(join(EXAMPLE_DIR, name), 'utf8')}\`\`\`\n`);
+    }
+  });
+});
