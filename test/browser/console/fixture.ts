@@ -1,4 +1,4 @@
-/** The installation and the browser that the console's tests share. */
+/** The installation and the browser that the tests of one spec file share. */
 import type { Browser, Page } from 'playwright-core';
 import { Installation, READY_MS } from '../../e2e/support/installation';
 import { launch, visit, type Visitor } from '../support/browser';
@@ -11,10 +11,12 @@ export let browser: Browser;
 /** Closed after each test, which fails if one of them logged an unexpected error. */
 export const visitors: Visitor[] = [];
 
-export function startConsole(): void {
+/** etcd is modelled unless `settings` says otherwise, because a real one takes CPU time for each idle machine. */
+export function startConsole(settings: NodeJS.ProcessEnv = {}): void {
+  jest.setTimeout(600_000);
   beforeAll(async () => {
     [installation, browser] = await Promise.all([
-      Installation.start({ TENANT_BUCKET_NETWORKS: '127.0.0.0/8' }),
+      Installation.start({ TENANT_BUCKET_NETWORKS: '127.0.0.0/8', SIMULATOR_ETCD: 'modelled', ...settings }),
       launch(),
     ]);
   }, READY_MS);

@@ -1,11 +1,13 @@
 /** Lost connections and failed requests. */
 import { READY_MS, until } from '../../e2e/support/installation';
-import { enter, installation, order } from './fixture';
+import { enter, installation, order, startConsole } from './fixture';
 
 /** Matches the browser's error for an unreachable server. */
 const NETWORK_ERROR = /net::ERR_/;
 
-export function describeConnection(): void {
+startConsole();
+
+describe('the console’s connection', () => {
   test('reports a lost connection, and catches up after reconnecting', async () => {
     const page = await enter(undefined, NETWORK_ERROR);
     await page.getByRole('link', { name: 'Clusters' }).click();
@@ -97,4 +99,4 @@ export function describeConnection(): void {
     await page.unroute('**/assets/audit-page*');
     await page.getByRole('heading', { name: 'Audit' }).waitFor();
   });
-}
+});

@@ -3,9 +3,11 @@ import { READY_MS, until } from '../../e2e/support/installation';
 import { barriers, barriersBehind, cutOff } from '../support/browser';
 import { collisions } from '../support/pages';
 import { failingMachinesSql } from '../../support/failing-machines';
-import { enter, installation, LONG, order } from './fixture';
+import { enter, installation, LONG, order, startConsole } from './fixture';
 
-export function describePlatform(): void {
+startConsole();
+
+describe('the platform in the console', () => {
   test('marks a support session clearly, until its tenant ends it', async () => {
     await order('visited');
     await order('private');
@@ -289,4 +291,4 @@ export function describePlatform(): void {
     await row.getByText('retired').waitFor();
     expect(await offered()).not.toContain('For many custom resources');
   });
-}
+});

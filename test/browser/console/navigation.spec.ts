@@ -1,9 +1,11 @@
 /** Lists, keyboard use, sessions, and what each role sees. */
 import type { Request } from 'playwright-core';
 import { barriersBehind, visit } from '../support/browser';
-import { browser, enter, installation, LONG, order, visitors } from './fixture';
+import { browser, enter, installation, LONG, order, startConsole, visitors } from './fixture';
 
-export function describeNavigation(): void {
+startConsole();
+
+describe('navigation in the console', () => {
   test('saves list filters as a named view, and restores them', async () => {
     await order('listed');
     const page = await enter();
@@ -201,4 +203,4 @@ export function describeNavigation(): void {
     expect(await page.context().cookies()).toEqual([]);
     expect(await page.evaluate('JSON.stringify(localStorage)')).not.toMatch(/q[a-z]_/);
   });
-}
+});

@@ -6,12 +6,14 @@ import { join } from 'node:path';
 import S3rver from 's3rver';
 import { WebhookReceiver } from '../../fakes/webhook-receiver';
 import { barriers, barriersBehind, cutOff, visit } from '../support/browser';
-import { browser, enter, goTo, installation, isReady, LONG, order, visitors } from './fixture';
+import { browser, enter, goTo, installation, isReady, LONG, order, startConsole, visitors } from './fixture';
 
 /** The limit on the compressed scripts of the first page. Large dependencies are loaded by the pages that need them. */
 const FIRST_SCRIPTS = 250 * 1024;
 
-export function describeClusters(): void {
+startConsole({ SIMULATOR_ETCD: 'auto' });
+
+describe('clusters in the console', () => {
   test('signs in with a single-use link, and shows cluster changes live', async () => {
     const { body } = await installation.api('/sign-in-links', { method: 'POST' });
     const { url } = body as { url: string };
@@ -242,4 +244,4 @@ export function describeClusters(): void {
     await page.getByRole('row').filter({ hasText: 'live' }).waitFor();
     expect(await page.getByRole('row').filter({ hasText: 'demo-ha' }).count()).toBe(0);
   });
-}
+});

@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { barriers, cutOff } from '../support/browser';
 import { collisions } from '../support/pages';
-import { enter, installation, LONG, order } from './fixture';
+import { enter, installation, LONG, order, startConsole } from './fixture';
 
 const FAILURE = {
   status: 500,
@@ -10,7 +10,9 @@ const FAILURE = {
   json: { title: 'The server broke', code: 'INTERNAL', help: '', status: 500 },
 };
 
-export function describeSettings(): void {
+startConsole();
+
+describe('cluster settings in the console', () => {
   async function open(tab: string, expected?: RegExp): Promise<Page> {
     const page = await enter(undefined, expected);
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/formed/${tab}`);
@@ -177,4 +179,4 @@ export function describeSettings(): void {
     await page.evaluate('document.querySelector("main img").decode()');
     expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
   });
-}
+});

@@ -2,11 +2,23 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { enter, installation, LONG } from './fixture';
+import type { Cluster } from '../../../src/cli/api/api-types';
+import { READY_MS, until } from '../../e2e/support/installation';
+import { enter, installation, LONG, order, startConsole } from './fixture';
 
 const TEMPLATES = readdirSync(join(__dirname, '../../../templates')).map((file) => file.replace('.yaml', ''));
 
-export function describeTemplates(): void {
+startConsole();
+
+describe('templates in the console', () => {
+  beforeAll(async () => {
+    // The restore template needs a backup.
+    await order('source');
+    // A self-hosted control plane cannot use the platform's class of that name.
+    const small = { name: 'small', provider: 'simulated', cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
+    await installation.api('/tenants/demo/machine-classes', { method: 'POST', body: JSON.stringify(small) });
+  });
+
   const openNewCluster = async (page: Page): Promise<void> => {
     await page.getByRole('link', { name: 'Clusters', exact: true }).first().click();
     await page.getByRole('link', { name: 'New cluster' }).click();
@@ -58,6 +70,10 @@ export function describeTemplates(): void {
   });
 
   test('creates a cluster from each starter template, with its prerequisites', async () => {
+    await until('source has a backup', READY_MS, async () => {
+      const { body } = await installation.api('/tenants/demo/clusters/source');
+      return (body as Cluster).backup.newestAt ?? undefined;
+    });
     // A cluster that is being deleted keeps its name until it is gone.
     const page = await enter(undefined, /status of 40[49]/);
     const create = createIn(page);
@@ -88,4 +104,4 @@ export function describeTemplates(): void {
       });
     }
   });
-}
+});

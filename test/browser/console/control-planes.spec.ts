@@ -2,10 +2,12 @@
 import type { Page } from 'playwright-core';
 import { READY_MS, until } from '../../e2e/support/installation';
 import { collisions, faultsOf, fillIn, routePatterns } from '../support/pages';
-import { browser, enter, goTo, installation, LONG } from './fixture';
+import { browser, enter, goTo, installation, LONG, order, startConsole } from './fixture';
 
-export function describeControlPlanes(): void {
-  /** A managed cluster of three machines, which the fleet upgrade's test has already created if it ran. */
+startConsole({ SIMULATOR_ETCD: 'auto' });
+
+describe('control planes in the console', () => {
+  /** Creates the cluster on first use, and returns the names of its three machines when they are ready. */
   async function threeMachines(): Promise<string[]> {
     const template =
       'kind: Cluster\nname: older\nkubernetes:\n  version: v1.36.8\ntalos:\n  version: v1.13.9\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: m\n';
@@ -162,6 +164,26 @@ export function describeControlPlanes(): void {
 
   // Minutes long, so only `npm run test:soak` visits every page. Other tests check the pages that they use.
   if (process.env['QUORATE_SOAK'] === '1') {
+    /** Adds a tenant's own machines and a fleet upgrade, which have pages of their own. */
+    async function addExamples(): Promise<{ ownMachine: string; upgrade: string }> {
+      const post = (path: string, body: object, token?: string): Promise<{ body: unknown }> =>
+        installation.api(path, { method: 'POST', body: JSON.stringify(body) }, token);
+      const own = { name: 'own', provider: 'simulated', cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
+      await post('/tenants/demo/machine-classes', own);
+      await order('staffed', '---\nkind: Workers\nmachineClass: { name: own, size: 2 }\n');
+      const ownMachine = await until('staffed is ready', READY_MS, async () => {
+        const cluster = (await installation.api('/tenants/demo/clusters/staffed')).body as { state: string };
+        const machines = (await installation.api('/tenants/demo/machines')).body as {
+          items: { id: string }[];
+        };
+        return cluster.state === 'Ready' ? machines.items[0]?.id : undefined;
+      });
+      const upgrade = { kubernetesVersion: '1.36.8', stages: [], reason: 'a security fix' };
+      const { body } = await post('/fleet/upgrades', upgrade, installation.quickstart.operatorToken);
+      return { ownMachine, upgrade: (body as { id: string }).id };
+    }
+    let added: ReturnType<typeof addExamples> | undefined;
+
     test.each([
       { area: 'a tenant', isPlatform: false },
       { area: 'the platform', isPlatform: true },
@@ -170,27 +192,16 @@ export function describeControlPlanes(): void {
       async ({ isPlatform }) => {
         const [machine = ''] = await threeMachines();
         const { token, operatorToken } = installation.quickstart;
-        const [upgrade] = await installation.sql<{ id: string }>('SELECT id FROM fleet_upgrades');
-        const examples = {
-          tenant: 'demo',
-          account: 'demo',
-          cluster: 'older',
-          machine,
-          upgrade: upgrade?.id ?? 'none',
-        };
+        const { ownMachine, upgrade } = await (added ??= addExamples());
+        const examples = { tenant: 'demo', account: 'demo', cluster: 'older', machine, upgrade };
         // A tenant's own machines go by ID.
-        const [own] = ((await installation.api('/tenants/demo/machines')).body as { items: { id: string }[] })
-          .items;
         const patterns = routePatterns()
           .filter((pattern) => pattern.startsWith('/platform') === isPlatform)
-          .map((pattern) =>
-            pattern.replace(':tenant/machines/:machine', `:tenant/machines/${own?.id ?? 'none'}`),
-          );
+          .map((pattern) => pattern.replace(':tenant/machines/:machine', `:tenant/machines/${ownMachine}`));
         expect(patterns).toContain(
           isPlatform ? '/platform/clusters/:account/:cluster/logs' : '/t/:tenant/clusters/:cluster',
         );
-        // Without the earlier tests there is no fleet upgrade to show.
-        const page = await enter(isPlatform ? operatorToken : token, /status of 404/);
+        const page = await enter(isPlatform ? operatorToken : token);
         const found: string[] = [];
         for (const pattern of patterns) {
           found.push(...(await faultsOf(page, fillIn(pattern, examples))));
@@ -207,4 +218,4 @@ export function describeControlPlanes(): void {
     await page.getByRole('button', { name: `Actions for ${name}` }).click();
     expect(await page.getByRole('menuitem').first().innerText()).toMatch(/^Lock\n+machine /);
   });
-}
+});
