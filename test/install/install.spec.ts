@@ -226,8 +226,11 @@ step(
   },
 );
 
-step('the tutorial lists the steps whose commands did not run here', async () => {
-  const listed = /^## What is tested\n([^]*)/m.exec(readFileSync(TUTORIAL, 'utf8'))?.[1] ?? '';
-  const numbers = [...listed.matchAll(/^\| (\d+) +\| Not run/gm)].map(([, number]) => Number(number));
-  expect(numbers).toEqual([...notRun.keys()].map((heading) => parseInt(heading)));
+step('the tutorial names the steps whose commands ran here', async () => {
+  const [, first, last] =
+    /\[install test\]\S+ runs steps (\d+) to (\d+)/.exec(readFileSync(TUTORIAL, 'utf8')) ?? [];
+  const isNamed = (heading: string): boolean =>
+    parseInt(heading) >= Number(first) && parseInt(heading) <= Number(last);
+  const headings = [...commandsOf(TUTORIAL).keys()];
+  expect(headings.filter(isNamed)).toEqual(headings.filter((heading) => !notRun.has(heading)));
 });
