@@ -154,7 +154,7 @@ export function describeValues(cluster: HostCluster): void {
     ]);
   });
 
-  it('with the example of omniBridges run a bridge whose settings and template the agent accepts', async () => {
+  it('with the omniBridges example from values.yaml render a bridge with valid settings and a valid machine template', async () => {
     const example =
       /^omniBridges: \{\}\n([^]*)/m.exec(readFileSync(`${CHART}/values.yaml`, 'utf8'))?.[1] ?? '';
     const file = path.join(cluster.files.dir, 'bridges.yaml');
