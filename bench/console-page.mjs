@@ -1,5 +1,9 @@
 // A browser in front of the console of an installation, signed in. CHROMIUM names another than Debian's.
+import { existsSync } from 'node:fs';
 import { chromium } from 'playwright-core';
+
+const CHROMIUM =
+  process.env.CHROMIUM ?? ['/usr/bin/chromium-headless-shell'].find(existsSync) ?? '/usr/bin/chromium';
 
 // A browser that is steered reads all scripts a second time to know the line of the first error object that React makes.
 // That was a sixth of what the first visit costs, and nobody else's browser does it.
@@ -7,7 +11,7 @@ const UNOBSERVED = '--js-flags=--no-enable-lazy-source-positions';
 
 export const launch = () =>
   chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+    executablePath: CHROMIUM,
     args: ['--no-sandbox', UNOBSERVED],
   });
 

@@ -22,12 +22,16 @@ const change = (database, count) =>
     [count],
   );
 
+/** Times the paint of the table's first cell. The largest paint is the heading, which does not wait for the list. */
 const OBSERVE = `
-  window.seen = { largest: 0, longest: 0, isRow: false };
-  new PerformanceObserver((list) => list.getEntries().forEach(({ startTime, element }) => {
-    seen.largest = startTime;
-    seen.isRow = element?.closest('tbody') != null;
-  })).observe({ type: 'largest-contentful-paint', buffered: true });
+  window.seen = { rowsAt: undefined, longest: 0 };
+  new MutationObserver((_, observer) => {
+    const cell = document.querySelector('tbody tr[aria-rowindex] td');
+    cell?.setAttribute('elementtiming', 'rows');
+    if (cell) observer.disconnect();
+  }).observe(document, { childList: true, subtree: true });
+  new PerformanceObserver((list) => (seen.rowsAt ??= list.getEntries()[0].startTime))
+    .observe({ type: 'element', buffered: true });
   new PerformanceObserver((list) => list.getEntries().forEach(({ duration }) => (seen.longest = Math.max(seen.longest, duration))))
     .observe({ type: 'longtask', buffered: true });`;
 
@@ -46,10 +50,10 @@ async function measurePaints(browser, { url, token }, rate, visitors) {
       await page.goto(`${url}/t/demo/clusters`, { waitUntil: 'commit' });
       const deadline = Date.now() + 120_000;
       do {
-        if (Date.now() > deadline) throw new Error('No table row became the largest contentful paint.');
+        if (Date.now() > deadline) throw new Error('No table row was painted within 2 minutes.');
         await sleep(1000);
-      } while (!(await page.evaluate('window.seen?.isRow')));
-      paints.push(await page.evaluate('seen.largest'));
+      } while (!(await page.evaluate('window.seen?.rowsAt')));
+      paints.push(await page.evaluate('seen.rowsAt'));
     }
     await page.context().close();
   }
@@ -113,7 +117,7 @@ async function measure(
       ...paints.flatMap(({ device, rate, first, later }) =>
         Object.entries({ first, later }).map(([visit, ms]) =>
           report(
-            `largest paint, ${device} (this processor ${rate.toFixed(1)} times slower), ${visit} visit`,
+            `first rows painted, ${device} (this processor ${rate.toFixed(1)} times slower), ${visit} visit`,
             `${(ms / 1000).toFixed(2)} s`,
           ),
         ),

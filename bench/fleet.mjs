@@ -9,7 +9,8 @@ import { percentile, progress, report } from './measure.mjs';
 
 export const SMOKE = { clusters: 2, baseline: false, idleSeconds: 1 };
 
-function previousRelease() {
+/** Builds release 0.2.0. The published ratios compare with it, whichever release is the last. */
+function baselineRelease() {
   const script = path.join(import.meta.dirname, '../tools/previous-release.mjs');
   return execFileSync(process.execPath, [script, '9a92d8b'], {
     encoding: 'utf8',
@@ -27,7 +28,7 @@ async function untilBackedUp(stack, count) {
 }
 
 function lifecycle({ clusters: count, idleSeconds }, root) {
-  progress(`starting ${root === undefined ? 'this checkout' : 'the previous release'}`);
+  progress(`starting ${root === undefined ? 'this checkout' : 'release 0.2.0'}`);
   return withStack({ root }, async (stack) => {
     const clusters = spread('fleet', count, await createTenants(stack, 1));
     const all = await measured(stack, async () => {
@@ -47,7 +48,7 @@ function lifecycle({ clusters: count, idleSeconds }, root) {
 
 /** @param {{ clusters?: number, baseline?: boolean, idleSeconds?: number }} options */
 export async function run({ clusters = 100, baseline = true, idleSeconds = 120 } = {}) {
-  const before = baseline ? await lifecycle({ clusters, idleSeconds }, previousRelease()) : undefined;
+  const before = baseline ? await lifecycle({ clusters, idleSeconds }, baselineRelease()) : undefined;
   const now = await lifecycle({ clusters, idleSeconds });
   const row = (what, read, format, target) => {
     const remarks = [

@@ -18,7 +18,6 @@ const CLUSTERS = [
 ];
 
 // Before the installation, which would be left running if Chromium were missing.
-process.env.CHROMIUM ??= ['/usr/bin/chromium-headless-shell'].find(fs.existsSync) ?? '/usr/bin/chromium';
 const browser = await launch();
 const installation = await startInstallation(8, {
   SIMULATOR_LATENCY_MS: undefined,

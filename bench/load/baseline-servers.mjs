@@ -14,7 +14,9 @@ const { ProviderServiceService } = require('../../dist/generated/proto/quorate/p
 const CLUSTERS = `
   SELECT id, name, managed, spec #>> '{controlPlane,source,size}' AS size, spec #>> '{controlPlane,source,provider}' AS provider,
          hidden_nodes AS "hiddenNodes", spec ->> 'talosVersion' AS "talosVersion", spec ->> 'kubernetesVersion' AS "kubernetesVersion",
-         spec -> 'labels' AS labels, state, conditions, generation, observed_generation AS "observedGeneration",
+         running_versions AS "runningVersions", spec -> 'labels' AS labels, state,
+         '{"action": null, "planned": false, "since": null}' || verdict AS verdict,
+         conditions, generation, observed_generation AS "observedGeneration",
          endpoint_host AS endpoint, created_at AS "createdAt", updated_at AS "updatedAt",
          delete_requested_at AS "deleteRequestedAt", pause
   FROM clusters WHERE tenant_id = $1`;

@@ -60,16 +60,17 @@ export const copyName = (index) => `fleet-${String(index + 1).padStart(4, '0')}`
 /** @type {(database: pg.Pool, tenant: string, count: number) => Promise<void>} */
 export async function copyCluster(database, tenant, count) {
   const columns = (await database.query('SELECT * FROM clusters LIMIT 0')).fields.map(({ name }) => name);
-  // The claim and the lease keep monitoring and the reconciler away from the copies.
+  // The claim and the lease keep monitoring and the reconciler away from the copies. A later due time would look
+  // like the work of a wrong clock, which the worker repairs.
   await database.query(
     `WITH copies AS (
        INSERT INTO clusters (${columns.join()}) SELECT ${columns.map((name) => COPIED_COLUMNS[name] ?? name).join()}
        FROM clusters, generate_series(1, $1) AS i WHERE name = 'demo-xs' RETURNING id, tenant_id),
      monitors AS (
        INSERT INTO cluster_monitors (cluster_id, tenant_id, since, claimed_slot)
-       SELECT id, tenant_id, now(), now() + interval '1 day' FROM copies)
+       SELECT id, tenant_id, now(), 'infinity' FROM copies)
      INSERT INTO reconcile_keys (key, tenant_id, due_at, owner, lease_expires_at)
-     SELECT 'cluster:' || id, tenant_id, now() + interval '1 day', 'bench', now() + interval '1 day' FROM copies`,
+     SELECT 'cluster:' || id, tenant_id, now() + interval '1 hour', 'bench', now() + interval '1 day' FROM copies`,
     [count, tenant],
   );
 }
