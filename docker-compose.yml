@@ -280,7 +280,7 @@ services:
     build:
       context: deploy/omni
       args:
-        PROVIDER_IMAGE: ${OMNI_PROVIDER_IMAGE:-ghcr.io/siderolabs/omni-infra-provider-proxmox}
+        PROVIDER_IMAGE: ${OMNI_PROVIDER_IMAGE:-ghcr.io/siderolabs/omni-infra-provider-proxmox:v0.3.0}
         PROVIDER_PATH: ${OMNI_PROVIDER_PATH:-/omni-infra-provider-proxmox}
     pull_policy: build
     profiles: [omni]

@@ -12,7 +12,10 @@ import { startTunnelService, type TunnelService } from '../gateways/link/tunnel-
 import { ClusterWorkerCertificates } from '../infrastructure/pki/cluster-worker-certificates';
 import { PrismaEndpointRepository } from '../infrastructure/prisma/clusters/prisma-endpoint.repository';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
+import { ClientIdentities } from '../infrastructure/talos/client-identities';
 import { GrpcMaintenanceMachines } from '../infrastructure/talos/grpc-maintenance-machines';
+import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
+import { TalosRemovedMachines } from '../infrastructure/talos/talos-removed-machines';
 import { HostWireGuard } from '../infrastructure/wireguard/host-wireguard';
 import { LinkKeyRepository, type LinkKeys } from '../modules/link/link-keys';
 import { LinkOnboarding } from '../modules/link/link-onboarding';
@@ -67,6 +70,7 @@ export class LinkModule implements OnModuleInit {
     @Inject(TenantUnitOfWork) private readonly work: TenantUnitOfWork,
     @Inject(AuditLog) private readonly audit: AuditLog,
     @Inject(Outbox) private readonly outbox: Outbox,
+    @Inject(ClientIdentities) private readonly identities: ClientIdentities,
   ) {
     const { LINK_WIREGUARD_PORT: port, LINK_LISTEN_HOST, LISTEN_HOST, LINK_PORT } = config.values;
     this.provision = { host: LINK_LISTEN_HOST ?? LISTEN_HOST, port: LINK_PORT };
@@ -211,12 +215,15 @@ export class LinkModule implements OnModuleInit {
   }
 
   private async keepSyncing(keys: LinkKeys): Promise<void> {
-    const { links, peers } = this;
+    const { links, peers, work, audit, identities, secrets } = this;
     const onboarding = new LinkOnboarding({
       keys,
       links,
       peers,
+      work,
+      audit,
       machines: new GrpcMaintenanceMachines(),
+      removed: new TalosRemovedMachines(new GrpcTalosMachines({ identities }), secrets),
       onFailure: ({ machineId }, error) =>
         this.logger.warn(`cannot set up machine ${machineId}: ${reasonOf(error).slice(0, 300)}`),
     });

@@ -254,6 +254,45 @@ describe('actions on a cluster', () => {
       expect(trail.rows).toEqual([{ reason: 'fire' }]);
     });
 
+    test("the deletion of a silent offered worker is the operator's to approve, with a warning about reused IDs", async () => {
+      const staff = await api.token('platform', 'platform-admin');
+      await sync(managed('silent'));
+      const { rows } = await api.sql.query(
+        `INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready)
+         SELECT gen_random_uuid(), tenant_id, id, 's', 'w', 'worker', false, 'Deleting', false FROM clusters WHERE name = 'silent'
+         RETURNING cluster_id AS id`,
+      );
+      const entry = {
+        kind: 'MachineRequest',
+        name: 'w',
+        since: '2026-01-01T00:00:00.000Z',
+        message: '',
+        action: '',
+      };
+      const waitFor = (waitsFor: string) =>
+        api.sql.query('UPDATE clusters SET stuck = $2::jsonb WHERE id = $1', [
+          rows[0].id,
+          JSON.stringify([{ ...entry, waitsFor, forceable: true, ofPlatform: true }]),
+        ]);
+      const destroy = (token: string, query = '') =>
+        api.send('POST', `tenants/acme/clusters/silent/machines/w:force-end${query}`, {
+          token,
+          body: { reason: 'checked', destroy: true },
+        });
+      await waitFor('WaitingForProvider');
+      expect((await destroy(staff)).body.code).toBe('NOT_FORCEABLE');
+      await waitFor('DeletionDecision');
+      expect((await destroy(operator)).body.code).toBe('MANAGED_RESOURCE');
+      expect(JSON.stringify((await destroy(staff, '?dryRun=true')).body)).toContain(
+        'destroys an unrelated VM',
+      );
+      expect((await destroy(staff)).status).toBe(200);
+      const marks = await api.sql.query('SELECT kind, is_override FROM machine_marks WHERE cluster_id = $1', [
+        rows[0].id,
+      ]);
+      expect(marks.rows).toEqual([{ kind: 'end', is_override: true }]);
+    });
+
     test('an upgrade can be paused, resumed, aborted and retried', async () => {
       await sync(managed('rolling'));
       const conditionsAre = (reason: string, status = 'False'): Promise<unknown> =>

@@ -232,6 +232,19 @@ test('machines that answer stay routed when their provider stops listing them', 
   expect(await new PrismaEndpointRepository(gateway.get(SystemPrisma)).resolve('shop.test')).toHaveLength(2);
 });
 
+test('a machine that was handed to its provider for deletion is not routed, although it answers', async () => {
+  await sql.query(
+    `INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec, deprovision_requested_at, gate_opened_at, gate_reason)
+     VALUES ($1, $2, $1, $1, $1, 'given-up', '{}', now(), now(), 'ResetSkipped')`,
+    [CLUSTER, TENANT],
+  );
+  const resolve = () => new PrismaEndpointRepository(gateway.get(SystemPrisma)).resolve('shop.test');
+  const [endpoint, ...others] = await resolve();
+  await sql.query('UPDATE machines SET request_id = $1 WHERE kubernetes_endpoint = $2', [CLUSTER, endpoint]);
+  expect(await resolve()).toEqual(others);
+  await sql.query('UPDATE machines SET request_id = NULL');
+});
+
 test('without the database it stays ready, serves a cluster for the first time, and drains when it stops', async () => {
   await gateway.get(Lifecycle).stop();
   await gateway.close();

@@ -10,6 +10,7 @@ import {
   PgPlatformRecords,
 } from '../../src/infrastructure/prisma/platform-backups/export-platform-records';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { isIdentityConfirmed } from '../../src/domain/providers/confirm-identity';
 import { loadConfig } from '../../src/platform/config/config';
 import { JournalArchive } from '../../src/reconcile/backup/journal-archive';
 import { JournalWriter } from '../../src/reconcile/backup/journal-writer';
@@ -438,4 +439,27 @@ test('a restore from an empty store, or into a database that is in use, is refus
   expect(await platformAdmin(envOf(api.database), 'restore')).toEqual([
     expect.stringMatching(/^failed: Quorate processes/),
   ]);
+});
+
+test('a restore ends the approval and the reset that would let a provider delete by a reused ID', async () => {
+  const { api, create } = await install();
+  const id = v7();
+  await api.sql.query(`
+    INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec,
+                                  deprovision_requested_at, gate_opened_at, gate_reason, deletion_approved_at)
+    VALUES ('${id}', '${api.tenantIds.acme}', '${id}', '${id}', '${id}', 'a', '{}', now(), now(), 'ResetSkipped', now());
+    INSERT INTO machines (id, tenant_id, request_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, reset_sent_at)
+    VALUES ('${id}', '${api.tenantIds.acme}', '${id}', 'a', '', '', now())`);
+  await create('shop');
+  const isConfirmed = async (sql: Client): Promise<boolean[]> => {
+    const { rows } = await sql.query(
+      'SELECT deletion_approved_at, reset_sent_at FROM machine_requests r JOIN machines m ON m.request_id = r.id',
+    );
+    const [{ deletion_approved_at: approvedAt, reset_sent_at: resetSentAt }] = rows;
+    return [{ approvedAt: approvedAt ?? undefined }, { resetSentAt }].map((one) =>
+      isIdentityConfirmed(one, new Date()),
+    );
+  };
+  expect(await isConfirmed(api.sql)).toEqual([true, true]);
+  expect(await isConfirmed((await restore()).sql)).toEqual([false, false]);
 });

@@ -2,7 +2,11 @@
 import { POWER_REQUEST_TTL_MS } from '../../src/domain/providers/power';
 import { PowerAction, PowerState } from '../../src/generated/proto/quorate/provider/v1/provider';
 import { clientOf } from '../../src/database/prisma/prisma-tenant-unit-of-work';
-import { openGate, syncDeprovisionTerms } from '../../src/database/statements/write-deprovision';
+import {
+  openGate,
+  requestDeprovision,
+  syncDeprovisionTerms,
+} from '../../src/database/statements/write-deprovision';
 import {
   renewPowerCycle,
   withdrawPowerCycle,
@@ -150,6 +154,18 @@ describe('a control-plane machine that is fenced for a rebuild', () => {
     expect((await second.refusal('claimMachineRequest', { requestId })).code).toBe('NOTHING_TO_CLAIM');
     const { request } = await agent.call('claimMachineRequest', { requestId, supportsPower: true });
     expect(request).toMatchObject({ onlyIfStopped: true, keepDiskSeconds: 86_400 });
+  });
+
+  it.each([
+    ['nobody has approved it', undefined, undefined],
+    ['a person has just approved it', new Date(), true],
+    ['the approval is a day old', new Date(Date.now() - 86_400_000), undefined],
+  ])('has a confirmed identity only if it was just approved: %s', async (_when, approvedAt, expected) => {
+    await world.work.run(provider.tenantId, (tx) =>
+      requestDeprovision(clientOf(tx), provider.clusterId, requestId, new Date(), approvedAt),
+    );
+    const { request } = await agent.call('claimMachineRequest', { requestId });
+    expect(request?.identityConfirmed).toBe(expected);
   });
 
   it.each([

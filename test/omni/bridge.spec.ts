@@ -197,6 +197,99 @@ test("the token of a deleted machine is refused, and no bridge's log has a token
   expect(controlPlanes.log + workers.log).not.toMatch(/eyJleHRyYV9kYXRh|qk_/);
 });
 
+describe('a provider that reuses IDs', () => {
+  const small = (name: string): string => TEMPLATE.replace('shop', name).replace('size: m', 'size: xs');
+  const pathOf = (machine: string, verb: string): string =>
+    `/tenants/${platform.installation.quickstart.tenant}/clusters/first/machines/${machine}:${verb}`;
+  const vmNames = async (): Promise<string[]> =>
+    (await cloud.machines()).map(({ requestId }) => requestId).sort();
+  const stuck = async () =>
+    (await operator<{ items: { name: string; waitsFor: string; message: string }[] }>('/stuck')).items;
+  let lost: string;
+  let other: string;
+
+  /** Waits for a ready machine of the cluster with that role, other than `except`, and returns its name. */
+  async function readyMachine(cluster: string, role: string, except?: string): Promise<string> {
+    let found: string | undefined;
+    await eventually(async () => {
+      const { items } = await platform.get<{ items: { name: string; role: string; ready: boolean }[] }>(
+        `clusters/${cluster}/machines`,
+      );
+      found = items.find((one) => one.role === role && one.ready && one.name !== except)?.name;
+      expect(found).toBeDefined();
+    });
+    return found as string;
+  }
+
+  /** Ages the machine's outage and its removal, so that the test need not wait out their deadlines. */
+  const awaitDecision = (name: string): Promise<void> =>
+    eventually(async () => {
+      const earlier = "now() - interval '1 hour'";
+      await platform.installation.sql(`
+        UPDATE machines SET history = jsonb_set(history, '{outages,talos,since}', to_jsonb(${earlier})) WHERE hostname = '${name}';
+        UPDATE machine_requests SET deprovision_requested_at = ${earlier} WHERE name = '${name}' AND deprovision_requested_at IS NOT NULL;
+        UPDATE clusters SET teardown_started_at = ${earlier} WHERE teardown_started_at IS NOT NULL`);
+      expect(await stuck()).toContainEqual(expect.objectContaining({ name, waitsFor: 'DeletionDecision' }));
+    });
+
+  async function replace(name: string): Promise<string> {
+    // A replacement machine is not replaced again soon after.
+    await platform.installation.sql("UPDATE remediations SET started_at = started_at - interval '1 day'");
+    await eventually(() => platform.cli('cluster', 'machine', 'replace', 'first', name, '--reason', 'test'));
+    await awaitDecision(name);
+    return readyMachine('first', 'worker', name);
+  }
+
+  test("a worker is lost and its ID goes to another cluster, whose machine survives the worker's replacement", async () => {
+    await sync(small('first') + WORKERS);
+    lost = await readyMachine('first', 'worker');
+    const id = cloud.idOf(lost);
+    await cloud.destroy(lost);
+    await sync(small('second'));
+    other = await readyMachine('second', 'control-plane');
+    expect(cloud.idOf(other)).toBe(id);
+    await replace(lost);
+    expect(await vmNames()).toContain(other);
+  });
+
+  test('a stopped worker that was forgotten and then starts is wiped and reported', async () => {
+    const name = await readyMachine('first', 'worker');
+    await cloud.switchPower(name, 'off');
+    await replace(name);
+    await operator(pathOf(name, 'force-end'), { reason: 'test' });
+    await eventually(async () => expect((await requests()).map((one) => one.name)).not.toContain(name));
+    await cloud.switchPower(name, 'on');
+    await eventually(async () =>
+      expect(await stuck()).toContainEqual(
+        expect.objectContaining({ name, message: expect.stringContaining('it has been wiped') }),
+      ),
+    );
+    expect((await cloud.machines()).find(({ requestId }) => requestId === name)?.state).toBe('maintenance');
+    await cloud.destroy(name);
+  });
+
+  test("the first cluster's deletion destroys a stopped worker once that is approved, and not the other cluster's machine", async () => {
+    const stopped = await readyMachine('first', 'worker');
+    await cloud.switchPower(stopped, 'off');
+    await platform.cli('cluster', 'delete', 'first', '--yes');
+    await awaitDecision(stopped);
+    await eventually(async () => expect(await vmNames()).toEqual([stopped, other].sort()));
+    await operator(pathOf(stopped, 'force-end'), { reason: 'it exists', destroy: true });
+    await operator(pathOf(lost, 'force-end'), { reason: 'it is gone' });
+    await eventually(async () =>
+      expect(await platform.installation.sql("SELECT FROM clusters WHERE name = 'first'")).toEqual([]),
+    );
+    expect(await vmNames()).toEqual([other]);
+    expect(await readyMachine('second', 'control-plane')).toBe(other);
+  });
+
+  test('deleting the healthy cluster leaves no machine', async () => {
+    await platform.cli('cluster', 'delete', 'second', '--yes');
+    await eventually(async () => expect(await requests()).toEqual([]));
+    expect(await cloud.machines()).toEqual([]);
+  });
+});
+
 test('quorate-provider-check --link passes for the bridge', async () => {
   const env = { ...process.env, ...Bridge.settings(cloud.dir, 'check') };
   const check = ['bin/quorate-provider-check.mjs', `--link=${QUORATE}:8190`, '--certificate-seconds=10'];

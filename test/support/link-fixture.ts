@@ -3,6 +3,7 @@ import { ChannelCredentials, Client, Metadata, status, type MethodDefinition } f
 import { randomBytes, randomUUID } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import type { MachineFacts } from '../../src/domain/machines/machine-facts';
 import { PacketRelay } from '../../src/gateways/link/packet-relay';
 import { startProvisionServer } from '../../src/gateways/link/provision-server';
 import { ProvisionServiceService, type ProvisionRequest } from '../../src/generated/proto/talos/link/link';
@@ -119,6 +120,8 @@ export async function createLinkFixture(environment: Record<string, string> = {}
   });
   const client = plainClient(server.port);
   const meta = new Map<string, string>();
+  /** What each removed machine answers, by address. A reset puts it in maintenance mode. */
+  const removedFacts = new Map<string, MachineFacts>();
   const onboarding = new LinkOnboarding({
     keys,
     links,
@@ -127,6 +130,12 @@ export async function createLinkFixture(environment: Record<string, string> = {}
       writeIdentity: async (address, token) => void meta.set(address, token),
       inspect: async () => ({ hardware: HARDWARE, talosVersion: '1.13.9' }),
     },
+    removed: {
+      probe: async (address) => removedFacts.get(address) ?? { contact: 'unreachable' },
+      reset: async (address) => void removedFacts.set(address, { contact: 'maintenance' }),
+    },
+    work: app.get(TenantUnitOfWork),
+    audit: app.get(AuditLog),
     onFailure: (_, error) => onFault(error),
   });
   const admins = { acme: await api.token('acme', 'admin'), globex: await api.token('globex', 'admin') };
@@ -140,6 +149,7 @@ export async function createLinkFixture(environment: Record<string, string> = {}
     callRpc(client, ProvisionServiceService.provision, request);
   return {
     ...{ api, clock, keys, links, device, peers, relay, client, faults, onFault, send, provision },
+    ...{ onboarding, removedFacts },
     token: async (body: object = {}, tenant?: TestTenant) =>
       (await send('POST', 'machine-join-tokens', body, tenant)).body as { id: string; token: string },
     machine: async (id: string, tenant?: TestTenant) =>

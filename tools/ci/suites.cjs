@@ -66,7 +66,17 @@ const SUITES = [
     covers: [
       ...DEPENDENCIES,
       ...['package.json', 'docker-compose.yml', '.env.example', '.ci/', '.github/'],
-      ...['tools/', 'bin/', 'proto/', 'templates/', 'monitoring/', 'deploy/helm/', 'test/fixtures/', 'docs/'],
+      ...[
+        'tools/',
+        'bin/',
+        'proto/',
+        'templates/',
+        'monitoring/',
+        'deploy/helm/',
+        'deploy/omni/',
+        'test/fixtures/',
+        'docs/',
+      ],
     ],
     seconds: 240,
     slow: { 'src/agent/check/check-provider.spec.ts': 40, 'src/agent/sdk/agent.spec.ts': 30 },

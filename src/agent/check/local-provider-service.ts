@@ -235,6 +235,8 @@ export class LocalProviderService {
     one.token += 1n;
     one.renewals = 0;
     one.request.attempt += 1;
+    // Running the check approves the deletion of the machines that it creates.
+    one.request.identityConfirmed = one.request.action === Action.ACTION_DEPROVISION;
     return { lease: this.extend(one), request: one.request };
   }
 

@@ -28,6 +28,11 @@ export interface WorkRequest {
   readonly onlyIfStopped?: boolean;
   /** Deprovision: keep the disk for this long if you can. The machine itself must never run again. */
   readonly keepDiskSeconds?: number;
+  /**
+   * Deprovision: the machine has just answered or accepted a reset, or a person has approved its deletion. Without this,
+   * do not delete by an ID that may have been reused: check the machine's UUID, or throw IDENTITY_UNCONFIRMED.
+   */
+  readonly identityConfirmed?: boolean;
   /** Provision: if Quorate cannot reach your machines, boot with this configuration and report `linked`. */
   readonly join?: JoinConfiguration;
 }
@@ -163,6 +168,7 @@ export const PROVIDER_ERROR_CODES = [
   'DEPENDENCY',
   'IMAGE_UNAVAILABLE',
   'INTERNAL',
+  'IDENTITY_UNCONFIRMED',
 ] as const;
 export type ProviderErrorCode = (typeof PROVIDER_ERROR_CODES)[number];
 

@@ -32,6 +32,7 @@ const FAILURE_CODES: Readonly<Record<ProviderErrorCode, FailureCode>> = {
   DEPENDENCY: FailureCode.FAILURE_CODE_DEPENDENCY,
   IMAGE_UNAVAILABLE: FailureCode.FAILURE_CODE_IMAGE_UNAVAILABLE,
   INTERNAL: FailureCode.FAILURE_CODE_INTERNAL,
+  IDENTITY_UNCONFIRMED: FailureCode.FAILURE_CODE_IDENTITY_UNCONFIRMED,
 };
 
 /** The server rejected a report. Distinct from provider errors, which may also be gRPC errors. */
@@ -217,6 +218,7 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
     ...(request.controlPlane === true && { controlPlane: true }),
     ...(onlyIfStopped === true && { onlyIfStopped }),
     ...(keepDiskSeconds > 0 && { keepDiskSeconds }),
+    ...(request.identityConfirmed === true && { identityConfirmed: true }),
   };
 }
 

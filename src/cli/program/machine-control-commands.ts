@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type * as clusters from '../commands/clusters/cluster-actions';
 import type * as actions from '../commands/clusters/machine-control-actions';
-import { group, leaf, WATCH } from './declare-leaf';
+import { group, leaf, option, WATCH } from './declare-leaf';
 import { REASON, DRY_RUN } from './cluster-control-commands';
 import { WAIT } from './template-commands';
 
@@ -60,11 +60,16 @@ export function declareMachineControlCommands(cluster: Command): void {
   leaf(machine, {
     usage: 'force-delete <cluster> <machine>',
     formerly: ['force-delete-machine', 'force-end'],
-    about: 'Stop waiting for an offline provider to destroy a machine; it may still exist',
+    about: 'Stop waiting for a provider to destroy a machine; it may still exist',
     examples: [
       'quorate cluster machine force-delete shop shop-pool-4k2 --reason "rack is gone for good" --dry-run',
     ],
-    options: [REASON(), DRY_RUN()],
-    run: () => load().mark('force-end'),
+    options: [
+      REASON(),
+      option('--destroy', 'have the provider delete the VM by its ID, which may have been reused'),
+      option('--confirm <name>', 'confirm --destroy with the machine name instead of a prompt'),
+      DRY_RUN(),
+    ],
+    run: () => load().forceDelete,
   });
 }

@@ -19,6 +19,7 @@ import type {
   PatchRow,
   ProjectionRow,
 } from '../../reconcile/cluster/cluster-rows';
+import { endDecisionOf } from './end-decision';
 import { machineOf } from './machine-row';
 import type { ClusterRecords } from './read-cluster-records';
 import {
@@ -87,7 +88,7 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
     requests: requests.map((r) => {
       const setId = setOfRequestSet.get(r.requestSetId) ?? '';
       const { shape } = r.spec as { shape?: unknown };
-      const endForced = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
+      const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
       return {
         ...requestOf(
           r,
@@ -99,7 +100,7 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
           ),
         ),
         providerHealth: health.get(r.providerId) ?? 'NeverSeen',
-        ...(endForced && { endForced }),
+        ...endDecisionOf(r, end, record.tenantId),
       };
     }),
     machines: machines.map((m) => machineOf(m, records)),

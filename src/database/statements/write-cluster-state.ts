@@ -10,6 +10,7 @@ import { newId } from '../../platform/ids';
 import type { OutboxEntry } from '../outbox';
 import { json, removalFrom, straysFrom } from './json-columns';
 import { INSERT_OUTBOX, writeOutbox } from './write-outbox';
+import { retireLink } from './retire-link';
 
 type Tx = Prisma.TransactionClient;
 
@@ -127,6 +128,7 @@ export async function forgetRequestRows(
   requestId: string,
   forced: boolean,
 ): Promise<void> {
+  const request = await tx.machineRequest.findFirst({ where: { id: requestId } });
   // Keep a machine request that an agent has just claimed, because the agent may be creating its machine.
   const forgotten = await tx.machineRequest.deleteMany({
     where: {
@@ -138,8 +140,12 @@ export async function forgetRequestRows(
       ],
     },
   });
-  if (forgotten.count > 0) {
-    const machines = await tx.machine.findMany({ where: { requestId }, select: { id: true } });
+  if (request !== null && forgotten.count > 0) {
+    const machines = await tx.machine.findMany({
+      where: { requestId },
+      select: { id: true, machineSetId: true },
+    });
+    await retireLink(tx, request, machines[0]?.machineSetId ?? null);
     await tx.configPatch.deleteMany({
       where: { clusterId, machineId: { in: machines.map(({ id }) => id) } },
     });

@@ -1,14 +1,32 @@
 /** Database writes for deprovisioning. Its conditions are copied to the machine request: agents cannot read the cluster. */
 import type { GateReason } from '../../domain/planner/model/cluster-step';
 import { deprovisionTerms, UNCONDITIONAL } from '../../domain/providers/deprovision-terms';
-import type { Prisma } from '../../generated/prisma/client';
+import { Prisma } from '../../generated/prisma/client';
 import { restoreFrom } from './json-columns';
 
 type Tx = Prisma.TransactionClient;
 
 const NOT_WIPED: GateReason[] = ['MachineGone', 'ResetSkipped'];
 
-export async function requestDeprovision(tx: Tx, clusterId: string, id: string, at: Date): Promise<void> {
+/** `approvedAt` passes on a person's approval of the deletion, which ends the provider's refusal. */
+export async function requestDeprovision(
+  tx: Tx,
+  clusterId: string,
+  id: string,
+  at: Date,
+  approvedAt?: Date,
+): Promise<void> {
+  if (approvedAt !== undefined) {
+    await tx.machineRequest.updateMany({
+      where: { id },
+      data: {
+        deletionApprovedAt: approvedAt,
+        lastError: Prisma.DbNull,
+        nextAttemptAt: null,
+        version: { increment: 1 },
+      },
+    });
+  }
   await tx.machineRequest.updateMany({
     where: { id, deprovisionRequestedAt: null },
     data: { deprovisionRequestedAt: at, version: { increment: 1 } },

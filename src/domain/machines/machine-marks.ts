@@ -7,6 +7,6 @@ export type MarkKind = (typeof MARK_KINDS)[number];
 
 export interface MachineMark extends Hold {
   readonly kind: MarkKind;
-  /** The mark requests a power cycle that overrides the quorum check. */
+  /** The mark overrides a check: that of the quorum for a power cycle, or that of the machine's identity for its end. */
   readonly isOverride?: true;
 }

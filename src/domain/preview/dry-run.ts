@@ -16,7 +16,18 @@ export interface EndingMachine {
 
 const harmless = (what: string): Consequence => ({ what, destructive: false });
 
-/** Previews a forced removal while the provider is offline. */
+export const previewApprovedDeletion = (machine: string): Consequence[] => [
+  {
+    what: `the provider deletes the VM that has the recorded ID of ${machine}, without checking which VM that is`,
+    destructive: true,
+  },
+  {
+    what: `if ${machine} was deleted already and its ID was reused, as Proxmox does, this destroys an unrelated VM`,
+    destructive: true,
+  },
+];
+
+/** Previews a forced removal without the provider. */
 export function previewForcedEnd({
   machine,
   cluster,

@@ -16,8 +16,7 @@ import type { AgentPower } from '../../modules/providers/agent-power';
 import type { AgentRegistration } from '../../modules/providers/agent-registration';
 import type { AgentReports, Held } from '../../modules/providers/agent-reports';
 import { STATE_LEASE_SECONDS, type AgentState } from '../../modules/providers/agent-state';
-import type { AgentWork } from '../../modules/providers/agent-work';
-import type { ClaimedRequest } from '../../modules/providers/machine-request.repository';
+import type { AgentWork, Claim } from '../../modules/providers/agent-work';
 import type { AgentCall, ProviderAgent } from '../../modules/providers/provider-agent';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { unaryHandler } from '../grpc-status';
@@ -256,7 +255,7 @@ function describeLease(fencingToken: bigint, expiresAt: Date, leaseSeconds: numb
 }
 
 function describeClaim(
-  claimed: ClaimedRequest,
+  claimed: Claim,
   leaseSeconds: number,
   join: JoinConfiguration | undefined,
 ): ClaimMachineRequestResponse {
@@ -279,6 +278,7 @@ function describeClaim(
       join,
       ...(claimed.onlyIfStopped && { onlyIfStopped: true }),
       ...(claimed.keepDisk && { keepDiskSeconds: KEEP_DISK_SECONDS }),
+      ...(claimed.identityConfirmed && { identityConfirmed: true }),
     },
   };
 }

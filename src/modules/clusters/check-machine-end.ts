@@ -1,5 +1,7 @@
+import { DELETION_DECISION } from '../../domain/planner/status/stuck-requests';
 import { DomainError } from '../../domain/shared/errors';
 import type { OperationRow } from '../operations/operation.repository';
+import { admitToMachine, type Caller } from './admit-to-machine';
 import type { ClusterMachineRow, ClusterRow } from './cluster-rows';
 import {
   refuse,
@@ -9,10 +11,28 @@ import {
   type Refusal,
 } from './evaluate-cluster-actions';
 
-export function refuseUnlessForceable({ stuck }: ClusterRow, { name }: ClusterMachineRow): void {
-  if (!stuck.some((one) => one.forceable && one.name === name)) {
-    const message = `the removal of machine ${name} is not waiting for an offline provider`;
+/** An offered worker is the tenant's to use, but a deletion by a reused ID could hit any VM of the platform. */
+export function admitToForcedEnd(caller: Caller, { stuck }: ClusterRow, machine: ClusterMachineRow): void {
+  const managed =
+    machine.managed || stuck.some(({ name, ofPlatform }) => name === machine.name && ofPlatform === true);
+  admitToMachine(caller, { resource: 'cluster-machine', verb: 'force-end' }, { ...machine, managed });
+}
+
+export function refuseUnlessForceable(
+  { stuck }: ClusterRow,
+  { name }: ClusterMachineRow,
+  destroy: boolean,
+): void {
+  const entries = stuck.filter((one) => one.forceable && one.name === name);
+  if (entries.length === 0) {
+    const message = `the removal of machine ${name} is not waiting for an offline provider or for a decision`;
     throw new DomainError('refused', 'NOT_FORCEABLE', message);
+  }
+  if (destroy && !entries.some(({ waitsFor }) => waitsFor === DELETION_DECISION)) {
+    const message = `the provider of machine ${name} has not asked for an approval of its deletion`;
+    throw new DomainError('refused', 'NOT_FORCEABLE', message, {
+      help: 'Repeat the request without destroy.',
+    });
   }
 }
 

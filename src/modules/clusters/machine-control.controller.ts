@@ -61,11 +61,11 @@ export class MachineControlController {
   @Route(forceEnd)
   async forceEnd(@Checked() call: Call<typeof forceEnd>): Promise<ResponseOf<typeof forceEnd>> {
     const { cluster, machine } = call.params;
-    const { reason } = call.body;
+    const { reason, destroy = false } = call.body;
     if (call.query.dryRun === 'true') {
-      return this.foresee(call, 'force-end');
+      return this.foresee(call, 'force-end', destroy);
     }
-    const command = new ForceEnd(invocationOf(call), callerOf(call), cluster, machine, reason);
+    const command = new ForceEnd(invocationOf(call), callerOf(call), cluster, machine, reason, destroy);
     return presentClusterMachine(await this.commands.execute(command), call);
   }
 

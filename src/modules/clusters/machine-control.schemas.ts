@@ -66,13 +66,20 @@ export const forceEnd = declareRoute({
   method: 'POST',
   path: `${PATH}:force-end`,
   tag: 'Clusters',
-  summary: 'Stops waiting for an offline provider to destroy a machine',
+  summary: 'Stops waiting for a provider to destroy a machine, or approves a deletion that it is unsure of',
   description:
-    'Only for machines listed as stuck and forceable. Deletes the machine record; the machine may still exist, and is listed as unowned when its provider reconnects. Only platform operators can do this on a managed control plane. Use dryRun to preview.',
+    'Only for machines listed as stuck and forceable. Deletes the machine record; the machine may still exist, and is listed as unowned when its provider reconnects. Only platform operators can do this on a managed control plane, or decide on the deletion of an offered worker. Use dryRun to preview.',
   access: { resource: 'cluster-machine', verb: 'force-end' },
   params: Params,
   query: DryRun,
-  body: WithReason,
+  body: WithReason.extend({
+    destroy: z
+      .boolean()
+      .optional()
+      .describe(
+        'Only for a machine that waits for DeletionDecision. Its provider deletes the VM by the recorded ID, which destroys an unrelated VM if that ID was reused. The approval lasts ten minutes.',
+      ),
+  }),
   status: 200,
   response: z.union([ClusterMachineView, DryRunView]),
 });

@@ -8,7 +8,10 @@ export function sealDiskKey(keys: LinkKeys, { id, machineId }: Peer, passphrase:
   return sealBox(keys.diskKey(id), passphrase, Buffer.from(machineId));
 }
 
-export function unsealDiskKey(keys: LinkKeys, { id, machineId }: Peer, sealed: Uint8Array): Buffer {
+export function unsealDiskKey(keys: LinkKeys, { id, machineId, removal }: Peer, sealed: Uint8Array): Buffer {
+  if (removal !== null) {
+    throw linkRefused('the machine was removed');
+  }
   try {
     return openBox(keys.diskKey(id), sealed, Buffer.from(machineId));
   } catch {

@@ -1,9 +1,10 @@
-/** Gives connected machines their identity token, and reads the hardware of free ones. */
+/** Gives connected machines their identity token, reads the hardware of free ones, and wipes removed ones. */
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import type { LinkKeys } from './link-keys';
 import type { LinkPeers } from './link-peers';
 import type { MaintenanceMachines } from './link-ports';
-import type { LinkRepository, Peer } from './link.repository';
+import type { Peer } from './link.repository';
+import { wipeRemoved, type WipeParts } from './wipe-removed';
 
 const CALLS_PER_TENANT = 8;
 const MAX_BACKOFF_MS = 60_000;
@@ -19,9 +20,8 @@ export class LinkOnboarding {
   private readonly calls = new KeyedSemaphore(CALLS_PER_TENANT);
 
   constructor(
-    private readonly parts: {
+    private readonly parts: WipeParts & {
       readonly keys: LinkKeys;
-      readonly links: LinkRepository;
       readonly peers: LinkPeers;
       readonly machines: MaintenanceMachines;
       readonly onFailure: (peer: Peer, error: unknown) => void;
@@ -34,8 +34,9 @@ export class LinkOnboarding {
     const pending = peers
       .all()
       .filter(
-        ({ address, needsInspection }) =>
-          peers.stateOf(address) === 'Joining' || (needsInspection && peers.stateOf(address) === 'Connected'),
+        ({ address, needsInspection, removal }) =>
+          peers.stateOf(address) === 'Joining' ||
+          ((needsInspection || removal !== null) && peers.stateOf(address) === 'Connected'),
       )
       .map((peer) => ({ peer, attempts: this.attempts.get(peer.publicKey) ?? { count: 0, nextAt: 0 } }));
     this.attempts = new Map(pending.map(({ peer, attempts }) => [peer.publicKey, attempts]));
@@ -50,6 +51,9 @@ export class LinkOnboarding {
     }
     attempts.nextAt = Infinity;
     try {
+      if (peer.removal !== null) {
+        await wipeRemoved(this.parts, peer, peer.removal);
+      }
       if (!peer.identified) {
         await machines.writeIdentity(peer.address, keys.token('identity', peer.id));
       }

@@ -1,3 +1,5 @@
+import type { LinkRemoval } from '../../domain/link/removed-machine';
+import type { MachineFacts } from '../../domain/machines/machine-facts';
 import type { Inspection } from './link.repository';
 
 export interface WireGuardPeer {
@@ -21,6 +23,12 @@ export abstract class MaintenanceMachines {
   /** Writes the identity token to the machine. Talos then provisions again and presents it. */
   abstract writeIdentity(address: string, token: string): Promise<void>;
   abstract inspect(address: string): Promise<Inspection>;
+}
+
+/** Calls to a removed machine, by tunnel address, with the credentials of its former cluster. */
+export abstract class RemovedMachines {
+  abstract probe(address: string, removal: LinkRemoval): Promise<MachineFacts>;
+  abstract reset(address: string, removal: LinkRemoval): Promise<void>;
 }
 
 /** Issues worker certificates in place of a cluster's trustd. All values are PEM. */

@@ -56,7 +56,8 @@ export class LinkProvisioning {
   constructor(private readonly parts: ProvisioningParts) {}
 
   async provision(call: ProvisionCall): Promise<Peer> {
-    const id = (await this.byIdentity(call)) ?? (await this.byJoinToken(call));
+    const id =
+      (await this.byIdentity(call)) ?? (await this.byJoinToken(call)) ?? (await this.asRemoved(call));
     const [peer] = await this.parts.links.listPeers(id);
     if (peer === undefined) {
       throw linkRefused('the machine was removed');
@@ -74,7 +75,7 @@ export class LinkProvisioning {
     }
     this.machineRates.admit(id);
     const [link] = await links.listPeers(id);
-    if (link?.machineId !== call.machineId) {
+    if (link?.machineId !== call.machineId || link.removal !== null) {
       return undefined;
     }
     await work.run(link.tenantId, (tx) =>
@@ -83,11 +84,39 @@ export class LinkProvisioning {
     return id;
   }
 
-  private async byJoinToken(call: ProvisionCall): Promise<string> {
+  /** A removed machine without a valid join token is reported, and gets a tunnel only so that it can be wiped. */
+  private async asRemoved(call: ProvisionCall): Promise<string> {
+    const { keys, links, work, audit } = this.parts;
+    const id = keys.verify('identity', call.identityToken);
+    const link = id === undefined ? undefined : await links.findRemoved(id);
+    if (link?.machineId !== call.machineId) {
+      throw linkRefused(BAD_TOKEN);
+    }
+    const canBeWiped = await links.recordReturn(link);
+    await work.run(link.tenantId, async (tx) => {
+      if (link.returnedAt === null) {
+        const caller = { actor: `machine-request:${link.requestId ?? ''}`, requestId: link.id };
+        await audit.allowed(tx, caller, 'machine.return', `machine/${link.machineId}`);
+      }
+      if (canBeWiped) {
+        await links.update(tx, link, { ...link, ...this.transport(call, link) });
+      }
+    });
+    if (!canBeWiped) {
+      throw linkRefused(BAD_TOKEN);
+    }
+    return link.id;
+  }
+
+  /** Returns undefined if the token allows nothing. */
+  private async byJoinToken(call: ProvisionCall): Promise<string | undefined> {
     const findGrant = await this.lookupOf(call.joinToken);
     const currentGrant = async (): Promise<JoinGrant> =>
       (await findGrant?.()) ?? Promise.reject(linkRefused(BAD_TOKEN));
-    const grant = await currentGrant();
+    const grant = await findGrant?.();
+    if (grant === undefined) {
+      return undefined;
+    }
     const id = await this.parts.work.run(grant.tenantId, async (tx) => {
       await lockAccess(tx);
       // The token may have been revoked, or the tenant suspended, before the lock was free.

@@ -3,10 +3,13 @@ import type { TenantRef } from '../../domain/access/principal';
 import type { JoinClaim } from '../../domain/link/decide-join';
 import { linkAddressOf, linkEndpoints } from '../../domain/link/link-addresses';
 import type { MachineHardware } from '../../domain/link/machine-hardware';
+import { REMEMBER_REMOVED_MS, RETURN_VALID_MS, type LinkRemoval } from '../../domain/link/removed-machine';
 import type { Labels } from '../../domain/machines/select-machines';
 import { Prisma } from '../../generated/prisma/client';
 import { json } from '../../database/statements/json-columns';
 import { announceMachines } from '../../database/statements/announce-machines';
+import { inMs } from '../../database/statements/machine-request-statements';
+import { withoutKey } from '../../database/statements/retire-link';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { readTenantRef } from '../../database/statements/read-tenant-ref';
@@ -31,10 +34,18 @@ export interface Peer extends Link {
   readonly endpoint: string | null;
   readonly seenAt: Date | null;
   readonly clusterId: string | null;
-  /** The cluster's name at the Kubernetes gateway. */
+  /** The cluster's name at the Kubernetes gateway; null for a machine that the cluster has given up. */
   readonly endpointHost: string | null;
   /** The machine is unassigned, and its hardware has not been read since it booted. */
   readonly needsInspection: boolean;
+  /** The machine was removed and has connected again. It has a tunnel only so that it can be wiped. */
+  readonly removal: LinkRemoval | null;
+}
+
+export interface RemovedLink extends Link {
+  readonly removal: LinkRemoval;
+  readonly returnedAt: Date | null;
+  readonly wipedAt: Date | null;
 }
 
 /** What a valid join token or request token allows. */
@@ -56,7 +67,12 @@ export interface Inspection {
 
 /** WireGuard identifies a peer by its key, so a second link with the same key would cut off the first. */
 const KEY_TAKEN = { machine_links_public_key_key: () => linkRefused('the WireGuard key is in use') };
-const CONFLICT_REPEAT_MS = 60_000;
+/** How often the same conflict or return is recorded. */
+const REPEAT_MS = 60_000;
+
+/** The link `l` is of a removed machine that has just called, and that its cluster's credentials can still wipe. */
+const AWAITS_WIPE = Prisma.sql`l.wiped_at IS NULL AND l.returned_at > ${inMs(-RETURN_VALID_MS)}
+  AND l.public_key NOT LIKE 'removed:%' AND EXISTS (SELECT FROM clusters WHERE id = (l.removal ->> 'clusterId')::uuid)`;
 
 /** Methods without a transaction work across tenants, because only a token or tunnel address identifies the tenant. */
 @Injectable()
@@ -109,21 +125,50 @@ export class LinkRepository {
     return this.prisma.$queryRaw<Peer[]>`
       SELECT l.id::text, l.tenant_id::text AS "tenantId", l.machine_id::text AS "machineId", l.address, l.endpoint,
              l.request_id::text AS "requestId", l.join_token_id::text AS "joinTokenId", l.public_key AS "publicKey",
-             l.relay_address AS "relayAddress", l.identified, l.seen_at AS "seenAt", c.id::text AS "clusterId",
-             c.endpoint_host AS "endpointHost",
+             l.relay_address AS "relayAddress", l.identified, l.seen_at AS "seenAt", l.removal,
+             coalesce(c.id::text, l.removal ->> 'clusterId') AS "clusterId",
+             CASE WHEN r.gate_opened_at IS NULL THEN c.endpoint_host END AS "endpointHost",
              coalesce(m.kubernetes IS NULL AND m.hardware IS NULL AND m.provider_id IS NULL AND m.id IS NOT NULL
                       OR c.id IS NULL AND m.facts = '{}', false) AS "needsInspection"
       FROM machine_links l
       LEFT JOIN machines m ON m.link_address = l.address AND m.tenant_id = l.tenant_id
       LEFT JOIN clusters c ON c.id = m.cluster_id
-      ${id === undefined ? Prisma.empty : Prisma.sql`WHERE l.id = ${id}::uuid`}`;
+      LEFT JOIN machine_requests r ON r.id = l.request_id
+      WHERE (l.removed_at IS NULL OR ${AWAITS_WIPE})
+        ${id === undefined ? Prisma.empty : Prisma.sql`AND l.id = ${id}::uuid`}`;
   }
 
-  /** Deletes the links of machine requests that have ended. */
+  /** Deletes the links of machine requests that have ended, once their machines need not be recognized. */
   async prune(): Promise<void> {
     await this.prisma.$executeRaw`
       DELETE FROM machine_links l
-      WHERE request_id IS NOT NULL AND NOT EXISTS (SELECT FROM machine_requests r WHERE r.id = l.request_id)`;
+      WHERE request_id IS NOT NULL AND NOT EXISTS (SELECT FROM machine_requests r WHERE r.id = l.request_id)
+        AND (removed_at IS NULL OR greatest(removed_at, returned_at) < ${inMs(-REMEMBER_REMOVED_MS)})`;
+  }
+
+  async findRemoved(id: string): Promise<RemovedLink | undefined> {
+    const link = await this.prisma.machineLink.findFirst({
+      where: { id, removedAt: { not: null } },
+      omit: { kernelLog: true },
+    });
+    return link === null ? undefined : { ...link, removal: link.removal as unknown as LinkRemoval };
+  }
+
+  /** Records that a removed machine has called. Returns whether it may have a tunnel, so that it can be wiped. */
+  async recordReturn({ id, removal, wipedAt, returnedAt }: RemovedLink): Promise<boolean> {
+    if (returnedAt === null || Math.abs(Date.now() - returnedAt.getTime()) >= REPEAT_MS) {
+      await this.prisma.machineLink.updateMany({ where: { id }, data: { returnedAt: new Date() } });
+    }
+    return wipedAt === null && (await this.prisma.cluster.count({ where: { id: removal.clusterId } })) > 0;
+  }
+
+  /** Returns false if that was recorded already. */
+  async recordWiped(tx: TenantTx, id: string): Promise<boolean> {
+    const { count } = await clientOf(tx).machineLink.updateMany({
+      where: { id, wipedAt: null },
+      data: { ...withoutKey(id), wipedAt: new Date() },
+    });
+    return count > 0;
   }
 
   async recordHandshakes(peers: readonly Pick<Peer, 'id' | 'endpoint' | 'seenAt'>[]): Promise<void> {
@@ -216,7 +261,7 @@ export class LinkRepository {
     const { count } = await clientOf(tx).machine.updateMany({
       where: {
         id,
-        OR: [{ conflictAt: null }, { conflictAt: { lt: new Date(Date.now() - CONFLICT_REPEAT_MS) } }],
+        OR: [{ conflictAt: null }, { conflictAt: { lt: new Date(Date.now() - REPEAT_MS) } }],
       },
       data: { conflictAt: new Date() },
     });

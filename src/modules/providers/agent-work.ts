@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { isIdentityConfirmed } from '../../domain/providers/confirm-identity';
 import { DomainError } from '../../domain/shared/errors';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { longPoll } from './long-poll';
@@ -24,6 +25,10 @@ export interface LeaseSettings {
 
 export class AgentLeaseSettings implements LeaseSettings {
   readonly leaseMs: number = LEASE_MS;
+}
+
+export interface Claim extends ClaimedRequest {
+  readonly identityConfirmed: boolean;
 }
 
 @Injectable()
@@ -54,7 +59,7 @@ export class AgentWork {
     );
   }
 
-  claim({ agent, supportsPower = false }: AgentCall, requestId: string): Promise<ClaimedRequest> {
+  claim({ agent, supportsPower = false }: AgentCall, requestId: string): Promise<Claim> {
     const { providerId, agentId } = agent;
     return this.work.run(agent.tenantId, async (tx) => {
       const claimed = await this.requests.claim(
@@ -64,7 +69,10 @@ export class AgentWork {
         this.settings.leaseMs,
       );
       if (claimed !== undefined) {
-        return claimed;
+        const identityConfirmed =
+          claimed.action === 'deprovision' &&
+          isIdentityConfirmed(await this.requests.findIdentityEvidence(tx, requestId), new Date());
+        return { ...claimed, identityConfirmed };
       }
       if ((await this.requests.find(tx, providerId, requestId)) === undefined) {
         throw requestNotFound();

@@ -1,8 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { CONTROL_PLANE_SET } from '../../domain/clusters/cluster-spec';
 import { linkAddressOf } from '../../domain/link/link-addresses';
+import type { MachineFacts } from '../../domain/machines/machine-facts';
 import type { RequestPhase } from '../../domain/planner/model/cluster-snapshot';
 import type { RequestAction } from '../../domain/providers/choose-action';
+import type { IdentityEvidence } from '../../domain/providers/confirm-identity';
 import type { DeprovisionTerms } from '../../domain/providers/deprovision-terms';
 import type { HeldView, Holder } from '../../domain/providers/evaluate-report';
 import { PLAIN_SCHEMATIC } from '../../domain/schematic/schematic';
@@ -169,6 +171,24 @@ export class MachineRequestRepository {
       select: { machineId: true },
     });
     return link?.machineId;
+  }
+
+  async findIdentityEvidence(tx: TenantTx, requestId: string): Promise<IdentityEvidence> {
+    const client = clientOf(tx);
+    const request = await client.machineRequest.findFirst({ where: { id: requestId } });
+    const machine = await client.machine.findFirst({ where: { requestId } });
+    const link = await client.machineLink.findFirst({
+      where: { address: linkAddressOf(requestId), requestId },
+      select: { seenAt: true },
+    });
+    const { contact } = (machine?.facts ?? {}) as Partial<MachineFacts>;
+    const probedAt = machine?.factsAt ?? undefined;
+    return {
+      probe: contact && probedAt && { contact, at: probedAt },
+      handshakeAt: link?.seenAt ?? undefined,
+      resetSentAt: machine?.resetSentAt ?? undefined,
+      approvedAt: request?.deletionApprovedAt ?? undefined,
+    };
   }
 
   /** Finds a machine request, but only among this provider's. */

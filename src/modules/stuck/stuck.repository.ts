@@ -1,5 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { inMs } from '../../database/statements/machine-request-statements';
+import { RETURN_VALID_MS } from '../../domain/link/removed-machine';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 
 /** A stuck object. `since` is ISO 8601. */
@@ -12,6 +14,7 @@ export interface StuckRow {
   readonly action: string;
   readonly operatorAction?: string;
   readonly forceable: boolean;
+  readonly ofPlatform?: true;
 }
 
 export interface StuckCluster {
@@ -28,6 +31,8 @@ export interface UnownedMachine {
   readonly providerName: string;
   readonly providerMachineRef: string;
   readonly firstSeenAt: Date;
+  /** Set for a removed machine that still calls the link. */
+  readonly isWiped: boolean | null;
 }
 
 const MOST = 100;
@@ -50,9 +55,15 @@ export class StuckRepository {
   /** Unowned machines of platform providers, oldest first, at most 100. */
   unowned(): Promise<readonly UnownedMachine[]> {
     return this.prisma.$queryRaw<UnownedMachine[]>`
-      SELECT p.name AS "providerName", m.provider_machine_ref AS "providerMachineRef", m.first_seen_at AS "firstSeenAt"
+      SELECT p.name AS "providerName", m.provider_machine_ref AS "providerMachineRef", m.first_seen_at AS "firstSeenAt",
+             NULL::boolean AS "isWiped"
       FROM machines m JOIN providers p ON p.id = m.provider_id
       WHERE p.hidden AND m.request_id IS NULL AND m.cluster_id IS NULL AND m.gone_at IS NULL
-      ORDER BY m.first_seen_at, m.id LIMIT ${MOST}`;
+      UNION ALL
+      SELECT p.name, l.removal ->> 'name', l.removed_at, l.wiped_at IS NOT NULL
+      FROM machine_links l JOIN providers p ON p.id = (l.removal ->> 'providerId')::uuid AND p.tenant_id = l.tenant_id
+      JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform'
+      WHERE l.returned_at > ${inMs(-RETURN_VALID_MS)}
+      ORDER BY 3, 2 LIMIT ${MOST}`;
   }
 }

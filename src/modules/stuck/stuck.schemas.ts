@@ -20,7 +20,7 @@ export const StuckAnywhereView = z
   .strictObject({
     tenant: z.string().nullable(),
     cluster: z.string().nullable(),
-    managed: z.boolean().describe('It belongs to a managed control plane, so no support session is needed.'),
+    managed: z.boolean().describe('The platform runs it, so no support session is needed.'),
     ...fields,
   })
   .meta({ id: 'StuckAnywhere' });
@@ -57,10 +57,18 @@ export const presentStuckAnywhere = (
 ): z.output<typeof StuckAnywhereView> => ({
   tenant,
   cluster,
-  managed: managed && !tenantMachines.includes(row.name),
+  managed: row.ofPlatform ?? (managed && !tenantMachines.includes(row.name)),
   ...present(row),
   action: adviseOperator(row, tenant),
 });
+
+function describeUnowned({ providerName, isWiped }: UnownedMachine): string {
+  if (isWiped === null) {
+    return `the machine exists at provider ${providerName}, but no cluster requested it`;
+  }
+  const disk = isWiped ? 'it has been wiped' : "it may still hold its cluster's secrets";
+  return `the machine was removed, but still runs at provider ${providerName}; ${disk}`;
+}
 
 export const presentUnowned = (machine: UnownedMachine): z.output<typeof StuckAnywhereView> => ({
   tenant: null,
@@ -70,7 +78,7 @@ export const presentUnowned = (machine: UnownedMachine): z.output<typeof StuckAn
   name: machine.providerMachineRef,
   waitsFor: 'Owner',
   since: timeOf(machine.firstSeenAt),
-  message: `the machine exists at provider ${machine.providerName}, but no cluster requested it`,
+  message: describeUnowned(machine),
   action: 'Check that it is unused, then destroy it at the provider.',
   forceable: false,
 });

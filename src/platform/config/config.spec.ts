@@ -64,6 +64,12 @@ describe('configuration', () => {
     rmSync(dir, { recursive: true });
   });
 
+  it("the Hetzner example's firewall is a valid MANAGED_CONFIG_PATCH_FILE", () => {
+    const file = path.resolve(__dirname, '../../../deploy/omni/hetzner-firewall.yaml');
+    const { values } = loadConfig({ ...shown, MANAGED_CONFIG_PATCH_FILE: file });
+    expect(JSON.stringify(values.MANAGED_CONFIG_PATCH)).toContain('NetworkDefaultActionConfig');
+  });
+
   it('an invalid MANAGED_CONFIG_PATCH is refused with the setting and the line', () => {
     const load = () => loadConfig({ ...shown, MANAGED_CONFIG_PATCH: 'machine:\n  tiem: {}' });
     expect(load).toThrow(/MANAGED_CONFIG_PATCH: line 2: machine\.tiem.*time/);

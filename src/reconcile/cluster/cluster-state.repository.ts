@@ -206,7 +206,7 @@ export abstract class ClusterStateRepository {
   abstract beginCaRotation(lease: Lease, cluster: ClusterRow, toRevision: number): Promise<void>;
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, clusterId: string): Promise<void>;
-  abstract requestDeprovision(lease: Lease, requestId: string, at: Date): Promise<void>;
+  abstract requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void>;
   /** Starts removing a machine that the template listed by ID. Repeating the call keeps the time of the first one. */
   abstract markRemoval(lease: Lease, machineId: string, at: Date): Promise<void>;
   /** Records the etcd members that have no machine. Those already recorded keep the time they were first seen. */

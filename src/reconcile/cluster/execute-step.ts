@@ -134,7 +134,7 @@ export async function executeStep(
     case 'BeginTeardown':
       return store.beginTeardown(lease, now());
     case 'RequestDeprovision':
-      return store.requestDeprovision(lease, step.requestId, now());
+      return store.requestDeprovision(lease, step.requestId, now(), step.approvedAt);
     case 'MarkRemoval':
       return store.markRemoval(lease, step.machineId, now());
     case 'MarkStrays':

@@ -61,6 +61,14 @@ export interface ResetOptions {
   readonly reboot: boolean;
 }
 
+/** Returns a machine to maintenance mode, without its identity and data. */
+export const WIPE: ResetOptions = {
+  wipeLabels: ['STATE', 'EPHEMERAL'],
+  // These are directories on EPHEMERAL, unless a VolumeConfig (Talos 1.14+) gives them partitions.
+  wipeIfDedicated: ['ETCD', 'CRI', 'KUBELET', 'LOG'],
+  reboot: true,
+};
+
 export interface TalosUpgrade {
   /** The running version, without `v`. The client refuses to downgrade a managed machine. */
   readonly observed: string;

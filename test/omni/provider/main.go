@@ -1,13 +1,12 @@
 // A small infrastructure provider on Omni's client. It creates machines in Quorate's simulator.
 //
-// Like Proxmox, it gives each machine a random reference that only its stored state knows. If the bridge loses that
-// state, a machine is doubled or left over.
+// Like Proxmox's, it takes the lowest free ID for each machine, which only its stored state knows, and deletes by that
+// ID. If the bridge loses that state, a machine is doubled or left over.
 package main
 
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -76,7 +75,11 @@ func prepare(ctx context.Context, logger *zap.Logger, request step) error {
 	if err != nil {
 		return err
 	}
-	request.State.TypedSpec().Value, err = structpb.NewStruct(map[string]any{"ref": "vm-" + rand.Text(), "schematic": schematic})
+	ref, err := call(ctx, http.MethodPost, "/next-id", nil)
+	if err != nil {
+		return err
+	}
+	request.State.TypedSpec().Value, err = structpb.NewStruct(map[string]any{"ref": ref, "schematic": schematic})
 	return err
 }
 
@@ -94,7 +97,7 @@ func create(ctx context.Context, _ *zap.Logger, request step) error {
 	if err := request.CreateConfigPatch(ctx, "000-"+name, []byte(patch)); err != nil {
 		return err
 	}
-	return call(ctx, http.MethodPut, request.State, map[string]any{
+	_, err := call(ctx, http.MethodPut, "/machines/"+field(request.State, "ref"), map[string]any{
 		"requestId":    name,
 		"site":         data.Pool,
 		"cpus":         data.Cores,
@@ -103,35 +106,37 @@ func create(ctx context.Context, _ *zap.Logger, request step) error {
 		"schematicId":  field(request.State, "schematic"),
 		"kernelArgs":   request.ConnectionParams.KernelArgs,
 	})
+	return err
 }
 
 func (provisioner) Deprovision(ctx context.Context, _ *zap.Logger, state *machine, _ *resources.MachineRequest) error {
 	if field(state, "ref") == "" {
 		return nil
 	}
-	return call(ctx, http.MethodDelete, state, nil)
+	_, err := call(ctx, http.MethodDelete, "/machines/"+field(state, "ref"), nil)
+	return err
 }
 
-func call(ctx context.Context, method string, state *machine, body any) error {
+func call(ctx context.Context, method, path string, body any) (string, error) {
 	encoded, err := json.Marshal(body)
 	if err != nil {
-		return err
+		return "", err
 	}
-	request, err := http.NewRequestWithContext(ctx, method, *simulator+"/machines/"+field(state, "ref"), bytes.NewReader(encoded))
+	request, err := http.NewRequestWithContext(ctx, method, *simulator+path, bytes.NewReader(encoded))
 	if err != nil {
-		return err
+		return "", err
 	}
 	request.Header.Set("Authorization", "Bearer "+os.Getenv("SIMULATOR_TOKEN"))
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer response.Body.Close()
-	if response.StatusCode < 300 {
-		return nil
+	text, err := io.ReadAll(response.Body)
+	if response.StatusCode >= 300 {
+		return "", errors.New(string(text))
 	}
-	text, _ := io.ReadAll(response.Body)
-	return errors.New(string(text))
+	return string(text), err
 }
 
 func main() {

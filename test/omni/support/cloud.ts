@@ -1,4 +1,8 @@
-/** The provider's infrastructure: a simulator in a network namespace of its own, behind an API that a test can stall. */
+/**
+ * The provider's infrastructure: a simulator in a network namespace of its own, behind an API that a test can stall. As
+ * in Proxmox, a new machine gets the lowest free ID.
+ */
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
@@ -6,6 +10,7 @@ import { text } from 'node:stream/consumers';
 import type {
   MachineList,
   MachineView,
+  PowerSwitch,
   PutMachineBody,
 } from '../../../src/simulator/control-api/control-api-types';
 import { until } from '../../e2e/support/installation';
@@ -15,12 +20,16 @@ import { daemon, QUORATE, sh } from '../../network/support/hosts';
 
 type Method = 'PUT' | 'DELETE';
 
+const idIn = (url: string): number => Number(/^\/machines\/(\d+)$/.exec(url)?.[1]);
+
 export class Cloud {
   readonly dir = '/run/tmp/cloud';
   /** Every machine that was ever created, by its path. */
   readonly created = new Map<string, PutMachineBody>();
   /** While it is set, creating a machine fails with this message. */
   refusal: string | undefined;
+  /** The simulator's path of the machine that has each ID now. */
+  private readonly paths = new Map<number, string>();
   private stall: Method | undefined;
 
   async start(): Promise<void> {
@@ -51,6 +60,21 @@ export class Cloud {
     return (JSON.parse(body) as MachineList).machines;
   }
 
+  idOf(name: string): number | undefined {
+    return [...this.paths].find(([, path]) => this.created.get(path)?.requestId === name)?.[0];
+  }
+
+  /** Deletes a machine behind the provider's back, which frees its ID. */
+  async destroy(name: string): Promise<void> {
+    await this.forward('DELETE', `/machines/${String(this.idOf(name))}`, '');
+  }
+
+  async switchPower(name: string, action: PowerSwitch): Promise<void> {
+    const path = this.paths.get(this.idOf(name) ?? 0) ?? '';
+    const [status] = await callSimulator(this, 'POST', `${path}/power`, JSON.stringify({ action }));
+    expect(status).toBe(200);
+  }
+
   /** Resolves when the next such call for a control-plane machine has taken effect. It never gets a response. */
   stallNext(method: Method): Promise<void> {
     this.stall = method;
@@ -63,14 +87,39 @@ export class Cloud {
     if (method === 'PUT' && this.refusal !== undefined) {
       return [507, this.refusal];
     }
-    const response = await callSimulator(this, method, url, method === 'DELETE' ? '' : body);
-    if (method === 'PUT') {
-      this.created.set(url, JSON.parse(body) as PutMachineBody);
+    if (url === '/next-id') {
+      return [200, String(this.reserveId())];
     }
-    if (this.stall !== method || this.created.get(url)?.site === 'workers') {
+    const path = this.pathOf(url);
+    const response = await this.forward(method, url, body);
+    if (method === 'PUT') {
+      this.created.set(path, JSON.parse(body) as PutMachineBody);
+    }
+    if (this.stall !== method || this.created.get(path)?.site === 'workers') {
       return response;
     }
     this.stall = undefined;
     return new Promise(() => undefined);
+  }
+
+  private reserveId(): number {
+    let id = 100;
+    while (this.paths.has(id)) {
+      id += 1;
+    }
+    this.paths.set(id, `/machines/vm-${randomUUID()}`);
+    return id;
+  }
+
+  private pathOf(url: string): string {
+    return this.paths.get(idIn(url)) ?? url;
+  }
+
+  private async forward(method: string, url: string, body: string): Promise<readonly [number, string]> {
+    const response = await callSimulator(this, method, this.pathOf(url), method === 'DELETE' ? '' : body);
+    if (method === 'DELETE') {
+      this.paths.delete(idIn(url));
+    }
+    return response;
   }
 }

@@ -1,4 +1,4 @@
-import { Button } from '@mantine/core';
+import { Button, Group } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { unwrap, api, type Schemas } from '../../api/client';
@@ -51,7 +51,7 @@ export function StuckPage() {
             Since: ({ since }) => <Age at={since} />,
             'Suggested action': ({ action }) => action,
           }}
-          actions={(row) => (row.forceable && row.managed ? <ForceEnd row={row} /> : <NextStep row={row} />)}
+          actions={(row) => (row.forceable && row.managed ? <Decisions row={row} /> : <NextStep row={row} />)}
         />
       </Section>
     </Page>
@@ -79,25 +79,41 @@ function NextStep({ row: { tenant, cluster, managed, waitsFor } }: { row: Stuck 
   );
 }
 
-function ForceEnd({ row: { tenant, cluster, name: machine } }: { row: Stuck }) {
+function Decisions({ row }: { row: Stuck }) {
+  return (
+    <Group gap="xs">
+      <ForceEnd row={row} />
+      {row.waitsFor === 'DeletionDecision' && <ForceEnd row={row} destroy />}
+    </Group>
+  );
+}
+
+function ForceEnd({ row: { tenant, cluster, name: machine }, destroy }: { row: Stuck; destroy?: true }) {
   const path = { tenant: tenant ?? '', cluster: cluster ?? '', machine };
   return (
     <ConfirmButton
       look="section"
       refused={useRefusals(PLATFORM)('cluster-machine', 'force-end')}
-      title={`Force removal of ${machine}`}
-      label="Force removal"
+      title={destroy ? `Destroy the VM of ${machine}` : `Force removal of ${machine}`}
+      label={destroy ? 'Destroy VM' : 'Force removal'}
       isDanger
       needsReason
       name={machine}
-      act={({ reason }) => api.POST(FORCE_END, { params: { path }, body: { reason } })}
+      act={({ reason }) =>
+        api.POST(FORCE_END, { params: { path }, body: { reason, ...(destroy && { destroy }) } })
+      }
     >
       <DryRun
         run={() =>
-          unwrap(api.POST(FORCE_END, { params: { path, query: DRY_RUN.query }, body: DRY_RUN.body }))
+          unwrap(
+            api.POST(FORCE_END, {
+              params: { path, query: DRY_RUN.query },
+              body: { ...DRY_RUN.body, ...(destroy && { destroy }) },
+            }),
+          )
         }
       />
-      <Command>{`quorate cluster machine force-delete ${cluster} ${machine} --tenant ${tenant} --reason WHY`}</Command>
+      <Command>{`quorate cluster machine force-delete ${cluster} ${machine} --tenant ${tenant} --reason WHY${destroy ? ' --destroy' : ''}`}</Command>
     </ConfirmButton>
   );
 }

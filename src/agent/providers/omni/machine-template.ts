@@ -24,6 +24,7 @@ const Template = z.strictObject({
   controlPlane: Fields.default({}),
   worker: Fields.default({}),
   sizes: z.array(Size).min(1).optional(),
+  idsAreNeverReused: z.boolean().default(false),
 });
 
 /** Without `sizes`, the template is checked with the shape of the built-in size m. */
@@ -68,6 +69,11 @@ export class MachineTemplate {
       throw invalid(messageOf(error));
     }
     return new MachineTemplate(text);
+  }
+
+  /** Whether the infrastructure never gives a deleted VM's ID to another, so that a deletion cannot hit the wrong one. */
+  get idsAreNeverReused(): boolean {
+    return this.template.idsAreNeverReused;
   }
 
   /** @throws ProviderError if no size fits, or the result does not match the provider's JSON Schema. */

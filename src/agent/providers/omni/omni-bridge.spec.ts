@@ -23,6 +23,8 @@ const REQUEST = { ...kinds.REQUEST, id: NAME };
 const STATUS = { ...kinds.STATUS, id: NAME };
 const RECORD = { namespace: 'infra-provider:p1', type: 'Machine.p1.infraprovider.sidero.dev', id: NAME };
 const SCHEMA = '{"type": "object", "properties": {"cores": {"type": "integer"}}, "required": ["cores"]}';
+const TEMPLATE = 'data: { cores: "${cpus}" }';
+const UNIQUE_IDS = `${TEMPLATE}\nidsAreNeverReused: true`;
 
 let stored: Map<string, Uint8Array>;
 let cleanups: (() => unknown)[];
@@ -35,18 +37,21 @@ afterEach(async () => {
   }
 });
 
-async function startBridge({ secret = 'qk_one', template = 'data: { cores: "${cpus}" }' } = {}) {
+async function startBridge({ secret = 'qk_one', template = TEMPLATE, stepMs = 600_000 } = {}) {
   const { dir, remove } = temporaryDirectory();
   const lines: string[] = [];
   const script = `echo "$OMNI_SERVICE_ACCOUNT_KEY qk_one [$AGENT_JOIN_TOKEN] $HCLOUD_TOKEN $0"
     echo "$OMNI_ENDPOINT $OMNI_SERVICE_ACCOUNT_KEY end" > ${dir}/api; exec sleep 600`;
-  const bridge = new OmniBridge({
-    command: ['sh', '-c', script, '--id={id}'],
-    imageFactory: 'http://127.0.0.1:1',
-    template: new MachineTemplate(template),
-    env: { AGENT_JOIN_TOKEN: 'qj_secret', HCLOUD_TOKEN: 'own' },
-    log: new AgentLog((line) => lines.push(line)),
-  });
+  const bridge = new OmniBridge(
+    {
+      command: ['sh', '-c', script, '--id={id}'],
+      imageFactory: 'http://127.0.0.1:1',
+      template: new MachineTemplate(template),
+      env: { AGENT_JOIN_TOKEN: 'qj_secret', HCLOUD_TOKEN: 'own' },
+      log: new AgentLog((line) => lines.push(line)),
+    },
+    { faultMs: 600_000, joinMs: 600_000, deleteMs: 600_000, stepMs },
+  );
   const lease = new AbortController();
   const state: ProviderState = {
     entries: new Map(stored),
@@ -135,6 +140,8 @@ function work(joined?: string, signal = new AbortController().signal): LeasedWor
   };
 }
 
+const confirmed = (): LeasedWork => ({ ...work(), request: { ...work().request, identityConfirmed: true } });
+
 /** Settles without an unhandled rejection while the test plays the provider. */
 const outcomeOf = (promise: Promise<unknown>): Promise<unknown> => promise.catch(String);
 
@@ -152,7 +159,7 @@ test('a machine is provisioned with the UUID that joined, and its deletion by th
 
   const next = await startBridge();
   let isDone = false;
-  const removed = next.bridge.deprovision(work()).then(() => (isDone = true));
+  const removed = next.bridge.deprovision(confirmed()).then(() => (isDone = true));
   await next.offered(kinds.TEARING_DOWN);
   await next.destroy(STATUS);
   expect([isDone, (await next.get(RECORD))?.metadata.id]).toEqual([false, NAME]);
@@ -167,7 +174,7 @@ test('a restored record of a deletion is hidden from the provider until the serv
   await first.offered(kinds.RUNNING);
   await first.report({ stage: Stage.PROVISIONED });
   await provisioned;
-  const removed = outcomeOf(first.bridge.deprovision(work()));
+  const removed = outcomeOf(first.bridge.deprovision(confirmed()));
   await first.offered(kinds.TEARING_DOWN);
   await first.stop();
   expect(await removed).toContain('lost the lease');
@@ -175,6 +182,62 @@ test('a restored record of a deletion is hidden from the provider until the serv
   const next = await startBridge();
   expect((await next.get(REQUEST))?.metadata.labels).not.toHaveProperty([kinds.PROVIDER_LABEL]);
   expect(next.lines.join()).toContain('check that it has at most one VM');
+  await expect(next.bridge.deprovision(work())).rejects.toMatchObject({ code: 'IDENTITY_UNCONFIRMED' });
+  expect((await next.get(REQUEST))?.metadata.labels).not.toHaveProperty([kinds.PROVIDER_LABEL]);
+});
+
+async function withVm(options?: Parameters<typeof startBridge>[0]) {
+  const started = await startBridge(options);
+  const provisioned = started.bridge.provision(work(UUID));
+  await started.offered(kinds.RUNNING);
+  await started.report({ stage: Stage.PROVISIONED });
+  await provisioned;
+  return started;
+}
+
+test("a provisioned request keeps the provider's label after its lease, and under the next bridge", async () => {
+  const first = await withVm();
+  await first.stop();
+  const next = await startBridge();
+  expect((await next.get(REQUEST))?.metadata.labels).toHaveProperty([kinds.PROVIDER_LABEL], 'p1');
+  expect(next.lines.join()).not.toContain('at most one VM');
+});
+
+test('a VM whose identity is not confirmed is not deleted, and its record stays', async () => {
+  const { bridge, get } = await withVm();
+  await expect(bridge.deprovision(work())).rejects.toMatchObject({ code: 'IDENTITY_UNCONFIRMED' });
+  expect([(await get(REQUEST))?.metadata.phase, (await get(RECORD))?.metadata.id]).toEqual([
+    kinds.RUNNING,
+    NAME,
+  ]);
+});
+
+test('a VM whose ID is never reused is deleted without a confirmation', async () => {
+  const { bridge, offered, destroy } = await withVm({ template: UNIQUE_IDS });
+  const removed = bridge.deprovision(work());
+  await offered(kinds.TEARING_DOWN);
+  await Promise.all([STATUS, RECORD].map(destroy));
+  await removed;
+  expect([...stored.keys()]).toEqual([]);
+});
+
+describe('a creation that stays at one step', () => {
+  test('asks for a decision, and deletes nothing', async () => {
+    const { bridge, create, get } = await startBridge({ stepMs: 0 });
+    await create(RECORD);
+    await expect(bridge.provision(work())).rejects.toMatchObject({ code: 'IDENTITY_UNCONFIRMED' });
+    expect((await get(REQUEST))?.metadata.phase).toBe(kinds.RUNNING);
+  });
+
+  test('is deleted for another attempt if IDs are never reused', async () => {
+    const { bridge, create, offered, destroy } = await startBridge({ stepMs: 0, template: UNIQUE_IDS });
+    await create(RECORD);
+    const failed = outcomeOf(bridge.provision(work()));
+    await offered(kinds.TEARING_DOWN);
+    await destroy(RECORD);
+    expect(await failed).toContain('the next attempt creates another');
+    expect([...stored.keys()]).toEqual([]);
+  });
 });
 
 test('a provider cannot start on a request that was withdrawn before it had a record', async () => {
@@ -211,14 +274,14 @@ test('a machine that joined with another UUID than the provider reported is not 
   expect(await provisioned).toContain(`but machine ${UUID} joined with its token`);
 });
 
-test('a VM whose token was revoked before it joined is deleted before another is requested', async () => {
+test('a VM whose token was revoked before it joined, and whose ID is never reused, is deleted before another is requested', async () => {
   const first = await startBridge();
   void outcomeOf(first.bridge.provision(work()));
   await first.offered(kinds.RUNNING);
   await first.report({ stage: Stage.PROVISIONED });
   await first.stop();
 
-  const { bridge, offered, destroy, get } = await startBridge({ secret: 'qk_two' });
+  const { bridge, offered, destroy, get } = await startBridge({ secret: 'qk_two', template: UNIQUE_IDS });
   void outcomeOf(bridge.provision(work()));
   await offered(kinds.TEARING_DOWN);
   await Promise.all([STATUS, RECORD].map(destroy));

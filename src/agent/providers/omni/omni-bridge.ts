@@ -18,15 +18,19 @@ const POLL_MS = 200;
 const JOIN_POLL_MS = 2_000;
 const MINUTE = 60_000;
 
-/** After each of these times the attempt fails. The VM and its records stay, and the next attempt continues. */
+/** After each of these times the attempt fails, and the next one continues. */
 const LIMITS = {
   /** For a provider that is not running, or that keeps retrying a step with an error. */
   faultMs: 2 * MINUTE,
+  /** For a creation that stays at one step without an error. The download of an image is one step. */
+  stepMs: 15 * MINUTE,
   joinMs: 15 * MINUTE,
   deleteMs: 5 * MINUTE,
 };
 
 const failure = (message: string): ProviderError => new ProviderError('DEPENDENCY', redact(message));
+const unconfirmed = (message: string): ProviderError =>
+  new ProviderError('IDENTITY_UNCONFIRMED', redact(message));
 
 export class OmniBridge implements BaseProvider {
   private session: BridgeSession | undefined;
@@ -73,7 +77,7 @@ export class OmniBridge implements BaseProvider {
       }
       const data = this.parts.template.render(work.request, schema);
       if (requests.isObsolete(name, session.secret) && (await work.joinedMachineId()) === undefined) {
-        await this.remove(session, work);
+        await this.remove(session, work, 'the VM cannot join with its token');
       }
       throwIfAborted(work.signal);
       await requests.open(work.request, data, session.secret);
@@ -86,7 +90,7 @@ export class OmniBridge implements BaseProvider {
   }
 
   deprovision(leased: LeasedWork): Promise<void> {
-    return this.attempt(leased, (session, work) => this.remove(session, work));
+    return this.attempt(leased, (session, work) => this.remove(session, work, 'the VM does not answer'));
   }
 
   private async attempt<T>(
@@ -104,20 +108,32 @@ export class OmniBridge implements BaseProvider {
       this.failures.delete(name);
       return result;
     } catch (error) {
-      if (error instanceof ProviderError) {
+      if (error instanceof ProviderError && error.code === 'IDENTITY_UNCONFIRMED') {
+        // The server reports this one. If a person then forgets the VM, no attempt would ever clear it here.
+        this.failures.delete(name);
+      } else if (error instanceof ProviderError) {
         this.failures.set(name, `${name}: ${error.message}`);
       }
       throw session.signal.aborted ? failure("the bridge has lost the lease on the provider's state") : error;
     }
   }
 
-  /** A step may take long. Only a failed one, or a fault that lasts, ends the attempt. */
-  private async awaitCreation(session: BridgeSession, { request, signal }: LeasedWork): Promise<void> {
+  /** A failed step, a fault that lasts, or a step that never ends fails the attempt. */
+  private async awaitCreation(session: BridgeSession, work: LeasedWork): Promise<void> {
+    const { request, signal } = work;
+    let step = { name: '', since: performance.now() };
     for (let soundAt = performance.now(); ; ) {
       throwIfAborted(signal);
-      const { stage, error } = session.requests.statusOf(request.name);
+      const { stage, error, status } = session.requests.statusOf(request.name);
       if (stage === Stage.PROVISIONED) {
         return;
+      }
+      if (status !== step.name) {
+        step = { name: status, since: performance.now() };
+      } else if (performance.now() - step.since >= this.limits.stepMs) {
+        const stalled = `the provider has made no progress with the VM (${status || 'no step reported'})`;
+        await this.remove(session, work, stalled);
+        throw failure(`${stalled}; the next attempt creates another`);
       }
       const fault = error || session.processProblem;
       if (stage !== Stage.FAILED && fault === undefined) {
@@ -140,7 +156,8 @@ export class OmniBridge implements BaseProvider {
     };
     const joined = await waitFor(work, this.limits.joinMs, ask, JOIN_POLL_MS);
     if (joined === undefined) {
-      throw failure('the VM exists but has not joined; check its console, and that it can reach LINK_URL');
+      const message = 'the VM exists but has not joined; check its console, and that it can reach LINK_URL';
+      throw this.parts.template.idsAreNeverReused ? failure(message) : unconfirmed(message);
     }
     // Few providers know the UUID of their VM.
     const { machineId } = session.requests.statusOf(name);
@@ -150,10 +167,19 @@ export class OmniBridge implements BaseProvider {
     return joined;
   }
 
-  private async remove(session: BridgeSession, work: LeasedWork): Promise<void> {
+  /** Omni's providers delete by the ID in their record, which may belong to another VM by now. `why` tells the operator. */
+  private async remove(session: BridgeSession, work: LeasedWork, why: string): Promise<void> {
     const { requests } = session;
-    const { name } = work.request;
+    const { name, identityConfirmed = false } = work.request;
     throwIfAborted(work.signal);
+    if (!identityConfirmed && !this.parts.template.idsAreNeverReused) {
+      if (!(await requests.forgetIfNotStarted(name))) {
+        throw unconfirmed(
+          `${why}, and is not deleted because its ID may have been reused; see quorate stuck`,
+        );
+      }
+      return;
+    }
     await requests.tearDown(name);
     // Omni's client reports a failed deletion only in its log.
     const isDeleted = await waitFor(work, this.limits.deleteMs, () => !requests.hasRecord(name));

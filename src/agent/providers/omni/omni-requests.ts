@@ -1,6 +1,7 @@
 /**
- * Quorate's machine requests as Omni's resources. The provider acts only on requests that carry its ID, and a request
- * carries it only while the bridge holds its lease. A restored record therefore has no effect until its cluster is released.
+ * Quorate's machine requests as Omni's resources. The provider acts only on requests that carry its ID. A request that
+ * needs work carries it only while the bridge holds its lease, so a restored record has no effect by itself. A provisioned
+ * request always carries it, because some providers delete every VM whose request they cannot list.
  */
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
@@ -33,18 +34,27 @@ const idOf = (secret: string): string => createHash('sha256').update(secret).dig
 export class OmniRequests {
   /** The number of leases for each name. The work of a lost lease can end after the next one has begun. */
   private readonly leases = new Map<string, number>();
+  /** The requests whose deletion was allowed during their current lease. */
+  private readonly deleting = new Set<string>();
 
   constructor(
     private readonly store: ResourceStore,
     private readonly providerId: string,
   ) {}
 
-  /** Takes the provider's ID off the requests that an earlier bridge was working on, and returns their names. */
+  /**
+   * Takes the provider's ID off the requests that an earlier bridge was working on, and returns their names.
+   * Provisioned requests that lack it get it.
+   */
   async suspendAll(): Promise<string[]> {
-    const active = this.store.find((one) => isOfKind(one, REQUEST) && PROVIDER_LABEL in one.labels);
-    const names = active.map(({ metadata }) => metadata.id);
-    await Promise.all(names.map((name) => this.change(name)));
-    return names;
+    const requests = this.store.find((one) => isOfKind(one, REQUEST));
+    const mislabelled = requests.filter(
+      (one) => PROVIDER_LABEL in one.metadata.labels !== this.isOffered(one),
+    );
+    await Promise.all(mislabelled.map(({ metadata }) => this.change(metadata.id)));
+    return mislabelled
+      .filter(({ metadata }) => PROVIDER_LABEL in metadata.labels)
+      .map(({ metadata }) => metadata.id);
   }
 
   /** Within `work`, `open` and `tearDown` let the provider act on the request. */
@@ -58,6 +68,7 @@ export class OmniRequests {
         this.leases.set(name, left);
       } else {
         this.leases.delete(name);
+        this.deleting.delete(name);
         // If this write fails, the state is lost, and its next holder calls `suspendAll`.
         this.change(name).catch(() => undefined);
       }
@@ -107,7 +118,21 @@ export class OmniRequests {
   }
 
   tearDown(name: string): Promise<void> {
+    this.deleting.add(name);
     return this.change(name, TEARING_DOWN);
+  }
+
+  /** Withdraws a request of which the provider has no record, and so no VM. Returns false if it has one. */
+  async forgetIfNotStarted(name: string): Promise<boolean> {
+    // The provider cannot create its first record once the request is gone, and the store makes one change at a time.
+    await this.store.modify({ ...REQUEST, id: name }, (current) =>
+      this.hasRecord(name) ? current : undefined,
+    );
+    if (this.hasRecord(name)) {
+      return false;
+    }
+    await this.forget(name);
+    return true;
   }
 
   /**
@@ -135,9 +160,18 @@ export class OmniRequests {
     );
   }
 
+  private isOffered({ metadata: { id, phase } }: StoredResource): boolean {
+    if (phase === TEARING_DOWN) {
+      return this.deleting.has(id);
+    }
+    return this.leases.has(id) || this.statusOf(id).stage === Stage.PROVISIONED;
+  }
+
   private labelled({ metadata, spec }: StoredResource): StoredResource {
     const { [PROVIDER_LABEL]: _provider, ...others } = metadata.labels;
-    const labels = this.leases.has(metadata.id) ? { ...others, [PROVIDER_LABEL]: this.providerId } : others;
+    const labels = this.isOffered({ metadata, spec })
+      ? { ...others, [PROVIDER_LABEL]: this.providerId }
+      : others;
     return { metadata: { ...metadata, labels }, spec };
   }
 }

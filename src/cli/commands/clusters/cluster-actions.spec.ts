@@ -330,3 +330,37 @@ test("the server's advice has the name of the cluster in place of NAME", async (
   await terminal.run('cluster', 'delete', 'shop', '--yes');
   expect(terminal.stderr).toContain('quorate cluster unprotect shop.');
 });
+
+describe('machine force-delete --destroy', () => {
+  const run = (...flags: string[]) =>
+    terminal.run(
+      'cluster',
+      'machine',
+      'force-delete',
+      'shop',
+      'w-1',
+      '--reason',
+      'seen',
+      '--destroy',
+      ...flags,
+    );
+  const changes = () =>
+    server.asked.filter(({ path: asked }) => !asked.includes('dryRun')).map(({ body }) => body);
+  beforeEach(() => {
+    const consequences = [{ what: 'this destroys an unrelated VM', destructive: true }];
+    server.on('POST tenants/acme/clusters/shop/machines/w-1:force-end', ({ path: asked }) => ({
+      body: asked.includes('dryRun') ? { consequences } : MACHINE,
+    }));
+  });
+
+  test('without a confirmation shows the risk, and changes nothing', async () => {
+    expect(await run()).not.toBe(0);
+    expect(terminal.stderr).toMatch(/destroys an unrelated VM.*--confirm w-1/s);
+    expect(changes()).toEqual([]);
+  });
+
+  test("with the machine's name approves the deletion", async () => {
+    expect(await run('--confirm', 'w-1')).toBe(0);
+    expect(changes()).toEqual([{ reason: 'seen', destroy: true }]);
+  });
+});

@@ -10,18 +10,38 @@ import { refuseIfBlocked, showRisks } from './check-request';
 type Flags = DryRunFlags & WaitFlags & { readonly reason: string };
 
 export const mark =
-  (verb: 'lock' | 'unlock' | 'keep' | 'unkeep' | 'force-end') =>
-  async (session: Session, cluster: string, machine: string, { reason, dryRun }: Flags): Promise<void> => {
+  (verb: 'lock' | 'unlock' | 'keep' | 'unkeep') =>
+  async (session: Session, cluster: string, machine: string, { reason }: Flags): Promise<void> => {
     const input = { cluster, machine, body: { reason } };
-    if (dryRun === true) {
-      return printForeseen(
-        session,
-        await session.api.dryRun('clusters/{cluster}/machines/{machine}:force-end', input),
-      );
-    }
     const marked = await session.api.post(`clusters/{cluster}/machines/{machine}:${verb}`, input);
     await printOne(session, marked, clusterMachineShape(session.now));
   };
+
+export async function forceDelete(
+  session: Session,
+  cluster: string,
+  machine: string,
+  flags: Flags & Pick<Confirmation, 'confirm'> & { readonly destroy?: boolean },
+): Promise<void> {
+  const { reason, destroy = false } = flags;
+  if (!destroy && flags.confirm !== undefined) {
+    throw usageError('--confirm applies only to --destroy', 'add --destroy, or remove --confirm');
+  }
+  const route = 'clusters/{cluster}/machines/{machine}:force-end';
+  const input = { cluster, machine, body: { reason, ...(destroy && { destroy }) } };
+  if (flags.dryRun === true) {
+    return printForeseen(session, await session.api.dryRun(route, input));
+  }
+  if (destroy) {
+    showRisks(session.terminal, await session.api.dryRun(route, input));
+    await confirmName(session.terminal, machine, flags, {
+      noun: 'machine',
+      doing: 'destroying',
+      danger: `Check at the provider that the VM ${machine} still exists.`,
+    });
+  }
+  await printOne(session, await session.api.post(route, input), clusterMachineShape(session.now));
+}
 
 /** Requests a replacement or a repair, which the planner then checks and runs. */
 export const request =

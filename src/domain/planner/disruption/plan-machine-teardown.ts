@@ -5,7 +5,7 @@
 import { hasOutageFor } from '../../machines/machine-outages';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
-import { step, type GateReason } from '../model/cluster-step';
+import { step, type ClusterStep, type GateReason } from '../model/cluster-step';
 import { hasConfig } from '../observe/machine-health';
 import { CONFIG_SETTLE_MS } from '../observe/config-status';
 
@@ -149,6 +149,26 @@ const forget = (
   waiting: [],
 });
 
+/** Acts on a person's decision about a machine that its provider cannot prove to be ours, also one that never joined. */
+export function planDecidedEnd({
+  id: requestId,
+  name,
+  undecided,
+  ...request
+}: MachineRequestView): ClusterStep[] {
+  if (undecided?.approvedAt !== undefined) {
+    const { approvedAt } = undecided;
+    return [step('RequestDeprovision', name, 'the deletion was approved', { requestId, approvedAt })];
+  }
+  const isAbandoned = undecided !== undefined && request.endForced !== undefined;
+  return isAbandoned && request.deprovisionRequestedAt === undefined
+    ? [step('RequestDeprovision', name, 'removal was forced', { requestId })]
+    : [];
+}
+
+export const AWAITS_DECISION =
+  'the machine does not answer, so it is not deleted until someone has checked that it still exists';
+
 export function planRequestTeardown(request: MachineRequestView, hasMachine: boolean): Contribution {
   const { id: requestId, name } = request;
   if (request.phase === 'Deprovisioned') {
@@ -159,6 +179,10 @@ export function planRequestTeardown(request: MachineRequestView, hasMachine: boo
       steps: [step('RequestDeprovision', name, 'the cluster is being deleted', { requestId })],
       waiting: [],
     };
+  }
+  const decided = planDecidedEnd(request);
+  if (decided.length > 0) {
+    return { steps: decided, waiting: [] };
   }
   if (request.neverClaimed) {
     return forget(request, 'no agent claimed the request');
@@ -176,6 +200,11 @@ export function planRequestTeardown(request: MachineRequestView, hasMachine: boo
   }
   if (request.gateOpenedAt === undefined) {
     return { steps: [], waiting: [] };
+  }
+  if (request.undecided !== undefined) {
+    return request.endForced === undefined
+      ? { steps: [], waiting: [{ on: name, message: AWAITS_DECISION }] }
+      : forget(request, `removal was forced without a deletion: ${request.endForced.reason}`, true);
   }
   const isOffline = isProviderOffline(request);
   if (isOffline && request.endForced !== undefined) {

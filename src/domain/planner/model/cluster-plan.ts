@@ -79,6 +79,8 @@ export interface StuckObject {
   readonly operatorAction?: string;
   /** A user can force the stuck machine's deletion without waiting for its provider. */
   readonly forceable: boolean;
+  /** Only a platform operator can force it, even if the machine is a tenant's worker. */
+  readonly ofPlatform?: true;
 }
 
 /**

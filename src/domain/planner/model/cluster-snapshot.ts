@@ -1,4 +1,5 @@
 /** The planner's input: a point-in-time view of one cluster, as plain data. */
+import type { UndecidedDeletion } from './undecided-deletion';
 import type { CaRotationView } from './ca-rotation-view';
 import type { ManifestView } from './manifest-view';
 import type { AutoscaleRange, ClusterSpec } from '../../clusters/cluster-spec';
@@ -199,6 +200,8 @@ export interface MachineRequestView {
   readonly providerHealth?: ProviderHealth;
   /** A user forced the machine's deletion without waiting for its offline provider. */
   readonly endForced?: Hold;
+  /** The provider cannot prove that the machine is ours, so its owner must approve the deletion or forget it. */
+  readonly undecided?: UndecidedDeletion;
   readonly lastError?: string;
   /** The provider's latest failure was for lack of capacity or of its own quota. */
   readonly lacksCapacity?: true;

@@ -89,7 +89,7 @@ export type ClusterStep =
   /** Restarts the workloads in kube-system during a CA rotation, so that their pods load the new CA. */
   | Of<'RestartSystemWorkloads', { readonly viaMachineId: string }>
   | Of<'EndCaRotation'>
-  | Of<'RequestDeprovision', { readonly requestId: string }>
+  | Of<'RequestDeprovision', { readonly requestId: string; readonly approvedAt?: Date }>
   /** Starts removing a control-plane machine that the template listed by ID. */
   | Of<'MarkRemoval', { readonly machineId: string }>
   /** Records the etcd members that currently belong to no machine. */

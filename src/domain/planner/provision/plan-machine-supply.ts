@@ -4,7 +4,7 @@ import { describeSet } from '../../shared/display-labels';
 import { scaleDownOrder } from '../disruption/scale-down-order';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { withDrain } from '../disruption/plan-drain';
-import { planMachineTeardown } from '../disruption/plan-machine-teardown';
+import { planDecidedEnd, planMachineTeardown } from '../disruption/plan-machine-teardown';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 import type { Contribution } from '../model/cluster-plan';
 import {
@@ -106,7 +106,10 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
         : `${alive.length} of ${counted(set.replicas, 'machine is', 'machines are')} requested`;
     steps.push(step('CreateRequests', set.name, because, { setId: set.id, requestSetId, alive: wanted }));
   }
-  return { steps: [...steps, ...planSurplus(snapshot, set, alive)], waiting: waitingForProvider(alive) };
+  return {
+    steps: [...steps, ...alive.flatMap(planDecidedEnd), ...planSurplus(snapshot, set, alive)],
+    waiting: waitingForProvider(alive),
+  };
 }
 
 /** Updates the number and size of the machines requested for a set, unless its machine class was deleted. */

@@ -3,7 +3,7 @@ import { areManifestsDone } from '../manifests/plan-manifests';
 import type { ClusterState } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { areWorkersComplete } from './cluster-conditions';
-import { PROVIDER_LIMIT_MS } from './find-stuck';
+import { PROVIDER_LIMIT_MS } from './stuck-requests';
 import { REBUILD_ACTOR } from '../observe/observe-restore';
 import { isScaling } from './size-conditions';
 import { isMachineReady } from '../observe/machine-health';

@@ -1,6 +1,7 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import type { EtcdMemberFact } from '../../machines/machine-facts';
-import { PROVIDER_LIMIT_MS, RESET_LIMIT_MS } from './find-stuck';
+import { RESET_LIMIT_MS } from './find-stuck';
+import { PROVIDER_LIMIT_MS } from './stuck-requests';
 import { planCluster } from '../plan-cluster';
 import { UNHEALTHY_LIMIT_MS } from '../observe/unhealthy-machines';
 

@@ -1,7 +1,7 @@
 /** Finds objects that have waited too long, and suggests a safe fix for each. Uses only names that the tenant may see. */
 import { isOperatorPause } from '../../access/pause-owner';
 import type { ConditionDraft } from '../../shared/condition';
-import { activeMachines, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { describeComponentFailure } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
 import { QUORUM_MESSAGES } from '../disruption/membership-change';
@@ -11,7 +11,7 @@ import { observeKubernetes } from '../observe/observe-kubernetes';
 import { observeMembership } from '../observe/observe-membership';
 import { observeRollout } from '../observe/observe-talos-versions';
 import { blockedWork, describeBudgetHold, DISRUPTION_BUDGET } from '../observe/platform-work';
-import { AWAITS_WIPE, isProviderOffline } from '../disruption/plan-machine-teardown';
+import { AWAITS_WIPE } from '../disruption/plan-machine-teardown';
 import { describeRejection, finalRejection, finalReverts } from '../observe/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
 import { REBUILD_ACTOR } from '../observe/observe-restore';
@@ -25,10 +25,9 @@ import {
   adviseOnUnreplaced,
   adviseReplacement,
 } from './stuck-advice';
+import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
 import { TENANT_FLAG } from './ways-out';
 
-/** A machine request counts as stuck after waiting this long for its provider. */
-export const PROVIDER_LIMIT_MS = 15 * 60_000;
 /** How long a machine may take to return to maintenance mode after a reset before it is reported as stuck. */
 export const RESET_LIMIT_MS = 2 * 60_000;
 
@@ -55,7 +54,7 @@ export function findStuck(
   return [
     ...drafts.map((draft) => ({ ...draft, forceable: false })),
     ...unwiped(snapshot),
-    ...snapshot.requests.flatMap((r) => ofRequest(snapshot, r) ?? []),
+    ...snapshot.requests.flatMap((r) => stuckRequestOf(snapshot, r) ?? []),
   ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
 }
 
@@ -350,50 +349,4 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
           } as const,
         ];
   });
-}
-
-function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): StuckObject | undefined {
-  const { now } = snapshot;
-  const { name, gateOpenedAt, createdAt, phase, machineId } = request;
-  const isOffline = isProviderOffline(request);
-  const isLong = (since: Date): boolean => isOffline || now.getTime() - since.getTime() >= PROVIDER_LIMIT_MS;
-  const base = { kind: 'MachineRequest', name, waitsFor: 'WaitingForProvider' } as const;
-  const who = isOffline ? 'the provider is offline' : 'the provider is slow';
-  if (gateOpenedAt !== undefined && phase !== 'Deprovisioned' && isLong(gateOpenedAt)) {
-    return {
-      ...base,
-      since: gateOpenedAt,
-      message: `${who}; waiting to destroy the machine`,
-      ...(isOffline
-        ? adviseForcing(snapshot, request, name, 'Removal resumes when the provider reconnects.')
-        : { action: "Wait, or contact the provider's operator." }),
-      forceable: isOffline,
-    };
-  }
-  if (gateOpenedAt !== undefined || machineId !== undefined) {
-    return undefined;
-  }
-  if (request.givenUp) {
-    const message = 'the provider cannot create this machine';
-    const action = "Contact the provider's operator, or choose another size and run: quorate template sync";
-    const operatorAction = "Read the provider agent's log, and fix the cause.";
-    return {
-      ...base,
-      waitsFor: 'ProvisioningFailed',
-      since: createdAt,
-      message,
-      action,
-      operatorAction,
-      forceable: false,
-    };
-  }
-  return isLong(createdAt)
-    ? {
-        ...base,
-        since: createdAt,
-        message: `${who}; waiting to create the machine`,
-        action: 'Provisioning resumes when the provider reconnects.',
-        forceable: false,
-      }
-    : undefined;
 }

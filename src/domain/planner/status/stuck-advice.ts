@@ -7,11 +7,13 @@ import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/
 import { mayServe } from '../observe/is-available';
 import { NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
 import { checkMachineAction } from './check-actions';
+import { adviseStarting, mayBeStopped } from './advise-starting';
 import { findWaysOut, TENANT_FLAG, type WayOut } from './ways-out';
 
 type Advice = Pick<StuckObject, 'action' | 'operatorAction'>;
 
-const PLATFORM_ACTS = 'No action needed: the platform runs this machine, and its operators see the problem.';
+export const PLATFORM_ACTS =
+  'No action needed: the platform runs this machine, and its operators see the problem.';
 
 const isManaged = ({ sets }: ClusterSnapshot, { setId }: { readonly setId: string }): boolean =>
   sets.some(({ id, sourceKind }) => id === setId && sourceKind === 'managed');
@@ -81,13 +83,19 @@ export function adviseOnLoss(snapshot: ClusterSnapshot): Advice {
       ? `The cluster has no current verified backup. Look for another: quorate backup list --cluster ${name}`
       : `To restore the newest verified backup, and lose the changes since ${formatTime(newest.takenAt)}: quorate backup restore ${name} ${newest.id} --reason rebuild`;
   if (!managed) {
-    return { action: `Recover the machines if you can. ${restore}` };
+    return { action: `Recover the machines if you can. ${adviseStarting(snapshot)}${restore}` };
   }
   const ways = findWaysOut(snapshot);
   const way = ways.find(({ action }) => action === 'restore') ?? ways[0];
   const otherwise = `See which actions are available: quorate fleet control-plane ${name} ${TENANT_FLAG}`;
   const recover = way !== ways[0] ? 'Power-cycle the machines first, which keeps their data. ' : '';
-  return { action: restore, operatorAction: way === undefined ? otherwise : recover + describeWay(way) };
+  const start = mayBeStopped(snapshot)
+    ? 'If a VM is only stopped, first start it at its provider, which keeps its data. '
+    : '';
+  return {
+    action: adviseStarting(snapshot) + restore,
+    operatorAction: start + (way === undefined ? otherwise : recover + describeWay(way)),
+  };
 }
 
 const ADVICE: Readonly<Record<string, string>> = {

@@ -227,8 +227,8 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.write(lease, (tx) => restoreOlder(tx, cluster, broken, older));
   }
 
-  requestDeprovision(lease: Lease, requestId: string, at: Date): Promise<void> {
-    return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at));
+  requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void> {
+    return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at, approvedAt));
   }
 
   recordConfigState(

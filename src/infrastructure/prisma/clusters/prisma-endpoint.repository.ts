@@ -117,7 +117,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
     return (await this.readRoutes(endpointHost)).get(endpointHost) ?? { ready: [], others: [] };
   }
 
-  /** Reads the gateway routes of one cluster, or of all. Selects only the fields that routing needs. */
+  /** Reads the gateway routes of one cluster, or of all. A machine that was given up gets no traffic if it returns. */
   private async readRoutes(endpointHost?: string): Promise<Map<string, Endpoints>> {
     const machines = await this.prisma.$queryRaw<RoutedMachine[]>`
       SELECT c.endpoint_host AS host, m.kubernetes_endpoint AS endpoint, m.gone_at AS "goneAt", m.history,
@@ -126,6 +126,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
       FROM clusters c
       JOIN machines m ON m.cluster_id = c.id
       JOIN machine_sets s ON s.id = m.machine_set_id AND s.role = 'control-plane'
+        AND NOT EXISTS (SELECT FROM machine_requests r WHERE r.id = m.request_id AND r.gate_opened_at IS NOT NULL)
       ${endpointHost === undefined ? Prisma.empty : Prisma.sql`WHERE c.endpoint_host = ${endpointHost}`}`;
     const routes = new Map<string, { ready: string[]; others: string[] }>();
     for (const { host, endpoint, facts } of machines.filter(mayExist).filter(rowHasConfig)) {

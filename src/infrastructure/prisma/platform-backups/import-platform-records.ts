@@ -3,6 +3,7 @@
  * invalid, and no steps run on a cluster until an operator releases it.
  */
 import { Client } from 'pg';
+import { CONSENT_VALID_MS } from '../../../domain/providers/confirm-identity';
 import { DomainError } from '../../../domain/shared/errors';
 import type { RestoredRecords } from '../../../reconcile/ports/platform-records';
 import {
@@ -28,6 +29,12 @@ const NEW_EPOCH: readonly string[] = [
   `UPDATE reconcile_keys SET fence = fence + ${EPOCH}, lease_expires_at = '-infinity', due_at = now(), failures = 0`,
   // A lease without an owner or an expiry stops provider agents from acting on the restored machine requests.
   `UPDATE machine_requests SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = '9999-12-31Z', power_action = NULL`,
+  // A deletion may have been carried out since the last record, and the machine's ID reused. What allowed it has expired.
+  `UPDATE machine_requests SET deletion_approved_at = NULL WHERE deletion_approved_at IS NOT NULL`,
+  `DELETE FROM machine_marks WHERE kind = 'end' AND is_override`,
+  `UPDATE machines SET reset_sent_at = least(reset_sent_at, now() - interval '${CONSENT_VALID_MS} milliseconds')
+   WHERE reset_sent_at IS NOT NULL AND request_id IN (SELECT id FROM machine_requests WHERE gate_opened_at IS NOT NULL)`,
+  `UPDATE machine_links SET seen_at = NULL WHERE request_id IN (SELECT id FROM machine_requests WHERE gate_opened_at IS NOT NULL)`,
   // The lease holder's copy of a provider's state may be newer than the records, so it must load them again.
   `UPDATE provider_states SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = NULL`,
   `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,

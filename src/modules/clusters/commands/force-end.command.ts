@@ -2,14 +2,17 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToMachine, type Caller } from '../admit-to-machine';
-import { refuseUnlessForceable } from '../check-machine-end';
+import type { Caller } from '../admit-to-machine';
+import { admitToForcedEnd, refuseUnlessForceable } from '../check-machine-end';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { existing, existingMachine } from '../existing-cluster';
 
-/** Deletes a stuck machine's record without waiting for its offline provider. The machine may still exist. */
+/**
+ * Deletes a stuck machine's record without waiting for its provider; the machine may still exist. With `destroy`, it
+ * approves a deletion for which the provider wants a person's word.
+ */
 export class ForceEnd extends Command<ClusterMachineRow> {
   constructor(
     readonly invocation: Invocation,
@@ -17,6 +20,7 @@ export class ForceEnd extends Command<ClusterMachineRow> {
     readonly cluster: string,
     readonly machine: string,
     readonly reason: string,
+    readonly destroy: boolean,
   ) {
     super();
   }
@@ -31,17 +35,23 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, caller, reason, ...asked }: ForceEnd): Promise<ClusterMachineRow> {
+  execute({ invocation, caller, reason, destroy, ...asked }: ForceEnd): Promise<ClusterMachineRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
       const found = await this.clusters.findMachineByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
-      admitToMachine(caller, { resource: 'cluster-machine', verb: 'force-end' }, machine);
-      if (machine.marks.some(({ kind }) => kind === 'end')) {
+      admitToForcedEnd(caller, cluster, machine);
+      // An approval expires, so it can be repeated.
+      if (!destroy && machine.marks.some(({ kind, isOverride }) => kind === 'end' && isOverride !== true)) {
         return machine;
       }
-      refuseUnlessForceable(cluster, machine);
-      const mark = { by: invocation.actor, at: new Date(), reason };
+      refuseUnlessForceable(cluster, machine, destroy);
+      const mark = {
+        by: invocation.actor,
+        at: new Date(),
+        reason,
+        ...(destroy && { isOverride: true as const }),
+      };
       const marked = await this.clusters.mark(tx, machine, 'end', mark);
       await this.operations.announce(tx, cluster.id, machine.id);
       await this.audit.allowed(
@@ -49,7 +59,7 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
         invocation,
         'machine.force-end',
         `cluster/${cluster.name}/machine/${machine.name}`,
-        { reason },
+        { reason, ...(destroy && { destroy }) },
       );
       return marked;
     });

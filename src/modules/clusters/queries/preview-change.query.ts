@@ -1,9 +1,10 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { isRequestedRepair, type RequestedRepair } from '../../../domain/machines/repair';
+import type { RequestedRepair } from '../../../domain/machines/repair';
 import type { Objection } from '../../../domain/planner/disruption/operator-requests';
 import { checkDefragmentation, checkMachineAction } from '../../../domain/planner/status/check-actions';
 import {
   previewDefragmentation,
+  previewApprovedDeletion,
   previewForcedEnd,
   previewOverride,
   previewRepair,
@@ -14,7 +15,12 @@ import type { Consequence } from '../../../domain/preview/list-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, admitToMachine, admitToPause, type Caller } from '../admit-to-machine';
-import { refuseMaintenance, refuseUnlessForceable, refuseUnlessReplaceable } from '../check-machine-end';
+import {
+  refuseMaintenance,
+  admitToForcedEnd,
+  refuseUnlessForceable,
+  refuseUnlessReplaceable,
+} from '../check-machine-end';
 import { ClusterRepository } from '../cluster.repository';
 import { refuse, refuseRepair } from '../evaluate-cluster-actions';
 import { existing, existingMachine } from '../existing-cluster';
@@ -86,16 +92,14 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
         await this.clusters.findMachineByName(tx, row.id, asked.machine),
         asked.machine,
       );
-      admitToMachine(
-        caller,
-        { resource: 'cluster-machine', verb: isRequestedRepair(verb) ? 'repair' : verb },
-        found,
-      );
       if (verb === 'force-end') {
-        refuseUnlessForceable(row, found);
+        admitToForcedEnd(caller, row, found);
+        refuseUnlessForceable(row, found, asked.isOverride);
       } else if (verb === 'remediate') {
+        admitToMachine(caller, { resource: 'cluster-machine', verb }, found);
         refuseUnlessReplaceable(row, found, await this.operations.findUnfinished(tx, row.id, 'remediate'));
       } else {
+        admitToMachine(caller, { resource: 'cluster-machine', verb: 'repair' }, found);
         refuse(
           refuseMaintenance(row, await this.operations.findUnfinished(tx, row.id, 'repair')) ??
             refuseRepair(found),
@@ -103,6 +107,9 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
       }
       return { cluster: row, machine: found, ...(await this.clusters.listMachines(tx, row.id, ALL)) };
     });
+    if (verb === 'force-end' && asked.isOverride) {
+      return { consequences: previewApprovedDeletion(machine.name) };
+    }
     if (verb === 'force-end') {
       const consequences = previewForcedEnd({
         machine: machine.name,

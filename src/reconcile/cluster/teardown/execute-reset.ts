@@ -1,15 +1,11 @@
 /** Wipes a machine. Failed reset calls are recorded too, because the planner gives up only after repeated attempts. */
 import type { ResetAttempts } from '../../../domain/planner/model/cluster-snapshot';
+import { WIPE } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import { normal } from '../step-events';
 import { findMachine, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
-
-/** Partitions that hold a machine's identity and data; without them it comes back in maintenance mode. */
-const WIPED_PARTITIONS = ['STATE', 'EPHEMERAL'];
-/** Volumes that are directories on EPHEMERAL, unless a VolumeConfig (Talos 1.14+) gives them partitions. */
-const MOVABLE_VOLUMES = ['ETCD', 'CRI', 'KUBELET', 'LOG'];
 
 export async function resetMachine(
   tools: StepTools,
@@ -21,11 +17,7 @@ export async function resetMachine(
   const machine = findMachine(rows, machineId);
   const attempts = (): ResetAttempts => ({ firstAt: machine.resetAttempts?.firstAt ?? now(), lastAt: now() });
   try {
-    await talos.reset(await targetOf(tools, rows, machine), {
-      wipeLabels: WIPED_PARTITIONS,
-      wipeIfDedicated: MOVABLE_VOLUMES,
-      reboot: true,
-    });
+    await talos.reset(await targetOf(tools, rows, machine), WIPE);
   } catch (error) {
     await store.recordFailedReset(lease, machineId, attempts());
     throw error;

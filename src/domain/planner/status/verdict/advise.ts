@@ -4,6 +4,7 @@ import { formatTime } from '../../../shared/format-time';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import type { Advice } from '../../model/verdict';
 import { planRemediation } from '../../remediation/plan-remediation';
+import { adviseStarting } from '../advise-starting';
 
 const platform = (next: string): Advice => ({ actor: 'platform', next });
 const tenant = (next: string): Advice => ({ actor: 'tenant', next });
@@ -42,7 +43,7 @@ export function adviseOnQuorumLoss(snapshot: ClusterSnapshot): Advice {
     const next = 'There is no verified backup, so the lost machines must be recovered.';
     return managed ? platform(next) : tenant(next);
   }
-  const next = `Restore the backup from ${formatTime(backup.newest.takenAt)}; later changes are lost.`;
+  const next = `${adviseStarting(snapshot)}Restore the backup from ${formatTime(backup.newest.takenAt)}; later changes are lost.`;
   return { ...tenant(next), action: 'restore' };
 }
 

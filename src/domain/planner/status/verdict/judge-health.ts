@@ -14,7 +14,7 @@ import { hasConfig } from '../../observe/machine-health';
 import { isOutOfSpace } from '../../observe/observe-etcd-space';
 import { REBUILD_ACTOR } from '../../observe/observe-restore';
 import { detectQuorumLoss } from '../../observe/quorum-loss';
-import { PROVIDER_LIMIT_MS } from '../find-stuck';
+import { PROVIDER_LIMIT_MS } from '../stuck-requests';
 import { adviseOnFullEtcd, adviseOnHold, adviseOnMachines, adviseOnQuorumLoss } from './advise';
 import { isStarting, plannedUntil } from './expected-outage';
 

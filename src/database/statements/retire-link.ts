@@ -1,0 +1,33 @@
+/** Ends the tunnel of a machine whose request is deleted, and remembers the machine in case it connects again. */
+import { linkAddressOf } from '../../domain/link/link-addresses';
+import type { LinkRemoval } from '../../domain/link/removed-machine';
+import { KEEP_DISK_SECONDS } from '../../domain/providers/deprovision-terms';
+import { SECOND_MS } from '../../domain/shared/units';
+import type { MachineRequest, Prisma } from '../../generated/prisma/client';
+import { json } from './json-columns';
+
+/** Frees a link's WireGuard key, with which the machine may join again as another. */
+export const withoutKey = (id: string): { publicKey: string; relayAddress: null } => ({
+  publicKey: `removed:${id}`,
+  relayAddress: null,
+});
+
+export async function retireLink(
+  tx: Prisma.TransactionClient,
+  { id, name, providerId, clusterId, keepDisk }: MachineRequest,
+  machineSetId: string | null,
+): Promise<void> {
+  const set = machineSetId === null ? null : await tx.machineSet.findFirst({ where: { id: machineSetId } });
+  const now = new Date();
+  const removal: LinkRemoval = {
+    name,
+    providerId,
+    clusterId,
+    role: set?.role === 'worker' ? 'worker' : 'control-plane',
+    ...(keepDisk && { keepDiskUntil: new Date(now.getTime() + KEEP_DISK_SECONDS * SECOND_MS).toISOString() }),
+  };
+  await tx.machineLink.updateMany({
+    where: { address: linkAddressOf(id), requestId: id, identified: true },
+    data: { ...withoutKey(id), removedAt: now, removal: json(removal), endpoint: null, kernelLog: '' },
+  });
+}
