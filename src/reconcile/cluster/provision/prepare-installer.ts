@@ -14,15 +14,19 @@ import { targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 import { schematicIdFor } from './wanted-image';
 
-/** @throws DomainError `stale` if the plan was made without knowing the machine's overlay. */
+/**
+ * @throws DomainError `stale` if the plan was made without knowing the machine's overlay, or before its first
+ * installation without knowing its schematic, whose extensions it would then lose.
+ */
 export async function readInstallerVariant(
   talos: TalosMachines,
   target: TalosTarget,
   { hostname, history }: MachineRow,
   mode: ConfigMode,
 ): Promise<InstallerVariant> {
-  const { platform, secureBoot, overlay } = await talos.readRunningImage(target, mode);
-  if (overlay !== undefined && history.overlay === undefined) {
+  const { platform, secureBoot, overlay, schematicId } = await talos.readRunningImage(target, mode);
+  const isUnknown = mode === 'maintenance' && schematicId !== '' && schematicId !== history.schematicId;
+  if (isUnknown || (overlay !== undefined && history.overlay === undefined)) {
     throw new DomainError('stale', 'IMAGE_NOT_PROBED', `the image of ${hostname} has not been probed yet`);
   }
   return { platform, secureBoot };
