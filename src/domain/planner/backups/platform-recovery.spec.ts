@@ -139,3 +139,18 @@ describe('an etcd restore from a platform backup', () => {
     expect(typesOf(given).filter((type) => /Restore|Reset|Backup/.test(type))).toEqual(steps);
   });
 });
+
+test('a healthy autoscaled cluster matches its records, although its recurring steps are due', () => {
+  const given = three().set({
+    id: 'pool',
+    name: 'pool',
+    replicas: 0,
+    role: 'worker',
+    sourceKind: 'class',
+    autoscale: { min: 0, max: 3 },
+  });
+  const { conditions, explain } = planCluster(given.build());
+  expect(explain.refused.map(({ action }) => action)).toContain('SyncPoolNodes');
+  expect(conditions.find(({ type }) => type === RECOVERED)).toMatchObject({ status: 'True' });
+  expect(heldSteps(explain)).toEqual([]);
+});

@@ -34,6 +34,7 @@ const ROUTINE: readonly ClusterStepType[] = [
   'BeginEtcdUpkeep',
   'DefragmentEtcd',
   'EndEtcdUpkeep',
+  'SyncPoolNodes',
 ];
 /** What follows from a step whose name does not say that data is destroyed. */
 const CONSEQUENCES: Readonly<Partial<Record<string, string>>> = {
