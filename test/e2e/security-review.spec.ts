@@ -138,3 +138,27 @@ test('each of 1,000 requests reaches the bucket across a restart of Quorate, and
   expect([events.includes('hunter2'), events.includes(btoa('hunter2hunter2'))]).toEqual([false, false]);
   expect(await retried('quorate cluster logs shop --component audit --tail 1000')).toContain('token:admin');
 });
+
+test('after 150 creations of 60 KB each, the CLI prints all of them and an earlier read of a Secret', async () => {
+  const annotations = { filler: 'x'.repeat(60_000) };
+  const names = Array.from({ length: 150 }, (_, index) => `burst-${index}`);
+  const items = names.map((name) => ({
+    apiVersion: 'v1',
+    kind: 'ServiceAccount',
+    metadata: { name, annotations },
+  }));
+  await shell(
+    installation,
+    'kubectl create secret generic earlier; kubectl get secret earlier; kubectl create -f burst',
+    {
+      burst: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
+    },
+  );
+  await until('every event is printed', READY_MS, async () => {
+    const seen = await sh(`quorate cluster logs shop --component audit --tail 1000 > events
+      grep -c '"verb":"get".*"resource":"secrets","namespace":"default","name":"earlier"' events
+      grep -o '"objectRef":{[^}]*"name":"burst-[0-9]*"' events | sort -u | wc -l`);
+    expect(seen.trim().split(/\s+/)).toEqual(['1', '150']);
+    return true;
+  });
+});

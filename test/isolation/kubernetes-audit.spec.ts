@@ -88,6 +88,20 @@ test("a tenant reads and follows its own cluster's events, without source addres
   ]);
 });
 
+test('events of more than 4 MB are read in pages, and the first says that it leaves some out', async () => {
+  const ids = ['first', ...Array.from({ length: 5 }, (_, index) => `large-${index}`)];
+  for (const auditID of ids) {
+    await post('acme', clusters.acme.token, { auditID, requestObject: 'x'.repeat(1_000_000) });
+  }
+  await post('globex', clusters.globex.token, { auditID: 'g' });
+  const newest = await read('acme');
+  expect(newest.warnings).toEqual([expect.stringContaining('Earlier events are left out')]);
+  const path = `tenants/acme/clusters/shop/logs?component=audit&before=${newest.earlier}`;
+  const rest = (await api.send('GET', path, { token: clusters.acme.operator })).body;
+  expect([rest.earlier, rest.warnings]).toEqual([undefined, []]);
+  expect([...textsOf(rest), ...textsOf(newest)].map((text) => JSON.parse(text).auditID)).toEqual(ids);
+});
+
 test('a cluster whose audit log is on and empty is named by doctor and in its own log, until an event arrives', async () => {
   const env = {
     DATABASE_URL: api.database.appUrl,

@@ -16,8 +16,10 @@ export class TalosComponentLogs extends ComponentLogs {
     { talosEndpoint, nodeName }: ControlPlaneMachine,
     component: string,
     lines: number,
+    signal: AbortSignal,
   ): Promise<string> {
-    const connection = TalosConnection.authenticated(talosEndpoint, (await this.credentials.of(plane)).talos);
+    const { talos } = await this.credentials.of(plane);
+    const connection = TalosConnection.authenticated(talosEndpoint, talos, signal);
     try {
       return await readLog(connection, { component, nodeName }, Date.now() + READ_MS, lines);
     } finally {

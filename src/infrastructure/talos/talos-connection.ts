@@ -2,10 +2,13 @@ import {
   Channel,
   ChannelCredentials,
   type Client,
+  InterceptingCall,
   logVerbosity,
   Metadata,
   setLogVerbosity,
+  status,
   type ChannelOptions,
+  type Interceptor,
   type MethodDefinition,
 } from '@grpc/grpc-js';
 import { isIP } from 'node:net';
@@ -85,6 +88,16 @@ function routeTo(endpoint: string): Route {
   return { target: `dns:${proxy.address}`, options };
 }
 
+/** Closing a channel lets its running calls go on, so each is cancelled by itself. */
+const cancelOn =
+  (signal: AbortSignal): Interceptor =>
+  (options, next) => {
+    signal.throwIfAborted();
+    const call = new InterceptingCall(next(options));
+    signal.addEventListener('abort', () => call.cancelWithStatus(status.CANCELLED, 'the caller has left'));
+    return call;
+  };
+
 export type UnaryMethod<Req, Res> = Pick<
   MethodDefinition<Req, Res>,
   'path' | 'requestSerialize' | 'responseDeserialize'
@@ -102,27 +115,31 @@ export class TalosConnection {
     private readonly endpoint: string,
     private readonly credentials: ChannelCredentials,
     private readonly route: Route = routeTo(endpoint),
+    signal?: AbortSignal,
   ) {
     const { target, options } = route;
     const { host } = splitEndpoint(endpoint);
     // SNI must not be an IP address (RFC 6066); the identity check below uses the dialed address instead.
     const serverName: ChannelOptions = isIP(host) === 0 ? {} : { 'grpc.ssl_target_name_override': 'talos' };
     this.channel = new Channel(target, credentials, { ...OPTIONS, ...serverName, ...options });
-    const shared = { channelOverride: this.channel };
+    const shared = { channelOverride: this.channel, ...(signal && { interceptors: [cancelOn(signal)] }) };
     this.machine = new MachineServiceClient(endpoint, credentials, shared);
     this.state = new StateClient(endpoint, credentials, shared);
     this.images = new ImageServiceClient(endpoint, credentials, shared);
     this.lifecycle = new LifecycleServiceClient(endpoint, credentials, shared);
   }
 
-  /** Connects with mutual TLS. The server's certificate must come from the cluster's CA and name the dialed address. */
-  static authenticated(endpoint: string, identity: ClientIdentity): TalosConnection {
+  /**
+   * Connects with mutual TLS. The server's certificate must come from the cluster's CA and name the dialed address.
+   * `signal` cancels all calls.
+   */
+  static authenticated(endpoint: string, identity: ClientIdentity, signal?: AbortSignal): TalosConnection {
     const { host } = splitEndpoint(endpoint);
     const credentials = ChannelCredentials.createFromSecureContext(contextOf(identity), {
       checkServerIdentity: (_: string, certificate: PeerCertificate) =>
         checkServerIdentity(host, certificate),
     });
-    return new TalosConnection(endpoint, credentials);
+    return new TalosConnection(endpoint, credentials, routeTo(endpoint), signal);
   }
 
   /** Connects to a machine in maintenance mode, whose self-signed certificate cannot be verified. */

@@ -39,10 +39,14 @@ export class AuditBatchRepository {
       FROM clusters c WHERE id = ${clusterId}::uuid`;
   }
 
-  /** The newest batches after `seq`, newest first. */
-  newest(clusterId: string, seq: bigint, limit: number): Promise<readonly AuditBatch[]> {
+  /** The newest batches between two sequence numbers, which are excluded, newest first. */
+  newest(
+    clusterId: string,
+    { after, before }: { readonly after: bigint; readonly before?: bigint | undefined },
+    limit: number,
+  ): Promise<readonly AuditBatch[]> {
     return this.prisma.kubernetesAuditBatch.findMany({
-      where: { clusterId, seq: { gt: seq } },
+      where: { clusterId, seq: { gt: after, ...(before !== undefined && { lt: before }) } },
       orderBy: { seq: 'desc' },
       take: limit,
     });

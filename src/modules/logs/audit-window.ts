@@ -4,7 +4,7 @@ import { gunzip } from 'node:zlib';
 import { Injectable } from '@nestjs/common';
 import { MAX_LOG_LINES, type LogLine } from '../../domain/logs/merge-logs';
 import { counted } from '../../domain/shared/counted';
-import type { ResponseOf } from '../../platform/http/route';
+import type { Call, ResponseOf } from '../../platform/http/route';
 import type { ControlPlane } from '../monitoring/control-planes';
 import { AuditBatchRepository, type AuditBatch } from './audit-batch.repository';
 import type { readClusterLogs } from './logs.schemas';
@@ -26,30 +26,30 @@ export class AuditWindow {
   async read(
     { clusterId, hasAuditLog }: ControlPlane,
     cluster: string,
-    tail: number,
-    cursor: string,
+    { tail, cursor, before }: Call<typeof readClusterLogs>['query'],
   ): Promise<ResponseOf<typeof readClusterLogs>> {
+    const isFollowing = cursor !== '';
     const after = BigInt(/^audit=(\d{1,18})$/.exec(cursor)?.[1] ?? 0);
-    const wanted = cursor === '' ? tail : MAX_LOG_LINES;
-    const found = await this.batches.newest(clusterId, after, MAX_BATCHES);
-    const lines: LogLine[] = [];
-    let [characters, read] = [0, 0];
-    for (const batch of found) {
-      if (lines.length < wanted && characters < MAX_CHARACTERS) {
-        const more = await linesOf(batch);
-        lines.unshift(...more);
-        characters += more.reduce((sum, { text }) => sum + text.length, 0);
-        read += 1;
-      }
-    }
-    const hasGap = cursor !== '' && (read < found.length || read === MAX_BATCHES || lines.length > wanted);
+    const wanted = isFollowing ? MAX_LOG_LINES : tail;
+    const range = { after, before: before === undefined ? undefined : BigInt(before) };
+    // One more than a page, to know whether there are earlier ones.
+    const found = await this.batches.newest(clusterId, range, MAX_BATCHES + 1);
+    const { lines, oldest } = await readPage(found.slice(0, MAX_BATCHES), wanted);
+    const hasEarlier = oldest !== found.at(-1);
+    const hasGap = isFollowing && (hasEarlier || lines.length > wanted);
+    const earlier = !isFollowing && hasEarlier && lines.length < wanted ? oldest?.seq.toString() : undefined;
+    const isEmpty = after === 0n && before === undefined && found.length === 0;
     const { dropped, failure, refusal } = await this.batches.losses(clusterId);
     return {
       lines: lines.slice(-wanted),
       machines: [SOURCE],
       cursor: `${SOURCE}=${found[0]?.seq ?? after}`,
+      ...(earlier !== undefined && { earlier }),
       warnings: [
-        ...(after === 0n && found.length === 0 ? [hasAuditLog === true ? SILENT : off(cluster)] : []),
+        ...(earlier === undefined
+          ? []
+          : ['Earlier events are left out, because they do not fit in one response.']),
+        ...(isEmpty ? [hasAuditLog === true ? SILENT : off(cluster)] : []),
         ...(hasGap ? ['Events are left out here, because they arrive too fast to follow.'] : []),
         ...(refusal === undefined
           ? []
@@ -63,6 +63,26 @@ export class AuditWindow {
       ],
     };
   }
+}
+
+/** Reads batches, newest first, until there are enough lines or the response is full. Returns the last one read. */
+async function readPage(
+  batches: readonly AuditBatch[],
+  wanted: number,
+): Promise<{ lines: LogLine[]; oldest: AuditBatch | undefined }> {
+  const lines: LogLine[] = [];
+  let characters = 0;
+  let oldest: AuditBatch | undefined;
+  for (const batch of batches) {
+    if (lines.length >= wanted || characters >= MAX_CHARACTERS) {
+      break;
+    }
+    const more = await linesOf(batch);
+    lines.unshift(...more);
+    characters += more.reduce((sum, { text }) => sum + text.length, 0);
+    oldest = batch;
+  }
+  return { lines, oldest };
 }
 
 async function linesOf({ body, receivedAt }: AuditBatch): Promise<LogLine[]> {

@@ -7,5 +7,6 @@ export abstract class ComponentLogs {
     machine: ControlPlaneMachine,
     component: string,
     lines: number,
+    signal: AbortSignal,
   ): Promise<string>;
 }

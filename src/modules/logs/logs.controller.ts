@@ -1,6 +1,7 @@
-import { Controller, Req } from '@nestjs/common';
+import { Controller, Req, Res } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import type { FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { onResponseClosed } from '../../platform/http/client-gone';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { auditSenderOf } from './audit-uploads';
 import { readClusterLogs, receiveKubernetesAudit } from './logs.schemas';
@@ -15,8 +16,13 @@ export class LogsController {
   ) {}
 
   @Route(readClusterLogs)
-  read(@Checked() call: Call<typeof readClusterLogs>): Promise<ResponseOf<typeof readClusterLogs>> {
-    return this.queries.execute(new ReadClusterLogs(call));
+  read(
+    @Checked() call: Call<typeof readClusterLogs>,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ResponseOf<typeof readClusterLogs>> {
+    const gone = new AbortController();
+    onResponseClosed(reply, () => gone.abort());
+    return this.queries.execute(new ReadClusterLogs(call, gone.signal));
   }
 
   /** The events are stored compressed, so they may hold text that other request bodies may not. */

@@ -29,6 +29,11 @@ export const readClusterLogs = declareRoute({
       .max(4096)
       .regex(/^(?:[\w.-]+=[\w.%-]*(?:&|$))*$/, 'must be the cursor of an earlier response')
       .default(''),
+    before: z
+      .string()
+      .regex(/^\d{1,18}$/, 'must be `earlier` of another response')
+      .optional()
+      .describe('For the audit log: reads the events before those of the response whose `earlier` this is.'),
   }),
   status: 200,
   response: z
@@ -38,6 +43,10 @@ export const readClusterLogs = declareRoute({
         .describe('Oldest first.'),
       machines: z.array(z.string()).describe('The machines that were asked.'),
       cursor: z.string(),
+      earlier: z
+        .string()
+        .optional()
+        .describe('Set if requested audit events did not fit. Pass it as `before` to get them.'),
       warnings: z
         .array(z.string())
         .describe('Machines that could not be read, and lines that may be missing.'),

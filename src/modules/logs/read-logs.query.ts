@@ -13,7 +13,10 @@ import { ComponentLogs } from './component-logs';
 import { readClusterLogs } from './logs.schemas';
 
 export class ReadClusterLogs extends Query<ResponseOf<typeof readClusterLogs>> {
-  constructor(readonly call: Call<typeof readClusterLogs>) {
+  constructor(
+    readonly call: Call<typeof readClusterLogs>,
+    readonly signal: AbortSignal,
+  ) {
     super();
   }
 }
@@ -28,7 +31,7 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
     private readonly window: AuditWindow,
   ) {}
 
-  async execute({ call }: ReadClusterLogs): Promise<ResponseOf<typeof readClusterLogs>> {
+  async execute({ call, signal }: ReadClusterLogs): Promise<ResponseOf<typeof readClusterLogs>> {
     const { component, tail, cursor } = call.query;
     // A support session acts inside the tenant, so it is not a platform principal.
     if (component === 'audit' && (call.principal.isPlatform || call.principal.role === 'support-viewer')) {
@@ -47,7 +50,7 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
       );
     }
     if (component === 'audit') {
-      return this.window.read(plane, call.params.cluster, tail, cursor);
+      return this.window.read(plane, call.params.cluster, call.query);
     }
     const warnings = plane.machines.length === 0 ? ['The cluster has no running control-plane machine.'] : [];
     const read = async (machine: ControlPlaneMachine): Promise<[string, LogLine[]]> => {
@@ -57,7 +60,7 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
           hostname,
           parseContainerLog(
             hostname,
-            await this.logs.tail(plane, machine, component, cursor === '' ? tail : MAX_LOG_LINES),
+            await this.logs.tail(plane, machine, component, cursor === '' ? tail : MAX_LOG_LINES, signal),
             plane.claimedAt,
           ),
         ];

@@ -47,3 +47,20 @@ test('fails if no machine can be read', async () => {
   expect(await terminal.run('cluster', 'logs', 'shop')).toBe(1);
   expect(terminal.stderr).toContain('a: unreachable');
 });
+
+test('audit events that fill two responses are printed in order, without the warning that some are left out', async () => {
+  const pageOf = (text: string, more: object): Reply => ({
+    body: {
+      lines: [{ at: '', machine: 'audit', text }],
+      machines: ['audit'],
+      cursor: text,
+      warnings: [],
+      ...more,
+    },
+  });
+  const replies = [pageOf('new', { earlier: '7', warnings: ['left out'] }), pageOf('old', {})];
+  server.on(LOGS, () => replies.shift() ?? { hangUp: true });
+  expect(await terminal.run('cluster', 'logs', 'shop', '--component', 'audit', '--tail', '5')).toBe(0);
+  expect([terminal.stdout, terminal.stderr]).toEqual(['old\nnew\n', '']);
+  expect(server.asked.at(-1)?.path).toMatch(/tail=4&before=7$/);
+});

@@ -22,13 +22,18 @@ export async function print(session: Session, name: string, flags: LogFlags): Pr
   const { component, machine, tail } = flags;
   const stopped = new AbortController();
   const { signal } = stopped;
-  const read = (cursor?: string): Promise<ClusterLogs> =>
+  const read = (query: { cursor?: string; before?: string; tail?: string } = {}): Promise<ClusterLogs> =>
     session.api.get('clusters/{cluster}/logs', {
       cluster: name,
-      query: { component, machine, tail, cursor },
+      query: { component, machine, tail, ...query },
       signal,
     });
   let page = await read();
+  while (page.earlier !== undefined) {
+    const { lines, cursor } = page;
+    const earlier = await read({ before: page.earlier, tail: String(Number(tail) - lines.length) });
+    page = { ...earlier, lines: [...earlier.lines, ...lines], cursor };
+  }
   if (flags.follow !== true && page.lines.length === 0 && page.warnings.length > 0) {
     throw new CliError(`cannot read the logs of ${component}`, {
       why: page.warnings,
@@ -41,7 +46,7 @@ export async function print(session: Session, name: string, flags: LogFlags): Pr
     while (flags.follow === true && !signal.aborted) {
       await session.terminal.pause(POLL_MS, signal);
       const { cursor, warnings } = page;
-      page = await read(cursor).catch((error: unknown) => {
+      page = await read({ cursor }).catch((error: unknown) => {
         if (!isTransient(error)) {
           throw error;
         }
