@@ -44,3 +44,27 @@ test('a patch of the hostname is accepted for a worker of an offered class, and 
   expect(await report('small')).toBe('Provisioned');
   await expect(report(null)).rejects.toThrow(/hostname/);
 });
+
+test.each([
+  { isolatesClusters: true, sharedNetwork: false, isOffered: true },
+  { isolatesClusters: false, sharedNetwork: true, isOffered: true },
+  { isolatesClusters: false, sharedNetwork: false, isOffered: false },
+])(
+  'an agent with isolation $isolatesClusters gets a machine of a class with shared network $sharedNetwork: $isOffered',
+  async ({ isolatesClusters, sharedNetwork, isOffered }) => {
+    const name = `class-${newId()}`;
+    await world.sql(
+      `INSERT INTO machine_classes (id, tenant_id, name, provider_id, shape, default_quota, shared_network)
+       VALUES (gen_random_uuid(), $1, $2, $3, '{}', 1, $4)`,
+      [world.platformId, name, provider.id, sharedNetwork],
+    );
+    await agent.call('heartbeat', { softwareVersion: '1', inFlight: 0, isolatesClusters });
+    const requestId = await world.request(provider, { offered_class: name });
+    const isListed = (await agent.offered()).includes(requestId);
+    const isClaimed = await agent.claimToken(requestId).then(
+      () => true,
+      () => false,
+    );
+    expect([isListed, isClaimed]).toEqual([isOffered, isOffered]);
+  },
+);

@@ -19,6 +19,7 @@ import {
   fitsAgent,
   HELD,
   inMs,
+  isSafeFor,
   OPEN,
 } from '../../database/statements/machine-request-statements';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
@@ -119,7 +120,7 @@ export class MachineRequestRepository {
   /** Lists the requests that this agent may claim now, oldest first. */
   listClaimable(
     tx: TenantTx,
-    { providerId, supportsPower }: Claimant,
+    { providerId, agentId, supportsPower }: Claimant,
     limit: number,
   ): Promise<readonly PendingWork[]> {
     return clientOf(tx).$queryRaw<PendingWork[]>`
@@ -128,7 +129,7 @@ export class MachineRequestRepository {
                ordered_by IS NOT DISTINCT FROM standby_tenant_id() AND deprovision_requested_at IS NULL AS is_refill
         FROM machine_requests
         WHERE provider_id = ${providerId}::uuid AND ${OPEN} AND (${CLAIMABLE} OR ${HELD})
-          AND ${fitsAgent(supportsPower)}) line
+          AND ${fitsAgent(supportsPower)} AND ${isSafeFor(agentId)}) line
       WHERE claimable ORDER BY is_refill, turn, id LIMIT ${limit}`;
   }
 
@@ -142,6 +143,7 @@ export class MachineRequestRepository {
     const [row] = await clientOf(tx).$queryRaw<ClaimedRow[]>`
       UPDATE machine_requests SET lease_holder = ${agentId}::uuid, lease_expires_at = ${inMs(leaseMs)}, ${CLAIM}
       WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower)}
+        AND ${isSafeFor(agentId)}
       RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,
                 fencing_token, lease_expires_at, only_if_stopped, keep_disk,
                 (SELECT name FROM machine_request_sets s WHERE s.id = request_set_id) AS set_name,
