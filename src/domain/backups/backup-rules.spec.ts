@@ -1,4 +1,4 @@
-import { chooseBackups } from './choose-backups';
+import { chooseBackups, surplusSlowBackups } from './choose-backups';
 import { coversLoss, evaluateBackupAge } from './evaluate-backup-age';
 import { refuseRestore } from './check-restore';
 import { expiredBackups, type KeptBackup } from './retain-backups';
@@ -105,6 +105,29 @@ test.each([
   const due = ['a', 'b', 'good'].map((tenantId) => ({ clusterId: tenantId, tenantId, dueAt: new Date(0) }));
   const started = chooseBackups(due, running, { total: 4, perTenant: 2 }, new Date(seconds * 1000));
   expect(started.map(({ tenantId }) => tenantId)).toEqual(chosen);
+});
+
+test('forty tenants with hanging buckets give up eight slots, which go to a quick tenant and not back to them', () => {
+  const now = new Date(600_000);
+  const hanging = Array.from({ length: 40 }, (_, index) => ({
+    tenantId: `t${index}`,
+    managed: false,
+    startedAt: new Date(index),
+  }));
+  const surplus = surplusSlowBackups(hanging, now);
+  expect(surplus).toEqual(hanging.slice(32));
+  const slowTenants = new Set(surplus.map(({ tenantId }) => tenantId));
+  const due = [...slowTenants, 'quick'].map((tenantId, index) => ({
+    clusterId: tenantId,
+    tenantId,
+    dueAt: new Date(index),
+  }));
+  const startedBeside = (count: number) =>
+    chooseBackups(due, hanging.slice(0, count), { total: 8, perTenant: 1 }, now, slowTenants).map(
+      ({ tenantId }) => tenantId,
+    );
+  expect(startedBeside(32)).toEqual(['quick']);
+  expect(startedBeside(31)).toEqual(['t32', 'quick']);
 });
 
 test.each([

@@ -24,25 +24,40 @@ const SLOW_MS = 60_000;
 /** Bounds the memory of such backups. */
 const MAX_SLOW = 32;
 
+export const isSlow = ({ managed, startedAt }: RunningBackup, now: Date): boolean =>
+  !managed && now.getTime() - startedAt.getTime() >= SLOW_MS;
+
+/** @param slowTenants those whose last backup was slow. Theirs start only while there is room for another slow one. */
 export function chooseBackups<T extends DueBackup>(
   due: readonly T[],
   running: readonly RunningBackup[],
   { total, perTenant }: BackupLimits,
   now: Date,
+  slowTenants: ReadonlySet<string> = new Set(),
 ): T[] {
   const taken = new Map<string, number>();
   running.forEach(({ tenantId }) => taken.set(tenantId, (taken.get(tenantId) ?? 0) + 1));
-  const slow = running.filter(
-    ({ managed, startedAt }) => !managed && now.getTime() - startedAt.getTime() >= SLOW_MS,
-  );
+  const slow = running.filter((backup) => isSlow(backup, now));
   const free = total - running.length + Math.min(slow.length, MAX_SLOW);
+  let roomForSlow =
+    MAX_SLOW - running.filter((one) => slow.includes(one) || slowTenants.has(one.tenantId)).length;
   const chosen: T[] = [];
   for (const backup of [...due].sort((a, b) => a.dueAt.getTime() - b.dueAt.getTime())) {
     const ofTenant = taken.get(backup.tenantId) ?? 0;
-    if (chosen.length < free && ofTenant < perTenant) {
+    const mayBeSlow = slowTenants.has(backup.tenantId);
+    if (chosen.length < free && ofTenant < perTenant && (!mayBeSlow || roomForSlow > 0)) {
       taken.set(backup.tenantId, ofTenant + 1);
+      roomForSlow -= mayBeSlow ? 1 : 0;
       chosen.push(backup);
     }
   }
   return chosen;
+}
+
+/** The slow backups beyond their limit, which hold slots that quick ones need. The newest have least to lose. */
+export function surplusSlowBackups<T extends RunningBackup>(running: readonly T[], now: Date): T[] {
+  return running
+    .filter((backup) => isSlow(backup, now))
+    .sort((a, b) => a.startedAt.getTime() - b.startedAt.getTime())
+    .slice(MAX_SLOW);
 }

@@ -1,5 +1,11 @@
 /** Takes due backups concurrently, and deletes expired ones. */
-import { chooseBackups, type BackupLimits, type RunningBackup } from '../../domain/backups/choose-backups';
+import {
+  chooseBackups,
+  isSlow,
+  surplusSlowBackups,
+  type BackupLimits,
+  type RunningBackup,
+} from '../../domain/backups/choose-backups';
 import { KEPT_AFTER_DELETION_MS } from '../../domain/backups/retain-backups';
 import { thinBackups } from '../../domain/backups/thin-backups';
 import { withTimeout } from '../../platform/with-timeout';
@@ -33,9 +39,17 @@ export interface BackupWorkerParts extends BackupTools {
   readonly ended: (outcome: BackupOutcome, seconds: number) => void;
 }
 
+interface Running extends RunningBackup {
+  readonly external: boolean;
+  readonly interruption: AbortController;
+  readonly done: Promise<void>;
+}
+
 export class BackupWorker {
   private readonly ending = new AbortController();
-  private readonly running = new Map<string, RunningBackup & { external: boolean; done: Promise<void> }>();
+  private readonly running = new Map<string, Running>();
+  /** The tenants whose last backup to their own bucket was slow. */
+  private readonly slowTenants = new Set<string>();
   private claiming: Promise<void> = Promise.resolve();
   /** More backups are due than there are slots, so a freed slot is refilled without waiting for a poll. */
   private hasBacklog = false;
@@ -56,6 +70,8 @@ export class BackupWorker {
   async poll(): Promise<void> {
     const { repository, now } = this.parts;
     await repository.keepSchedules(now());
+    const external = [...this.running.values()].filter((one) => one.external);
+    surplusSlowBackups(external, now()).forEach(({ interruption }) => interruption.abort(INTERRUPTED));
     await this.fillSlots('poll');
   }
 
@@ -76,20 +92,27 @@ export class BackupWorker {
     for (const { clusterId, external } of chosen) {
       const task = await repository.claim(clusterId, now(), this.claimedUntil());
       if (task !== undefined) {
-        const done = this.run(task).finally(() => {
-          this.running.delete(clusterId);
-          // Ignore errors here: the next poll retries and reports them.
-          this.fillSlots('free-slot').catch(() => undefined);
-        });
-        this.running.set(clusterId, {
-          tenantId: task.tenantId,
-          managed: task.managed,
-          startedAt: now(),
-          external,
-          done,
-        });
+        this.start(task, external);
       }
     }
+  }
+
+  private start(task: BackupTask, external: boolean): void {
+    const { now } = this.parts;
+    const { clusterId, tenantId, managed } = task;
+    const backup = { tenantId, managed, startedAt: now() };
+    const interruption = new AbortController();
+    const done = this.run(task, interruption.signal).finally(() => {
+      this.running.delete(clusterId);
+      if (external && isSlow(backup, now())) {
+        this.slowTenants.add(tenantId);
+      } else if (external) {
+        this.slowTenants.delete(tenantId);
+      }
+      // Ignore errors here: the next poll retries and reports them.
+      this.fillSlots('free-slot').catch(() => undefined);
+    });
+    this.running.set(clusterId, { ...backup, external, interruption, done });
   }
 
   private choose(due: readonly DueSchedule[], external: boolean): DueSchedule[] {
@@ -99,6 +122,7 @@ export class BackupWorker {
       running,
       external ? this.options.tenantBucketLimits : this.options.limits,
       this.parts.now(),
+      external ? this.slowTenants : undefined,
     );
   }
 
@@ -106,7 +130,7 @@ export class BackupWorker {
     return new Date(this.parts.now().getTime() + this.options.claimMs);
   }
 
-  private async run(task: BackupTask): Promise<void> {
+  private async run(task: BackupTask, interrupted: AbortSignal): Promise<void> {
     const { repository, log, now, ended } = this.parts;
     const startedAt = now().getTime();
     const lost = new AbortController();
@@ -117,7 +141,7 @@ export class BackupWorker {
       );
     }, this.options.claimMs / 3);
     try {
-      const signal = withTimeout(this.options.limitMs, [this.ending.signal, lost.signal]);
+      const signal = withTimeout(this.options.limitMs, [this.ending.signal, lost.signal, interrupted]);
       const outcome = await takeBackup(this.parts, task, signal);
       ended(outcome, (now().getTime() - startedAt) / 1000);
       if (outcome === 'taken') {

@@ -22,8 +22,8 @@ export interface BackupTools {
   readonly newId: () => string;
 }
 
-/** The abort reason when the worker shuts down. */
-export const INTERRUPTED = new Error('the worker is stopping');
+/** The abort reason when the worker shuts down, or needs the slot of a slow backup. */
+export const INTERRUPTED = new Error('the worker interrupted the backup');
 
 export type BackupOutcome = 'taken' | 'failed' | 'lost';
 
@@ -60,7 +60,7 @@ export async function takeBackup(
     }
     return 'taken';
   } catch (error) {
-    // A shutdown is not a failure: the next worker takes the backup.
+    // An interruption is not a failure: the backup stays due.
     const isInterrupted = signal.reason === INTERRUPTED;
     const failures = task.failures + (isInterrupted ? 0 : 1);
     // A requested backup is retried even if scheduled backups are off.
