@@ -1,5 +1,6 @@
 /** An export's files with real talosctl, etcd and kube-apiserver. test/e2e/cluster-export.spec.ts follows all its steps. */
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -45,9 +46,14 @@ afterAll(async () => {
 });
 
 /** Writes an export and runs its first step. Returns a reader of the resulting files. */
-function generate(createdWithTalos: string, key: string, endpoint: string): (file: string) => string {
-  const cwd = path.join(dir, `${createdWithTalos}-${key.slice(0, 4).replace('/', '_')}`);
-  const { spec } = parseTemplate({ text: TEMPLATE, files: {}, fileName: 'shop.yaml' });
+function generate(
+  createdWithTalos: string,
+  key: string,
+  endpoint: string,
+  text = TEMPLATE,
+): (file: string) => string {
+  const cwd = path.join(dir, randomUUID());
+  const { spec } = parseTemplate({ text, files: {}, fileName: 'shop.yaml' });
   const patches = exportPatches({ spec: spec!, createdWithTalos }, '1.12.6', key);
   mkdirSync(path.join(cwd, 'talos'), { recursive: true });
   Object.entries(patches.files).forEach(([file, text]) => writeFileSync(path.join(cwd, file), text));
@@ -76,6 +82,24 @@ test("a cluster created with Talos 1.8 keeps its subnets at an IPv6 endpoint, an
   ]);
   expect(read('secrets.yaml')).toContain(`secretboxencryptionsecret: ${KEY}`);
   expect(read('worker.yaml')).not.toMatch(new RegExp(`${KEY}|pool: spot|event-ttl`));
+});
+
+test.each([
+  ['in v1alpha1', '{ machine: { network: { hostname: fixed } } }'],
+  ['in a HostnameConfig', '{ apiVersion: v1alpha1, kind: HostnameConfig, hostname: fixed }'],
+])('talosctl accepts the export of patches with a hostname %s and an untagged installer', (_, hostname) => {
+  const patches = [hostname, '{ machine: { install: { image: registry.test/installer } } }']
+    .map((inline, index) => `  - { name: more-${index}, inline: ${inline} }\n`)
+    .join('');
+  const text = TEMPLATE.replace(
+    'managed: { enabled: true, size: xs }',
+    'machineClass: { name: small, size: 1 }',
+  ).replace(/(?=  - name: (ttl|label))/g, patches);
+  const read = generate('1.12.6', KEY, 'https://192.0.2.10:6443', text);
+  for (const file of ['controlplane.yaml', 'worker-spot.yaml']) {
+    expect(read(file)).toMatch(/^ *hostname: fixed/m);
+    expect(read(file)).toContain('image: registry.test/installer:v1.12.6');
+  }
 });
 
 test(

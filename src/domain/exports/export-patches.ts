@@ -7,6 +7,7 @@ import { quotaPatches } from '../patch/managed-patches';
 import { etcdQuotaOf } from '../sizes/size-tiers';
 import { minorOf } from '../version/parse-version';
 import { talosHas } from '../version/talos-capabilities';
+import { settlingPatches } from './settling-patches';
 
 /** What an export needs of a cluster. It is kept with the backups of a deleted one. */
 export interface ExportedCluster {
@@ -37,11 +38,14 @@ const printClusterSection = (section: ConfigMap): string => printConfigDocuments
 /** Numbers the files in the order in which their patches are added. */
 class PatchFiles {
   readonly contents = new Map<string, string>();
+  private readonly paths = new Map<PatchSpec, string>();
 
-  /** Returns the file's path. */
-  add({ name, content }: PatchSpec): string {
+  /** Returns the file's path. A patch that is added again keeps its file. */
+  private add(patch: PatchSpec): string {
+    const { name, content } = patch;
     const number = String(this.contents.size + 1).padStart(3, '0');
-    const path = `talos/${number}-${safeName(name)}.yaml`;
+    const path = this.paths.get(patch) ?? `talos/${number}-${safeName(name)}.yaml`;
+    this.paths.set(patch, path);
     this.contents.set(path, content);
     return path;
   }
@@ -59,27 +63,34 @@ export function exportPatches(
 ): ExportPatches {
   const { spec, createdWithTalos = talosVersion } = cluster ?? {};
   const files = new PatchFiles();
-  const controlPlane: string[] = [];
-  const worker: string[] = [];
-  for (const patch of clusterWidePatches(spec, createdWithTalos)) {
-    const path = files.add(patch);
-    worker.push(path);
-    if (patch.workersOnly !== true) {
-      controlPlane.push(path);
-    }
-  }
-  controlPlane.push(...files.addAll(controlPlanePatches(spec)), SECRETS_KEY_FILE);
+  const layout = talosHas('generatesKubernetesDocuments', createdWithTalos)
+    ? LAST_V1ALPHA1_LAYOUT
+    : minorOf(createdWithTalos);
+  const settle = (patches: readonly PatchSpec[]): PatchSpec[] => [
+    ...patches,
+    ...settlingPatches(patches, layout, talosVersion),
+  ];
+  const shared = clusterWidePatches(spec, createdWithTalos);
+  const ofWorkers = settle(shared);
+  const worker = files.addAll(ofWorkers);
+  const ofControlPlane = [
+    ...shared.filter(({ workersOnly }) => workersOnly !== true),
+    ...controlPlanePatches(spec),
+  ];
+  const controlPlane = [...files.addAll(settle(ofControlPlane)), SECRETS_KEY_FILE];
+  // A pool's patches apply to the workers' config, which is settled already.
   const pools = (spec?.workers ?? [])
     .filter(({ patches }) => patches.length > 0)
-    .map(({ name, patches }) => ({ name: safeName(name), patches: files.addAll(patches) }));
+    .map(({ name, patches }) => ({
+      name: safeName(name),
+      patches: files.addAll(settle([...ofWorkers, ...patches]).slice(ofWorkers.length)),
+    }));
   return {
     files: {
       [SECRETS_KEY_FILE]: printClusterSection({ secretboxEncryptionSecret: secretsKey }),
       ...Object.fromEntries(files.contents),
     },
-    layout: talosHas('generatesKubernetesDocuments', createdWithTalos)
-      ? LAST_V1ALPHA1_LAYOUT
-      : minorOf(createdWithTalos),
+    layout,
     controlPlane,
     worker,
     pools,
