@@ -1,6 +1,7 @@
 /** The autoscaler's permissions in its cluster, and its Deployment if the control-plane machines register Nodes. */
 import type { ManifestSpec } from '../clusters/cluster-spec';
 import { RELOADS_CA } from '../konnectivity/konnectivity';
+import type { ObjectRef } from '../manifest/read-manifest';
 import { AUTOSCALER, autoscalerPodSpec } from './autoscaler-pod';
 
 const RBAC = 'rbac.authorization.k8s.io';
@@ -69,6 +70,20 @@ function deployment(kubernetesVersion: string): object {
   };
 }
 
+export const AUTOSCALER_MANIFEST = 'quorate:autoscaler';
+
+const IN_RBAC = { apiVersion: `${RBAC}/v1`, name: AUTOSCALER.user };
+const { namespace: NAMESPACE } = AUTOSCALER;
+/** Only Quorate creates this object, so it shows that an etcd had the autoscaler. */
+export const AUTOSCALER_BINDING: ObjectRef = { ...IN_RBAC, kind: 'ClusterRoleBinding' };
+/** The manifest's other objects. */
+export const AUTOSCALER_OBJECTS: readonly ObjectRef[] = [
+  { apiVersion: 'apps/v1', kind: 'Deployment', namespace: NAMESPACE, name: AUTOSCALER.name },
+  { ...IN_RBAC, kind: 'RoleBinding', namespace: NAMESPACE },
+  { ...IN_RBAC, kind: 'Role', namespace: NAMESPACE },
+  { ...IN_RBAC, kind: 'ClusterRole' },
+];
+
 export function autoscalerManifest(kubernetesVersion: string, hiddenNodes: boolean): ManifestSpec {
   const objects = [
     ...grant('ClusterRole', CLUSTER_RULES),
@@ -76,5 +91,5 @@ export function autoscalerManifest(kubernetesVersion: string, hiddenNodes: boole
     ...(hiddenNodes ? [] : [deployment(kubernetesVersion)]),
   ];
   const content = objects.map((object) => JSON.stringify(object)).join('\n---\n');
-  return { name: 'quorate:autoscaler', mode: 'full', content };
+  return { name: AUTOSCALER_MANIFEST, mode: 'full', content };
 }

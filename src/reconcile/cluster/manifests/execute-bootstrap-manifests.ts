@@ -1,4 +1,6 @@
 /** Records the versions of Talos's bootstrap manifests at creation, and updates the manifests after upgrades. */
+import { hasAutoscaledPool } from '../../../domain/autoscaling/autoscale-range';
+import { AUTOSCALER_MANIFEST } from '../../../domain/autoscaling/autoscaler-manifest';
 import { ENDPOINTS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
@@ -6,11 +8,15 @@ import { firstFew } from '../../../domain/shared/first-few';
 import type { Renewal } from '../../ports/kubernetes-objects';
 import type { Lease } from '../../runtime/lease';
 import { reasonOf } from '../../runtime/reason-of';
-import type { ClusterRows } from '../cluster-rows';
+import type { ClusterRow, ClusterRows } from '../cluster-rows';
 import { normal, oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
-import { renewBootstrapObjects, renewRestoredObjects } from './renew-bootstrap-objects';
+import {
+  removeRestoredAutoscaler,
+  renewBootstrapObjects,
+  renewRestoredObjects,
+} from './renew-bootstrap-objects';
 
 /** The most fields to record as left unchanged because another field manager set them. */
 const MOST_KEPT = 20;
@@ -40,7 +46,7 @@ export async function syncBootstrapManifests(
   lease: Lease,
 ): Promise<void> {
   const { store, talos, kubernetes, now } = tools;
-  const { id, spec, manifests, bootstrapManifests: before } = rows.cluster;
+  const { id, spec, bootstrapManifests: before } = rows.cluster;
   const { talosVersion, kubernetesVersion } = spec;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const dns = {
@@ -48,13 +54,16 @@ export async function syncBootstrapManifests(
     wants: usesKonnectivity(rows.cluster),
     kubernetesVersion,
   };
-  // A restore clears the record. While konnectivity is being turned off, the planner removes its manifests.
-  const mayBeRestored = before === undefined || before.failure !== undefined;
-  const isUnrecorded = mayBeRestored && !dns.wants && !Object.hasOwn(manifests, ENDPOINTS_MANIFEST);
-  const renew = isUnrecorded ? renewRestoredObjects : renewBootstrapObjects;
+  const unrecorded = possibleLeftovers(rows.cluster);
+  const renew = unrecorded.konnectivity ? renewRestoredObjects : renewBootstrapObjects;
   const renewal = await talos
     .bootstrapManifests(via)
-    .then((made) => renew(kubernetes, via, made, dns))
+    .then(async (made) => {
+      if (unrecorded.autoscaler) {
+        await removeRestoredAutoscaler(kubernetes, via);
+      }
+      return renew(kubernetes, via, made, dns);
+    })
     // Record the error instead of throwing it, which would skip the reconcile's later steps, such as machine replacements.
     .catch((error: unknown): Renewal => ({ kept: [], failures: [reasonOf(error)] }));
   const at = now();
@@ -73,4 +82,18 @@ export async function syncBootstrapManifests(
   const nodeLocal = dns.wants || (dns.has && message !== undefined) ? { nodeLocalDns: true as const } : {};
   const record = { talosVersion, kubernetesVersion, at, kept, ...nodeLocal, ...failure };
   await store.withEvent(event).recordBootstrapManifests(lease, id, record);
+}
+
+/**
+ * What a restored etcd may have although the cluster does not want it. A restore clears the record of the bootstrap
+ * manifests. While a feature is being turned off, the planner removes its manifests.
+ */
+function possibleLeftovers(cluster: ClusterRow): { konnectivity: boolean; autoscaler: boolean } {
+  const { spec, manifests, bootstrapManifests } = cluster;
+  const mayBeRestored = bootstrapManifests === undefined || bootstrapManifests.failure !== undefined;
+  const isUnrecorded = (name: string): boolean => mayBeRestored && !Object.hasOwn(manifests, name);
+  return {
+    konnectivity: !usesKonnectivity(cluster) && isUnrecorded(ENDPOINTS_MANIFEST),
+    autoscaler: !hasAutoscaledPool(spec) && isUnrecorded(AUTOSCALER_MANIFEST),
+  };
 }

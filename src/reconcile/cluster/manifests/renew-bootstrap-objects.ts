@@ -1,4 +1,5 @@
 /** Updates Talos's bootstrap objects in a cluster, and adds or removes what konnectivity needs beside them. */
+import { AUTOSCALER_BINDING, AUTOSCALER_OBJECTS } from '../../../domain/autoscaling/autoscaler-manifest';
 import { IPV6_SLICE, KONNECTIVITY_OBJECTS } from '../../../domain/konnectivity/agent-manifests';
 import { nodeLocalDns } from '../../../domain/konnectivity/node-local-dns';
 import type { KubernetesObject } from '../../../domain/manifest/read-manifest';
@@ -58,4 +59,16 @@ export async function renewRestoredObjects(
     await kubernetes.delete(via, [IPV6_SLICE], []);
   }
   return renewal;
+}
+
+/** Removes the autoscaler from an etcd that came from the backup of an autoscaled cluster. No record lists it then. */
+export async function removeRestoredAutoscaler(
+  kubernetes: KubernetesObjects,
+  via: ConfiguredTarget,
+): Promise<void> {
+  if (await kubernetes.exists(via, AUTOSCALER_BINDING)) {
+    await kubernetes.delete(via, AUTOSCALER_OBJECTS, []);
+    // The binding goes last, so that a retry finds it.
+    await kubernetes.delete(via, [AUTOSCALER_BINDING], []);
+  }
 }
