@@ -290,3 +290,29 @@ describe('the audit log', () => {
     expect((await admin('GET', 'tenants/twins/audit:verify')).body.intact).toBe(true);
   });
 });
+
+test("the verdict of a suspended tenant's paused cluster names the platform, and the suspension", async () => {
+  const admin = await onboard('overdue');
+  await admin('POST', 'tenants/overdue/templates:sync', { template: managedTemplate('shop') });
+  const verdict = {
+    status: 'unavailable',
+    reason: 'QuorumLost',
+    message: '',
+    actor: 'tenant',
+    next: 'Resume it.',
+    action: 'resume',
+  };
+  await api.sql.query(
+    `UPDATE clusters SET verdict = $1 WHERE tenant_id = (SELECT id FROM tenants WHERE name = 'overdue')`,
+    [verdict],
+  );
+  const verdicts = async () => [
+    (await admin('GET', 'tenants/overdue/clusters/shop')).body.verdict,
+    (await admin('GET', 'tenants/overdue/clusters/shop/explain')).body.verdict,
+    (await staff('GET', 'fleet/clusters?search=overdue')).body.items[0].verdict,
+  ];
+  expect(await verdicts()).toMatchObject(Array(3).fill(verdict));
+  await staff('POST', 'tenants/overdue:suspend', { reason: 'unpaid' });
+  const next = expect.stringMatching(/end the tenant's suspension first.*Resume it/);
+  expect(await verdicts()).toMatchObject(Array(3).fill({ actor: 'platform', action: null, next }));
+});

@@ -20,9 +20,11 @@ import {
   evaluateClusterActions,
   evaluateMachineActions,
   MACHINE_ACTIONS,
+  seesSuspension,
   type Viewer,
 } from './evaluate-cluster-actions';
 import { presentVerdict, VerdictFilter, VerdictView } from './verdict.schemas';
+import { withReadableSpec } from './with-readable-spec';
 import type { RunningVersions } from '../../domain/version/running-versions';
 
 export const ConditionView = z
@@ -171,7 +173,8 @@ function presentPool({
 export const followed = (spec: Versions, part: VersionPart): string | null =>
   spec.follows?.includes(part) === true ? namedVersion(spec, part) : null;
 
-export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterView {
+export function presentCluster(stored: ClusterOverview, viewer: Viewer): ClusterView {
+  const row = withReadableSpec(stored);
   const { spec, conditions } = row;
   const source = spec.controlPlane.source.kind === 'managed' ? spec.controlPlane.source : undefined;
   return {
@@ -188,7 +191,7 @@ export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterVie
     follows: { talos: followed(spec, 'talosVersion'), kubernetes: followed(spec, 'kubernetesVersion') },
     labels: { ...spec.labels },
     state: stateOf(row),
-    verdict: presentVerdict(row.verdict),
+    verdict: presentVerdict(row.verdict, seesSuspension(viewer)),
     conditions: conditions.map(presentCondition),
     generation: row.generation,
     observedGeneration: row.observedGeneration,

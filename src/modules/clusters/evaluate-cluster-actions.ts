@@ -236,3 +236,7 @@ export function judged<A extends string>(
   }
   return evaluated;
 }
+
+/** A tenant's own token carries its suspension, and an operator's request that of the tenant that it names. */
+export const seesSuspension = ({ principal, tenant }: Viewer): boolean =>
+  Boolean(tenant.suspension ?? principal.suspension);

@@ -4,7 +4,7 @@ import { declareRoute } from '../../platform/http/route';
 import { MaintenanceView, presentMaintenance } from '../maintenance/maintenance.schemas';
 import type { ReplacementRow } from './cluster-rows';
 import { ClusterParams, ConditionView, presentCondition, stateOf } from './clusters.schemas';
-import type { Viewer } from './evaluate-cluster-actions';
+import { seesSuspension, type Viewer } from './evaluate-cluster-actions';
 import type { ExplainedCluster } from './queries/clusters.query';
 import { presentVerdict, VerdictView } from './verdict.schemas';
 
@@ -54,7 +54,7 @@ export function presentExplain(
   return {
     cluster: row.name,
     state: stateOf(row),
-    verdict: presentVerdict(row.verdict),
+    verdict: presentVerdict(row.verdict, seesSuspension(viewer)),
     summary,
     next: next.map(({ type, target, because }) => ({ type, target, because })),
     waiting: waiting.map(({ on, message }) => ({ on, message })),

@@ -6,6 +6,7 @@ import {
   VERDICT_STATUSES,
   type StoredVerdict,
 } from '../../domain/planner/model/verdict';
+import { whileSuspended } from '../../domain/planner/status/verdict/while-suspended';
 import { Time } from '../../platform/http/names';
 
 export const VerdictView = z
@@ -23,8 +24,12 @@ export const VerdictView = z
   })
   .meta({ id: 'Verdict' });
 
-export function presentVerdict(stored: StoredVerdict | null): z.output<typeof VerdictView> {
-  const { status, reason, message, actor, next, action, planned, since } = stored ?? NOT_PROBED;
+export function presentVerdict(
+  stored: StoredVerdict | null,
+  isSuspended = false,
+): z.output<typeof VerdictView> {
+  const { status, reason, message, actor, next, action, planned, since } =
+    whileSuspended(stored, isSuspended) ?? NOT_PROBED;
   return {
     status,
     reason,

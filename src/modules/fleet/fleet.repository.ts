@@ -56,6 +56,7 @@ export interface FleetCluster {
   readonly managed: boolean;
   readonly state: string;
   readonly verdict: StoredVerdict | null;
+  readonly isSuspended: boolean;
   readonly runningVersions: RunningVersions | null;
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
@@ -135,7 +136,7 @@ const MUST_SERVE = Prisma.sql`
  * The conditions column is large, so it is read once and filtered.
  */
 const FLEET = Prisma.sql`
-  SELECT c.id, t.name AS tenant, c.name, c.managed, c.created_at AS "createdAt",
+  SELECT c.id, t.name AS tenant, c.name, c.managed, c.created_at AS "createdAt", t.suspension IS NOT NULL AS "isSuspended",
          ${currentVerdict('c')} AS verdict, c.running_versions AS "runningVersions",
          CASE WHEN c.delete_requested_at IS NULL THEN c.state ELSE 'Deleting' END AS state,
          c.spec->>'talosVersion' AS "talosVersion", c.spec->>'kubernetesVersion' AS "kubernetesVersion",

@@ -95,7 +95,7 @@ export const presentFleetCluster = (row: FleetCluster): z.output<typeof FleetClu
   name: row.name,
   managed: row.managed,
   state: row.state,
-  verdict: presentVerdict(row.verdict),
+  verdict: presentVerdict(row.verdict, row.isSuspended),
   runningVersions: presentRunning(row.runningVersions),
   talosVersion: row.talosVersion,
   kubernetesVersion: row.kubernetesVersion,

@@ -21,6 +21,7 @@ export type VerdictReason =
   | 'Creating'
   | 'Deleting'
   | 'NotProbed'
+  | 'SpecUnreadable'
   | 'Stale';
 
 /** A verdict that webhooks are told about. */

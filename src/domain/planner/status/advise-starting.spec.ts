@@ -7,7 +7,7 @@ import { adviseOnQuorumLoss } from './verdict/advise';
 const lost = (machine: Partial<MachineView>) =>
   aCluster(1)
     .at(later(HOUR_MS))
-    .with({ bootstrappedAt: T0, wasReady: true, backup: { newest: { id: 'b', takenAt: T0 } } })
+    .with({ bootstrappedAt: T0, wasReady: true, backup: { failures: 0, newest: { id: 'b', takenAt: T0 } } })
     .machine('a', 'down', machine)
     .build();
 
