@@ -94,6 +94,7 @@ const BODIES: Readonly<Record<string, object>> = {
   '{machine}:reboot': { reason: 'made-by-the-walk' },
   '{machine}:power-cycle': { reason: 'made-by-the-walk' },
   '{cluster}:defragment': { reason: 'made-by-the-walk' },
+  'standby-pools:force-end': { standby: 'none', machine: 'none', reason: 'made-by-the-walk' },
   'standby-pools:set': { size: 'xs', count: 1 },
   '{tier}:retire': {},
   '{tier}:restore': {},

@@ -133,6 +133,42 @@ beforeAll(async () => {
 });
 afterAll(() => api.close());
 
+test("a standby's machine whose provider is gone is listed for operators, and only they can force its end", async () => {
+  const id = await readyStandby();
+  const stuck = {
+    kind: 'MachineRequest',
+    name: 'cp',
+    waitsFor: 'WaitingForProvider',
+    since: new Date(),
+    message: '',
+    action: '',
+  };
+  const [standby] = await select(
+    'UPDATE clusters SET stuck = $1 RETURNING name',
+    JSON.stringify([{ ...stuck, forceable: true }]),
+  );
+  await addRow('cluster_machines', {
+    tenant_id: STANDBY_TENANT_ID,
+    cluster_id: id,
+    name: 'cp',
+    role: 'control-plane',
+    managed: 'true',
+  });
+  expect((await operator('GET', 'stuck')).body.items).toMatchObject([
+    { tenant: null, action: expect.stringContaining(`standby force-delete ${String(standby)} cp`) },
+  ]);
+  const body = { standby, machine: 'cp', reason: 'the rack is gone' };
+  expect((await api.send('POST', 'standby-pools:force-end', { token: tokens.acme, body })).status).toBe(403);
+  expect((await operator('POST', 'standby-pools:force-end', body)).status).toBe(200);
+  expect(await select('SELECT kind FROM machine_marks WHERE cluster_id = $1', id)).toEqual(['end']);
+  expect(
+    await select(
+      `SELECT object FROM audit_events WHERE tenant_id = $1 AND action = 'machine.force-end'`,
+      api.tenantIds.platform,
+    ),
+  ).toEqual([`standby/${String(standby)}/machine/cp`]);
+});
+
 test('every table with a tenant and a cluster has a rule for the claim', async () => {
   const tables = await select(
     `SELECT table_name::text FROM information_schema.columns

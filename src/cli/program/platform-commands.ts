@@ -82,4 +82,16 @@ function declareStandbyCommands(platform: Command): void {
     asOperator: true,
     run: () => load().set,
   });
+  leaf(standby, {
+    usage: 'force-delete <standby> <machine>',
+    about: "Stop waiting for a provider to destroy a standby's machine; it may still exist",
+    examples: ['quorate platform standby force-delete STANDBY MACHINE --reason "rack is gone for good"'],
+    options: [
+      required('--reason <text>', 'reason, recorded in the audit log'),
+      option('--destroy', 'have the provider delete the VM by its ID, which may have been reused'),
+      option('--confirm <name>', 'confirm --destroy with the machine name instead of a prompt'),
+    ],
+    asOperator: true,
+    run: () => load().forceDelete,
+  });
 }

@@ -61,6 +61,15 @@ export const unkeepMachine = declareRoute({
   response: ClusterMachineView,
 });
 
+export const ForceEndBody = WithReason.extend({
+  destroy: z
+    .boolean()
+    .optional()
+    .describe(
+      'Only for a machine that waits for DeletionDecision. Its provider deletes the VM by the recorded ID, which destroys an unrelated VM if that ID was reused. The approval lasts ten minutes.',
+    ),
+});
+
 export const forceEnd = declareRoute({
   id: 'forceEndMachine',
   method: 'POST',
@@ -72,14 +81,7 @@ export const forceEnd = declareRoute({
   access: { resource: 'cluster-machine', verb: 'force-end' },
   params: Params,
   query: DryRun,
-  body: WithReason.extend({
-    destroy: z
-      .boolean()
-      .optional()
-      .describe(
-        'Only for a machine that waits for DeletionDecision. Its provider deletes the VM by the recorded ID, which destroys an unrelated VM if that ID was reused. The approval lasts ten minutes.',
-      ),
-  }),
+  body: ForceEndBody,
   status: 200,
   response: z.union([ClusterMachineView, DryRunView]),
 });

@@ -2,9 +2,10 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
+import { ForceEndStandby } from './force-end-standby.command';
 import { ListStandbyPools } from './list-standby-pools.query';
 import { SetStandbyPool } from './set-standby-pool.command';
-import { listStandbyPools, presentPools, setStandbyPool } from './standbys.schemas';
+import { forceEndStandby, listStandbyPools, presentPools, setStandbyPool } from './standbys.schemas';
 
 @Controller()
 export class StandbysController {
@@ -23,6 +24,13 @@ export class StandbysController {
     const { size, provider, talosVersion = '', kubernetesVersion = '', count } = call.body;
     const key = { size, provider, talosVersion, kubernetesVersion };
     await this.commands.execute(new SetStandbyPool(invocationOf(call), key, count));
+    return this.list();
+  }
+
+  @Route(forceEndStandby)
+  async forceEnd(@Checked() call: Call<typeof forceEndStandby>): Promise<ResponseOf<typeof forceEndStandby>> {
+    const { standby, machine, reason, destroy = false } = call.body;
+    await this.commands.execute(new ForceEndStandby(invocationOf(call), standby, machine, reason, destroy));
     return this.list();
   }
 }

@@ -4,6 +4,7 @@ import { FreezeModule } from '../freeze/freeze.module';
 import { ReleasesModule } from '../releases/releases.module';
 import { CreationDefaults } from '../templates/creation-defaults';
 import { TenancyModule } from '../tenancy/tenancy.module';
+import { ForceEndStandbyHandler } from './force-end-standby.command';
 import { ListStandbyPoolsHandler } from './list-standby-pools.query';
 import { PoolKeeper } from './pool-keeper';
 import { SetStandbyPoolHandler } from './set-standby-pool.command';
@@ -25,6 +26,7 @@ import { StandbysController } from './standbys.controller';
     PoolKeeper,
     SetStandbyPoolHandler,
     ListStandbyPoolsHandler,
+    ForceEndStandbyHandler,
   ],
   exports: [StandbyClaims, PoolKeeper],
 })

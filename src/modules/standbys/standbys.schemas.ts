@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { inPhase, type Inventory } from '../../domain/standbys/plan-pools';
 import { DEFAULT_PROVIDER } from '../../domain/templates/read/read-managed';
 import { resourcesOf } from '../../domain/sizes/size-tiers';
-import { Count, Name } from '../../platform/http/names';
+import { Count, Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
+import { ForceEndBody } from '../clusters/machine-control.schemas';
 import type { PoolRow } from './standby.repository';
 
 const Version = z.strictObject({
@@ -102,4 +103,16 @@ export const setStandbyPool = declareRoute({
     kubernetesVersion: ChosenVersion,
     count: z.int().min(0).max(100).describe('0 removes the pool and deletes its standbys.'),
   }),
+});
+
+export const forceEndStandby = declareRoute({
+  ...base,
+  id: 'forceEndStandbyMachine',
+  method: 'POST',
+  path: 'standby-pools:force-end',
+  summary: "Operators only: stops waiting for a provider to destroy a standby's machine",
+  description:
+    'Only for a machine of a standby that is listed as stuck and forceable. The machine may still exist.',
+  access: { resource: 'standby-pool', verb: 'write' },
+  body: ForceEndBody.extend({ standby: PathName, machine: PathName }),
 });

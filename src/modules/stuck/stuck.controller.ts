@@ -10,6 +10,7 @@ import {
   listStuckAnywhere,
   presentStuck,
   presentStuckAnywhere,
+  presentStuckStandby,
   presentUnowned,
 } from './stuck.schemas';
 
@@ -40,7 +41,9 @@ export class StuckController {
     const scope = ['stuck-anywhere'];
     const page = await this.queries.execute(new ListStuckAnywhere(this.pages.read(scope, call.query)));
     const ofClusters = page.items.flatMap((cluster) =>
-      cluster.stuck.map((row) => presentStuckAnywhere(cluster, row)),
+      cluster.isStandby
+        ? presentStuckStandby(cluster)
+        : cluster.stuck.map((row) => presentStuckAnywhere(cluster, row)),
     );
     return this.pages.write(scope, { ...page, items: [...page.unowned.map(presentUnowned), ...ofClusters] });
   }

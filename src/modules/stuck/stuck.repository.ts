@@ -21,6 +21,7 @@ export interface StuckCluster {
   readonly tenantName: string;
   readonly clusterName: string;
   readonly managed: boolean;
+  readonly isStandby: boolean;
   /** The names of the cluster's machines that belong to the tenant. */
   readonly tenantMachines: readonly string[];
   readonly stuck: readonly StuckRow[];
@@ -44,10 +45,11 @@ export class StuckRepository {
 
   async list({ size, after }: PageRequest): Promise<Page<StuckCluster>> {
     const rows = await this.prisma.$queryRaw<Listed[]>`
-      SELECT c.id, t.name AS "tenantName", c.name AS "clusterName", c.managed, c.stuck,
+      SELECT c.id, t.name AS "tenantName", c.name AS "clusterName", c.managed, c.stuck, t.kind = 'standby' AS "isStandby",
              ARRAY(SELECT name FROM cluster_machines m WHERE m.tenant_id = c.tenant_id AND m.cluster_id = c.id AND NOT m.managed) AS "tenantMachines"
-      FROM clusters c JOIN tenants t ON t.id = c.tenant_id AND t.kind <> 'standby'
-      WHERE c.stuck <> '[]'::jsonb AND (${after?.[0] ?? null}::uuid IS NULL OR c.id > ${after?.[0] ?? null}::uuid)
+      FROM clusters c JOIN tenants t ON t.id = c.tenant_id
+      WHERE c.stuck <> '[]'::jsonb AND (t.kind <> 'standby' OR c.stuck @> '[{"forceable": true}]') AND
+        (${after?.[0] ?? null}::uuid IS NULL OR c.id > ${after?.[0] ?? null}::uuid)
       ORDER BY c.id LIMIT ${size + 1}`;
     return cutPage(rows, size, (row) => [row.id]);
   }

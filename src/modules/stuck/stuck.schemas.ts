@@ -62,6 +62,21 @@ export const presentStuckAnywhere = (
   action: adviseOperator(row, tenant),
 });
 
+/** A standby is replaced and never repaired, so only a machine that cannot be deleted needs an operator. */
+export const presentStuckStandby = ({
+  clusterName,
+  stuck,
+}: StuckCluster): z.output<typeof StuckAnywhereView>[] =>
+  stuck
+    .filter(({ forceable }) => forceable)
+    .map((row) => ({
+      tenant: null,
+      cluster: null,
+      managed: false,
+      ...present(row),
+      action: `The machine belongs to a standby. To stop waiting: quorate platform standby force-delete ${clusterName} ${row.name} --reason WHY`,
+    }));
+
 function describeUnowned({ providerName, isWiped }: UnownedMachine): string {
   if (isWiped === null) {
     return `the machine exists at provider ${providerName}, but no cluster requested it`;

@@ -1,5 +1,6 @@
 import type { StandbyPools } from '../../api/api-types';
 import { isTable, printForPrograms, printList, type Format, type ListShape } from '../../output/print-result';
+import { confirmName, type Confirmation } from '../../terminal/confirm';
 import type { Terminal } from '../../terminal/terminal';
 import { GIB } from '../../units';
 import { countFlag, type Session } from '../session';
@@ -58,4 +59,22 @@ export async function set({ terminal, api, format }: Session, flags: StandbyFlag
   const { size, provider, talos: talosVersion, kubernetes: kubernetesVersion } = flags;
   const body = { size, provider, talosVersion, kubernetesVersion, count: countFlag('--count', flags.count) };
   await print(terminal, format, await api.post('/standby-pools:set', { body }));
+}
+
+export async function forceDelete(
+  { terminal, api, format }: Session,
+  standby: string,
+  machine: string,
+  flags: Pick<Confirmation, 'confirm'> & { readonly reason: string; readonly destroy?: boolean },
+): Promise<void> {
+  const { reason, destroy = false } = flags;
+  if (destroy) {
+    await confirmName(terminal, machine, flags, {
+      noun: 'machine',
+      doing: 'destroying',
+      danger: `Check at the provider that the VM ${machine} still exists. If its ID was reused, this destroys an unrelated VM.`,
+    });
+  }
+  const body = { standby, machine, reason, destroy };
+  await print(terminal, format, await api.post('/standby-pools:force-end', { body }));
 }
