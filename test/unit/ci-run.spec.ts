@@ -106,13 +106,8 @@ describe('the pool on two cores', () => {
     expect(await starts(['a', 'normal', 9], ['H', 'heavy', 2], ['I', 'heavy', 1])).toEqual(['H', 'Ha', 'aI']);
   });
 
-  test('runs a background job beside three others', async () => {
-    const seen = await starts(
-      ['a', 'normal', 4],
-      ['b', 'normal', 3],
-      ['c', 'normal', 2],
-      ['z', 'background', 1],
-    );
+  test.each(['background', 'light'])('runs a %s job beside three others', async (load) => {
+    const seen = await starts(['a', 'normal', 4], ['b', 'normal', 3], ['c', 'normal', 2], ['z', load, 1]);
     expect(seen.at(-1)).toBe('abcz');
   });
 

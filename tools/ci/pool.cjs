@@ -20,6 +20,9 @@ function fits(job, running, cores) {
   if (job.load === 'background') {
     return count('background') < cores;
   }
+  if (job.load === 'light') {
+    return count('light') === 0;
+  }
   if (job.load === 'heavy' && count('heavy') > 0) {
     return false;
   }
@@ -31,7 +34,7 @@ function fits(job, running, cores) {
  * Heavy jobs run one after another, so they start before the others. Those that run alone come last.
  * @type {Record<Job['load'], number>}
  */
-const RANK = { heavy: 0, normal: 1, background: 1, alone: 2 };
+const RANK = { heavy: 0, normal: 1, light: 1, background: 1, alone: 2 };
 
 /**
  * @param {Job[]} jobs

@@ -23,9 +23,10 @@
  */
 
 /**
- * What may run beside a job. A `background` job only needs CPU time, and gets what the others leave. A `heavy` job has
- * real control planes or many servers, so two of them would starve each other. Nothing runs beside one that is `alone`.
- * @typedef {'background' | 'normal' | 'heavy' | 'alone'} Load
+ * What may run beside a job. A `background` job only needs CPU time, and gets what the others leave. A `light` one mostly
+ * waits. A `heavy` one has real control planes or many servers, so two of them would starve each other. Nothing runs beside
+ * one that is `alone`.
+ * @typedef {'background' | 'light' | 'normal' | 'heavy' | 'alone'} Load
  */
 
 const SERVERS = ['redis-server', 'etcd', 'etcdctl', 'openssl', 'ps'];
@@ -37,9 +38,6 @@ const SANDBOX = [...SERVERS, ...CLIENTS, ...TUNNELS, ...CONTAINERS];
 const DEPENDENCIES = ['package-lock.json', '.swcrc', 'jest.config.cjs', 'test/support/jest/'];
 const DATABASE = ['prisma/', 'src/embedded/database/', 'test/support/global-'];
 const LINK = ['src/modules/link/', 'src/gateways/link/', 'src/infrastructure/wireguard/', 'src/app/link'];
-
-/** Compiles without optimization or debug information, like the network suite, so that both share Go's build cache. */
-const FAST_GO = { CGO_ENABLED: '0', GOFLAGS: "-buildvcs=false '-gcflags=all=-N -l -dwarf=false'" };
 
 /** @type {(first: number, runs: number, flags?: string) => string} */
 const simulate = (first, runs, flags = '') =>
@@ -108,8 +106,9 @@ const SUITES = [
     projects: ['scenarios'],
     needs: SERVERS,
     covers: [...DEPENDENCIES, ...DATABASE, 'src/simulator/', 'proto/', 'templates/'],
-    seconds: 300,
-    slow: { 'test/scenarios/backups.spec.ts': 100, 'test/scenarios/talos-behavior.spec.ts': 100 },
+    seconds: 500,
+    slow: { 'test/scenarios/backups.spec.ts': 125, 'test/scenarios/talos-behavior.spec.ts': 105 },
+    load: 'light',
   },
   {
     // The fault simulation's regression scenarios, its mutants and the seeds 1 to 20.
@@ -119,7 +118,8 @@ const SUITES = [
     files: ['test/world/'],
     projects: ['scenarios'],
     covers: ['src/domain/', 'src/reconcile/', 'src/database/', 'src/infrastructure/prisma/', 'test/world/'],
-    seconds: 200,
+    seconds: 100,
+    slow: { 'test/world/fleet-outage.spec.ts': 95, 'test/world/regressions.spec.ts': 70 },
   },
   {
     name: 'seeds',
@@ -179,6 +179,9 @@ const SUITES = [
       'test/e2e/main-job.spec.ts': 100,
       'test/e2e/start.spec.ts': 100,
       'test/e2e/outlives-the-api.spec.ts': 100,
+      'test/e2e/cluster-export-basics.spec.ts': 70,
+      'test/e2e/incidents-basics.spec.ts': 60,
+      'test/e2e/autoscaling-basics.spec.ts': 50,
     },
     heavy: ['test/e2e/real-'],
   },
@@ -196,7 +199,16 @@ const SUITES = [
       'src/modules/browser-sessions/',
       'src/platform/http/',
     ],
-    seconds: 400,
+    seconds: 90,
+    slow: {
+      'test/browser/console/control-planes.spec.ts': 200,
+      'test/browser/console/platform.spec.ts': 160,
+      'test/browser/console/clusters.spec.ts': 130,
+      'test/browser/console/templates.spec.ts': 90,
+      'test/browser/console/settings.spec.ts': 80,
+      'test/browser/console/navigation.spec.ts': 70,
+      'test/browser/console/connection.spec.ts': 60,
+    },
     soak: true,
   },
   {
@@ -359,14 +371,20 @@ const SUITES = [
     tier: 'default',
     files: ['test/terraform/'],
     projects: ['terraform', 'hashicorp-terraform'],
-    prepare: 'cd deploy/terraform-provider && go generate ./... && go build ./... && go vet ./...',
     needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
-    env: FAST_GO,
     covers: [
       ...['test/terraform/', 'deploy/terraform-provider/'],
       ...['docs/reference/openapi.json', 'docs/how-to/terraform.md'],
     ],
-    seconds: 400,
+    seconds: 60,
+    slow: {
+      // It starts first, and builds the provider for the others.
+      'test/terraform/source.spec.ts': 300,
+      'test/terraform/example.spec.ts': 150,
+      'test/terraform/interruptions.spec.ts': 140,
+      'test/terraform/dependencies.spec.ts': 120,
+      'test/terraform/resources.spec.ts': 90,
+    },
   },
   {
     // Sample files with their verdicts, which are not part of the repository.
