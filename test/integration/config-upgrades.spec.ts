@@ -284,6 +284,12 @@ test("a freeze holds the rollout, and a tenant's suspension does not", async () 
   expect(await patches()).toBe('new old old');
 });
 
+test('the earlier patches can be read beside the wanted one', async () => {
+  await startWorker('new');
+  const all = JSON.stringify(await configs.readAll());
+  expect(all.match(/secret-\w+/g)?.sort()).toEqual(['secret-new', 'secret-old', 'secret-old']);
+});
+
 test('the patch is stored only encrypted', async () => {
   await halt();
   const tables = [

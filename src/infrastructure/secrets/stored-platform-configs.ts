@@ -89,6 +89,11 @@ export class StoredPlatformConfigs extends PlatformConfigs {
     return config;
   }
 
+  async readAll(): Promise<PlatformConfig[]> {
+    const rows = await this.prisma.platformConfig.findMany({ select: { id: true } });
+    return Promise.all(rows.map(({ id }) => this.read(id)));
+  }
+
   /** Returns the patch's digest, or null without a patch. */
   private async storePatch(): Promise<string | null> {
     if (this.patch === undefined) {

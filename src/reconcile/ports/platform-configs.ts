@@ -14,4 +14,5 @@ export abstract class PlatformConfigs {
   abstract assignNewest(cluster: ConfiguredCluster): Promise<string | undefined>;
   /** @param id absent for a cluster that is older than staged rollouts. */
   abstract read(id: string | undefined): Promise<PlatformConfig>;
+  abstract readAll(): Promise<PlatformConfig[]>;
 }

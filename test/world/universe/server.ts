@@ -131,6 +131,7 @@ export class Server {
         assignNewest: () => Promise.resolve(undefined),
         read: () =>
           Promise.resolve({ revision: NEWEST_PLATFORM_REVISION, operatorPatch: world.operatorPatch }),
+        readAll: () => Promise.resolve([]),
       },
       settings: SETTINGS,
       now,

@@ -16,7 +16,10 @@ import { findSet, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 import { AUTOSCALER_DOCUMENT } from '../../../domain/autoscaling/autoscaler-patch';
 
-/** The config lacks only the installer tag of the platform's upgrade. That is no difference, but it must still be sent. */
+/**
+ * The config lacks only the platform's waiting work: its config, or the installer tag of its upgrade. That is no
+ * difference, but it must still be sent.
+ */
 const WAITS = 'waits';
 
 /** Adds the differences to the rows. A config that matches is recorded as applied, so that a release does not send it. */
@@ -70,6 +73,45 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
 }
 
 async function configChanges(
+  tools: StepTools,
+  rows: ClusterRows,
+  machine: MachineRow,
+): Promise<string[] | typeof WAITS> {
+  const changed = await liveChanges(tools, rows, machine);
+  if (changed === WAITS || changed.length === 0) {
+    return changed;
+  }
+  const recorded = await withRecordedPlatformConfig(tools, rows, machine);
+  if (recorded === undefined) {
+    return changed;
+  }
+  const others = await liveChanges(tools, recorded, machine);
+  return others === WAITS || others.length === 0 ? WAITS : changed;
+}
+
+/** The rows with the platform config that the machine last got, if the records show that it lacks nothing else. */
+async function withRecordedPlatformConfig(
+  { platformConfigs, settings }: StepTools,
+  rows: ClusterRows,
+  machine: MachineRow,
+): Promise<ClusterRows | undefined> {
+  const set = findSet(rows, machine.setId);
+  if (!rows.cluster.managed || set.role !== 'control-plane') {
+    return undefined;
+  }
+  const candidates = (await platformConfigs.readAll()).map((platformConfig) => ({
+    ...rows,
+    cluster: { ...rows.cluster, platformConfig },
+  }));
+  return candidates.find((candidate) => {
+    const input = machineConfigInput(candidate, set, machine, settings);
+    // A Talos upgrade may be waiting too, and its version is part of the hash.
+    const running = { ...input, talosVersion: machine.facts?.talosVersion ?? input.talosVersion };
+    return [input, running].some((one) => inputHash(one) === machine.configHash);
+  });
+}
+
+async function liveChanges(
   tools: StepTools,
   rows: ClusterRows,
   machine: MachineRow,
