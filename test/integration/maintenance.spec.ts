@@ -405,6 +405,21 @@ describe('outside the window', () => {
     expect(JSON.stringify(rows)).toContain('disabled: true');
   });
 
+  test('patches that wait with a blocked reboot do not become the last good ones', async () => {
+    const patch = (name: string): string =>
+      `${CLOSED}\npatches: [{name: ${name}, inline: {machine: {nodeLabels: {patch: ${name}}}}}]`;
+    await sync('unproven', 'v1.35.1', patch('good'));
+    await settle('OutsideWindow', 'ConfigUpToDate');
+    await sync('unproven', 'v1.35.1', patch('waiting'));
+    await settle('DisruptionBudget', 'ConfigUpToDate');
+    await api.sql.query("UPDATE clusters SET blocked_drain = $1 WHERE name = 'unproven'", [
+      { kind: 'config', holdsTenantChange: true },
+    ]);
+    await sync('unproven', 'v1.35.1', patch('next'));
+    const { rows } = await api.sql.query("SELECT good_patches FROM clusters WHERE name = 'unproven'");
+    expect(JSON.stringify(rows)).toContain('patch: good');
+  });
+
   test('an upgrade of which only the bootstrap manifests are left can be started', async () => {
     await sync('manifests', 'v1.35.1', CLOSED);
     await settle('OutsideWindow', 'BootstrapManifestsUpToDate');

@@ -2,6 +2,7 @@ import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
 import { replicasAfterSync, type MachineSetDraft } from '../../domain/clusters/list-machine-sets';
 import type { TenantPatchDraft } from '../../domain/clusters/list-tenant-patches';
+import type { BlockedDrain } from '../../domain/planner/model/drain';
 import type { Condition } from '../../domain/shared/condition';
 import type { TenantTx } from '../tenant-unit-of-work';
 import { newId } from '../../platform/ids';
@@ -78,14 +79,21 @@ export async function writeTenantPatches(
 /** Saves a cluster's current patches for rollbacks before a template change, if every machine has applied them. */
 export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
   const client = clientOf(tx);
-  const { generation, observedGeneration, conditions, configRevision } =
+  const { generation, observedGeneration, conditions, configRevision, blockedDrain } =
     await client.cluster.findUniqueOrThrow({
       where: { id },
-      select: { generation: true, observedGeneration: true, conditions: true, configRevision: true },
+      select: {
+        generation: true,
+        observedGeneration: true,
+        conditions: true,
+        configRevision: true,
+        blockedDrain: true,
+      },
     });
+  const isTenantWaiting = (blockedDrain as Pick<BlockedDrain, 'holdsTenantChange'> | null)?.holdsTenantChange;
+  const held = isTenantWaiting ? [] : ['Locked', ...DEFERRALS];
   const isApplied = (conditions as unknown as readonly Condition[]).some(
-    (c) =>
-      c.type === 'ConfigUpToDate' && (c.status === 'True' || ['Locked', ...DEFERRALS].includes(c.reason)),
+    (c) => c.type === 'ConfigUpToDate' && (c.status === 'True' || held.includes(c.reason)),
   );
   if (isApplied && observedGeneration === generation) {
     const patches = await client.configPatch.findMany({

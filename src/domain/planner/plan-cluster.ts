@@ -17,7 +17,7 @@ import { planBootstrap, skipBootstrapOnRemediated } from './provision/plan-boots
 import { planBootstrapManifests } from './manifests/plan-bootstrap-manifests';
 import { planCaRotation } from './config/plan-ca-rotation';
 import { planNodeCleanup } from './disruption/plan-node-cleanup';
-import { planUncordon } from './disruption/plan-drain';
+import { planBlockEnd, planUncordon } from './disruption/plan-drain';
 import { configsAfterGatewayPort, planGatewayPort } from './provision/plan-gateway-port';
 import { planMachineConfigs } from './config/plan-machine-configs';
 import { planMachineSupply } from './provision/plan-machine-supply';
@@ -72,6 +72,7 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
     planBootstrap(snapshot),
     planSurplusTeardown(snapshot),
     planUncordon(snapshot),
+    planBlockEnd(snapshot),
     planNodeReturn(snapshot),
     planNodeCleanup(snapshot),
     planAffiliateCleanup(snapshot),

@@ -251,7 +251,7 @@ export abstract class ClusterStateRepository {
     answer: ClusterRow['schematics'],
     outdated: readonly string[],
   ): Promise<void>;
-  abstract recordBlockedDrain(lease: Lease, block: BlockedDrain): Promise<void>;
+  abstract recordBlockedDrain(lease: Lease, block: BlockedDrain | null): Promise<void>;
   abstract recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void>;
   /** Stores the record of an applied manifest. An undefined record deletes it. */
   abstract recordManifest(

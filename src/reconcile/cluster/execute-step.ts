@@ -181,6 +181,8 @@ export async function executeStep(
       return drainNode(tools, step, rows, lease);
     case 'DeferDrain':
       return deferDrain(tools, step, lease);
+    case 'EndBlockedDrain':
+      return store.recordBlockedDrain(lease, null);
     case 'GiveUpDrain':
       return giveUpDrain(tools, step, rows, lease);
     case 'UncordonNode':

@@ -31,6 +31,7 @@ const ROUTINE: readonly ClusterStepType[] = [
   'CheckPower',
   'AskForBackup',
   'EndRemediation',
+  'EndBlockedDrain',
   'BeginEtcdUpkeep',
   'DefragmentEtcd',
   'EndEtcdUpkeep',

@@ -6,7 +6,12 @@
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
-import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import {
+  activeMachines,
+  controlPlaneSet,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import type { BlockedDrain, Drain } from '../model/drain';
 import { findApiServer } from '../observe/find-api-server';
@@ -17,6 +22,7 @@ import {
   currentBlock,
   describeBudgets,
   goalOf,
+  holdsTenantChange,
   isPlatformWork,
 } from '../observe/platform-work';
 import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/upgrade-hold';
@@ -90,11 +96,40 @@ function endDrain(
   if (!keepsBudgets || isForced || budgets.length === 0) {
     return step('GiveUpDrain', hostname, because, { machineId });
   }
-  const earlier = currentBlock(snapshot, reboot);
-  const block = { machineId, kind: reboot, goal: goalOf(snapshot, machine, reboot), budgets };
+  return deferDrain(snapshot, machine, { kind: reboot, budgets }, because);
+}
+
+function deferDrain(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  { kind, budgets }: Pick<BlockedDrain, 'kind' | 'budgets'>,
+  because: string,
+): ClusterStep {
+  const { id: machineId, hostname } = machine;
+  const earlier = currentBlock(snapshot, kind);
+  const block = {
+    ...{ machineId, kind, goal: goalOf(snapshot, machine, kind), budgets },
+    ...(kind === 'config' && holdsTenantChange(snapshot, machine) && { holdsTenantChange: true as const }),
+  };
   const fields = { ...block, since: earlier?.since ?? snapshot.now, isRepeat: earlier !== undefined };
   // It runs alone, so that machines which are drained in parallel cause one notification.
   return { ...step('DeferDrain', hostname, because, fields), disruptive: true };
+}
+
+/** Ends the block of a reboot once the machines have their configs, so that the tenant's later reboots are its own. */
+export function planBlockEnd(snapshot: ClusterSnapshot): Contribution {
+  const { name, maintenance } = snapshot.cluster;
+  const block = maintenance?.blockedDrain;
+  if (block?.kind !== 'config') {
+    return NOTHING;
+  }
+  const isPending = (m: MachineView): boolean =>
+    m.configAppliedAt !== undefined &&
+    (m.configHash !== m.desiredConfigHash || m.configChange !== undefined) &&
+    (!m.locked || m.desiredConfigHash === block.goal);
+  return activeMachines(snapshot).some(isPending)
+    ? NOTHING
+    : { steps: [step('EndBlockedDrain', name, 'no machine waits for a reboot', {})], waiting: [] };
 }
 
 const blockedBy = ({ budgets = [] }: Drain): string =>

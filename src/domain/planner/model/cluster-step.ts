@@ -157,6 +157,7 @@ export type ClusterStep =
   | Of<'GiveUpDrain', { readonly machineId: string }>
   /** Records that disruption budgets block the platform's work, which then waits. `isRepeat` means that it was reported. */
   | Of<'DeferDrain', Omit<BlockedDrain, 'at'> & { readonly isRepeat: boolean }>
+  | Of<'EndBlockedDrain'>
   | Of<'UncordonNode', { readonly machineId: string; readonly viaMachineId: string }>
   /** Restarts the kubelet so that it registers its missing Node again. */
   | Of<'RestartKubelet', { readonly machineId: string; readonly viaMachineId: string }>
@@ -313,6 +314,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   DrainNode: 30 * SECOND_MS,
   GiveUpDrain: 10 * SECOND_MS,
   DeferDrain: 10 * SECOND_MS,
+  EndBlockedDrain: 10 * SECOND_MS,
   UncordonNode: 30 * SECOND_MS,
   RestartKubelet: 4 * MINUTE_MS,
   RemoveTraces: 30 * SECOND_MS,

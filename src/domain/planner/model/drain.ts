@@ -18,6 +18,8 @@ export interface BlockedDrain {
   /** The Talos version, or the hash of the machine's config, that needs the reboot. */
   readonly goal: string;
   readonly budgets: readonly string[];
+  /** The config also has a later change of the tenant, which no rollout has verified. */
+  readonly holdsTenantChange?: true;
   /** When this work was first blocked. */
   readonly since: Date;
   /** When the latest attempt ended. */

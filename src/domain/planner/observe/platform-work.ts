@@ -5,7 +5,7 @@ import { formatTime } from '../../shared/format-time';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import type { BlockedDrain } from '../model/drain';
 import { talosVersionState } from './observe-talos-versions';
-import { areConfigsRequested } from './observe-window';
+import { isRequested } from './observe-window';
 
 export const DISRUPTION_BUDGET = 'DisruptionBudget';
 
@@ -38,30 +38,48 @@ export function currentBlock(
     : undefined;
 }
 
-/** Whether the machine goes down for the platform. A config that also has a tenant's change is the tenant's. */
+/** The block of a reboot in the machine's set, also if the config has changed since. `planBlockEnd` removes it. */
+function rebootBlockOf(snapshot: ClusterSnapshot, { setId }: MachineView): BlockedDrain | undefined {
+  const block = snapshot.cluster.maintenance?.blockedDrain;
+  const isInSet = activeMachines(snapshot).some((m) => m.id === block?.machineId && m.setId === setId);
+  return block?.kind === 'config' && isInSet ? block : undefined;
+}
+
+/**
+ * Whether the machine goes down for the platform. A config that also has a tenant's change is the tenant's, unless a
+ * budget had already blocked its reboot.
+ */
 export function isPlatformWork(snapshot: ClusterSnapshot, machine: MachineView, kind: Kind): boolean {
   if (kind === 'upgrade') {
     return awaitsPlatformUpgrade(snapshot, machine);
   }
   const { maintenance, caRotation } = snapshot.cluster;
+  const block = rebootBlockOf(snapshot, machine);
+  if (block !== undefined && (currentBlock(snapshot, kind) !== undefined || !isOverridden(snapshot, block))) {
+    return true;
+  }
   const { startedAt, requestedAt } = maintenance ?? {};
-  const isStartedEarly =
-    caRotation === undefined &&
-    startedAt !== undefined &&
-    requestedAt !== undefined &&
-    startedAt >= requestedAt;
-  return (
-    !areConfigsRequested(snapshot) ||
-    isStartedEarly ||
-    currentBlock(snapshot, kind)?.machine.setId === machine.setId
-  );
+  const isStartedEarly = startedAt !== undefined && requestedAt !== undefined && startedAt >= requestedAt;
+  // A CA rotation begins once all machines have their config. From then on it keeps new workers out, and must finish.
+  return caRotation?.turnsLeft === undefined && (!isRequested(snapshot) || isStartedEarly);
+}
+
+/** Whether a tenant has changed the machine's config since its reboot was first blocked. */
+export function holdsTenantChange(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const block = rebootBlockOf(snapshot, machine);
+  const isChanged = currentBlock(snapshot, 'config') === undefined && isRequested(snapshot);
+  return block !== undefined && (block.holdsTenantChange === true || isChanged);
+}
+
+function isOverridden({ cluster }: ClusterSnapshot, { since }: BlockedDrain): boolean {
+  const at = cluster.maintenance?.budgetsOverriddenAt;
+  return at !== undefined && at >= since;
 }
 
 /** An override covers the work that was blocked when it was made, on all machines. */
 export function areBudgetsOverridden(snapshot: ClusterSnapshot, kind: Kind): boolean {
-  const at = snapshot.cluster.maintenance?.budgetsOverriddenAt;
   const block = currentBlock(snapshot, kind);
-  return at !== undefined && block !== undefined && at >= block.since;
+  return block !== undefined && isOverridden(snapshot, block);
 }
 
 export interface BudgetHold {

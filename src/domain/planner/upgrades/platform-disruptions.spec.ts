@@ -106,11 +106,17 @@ const NEEDS_REBOOT = {
   configRejection: { hash: 'new', message: '', at: ago(1000), needsReboot: true },
 } as const;
 
+/** The platform's reboot was blocked, and then the tenant changed the machine's config. */
+const CHANGED_SINCE = { ...blocked({ kind: 'config', goal: 'platform' }), ...ASKED };
+
 describe('a drain that a disruption budget has blocked for 5 minutes', () => {
   const upgrading = (maintenance: Partial<MaintenanceView> = {}): SnapshotBuilder =>
     behind(cluster({}, maintenance)).marked('w', drainedFor(5));
-  const rebooting = (maintenance: Partial<MaintenanceView> = {}): SnapshotBuilder =>
-    withWorker(cluster({}, maintenance)).marked('w', { ...NEEDS_REBOOT, ...drainedFor(5) });
+  const rebooting = (
+    maintenance: Partial<MaintenanceView> = {},
+    more: Partial<ClusterView> = {},
+  ): SnapshotBuilder =>
+    withWorker(cluster({}, maintenance, more)).marked('w', { ...NEEDS_REBOOT, ...drainedFor(5) });
   const leaving = (minutes: number, limitMs?: number): SnapshotBuilder =>
     withWorker(cluster({}), limitMs)
       .marked('w', drainedFor(minutes))
@@ -142,11 +148,38 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
     ],
     ["the tenant's upgrade", upgrading({ ...ASKED, platformVersions: [] }), 'GiveUpDrain'],
     ["the tenant's config", rebooting(ASKED), 'GiveUpDrain'],
+    ["the platform's blocked reboot, after a tenant's change", rebooting(CHANGED_SINCE), 'DeferDrain'],
+    [
+      "the platform's blocked reboot, after an override and a tenant's change",
+      rebooting({ ...CHANGED_SINCE, budgetsOverriddenAt: ago(6 * MINUTE) }),
+      'GiveUpDrain',
+    ],
+    [
+      "the tenant's config, while another set is blocked",
+      rebooting({ ...blocked({ kind: 'config', machineId: 'a' }), ...ASKED }),
+      'GiveUpDrain',
+    ],
+    ["the platform's config, before a CA rotation", rebooting({}, { caRotation: word }), 'DeferDrain'],
+    ['a phase of a CA rotation', rebooting({}, { caRotation: { ...word, turnsLeft: 2 } }), 'GiveUpDrain'],
     ['a removal', leaving(5), 'GiveUpDrain'],
     ['a removal from a pool that allows 20 minutes', leaving(5, 20 * MINUTE), 'DrainNode'],
     ['a removal from a pool that allows 2 minutes', leaving(2, 2 * MINUTE), 'GiveUpDrain'],
   ])('for %s leads to the expected step', (_, given, step) => {
     expect(stepsOf(given).filter((one) => /Drain|Upgrade|Reboot/.test(one))).toEqual([`${step} w`]);
+  });
+
+  test.each<[string, Partial<MaintenanceView>, boolean]>([
+    ["the platform's config alone", {}, false],
+    ['a newer config of the platform', blocked({ kind: 'config', goal: 'platform' }), false],
+    ["a tenant's change since the block", CHANGED_SINCE, true],
+    [
+      'a later attempt with that change',
+      blocked({ kind: 'config', goal: 'new', at: ago(25 * HOUR), holdsTenantChange: true }),
+      true,
+    ],
+  ])("for %s records whether a tenant's change waits too", (_, maintenance, expected) => {
+    const { steps } = planCluster(rebooting(maintenance).build());
+    expect(steps.map((one) => [one.type, 'holdsTenantChange' in one])).toEqual([['DeferDrain', expected]]);
   });
 });
 
@@ -197,6 +230,16 @@ describe('after a drain was deferred', () => {
     ['Talos upgrade', behind(cluster({}, { ...blocked(), ...ASKED, platformVersions: [] })), 'DrainNode w'],
   ])("the tenant's %s goes on", (_, given, step) => {
     expect(stepsOf(given)).toContain(step);
+  });
+
+  test.each<[string, object, boolean]>([
+    ['has its config', {}, true],
+    ['waits for its reboot', NEEDS_REBOOT, false],
+    ['is locked before that reboot', { ...NEEDS_REBOOT, locked: true }, false],
+    ['is locked with another config pending', { desiredConfigHash: 'other', locked: true }, true],
+  ])('the block of a reboot whose machine %s is ended or kept', (_, machine, ends) => {
+    const given = withWorker(cluster({}, blocked({ kind: 'config', goal: 'new' }))).marked('w', machine);
+    expect(planCluster(given.build()).steps.map(({ type }) => type)).toEqual(ends ? ['EndBlockedDrain'] : []);
   });
 
   test("the platform's Kubernetes upgrade waits with it, and leaves the cluster Ready", () => {

@@ -344,7 +344,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.changeCluster(lease, id, { bootstrapManifests: made });
   }
 
-  recordBlockedDrain(lease: Lease, blockedDrain: BlockedDrain): Promise<void> {
+  recordBlockedDrain(lease: Lease, blockedDrain: BlockedDrain | null): Promise<void> {
     return this.changeCluster(lease, lease.id, { blockedDrain });
   }
 

@@ -62,12 +62,34 @@ export function giveUpDrain(
 
 export function deferDrain(
   { store, now }: StepTools,
-  { machineId, kind, goal, budgets, since, isRepeat, target: hostname, because }: StepOf<'DeferDrain'>,
+  step: StepOf<'DeferDrain'>,
   lease: Lease,
 ): Promise<void> {
-  const message = `${hostname}: ${because}; the platform's maintenance will be tried again later`;
+  const {
+    machineId,
+    kind,
+    goal,
+    budgets,
+    since,
+    holdsTenantChange,
+    isRepeat,
+    target: hostname,
+    because,
+  } = step;
+  const work = holdsTenantChange
+    ? "the platform's maintenance and your config change"
+    : "the platform's maintenance";
+  const message = `${hostname}: ${because}; ${work} will be tried again later`;
   const event = { type: 'Warning', reason: 'DrainBlocked', message } as const;
-  const block = { machineId, kind, goal, budgets, since, at: now() };
+  const block = {
+    machineId,
+    kind,
+    goal,
+    budgets,
+    since,
+    at: now(),
+    ...(holdsTenantChange && { holdsTenantChange }),
+  };
   return (isRepeat ? store : store.withEvent(event)).recordBlockedDrain(lease, block);
 }
 

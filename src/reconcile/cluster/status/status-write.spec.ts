@@ -57,6 +57,22 @@ describe('a reconcile failure', () => {
   });
 });
 
+it.each([
+  ["only the platform's config", {}, 'Succeeded'],
+  ["the tenant's change too", { holdsTenantChange: true }, 'Running'],
+] as const)('an update ends or stays open while a budget blocks %s', (_, more, state) => {
+  const block = { machineId: 'a', kind: 'config', goal: 'new', budgets: [], since: T0, at: T0 } as const;
+  const maintenance = { requested: 1, settled: 1, blockedDrain: { ...block, ...more } };
+  const given = rows([], {
+    cluster: { maintenance },
+    operations: [anOperationRow('update', { state: 'Pending' })],
+  });
+  const conditions: ConditionDraft[] = [
+    { type: 'ConfigUpToDate', status: 'False', reason: 'DisruptionBudget', message: '' },
+  ];
+  expect(statusWrite(given, plan({ conditions, complete: true }), T0)?.operations).toMatchObject([{ state }]);
+});
+
 describe('the operation of an upgrade that was aborted', () => {
   const at = T0;
   const hold = {

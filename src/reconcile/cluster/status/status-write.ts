@@ -32,7 +32,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
       ? followRequest(op, rows, plan)
       : advance(
           op,
-          ownProgress(op, progressOfOperation(op, kinds, shown), plan.stuck.length > 0),
+          ownProgress(op, progressOfOperation(op, kinds, shown, cluster), plan.stuck.length > 0),
           cluster,
           now,
         ),
@@ -98,6 +98,7 @@ function progressOfOperation(
   { kind }: OperationRow,
   kinds: readonly string[],
   plan: ClusterPlan,
+  { maintenance }: ClusterRow,
 ): OperationProgress {
   if (kind === 'rotate-ca') {
     // The plan omits the CA rotation stage once it is complete.
@@ -106,9 +107,10 @@ function progressOfOperation(
     const progress = isOver ? [...plan.progress, over] : plan.progress;
     return { ...plan, progress, complete: plan.complete && isOver, begun: true };
   }
-  // Only an upgrade waits for the maintenance window. A tenant's other changes end without the platform's.
+  // A tenant's changes end without the platform's deferred work, unless they need the same reboot.
+  const isDeferred = UPGRADES.includes(kind) || maintenance?.blockedDrain?.holdsTenantChange === true;
   const isPaused = plan.conditions.some(
-    ({ reason }) => reason === 'Paused' || (DEFERRALS.includes(reason) && UPGRADES.includes(kind)),
+    ({ reason }) => reason === 'Paused' || (DEFERRALS.includes(reason) && isDeferred),
   );
   const isReady = plan.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
   const hasTalos = isReady && isDone(plan.conditions, 'TalosUpToDate') && !isPaused;
