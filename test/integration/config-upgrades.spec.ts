@@ -1,6 +1,7 @@
 /** Staged rollouts of the platform's config: who gets a changed MANAGED_CONFIG_PATCH, and when. */
 import { WEEKDAYS } from '../../src/domain/maintenance/maintenance-window';
 import { operatorPatch } from '../../src/domain/patch/operator-patch';
+import { NEWEST_PLATFORM_REVISION } from '../../src/domain/patch/platform-config';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { StoredPlatformConfigs } from '../../src/infrastructure/secrets/stored-platform-configs';
 import { ConfigUpgrades } from '../../src/modules/fleet-upgrades/config-upgrades';
@@ -109,7 +110,7 @@ async function newest(): Promise<string | undefined> {
     [c],
   );
   const [{ id, tenantId, config }] = rows as [(typeof rows)[number]];
-  const assigned = await configs.assignNewest({ id, tenantId, platformConfigId: config ?? undefined });
+  const assigned = await configs.assignNewest({ id, tenantId, platformConfigId: config ?? undefined }, now);
   await api.sql.query('UPDATE clusters SET platform_config_id = $2 WHERE id = $1', [id, config]);
   return markOf(assigned);
 }
@@ -149,7 +150,7 @@ test('a fix for hidden control planes starts no rollout among registered ones, a
 
 test('a changed patch goes to one cluster, and to the others after the soak time', async () => {
   await startWorker('new');
-  expect([await patches(), await newest()]).toEqual(['new old old', 'new']);
+  expect([await patches(), await newest()]).toEqual(['new old old', 'old']);
   await tick(10);
   expect(await runs()).toMatchObject([
     { platformConfig: true, message: expect.stringContaining('stage 1 of 3: 0 of 3') },
@@ -157,9 +158,9 @@ test('a changed patch goes to one cluster, and to the others after the soak time
   await report([a]);
   await tick();
   await tick(58);
-  expect(await patches()).toBe('new old old');
+  expect([await patches(), await newest()]).toEqual(['new old old', 'old']);
   await tick(3);
-  expect(await patches()).toBe('new new new');
+  expect([await patches(), await newest()]).toEqual(['new new new', 'new']);
   await report([b, c]);
   await tick();
   expect(await runs()).toMatchObject([{ state: 'Succeeded' }]);
@@ -186,7 +187,7 @@ test('a corrected patch replaces a halted rollout by itself', async () => {
   await halt();
   await startWorker('good');
   await tick();
-  expect([await patches(), await newest()]).toEqual(['good old old', 'good']);
+  expect([await patches(), await newest()]).toEqual(['good old old', 'old']);
   expect(await runs()).toMatchObject([{ state: 'Running' }, { state: 'Aborted' }]);
 });
 
@@ -195,7 +196,7 @@ test('a resumed rollout goes on without the failed cluster, until a retry is req
   await change(c, 'pause = $2', HOLD);
   await turn('resume');
   await tick(61);
-  expect([await patches(), await newest()]).toEqual(['old bad old', 'bad']);
+  expect([await patches(), await newest()]).toEqual(['old bad old', 'old']);
   await report([b]);
   await change(a, 'upgrade_retried_at = $2', now.toISOString());
   await tick();
@@ -222,7 +223,40 @@ test('a worker that started earlier does not bring its patch back', async () => 
   await startWorker('new');
   await startWorker('old', new Date(now.getTime() - 60 * MINUTE));
   expect(await runs()).toMatchObject([{ state: 'Running' }]);
+  expect(await patches()).toBe('new old old');
+});
+
+test('a new cluster gets a changed patch at once if no cluster runs', async () => {
+  await api.sql.query('UPDATE clusters SET bootstrapped_at = NULL');
+  await startWorker('new');
+  expect([await newest(), await runs()]).toEqual(['new', []]);
+});
+
+test('a new cluster gets a changed patch once the only running cluster has verified it', async () => {
+  await api.sql.query('UPDATE clusters SET bootstrapped_at = NULL WHERE name <> $1', [a]);
+  await startWorker('new');
+  expect([await patches(), await newest()]).toEqual(['new old old', 'old']);
+  await report([a]);
+  await tick();
   expect(await newest()).toBe('new');
+});
+
+test('a new cluster does not get a patch that was replaced after its first cluster', async () => {
+  await startWorker('doubtful');
+  await report([a]);
+  await tick();
+  await startWorker('new');
+  await tick();
+  await tick();
+  expect(await newest()).toBe('old');
+});
+
+test("a new cluster gets the release's fixes at once if the patch is the same", async () => {
+  const { rows } = await api.sql.query<{ id: string; tenantId: string }>(
+    'SELECT id, tenant_id AS "tenantId" FROM clusters LIMIT 1',
+  );
+  const assigned = await configs.assignNewest(rows[0] as (typeof rows)[number], now);
+  expect((await configs.read(assigned)).revision).toBe(NEWEST_PLATFORM_REVISION);
 });
 
 const OBSTACLES: [string, string, string][] = [

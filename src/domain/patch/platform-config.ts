@@ -46,3 +46,26 @@ export const differsFor = (
   (Object.keys(FIXES) as StagedFix[]).some(
     (fix) => hasStagedFix(fix, cluster, a.revision) !== hasStagedFix(fix, cluster, b.revision),
   );
+
+export interface ConfigCandidate {
+  readonly id: string;
+  /** Its rollout halted or was aborted. */
+  readonly stopped: boolean;
+  /** How many running clusters have its operator patch, without those that are still trying it in a rollout. */
+  readonly provenOn: number;
+}
+
+/**
+ * A new cluster gets the wanted config once its patch is proven, and until then the patch that most clusters run.
+ * If no cluster runs, it gets the newest config whose rollout has not stopped.
+ */
+export function configForNewCluster(newestFirst: readonly ConfigCandidate[]): string | undefined {
+  const [wanted] = newestFirst;
+  if (wanted !== undefined && !wanted.stopped && wanted.provenOn > 0) {
+    return wanted.id;
+  }
+  const [best] = [...newestFirst].sort(
+    (a, b) => Number(a.stopped) - Number(b.stopped) || b.provenOn - a.provenOn,
+  );
+  return best?.id;
+}

@@ -2,8 +2,10 @@ import { createHash } from 'node:crypto';
 import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
 import { operatorPatch } from '../../domain/patch/operator-patch';
 import {
+  configForNewCluster,
   INITIAL_CONFIG_ID,
   NEWEST_PLATFORM_REVISION,
+  type ConfigCandidate,
   type PlatformConfig,
 } from '../../domain/patch/platform-config';
 import { PlatformConfigs, type ConfiguredCluster } from '../../reconcile/ports/platform-configs';
@@ -46,16 +48,12 @@ export class StoredPlatformConfigs extends PlatformConfigs {
     this.isDeclared = true;
   }
 
-  async assignNewest({
-    id,
-    tenantId,
-    platformConfigId: current,
-  }: ConfiguredCluster): Promise<string | undefined> {
-    const { id: newest } = await this.prisma.platformConfig.findFirstOrThrow({
-      select: { id: true },
-      orderBy: [{ stopped: 'asc' }, { wantedAt: 'desc' }],
-    });
-    if (newest === current) {
+  async assignNewest(
+    { id, tenantId, platformConfigId: current }: ConfiguredCluster,
+    now: Date,
+  ): Promise<string | undefined> {
+    const newest = configForNewCluster(await this.listCandidates(now));
+    if (newest === undefined || newest === current) {
       return current;
     }
     // A standby that was claimed meanwhile has another tenant, and keeps its config.
@@ -92,6 +90,29 @@ export class StoredPlatformConfigs extends PlatformConfigs {
   async readAll(): Promise<PlatformConfig[]> {
     const rows = await this.prisma.platformConfig.findMany({ select: { id: true } });
     return Promise.all(rows.map(({ id }) => this.read(id)));
+  }
+
+  /** A cluster in an open rollout counts for its previous patch until it has finished and the soak time has passed. */
+  private listCandidates(now: Date): Promise<ConfigCandidate[]> {
+    return this.prisma.$queryRaw<ConfigCandidate[]>`
+      WITH trials AS (
+        SELECT m.cluster_id, m.previous_config_id
+        FROM fleet_upgrades u JOIN fleet_upgrade_clusters m ON m.fleet_upgrade_id = u.id
+        WHERE u.ended_at IS NULL AND m.previous_config_id IS NOT NULL
+          AND (m.state <> 'Done' OR m.ended_at + u.soak_seconds * interval '1 second' > ${now}::timestamptz)
+      ),
+      proofs AS (
+        SELECT p.patch_digest, count(*)::int AS clusters
+        FROM clusters c JOIN tenants t ON t.id = c.tenant_id
+        LEFT JOIN trials ON trials.cluster_id = c.id
+        JOIN platform_configs p
+          ON p.id = coalesce(trials.previous_config_id, c.platform_config_id, ${INITIAL_CONFIG_ID})
+        WHERE t.kind <> 'standby' AND c.managed AND c.delete_requested_at IS NULL AND c.bootstrapped_at IS NOT NULL
+        GROUP BY p.patch_digest
+      )
+      SELECT p.id, p.stopped, coalesce(proofs.clusters, 0) AS "provenOn"
+      FROM platform_configs p LEFT JOIN proofs ON proofs.patch_digest IS NOT DISTINCT FROM p.patch_digest
+      ORDER BY p.wanted_at DESC`;
   }
 
   /** Returns the patch's digest, or null without a patch. */

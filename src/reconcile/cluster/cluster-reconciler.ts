@@ -39,7 +39,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     if (stored === undefined) {
       return undefined;
     }
-    const loaded = await withPlatformConfig(this.tools.platformConfigs, stored);
+    const loaded = await withPlatformConfig(this.tools.platformConfigs, stored, now());
     const { hasSecrets, secretsRevision } = loaded.cluster;
     const bundle = hasSecrets ? await secrets.load(id, secretsRevision) : undefined;
     const unrecorded = await this.recordSecrets(loaded.cluster);

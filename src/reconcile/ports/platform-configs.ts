@@ -10,8 +10,8 @@ export interface ConfiguredCluster {
 export abstract class PlatformConfigs {
   /** Stores this process's config as the wanted one, unless a process that started later has another. */
   abstract declare(): Promise<void>;
-  /** Gives the cluster the newest config whose rollout has not stopped, and returns the ID that it then has. */
-  abstract assignNewest(cluster: ConfiguredCluster): Promise<string | undefined>;
+  /** Gives the cluster the config that `configForNewCluster` chooses, and returns the ID that it then has. */
+  abstract assignNewest(cluster: ConfiguredCluster, now: Date): Promise<string | undefined>;
   /** @param id absent for a cluster that is older than staged rollouts. */
   abstract read(id: string | undefined): Promise<PlatformConfig>;
   abstract readAll(): Promise<PlatformConfig[]>;
