@@ -88,6 +88,17 @@ test('a config that crashes the API server is rolled back on the first machine a
   expect((await apiServers()).filter((container) => before.includes(container))).toEqual([]);
 });
 
+test('a restore succeeds while the template has a patch that Talos rejects', async () => {
+  const id = await world.create('rejecting', 's', 1, 3600);
+  expect(await outcome(id, 'create')).toBe('Succeeded');
+  await world.sql.query(`UPDATE clusters SET good_patches = '[]' WHERE id = $1`, [id]);
+  expect(await update(id, 'machine: {kubelet: {nodeIP: {validSubnets: [not-a-cidr]}}}')).toBe('Failed');
+
+  await world.restore(id, await world.backUp(id));
+  expect(await outcome(id, 'restore')).toBe('Succeeded');
+  expect(await world.explain(id)).toContain('not-a-cidr');
+});
+
 test('the only API server is rolled back, with the cause, although its pod status is stale', async () => {
   const id = await world.create('stale', 's', 1);
   expect(await outcome(id, 'create')).toBe('Succeeded');

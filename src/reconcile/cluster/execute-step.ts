@@ -40,14 +40,13 @@ import {
   withdrawRestore,
 } from './backups/execute-restore';
 import { endRequest, repairMachine, withdrawPowerCycle } from './remediation/execute-repair';
-import { endConfigChange, rollBackConfig } from './config/execute-rollback';
+import { endConfigChange, revertPatches, rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import { withOperatorPatchHidden } from './config/hide-operator-patch';
 import { endpointUrl, membersOf } from './config/machine-config-inputs';
-import { patchesHash } from './config/reverted-patches';
 import { findSet } from './step-target';
 import { outdatedSchematics } from './provision/wanted-image';
 import { retryNodeTask } from './disruption/execute-node-cleanup';
@@ -97,10 +96,8 @@ export async function executeStep(
       return endConfigChange(tools, step, rows, lease);
     case 'RollBackConfig':
       return rollBackConfig(tools, step, rows, lease);
-    case 'RevertPatches': {
-      const revert = { hash: patchesHash(rows, step.setId), message: step.because, at: now() };
-      return store.recordRevertedSets(lease, { ...cluster.revertedSets, [step.setId]: revert });
-    }
+    case 'RevertPatches':
+      return revertPatches(tools, step, rows, lease);
     case 'RecordFailedInstall':
       return recordFailedInstall(tools, step, rows, lease);
     case 'PinBootstrap':

@@ -63,7 +63,10 @@ function describeRejections(snapshot: ClusterSnapshot, machines: readonly Machin
       : [{ ...rejection, message: `${m.hostname} ${describeRejection(rejection)}` }];
   });
   const all = [...rejections, ...finalReverts(snapshot)];
-  const reason = rejections.every(({ rolledBack }) => rolledBack) ? 'ConfigRolledBack' : 'ConfigRejected';
+  const isRejected =
+    rejections.some(({ rolledBack }) => rolledBack !== true) ||
+    all.some(({ rejectedAtOnce }) => rejectedAtOnce);
+  const reason = isRejected ? 'ConfigRejected' : 'ConfigRolledBack';
   return all.length === 0 ? undefined : { reason, message: all.map(({ message }) => message).join('; ') };
 }
 

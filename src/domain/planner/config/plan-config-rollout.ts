@@ -30,6 +30,7 @@ import {
   needsLiveConfig,
   workersAwaitIssuers,
 } from '../observe/config-status';
+import { talosVersionState } from '../observe/observe-talos-versions';
 import { awaitedWindow, describeWindow } from '../observe/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
 import { isMachineReady } from '../observe/machine-health';
@@ -78,12 +79,15 @@ function awaitWindow(snapshot: ClusterSnapshot, due: readonly MachineView[]): Co
   );
 }
 
-/** Reverts a machine set to its last good patches after a rollback, if only the patches caused the config change. */
+/** Reverts a machine set to its last good patches after a rollback or a rejection, if only the patches caused the config change. */
 function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   const machine = [...haltedRollouts(snapshot).values()].find(
     (m) =>
       m.goodConfigHash !== undefined &&
       m.goodConfigHash === m.configHash &&
+      // An older Talos may accept the patches once it is upgraded.
+      (m.configRejection?.rolledBack === true ||
+        talosVersionState(m, snapshot.cluster.spec.talosVersion) !== 'behind') &&
       // After a mere timeout, only the outcome of the rollback shows whether the patches are to blame.
       (m.configRejection?.timedOut !== true || finalRejection(snapshot, m) !== undefined),
   );
@@ -91,7 +95,8 @@ function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
     return [];
   }
   const { hostname, setId, configRejection } = machine;
-  return [step('RevertPatches', hostname, `${hostname} ${describeRejection(configRejection)}`, { setId })];
+  const fields = { setId, ...(configRejection.rejectedAtOnce && { rejectedAtOnce: true as const }) };
+  return [step('RevertPatches', hostname, `${hostname} ${describeRejection(configRejection)}`, fields)];
 }
 
 function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {

@@ -229,7 +229,7 @@ export interface MachineView extends Presence {
   readonly configSent?: true;
   /** A hash of the inputs of the config that the machine should have. */
   readonly desiredConfigHash: string;
-  /** After a rollback, the hash of the machine's desired config with the last good patches instead of the template's. */
+  /** After a rollback or a rejection, the hash of the desired config with the last good patches. */
   readonly goodConfigHash?: string;
   /** The desired config only starts or stops the autoscaler, which disturbs nothing. */
   readonly needsNoWindow?: true;
@@ -317,6 +317,11 @@ export interface ConfigRejection {
   readonly at: Date;
   /** The machine's new config is valid, but waits for a scheduled reboot. */
   readonly needsReboot?: true;
+  /**
+   * Talos rejected the config at the first attempt since it changed or a retry was requested. Earlier releases did not
+   * record this, so upgrading Quorate lifts no halt.
+   */
+  readonly rejectedAtOnce?: true;
   /** The machine became unhealthy with the new config, and was rolled back to its previous one. */
   readonly rolledBack?: true;
   /** The only evidence against the config was that it was not verified in time. */

@@ -58,7 +58,7 @@ export type ClusterStep =
       { readonly machineId: string; readonly component?: string; readonly timedOut?: true }
     >
   /** Reverts a machine set to its last good patches. */
-  | Of<'RevertPatches', { readonly setId: string }>
+  | Of<'RevertPatches', { readonly setId: string; readonly rejectedAtOnce?: true }>
   /** Records that a machine failed to install Talos and is back in maintenance mode, for the `count`th time. */
   | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number }>
   | Of<'PinBootstrap', { readonly machineId: string; readonly insteadOf: string | null }>

@@ -253,10 +253,10 @@ function undiscovered(snapshot: ClusterSnapshot): Draft[] {
 function reverted(snapshot: ClusterSnapshot): Draft[] {
   const { name } = snapshot.cluster;
   const action = fixConfig(name);
-  return finalReverts(snapshot).map(({ at: since, message }) => ({
+  return finalReverts(snapshot).map(({ at: since, message, rejectedAtOnce }) => ({
     kind: 'Cluster',
     name,
-    waitsFor: 'ConfigRolledBack',
+    waitsFor: rejectedAtOnce ? 'ConfigRejected' : 'ConfigRolledBack',
     since,
     message,
     action,

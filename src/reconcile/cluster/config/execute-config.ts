@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { baselineOf, type ConfigChange } from '../../../domain/machines/config-change';
 import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import { isRetried } from '../../../domain/planner/observe/config-status';
 import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
@@ -57,7 +58,7 @@ export async function applyConfig(
   }
   const verdict = await sendConfig(talos, config, mode);
   if (verdict.outcome !== 'applied') {
-    return recordRejection(tools, lease, machine, { ...verdict, hash: config.hash });
+    return recordRejection(tools, lease, rows, machine, { ...verdict, hash: config.hash });
   }
   const message =
     mode === 'maintenance' ? `config applied; installing Talos to ${config.installDisk}` : 'config updated';
@@ -84,7 +85,7 @@ export async function rebootIntoConfig(
   const verdict = await sendConfig(talos, config, 'reboot');
   if (verdict.outcome !== 'applied') {
     await store.recordUpgradeEnd(lease, machineId, null);
-    return recordRejection(tools, lease, machine, { ...verdict, hash: config.hash });
+    return recordRejection(tools, lease, rows, machine, { ...verdict, hash: config.hash });
   }
   const message = `${machine.hostname}: rebooting to apply the config`;
   return store.withEvent(normal('ConfigApplied', message)).recordConfig(lease, machineId, config.hash, now());
@@ -137,6 +138,7 @@ function rollbacksOf(hash: string, ...records: readonly (Counted | undefined)[])
 function recordRejection(
   { store, now }: StepTools,
   lease: Lease,
+  { cluster }: ClusterRows,
   { id, hostname, configHash, configChange, configRejection }: MachineRow,
   { hash, outcome, message }: ConfigVerdict & { readonly hash: string },
 ): Promise<void> {
@@ -150,6 +152,10 @@ function recordRejection(
     at: now(),
     ...rollbacksOf(hash, configRejection, configChange),
   };
+  const isFirst =
+    configRejection?.hash !== hash ||
+    configRejection.needsReboot === true ||
+    isRetried(configRejection, cluster);
   return outcome === 'needs-reboot'
     ? store.recordConfigState(lease, id, { ...unchanged, rejection: { ...rejection, needsReboot: true } })
     : store
@@ -158,7 +164,10 @@ function recordRejection(
           reason: 'ConfigRejected',
           message: `${hostname}: ${rejection.message}`,
         })
-        .recordConfigState(lease, id, { ...unchanged, rejection });
+        .recordConfigState(lease, id, {
+          ...unchanged,
+          rejection: { ...rejection, ...(isFirst && { rejectedAtOnce: true }) },
+        });
 }
 
 export function recordFailedInstall(

@@ -8,6 +8,7 @@ import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
+import { patchesHash } from './reverted-patches';
 import { openConfig } from './seal-config';
 import { sendConfig } from './send-config';
 import { findMachine, targetOf } from '../step-target';
@@ -61,6 +62,21 @@ export async function rollBackConfig(
   return store
     .withEvent({ type: 'Warning', reason: 'RollbackFailed', message })
     .recordConfigState(lease, id, { change: null });
+}
+
+export function revertPatches(
+  { store, now }: StepTools,
+  { setId, rejectedAtOnce, because: message }: Extract<ClusterStep, { type: 'RevertPatches' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const revert = {
+    hash: patchesHash(rows, setId),
+    message,
+    at: now(),
+    ...(rejectedAtOnce && { rejectedAtOnce }),
+  };
+  return store.recordRevertedSets(lease, { ...rows.cluster.revertedSets, [setId]: revert });
 }
 
 /** Ends the verification of a config. After a timeout, a rollback that cured nothing clears the config of blame. */

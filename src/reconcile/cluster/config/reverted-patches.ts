@@ -1,6 +1,6 @@
 /**
- * After a rollback, a machine set falls back to its last good patches until the template's patches change. Replacements,
- * restores and upgrades then work without the config that is known to fail.
+ * After a rollback or a rejection, a machine set falls back to its last good patches until the template's patches change.
+ * Replacements, restores and upgrades then work without the config that is known to fail.
  */
 import { createHash } from 'node:crypto';
 import type { ConfigRejection } from '../../../domain/planner/model/cluster-snapshot';

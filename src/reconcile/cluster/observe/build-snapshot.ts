@@ -135,7 +135,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
       ...(repairAsked && { repairAsked }),
       desiredConfigHash,
       ...(mayAwaitWindow && onlyTogglesAutoscaler(rows, machine, settings, input) && { needsNoWindow: true }),
-      ...(configRejection?.rolledBack && {
+      ...((configRejection?.rolledBack ?? configRejection?.rejectedAtOnce) && {
         goodConfigHash: inputHash(goodInput(rows, set, machine, settings)),
       }),
       ...(wanted !== undefined && { wantedSchematic: wanted }),
