@@ -7,6 +7,7 @@ import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { configAccepted } from '../../../domain/planner/config/config-conditions';
 import { planConfigRollout } from '../../../domain/planner/config/plan-config-rollout';
 import { step, type ClusterStep } from '../../../domain/planner/model/cluster-step';
+import { CONFIG_CHANGE_LIMIT_MS } from '../../../domain/planner/observe/observe-config-change';
 import { findStuck } from '../../../domain/planner/status/find-stuck';
 import type { ConfigMode, ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
@@ -147,4 +148,17 @@ describe('a patch that Talos rejects', () => {
     await rollout.run(APPLY);
     expect(await rollout.followUp()).toEqual([]);
   });
+});
+
+test('a machine whose API server stays down after konnectivity was turned on reboots into its previous config', async () => {
+  const spec = { ...A_SPEC, features: { ...A_SPEC.features, konnectivity: true } };
+  const rollout = new Rollout('good', (mode) => (mode === 'live' ? 'needs-reboot' : 'applied'), { spec });
+  const fields = { machineId: 'a', version: A_SPEC.talosVersion, bootId: 'boot', forfeitLeadership: false };
+  await rollout.run(step('RebootIntoConfig', 'a', '', fields));
+  expect(rollout.sent.at(-1)?.text).toContain('konnectivity-server');
+
+  rollout.now = new Date(T0.getTime() + CONFIG_CHANGE_LIMIT_MS);
+  rollout.change({ facts: { ...RUNNING, bootId: 'next', kubernetesReady: false }, factsAt: rollout.now });
+  expect(await rollout.followUp()).toEqual(['RollBackConfig']);
+  expect(rollout.sent.at(-1)).toEqual({ text: LIVE_CONFIG, mode: 'reboot' });
 });
