@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { open, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import { FakeApiServer } from '../../../../test/fakes/api-server';
 import { FakeTerminal } from '../../../../test/fakes/terminal';
@@ -39,16 +40,16 @@ test('writes an owner-only file, and does not send the token to the download lin
   expect([await download(), terminal.stderr]).toEqual([5, expect.stringContaining('already exists')]);
 });
 
-// Every write to /dev/full fails as on a full disk.
-(existsSync('/dev/full') ? test : test.skip)(
-  'a full disk is named with its directory, and leaves no file',
-  async () => {
-    symlinkSync('/dev/full', fileOf(`${MADE.fileName}.part`));
-    expect(await download()).toBe(1);
-    expect(terminal.stderr).toContain(`Error: the disk of ${terminal.cwd} is full`);
-    expect([MADE.fileName, `${MADE.fileName}.part`].map(fileOf).filter(existsSync)).toEqual([]);
-  },
-);
+test('a full disk is named with its directory, and leaves no file', async () => {
+  const handle = await open(__filename);
+  await handle.close();
+  const write = jest
+    .spyOn(Object.getPrototypeOf(handle) as FileHandle, 'writeFile')
+    .mockRejectedValue(Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }));
+  expect(await download().finally(() => write.mockRestore())).toBe(1);
+  expect(terminal.stderr).toContain(`Error: the disk of ${terminal.cwd} is full`);
+  expect([MADE.fileName, `${MADE.fileName}.part`].map(fileOf).filter(existsSync)).toEqual([]);
+});
 
 test.each([
   ['the content differs from the backup', { body: 'all that etcd HOLDS' }, 1],

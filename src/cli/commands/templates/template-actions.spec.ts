@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import fs, { readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fakeOperation, problem, type FakeApiServer } from '../../../../test/fakes/api-server';
 import { CLUSTER, MACHINE, PREVIEW, TEMPLATE, useCli } from '../../../../test/fakes/cli';
@@ -240,11 +240,14 @@ describe('template', () => {
       expect(await terminal.run('template', 'export', 'shop', '--dir', 'out', '--overwrite')).toBe(0);
     });
 
-    (existsSync('/dev/full') ? test : test.skip)('names the folder if its disk is full', async () => {
-      exported({ 'full.yaml': 'machine: {}\n' });
-      symlinkSync('/dev/full', path.join(terminal.cwd, 'full.yaml'));
-      expect(await terminal.run('template', 'export', 'shop', '--dir', '.', '--overwrite')).toBe(1);
-      expect(terminal.stderr).toContain(`Error: the disk of ${terminal.cwd} is full`);
+    test('names the folder if its disk is full', async () => {
+      exported({});
+      const write = jest.spyOn(fs, 'writeFileSync').mockImplementation(() => {
+        throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+      });
+      const exporting = terminal.run('template', 'export', 'shop', '--dir', 'out');
+      expect(await exporting.finally(() => write.mockRestore())).toBe(1);
+      expect(terminal.stderr).toContain(`Error: the disk of ${path.join(terminal.cwd, 'out')} is full`);
     });
 
     test('writes nothing outside the folder, whatever paths the server sends', async () => {
