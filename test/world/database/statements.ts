@@ -115,7 +115,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
     'SELECT id::text AS "requestId", action FROM ( SELECT id, ? AS action, ? AS claimable, ? AS turn',
     (
       session,
-      ...[, , , providerId, , , , fits, limit]: [Sql, Sql, Sql, string, Sql, Sql, Sql, Sql, number]
+      ...[, , , providerId, , , , fits, , limit]: [Sql, Sql, Sql, string, Sql, Sql, Sql, Sql, Sql, number]
     ) =>
       session
         .table('machineRequest')
