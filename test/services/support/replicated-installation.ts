@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { SupervisedProcess, type Environment } from '../../../src/platform/supervised-process';
-import { READY_MS, until } from '../../e2e/support/installation';
+import { READY_MS, SAVE_CPU, until } from '../../e2e/support/installation';
 import type { TestDatabase } from '../../support/database';
 import { startPublicDiscovery } from './public-discovery';
 
@@ -48,6 +48,7 @@ export class ReplicatedInstallation {
       SECRETS_KEY: randomBytes(32).toString('base64'),
       BACKUP_DIR: `${this.dir}/backups`,
       BACKUP_DRILLS: 'false',
+      ...SAVE_CPU,
       KEY_POOL_SIZE: '1',
       PUBLIC_URL: this.url,
       HTTP_PORT: `${port}`,
