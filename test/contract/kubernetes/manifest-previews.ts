@@ -4,12 +4,14 @@ import type { ManifestSpec } from '../../../src/domain/clusters/cluster-spec';
 import { deletedObjects } from '../../../src/domain/manifest/deleted-objects';
 import type { ObjectRef } from '../../../src/domain/manifest/read-manifest';
 import { step } from '../../../src/domain/planner/model/cluster-step';
-import type { ClusterRows, ManifestRecord } from '../../../src/reconcile/cluster/cluster-rows';
+import type { ManifestRecord } from '../../../src/reconcile/cluster/cluster-rows';
 import { executeStep } from '../../../src/reconcile/cluster/execute-step';
 import { viewManifests } from '../../../src/reconcile/cluster/manifests/manifest-records';
-import type { StepTools } from '../../../src/reconcile/cluster/step-tools';
 import type { Lease } from '../../../src/reconcile/runtime/lease';
 import { handOverManifests } from '../../../src/domain/manifest/hand-over-manifests';
+import { A_SPEC } from '../../support/a-cluster';
+import { aMachineRow, clusterRows } from '../../support/cluster-rows';
+import { stepTools } from '../../support/step-tools';
 import { doc, type TestCluster } from './test-cluster';
 
 const RBAC = 'rbac.authorization.k8s.io/v1';
@@ -48,19 +50,17 @@ export function describeManifestPreviews(cluster: TestCluster): void {
       Reflect.deleteProperty(records, name);
       Object.assign(records, record && { [name]: record });
     };
-    const tools = {
+    const tools = stepTools({
       now: () => new Date(),
-      settings: {},
       secrets: { load: async () => cluster.via.secrets },
       store: { recordManifest },
       kubernetes: cluster.objects,
-    } as unknown as StepTools;
+    });
     for (const { name, need } of viewManifests(manifests, records).filter((one) => one.need !== 'nothing')) {
-      const rows = {
-        cluster: { id: 'c', spec: { features: {}, workers: [], manifests }, manifests: { ...records } },
-        sets: [{ id: 's', role: 'control-plane' }],
-        machines: [{ id: 'm', setId: 's', kubernetesEndpoint: cluster.via.kubernetesEndpoint }],
-      } as unknown as ClusterRows;
+      const rows = clusterRows({
+        cluster: { spec: { ...A_SPEC, manifests }, manifests: { ...records } },
+        machines: [aMachineRow('m', { kubernetesEndpoint: cluster.via.kubernetesEndpoint })],
+      });
       const type = need === 'removal' ? 'RemoveManifest' : 'ApplyManifest';
       await executeStep(tools, step(type, name, '', { name, viaMachineId: 'm' }), rows, {} as Lease);
     }
