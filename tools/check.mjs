@@ -14,22 +14,32 @@ const tsc = path.join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
 const words = process.argv.slice(2);
 const [names, files] = words[0] === '--files' ? [[], words.slice(1)] : [words, undefined];
 
-const LINTED = ['src', 'test', 'console', 'tools/ci'];
-/** A change of the rules applies to every file. */
-const linted =
-  files === undefined || files.some((file) => file.startsWith('eslint'))
-    ? LINTED
-    : files.filter(
-        (file) => /\.[cm]?[jt]sx?$/.test(file) && LINTED.some((folder) => file.startsWith(`${folder}/`)),
-      );
+/** The typed rules need a heap of about 4 GB, which is Node's default limit, and slow down near it. */
+const LINT_HEAP = ['--max-old-space-size=6144', '--max-semi-space-size=64'];
+
+/** Lints the given files in those folders, or all of them. A change of the rules applies to every file. */
+function lint(...folders) {
+  const isLinted = (file) =>
+    /\.[cm]?[jt]sx?$/.test(file) && folders.some((one) => file.startsWith(`${one}/`));
+  const isAll = files === undefined || files.some((file) => file.startsWith('eslint'));
+  const flags = ['--max-warnings', '0', '--no-warn-ignored', '--pass-on-no-patterns'];
+  return program(
+    process.execPath,
+    ...LINT_HEAP,
+    bin('eslint'),
+    ...(isAll ? folders : files.filter(isLinted)),
+    ...flags,
+  );
+}
 
 /** Longest first, so that the short ones fill the second lane. */
 const gates = [
   {
     name: 'lint',
     says: 'ESLint, including type-aware rules',
-    run: tool('eslint', ...linted, '--max-warnings', '0', '--no-warn-ignored', '--pass-on-no-patterns'),
+    run: lint('src', 'test'),
   },
+  { name: 'lint-console', says: 'ESLint, the console and the CI runner', run: lint('console', 'tools/ci') },
   {
     name: 'types',
     says: 'tsc, sources and tests',

@@ -51,6 +51,7 @@ const SUITES = [
     tier: 'gate',
     commands: ['node tools/check.mjs'],
     seconds: 240,
+    load: 'background',
   },
   {
     // Pure rules and single parts: no database, no processes.
