@@ -11,7 +11,6 @@ import type { Repair } from '../../domain/machines/repair';
 import type {
   BackupView,
   BootstrapManifests,
-  ConfigRejection,
   MachineKubernetes,
   MachineRequestView,
   MachineSetView,
@@ -22,6 +21,7 @@ import type {
   SentUpgrade,
   StrayMember,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { ConfigRejection } from '../../domain/planner/model/config-rejection';
 import type { RestoreView } from '../../domain/planner/model/restore-view';
 import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
 import type { Drain } from '../../domain/planner/model/drain';

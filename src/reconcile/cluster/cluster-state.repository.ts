@@ -9,13 +9,13 @@ import type { GateReason, RemediationOutcome } from '../../domain/planner/model/
 import type {
   BackupView,
   BootstrapManifests,
-  ConfigRejection,
   MachineKubernetes,
   MachineSetView,
   MembershipChange,
   ResetAttempts,
   SentUpgrade,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { ConfigRejection } from '../../domain/planner/model/config-rejection';
 import type { SentComponent } from '../../domain/planner/model/sent-component';
 import type { BlockedDrain, Drain } from '../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';

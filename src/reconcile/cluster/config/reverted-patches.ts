@@ -3,7 +3,7 @@
  * Replacements, restores and upgrades then work without the config that is known to fail.
  */
 import { createHash } from 'node:crypto';
-import type { ConfigRejection } from '../../../domain/planner/model/cluster-snapshot';
+import type { ConfigRejection } from '../../../domain/planner/model/config-rejection';
 import { isRetried } from '../../../domain/planner/observe/config-status';
 import type { ClusterRows, PatchRow } from '../cluster-rows';
 
