@@ -30,15 +30,15 @@ export function TenantsPage() {
         idOf={({ name }) => name}
         columns={[
           { title: 'Name', cell: ({ name }) => <Link to={`/platform/tenants/${name}`}>{name}</Link> },
-          { title: 'Display name', cell: ({ displayName }) => displayName },
+          { title: 'Display name', room: 'some', cell: ({ displayName }) => displayName },
           {
             title: 'State',
             width: '130px',
             cell: ({ state }) => <State state={state} tone={TONES[state]} />,
           },
-          { title: 'Clusters', width: '100px', cell: ({ clusters }) => clusters?.total ?? '–' },
+          { title: 'Clusters', width: '100px', room: 'some', cell: ({ clusters }) => clusters?.total ?? '–' },
           { title: 'Health', cell: ({ clusters }) => (clusters?.total ? <Health {...clusters} /> : '–') },
-          { title: 'Age', width: '110px', cell: ({ createdAt }) => <Age at={createdAt} /> },
+          { title: 'Age', width: '110px', room: 'some', cell: ({ createdAt }) => <Age at={createdAt} /> },
         ]}
       />
     </Page>
