@@ -136,7 +136,7 @@ const SUITES = [
     stage: 'scenarios',
     tier: 'default',
     commands: [
-      'node tools/ci/with-redis.cjs npx jest test/integration/queue.spec.ts test/integration/cluster-life.spec.ts --selectProjects integration --runInBand --forceExit',
+      'node tools/ci/with-redis.cjs npx jest test/integration/queue.spec.ts test/integration/cluster-life.spec.ts test/integration/clock-steps.spec.ts test/integration/doctor.spec.ts --selectProjects integration --runInBand --forceExit',
     ],
     needs: ['redis-server'],
     covers: ['src/infrastructure/bullmq/', 'src/infrastructure/redis/'],
