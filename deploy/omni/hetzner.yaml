@@ -1,5 +1,5 @@
 # OMNI_TEMPLATE_FILE for github.com/theGunner295/omni-infra-provider-hetzner.
-# Its servers have public addresses and no firewall: set MANAGED_CONFIG_PATCH_FILE to hetzner-firewall.yaml.
+# Its servers have public addresses and no firewall: set MANAGED_CONFIG_PATCH_FILE to patches/hetzner-firewall.yaml.
 data:
   location: fsn1
   # Create a snapshot for each Talos version that clusters use.

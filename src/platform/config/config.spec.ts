@@ -65,7 +65,7 @@ describe('configuration', () => {
   });
 
   it("the Hetzner example's firewall is a valid MANAGED_CONFIG_PATCH_FILE", () => {
-    const file = path.resolve(__dirname, '../../../deploy/omni/hetzner-firewall.yaml');
+    const file = path.resolve(__dirname, '../../../deploy/omni/patches/hetzner-firewall.yaml');
     const { values } = loadConfig({ ...shown, MANAGED_CONFIG_PATCH_FILE: file });
     expect(JSON.stringify(values.MANAGED_CONFIG_PATCH)).toContain('NetworkDefaultActionConfig');
   });
