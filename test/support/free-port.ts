@@ -2,11 +2,12 @@ import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 
 /**
- * Each Jest worker has its own block, below the simulator's ports. Any outgoing connection could take an ephemeral port
- * before the program under test binds it.
+ * Each Jest worker and each job of .ci/run has its own block, below the simulator's ports. Any outgoing connection could
+ * take an ephemeral port before the program under test binds it.
  */
 const BLOCK = 500;
-const FIRST = 11_000 + (Number(process.env['JEST_WORKER_ID'] ?? 0) % 10) * BLOCK;
+const INDEX = Number(process.env['JEST_WORKER_ID'] ?? 0) + Number(process.env['TEST_JOB_SLOT'] ?? 0);
+const FIRST = 11_000 + (INDEX % 10) * BLOCK;
 let offset = randomInt(BLOCK);
 
 const isFree = (port: number): Promise<boolean> =>

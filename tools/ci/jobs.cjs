@@ -75,6 +75,22 @@ function jobsOf(suite) {
 }
 
 /**
+ * The numbers of the running jobs, by which their tests choose different ports.
+ * @type {Set<number>}
+ */
+const slots = new Set();
+
+/** @returns {number} the lowest free number */
+function takeSlot() {
+  let slot = 0;
+  while (slots.has(slot)) {
+    slot += 1;
+  }
+  slots.add(slot);
+  return slot;
+}
+
+/**
  * Prints the job's output when it ends. That is collected in a file, because a pipe would stay open as long as any
  * process that the job left behind.
  * @param {Job} job
@@ -86,11 +102,17 @@ async function runJob(job) {
   const folder = mkdtempSync(path.join(tmpdir(), 'quorate-job-'));
   const file = path.join(folder, 'output');
   const log = openSync(file, 'a');
+  const slot = takeSlot();
   const niceness = job.load === 'background' ? '19' : '0';
   const child = spawn('nice', ['-n', niceness, 'bash', '-c', job.command], {
     cwd: ROOT,
     stdio: ['ignore', log, log],
-    env: { ...process.env, ...job.suite.env, PATH: pathWith(job.suite.needs ?? []) },
+    env: {
+      ...process.env,
+      ...job.suite.env,
+      PATH: pathWith(job.suite.needs ?? []),
+      TEST_JOB_SLOT: String(slot),
+    },
   });
   const stop = () => child.kill();
   process.on('exit', stop);
@@ -100,6 +122,7 @@ async function runJob(job) {
     child.once('exit', (status) => resolve(status ?? 1));
   });
   process.off('exit', stop);
+  slots.delete(slot);
   closeSync(log);
   const output = readFileSync(file, 'utf8');
   rmSync(folder, { recursive: true });
