@@ -17,6 +17,7 @@ import { ExclusiveRuns } from '../../src/infrastructure/prisma/reconcile/exclusi
 import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { makePlatformArchive } from '../../src/app/backup-parts';
 import { loadConfig } from '../../src/platform/config/config';
+import { ClockRepair } from '../../src/infrastructure/prisma/clock/clock-repair';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupWorker } from '../../src/reconcile/backup/backup-worker';
 import { JournalWriter } from '../../src/reconcile/backup/journal-writer';
@@ -34,6 +35,8 @@ const reconciler = new FakeReconciler();
 const runs = jest.spyOn(PeriodicJobs.prototype, 'run');
 // The journal's first pass takes its own platform backup if there is none. platform-journal.spec.ts tests that job.
 jest.spyOn(JournalWriter.prototype, 'flush').mockResolvedValue();
+// The fixture's clock runs ahead of the database's, which this job would take for a clock that was set back.
+jest.spyOn(ClockRepair.prototype, 'run').mockResolvedValue();
 const ticks = (name: JobName): number => runs.mock.calls.filter(([ran]) => ran === name).length;
 
 const envOf = (database: TestDatabase): Record<string, string> => ({
