@@ -20,7 +20,7 @@ import { createTestApi, managedTemplate, startApi, type TestApi } from '../suppo
 import { until } from '../support/simulated-cloud';
 import { doctor } from '../support/doctor';
 import { freePort } from '../support/free-port';
-import { queueBackend } from '../support/queue-backend';
+import { flushQueue, queueBackend } from '../support/queue-backend';
 import { silent } from '../support/reconcile-fixture';
 
 const BACKUP_DIR = mkdtempSync(path.join(tmpdir(), 'doctor-'));
@@ -157,6 +157,7 @@ describe('an installation that stands still', () => {
     ['an hour ago', -HOUR_MS, /^FAIL {2}jobs: These jobs are overdue: journal\./],
     ['in 61 days', 61 * DAY_MS, /^FAIL {2}jobs: The clock was set back.*: journal\./],
   ])('fails if a job last ran %s, until a worker runs it again', async (_, offsetMs, expected) => {
+    await flushQueue(api.sql);
     const settings = { ...env, ...queueBackend() };
     const start = async (): Promise<PeriodicJobs> => {
       const queue = { queueUrl: settings.QUEUE_URL, systemUrl: api.database.systemUrl, poolSize: 3 };
@@ -172,7 +173,7 @@ describe('an installation that stands still', () => {
     expect(await doctor(settings)).toMatch(expected);
     const jobs = await start();
     await until('it passes', async () => (await doctor(settings)) === '').finally(() => jobs.stop());
-    await api.sql.query('DELETE FROM bullmq.job; DELETE FROM bullmq.scheduler');
+    await flushQueue(api.sql);
   });
 
   it.each([

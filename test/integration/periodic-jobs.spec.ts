@@ -1,6 +1,5 @@
 /** Two workers and every periodic job, on PostgreSQL's queue or with TEST_REDIS_URL on Redis. */
 import type { TestingModule, TestingModuleBuilder } from '@nestjs/testing';
-import { Redis } from 'ioredis';
 import { Client } from 'pg';
 import { BACKUP_TOOLS } from '../../src/app/backup-worker.module';
 import { FleetUpgradeWorkerModule } from '../../src/app/fleet-upgrade-worker.module';
@@ -26,7 +25,7 @@ import { ClusterReconciler } from '../../src/reconcile/cluster/cluster-reconcile
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { BackupFixture } from '../support/backup-fixture';
 import type { TestDatabase } from '../support/database';
-import { queueBackend } from '../support/queue-backend';
+import { flushQueue, queueBackend } from '../support/queue-backend';
 import { eventually, FakeReconciler, silent } from '../support/reconcile-fixture';
 import { startWorker, stopWorker } from '../support/worker';
 
@@ -54,16 +53,6 @@ function only(name?: JobName): JobIntervals {
     Object.keys(new JobIntervals()).map((key) => [key, key === name ? 50 : HOUR]),
   );
   return Object.assign(new JobIntervals(), rare, { schedulerCheck: 200 });
-}
-
-async function flushQueue(sql: Client): Promise<void> {
-  const { QUEUE_URL: url } = queueBackend();
-  if (url === undefined) {
-    await sql.query('DELETE FROM bullmq.job; DELETE FROM bullmq.scheduler');
-  } else {
-    const redis = new Redis(url);
-    await redis.flushdb().finally(() => redis.disconnect());
-  }
 }
 
 /** Holds the first call of a method, which is in the middle of a job, until it is resumed or fails. */
