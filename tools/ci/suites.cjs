@@ -107,7 +107,7 @@ const SUITES = [
     projects: ['scenarios'],
     needs: SERVERS,
     covers: [...DEPENDENCIES, ...DATABASE, 'src/simulator/', 'proto/', 'templates/'],
-    seconds: 500,
+    seconds: 700,
     slow: { 'test/scenarios/backups.spec.ts': 125, 'test/scenarios/talos-behavior.spec.ts': 105 },
     load: 'light',
   },
@@ -398,7 +398,8 @@ const SUITES = [
     env: { QUORATE_CASES_DIR: process.env.QUORATE_CASES_DIR ?? '../shared/cases' },
     covers: ['src/domain/templates/', 'src/domain/machine-config/', 'src/domain/version/', 'test/cases/'],
     seconds: 20,
-    load: 'background',
+    // A case fails if it takes two seconds.
+    load: 'alone',
   },
   {
     // Every benchmark at a small size, to show that it still runs.
