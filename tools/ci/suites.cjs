@@ -43,6 +43,10 @@ const LINK = ['src/modules/link/', 'src/gateways/link/', 'src/infrastructure/wir
 const simulate = (first, runs, flags = '') =>
   `node test/world/main.cjs --seed ${first} --histories ${runs} ${flags}`.trim();
 
+/** @type {(project: string, ...specs: string[]) => string} */
+const jestOn = (project, ...specs) =>
+  `npx jest --runInBand --forceExit --selectProjects ${project} --runTestsByPath ${specs.join(' ')}`;
+
 /** @type {Suite[]} */
 const SUITES = [
   {
@@ -120,12 +124,21 @@ const SUITES = [
     projects: ['scenarios'],
     covers: ['src/domain/', 'src/reconcile/', 'src/database/', 'src/infrastructure/prisma/', 'test/world/'],
     seconds: 100,
-    slow: { 'test/world/fleet-outage.spec.ts': 95, 'test/world/regressions.spec.ts': 70 },
+    slow: { 'test/world/regressions.spec.ts': 70 },
+  },
+  {
+    name: 'fleet-outage',
+    stage: 'scenarios',
+    tier: 'push',
+    files: ['test/world/fleet-outage'],
+    projects: ['scenarios'],
+    covers: ['src/domain/planner/remediation/', 'src/domain/remediation/', 'test/world/fleet-outage'],
+    seconds: 95,
   },
   {
     name: 'seeds',
     stage: 'scenarios',
-    tier: 'default',
+    tier: 'push',
     commands: [simulate(21, 40), simulate(61, 40)],
     seconds: 45,
     load: 'background',
@@ -190,7 +203,7 @@ const SUITES = [
     // The console of a running installation, in Chromium.
     name: 'browser',
     stage: 'e2e',
-    tier: 'default',
+    tier: 'push',
     files: ['test/browser/'],
     projects: ['browser'],
     needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
@@ -211,6 +224,18 @@ const SUITES = [
       'test/browser/console/connection.spec.ts': 60,
     },
     soak: true,
+  },
+  {
+    name: 'browser-basics',
+    stage: 'e2e',
+    tier: 'default',
+    sampleOf: 'browser',
+    commands: [
+      jestOn('browser', 'test/browser/onboarding.spec.ts', 'test/browser/add-machines.spec.ts'),
+      jestOn('browser', 'test/browser/console/templates.spec.ts', 'test/browser/console/navigation.spec.ts'),
+    ],
+    needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
+    seconds: 160,
   },
   {
     name: 'kills',
@@ -369,7 +394,7 @@ const SUITES = [
     // The Terraform provider under OpenTofu, and under HashiCorp Terraform if that is installed.
     name: 'terraform',
     stage: 'terraform',
-    tier: 'default',
+    tier: 'push',
     files: ['test/terraform/'],
     projects: ['terraform', 'hashicorp-terraform'],
     needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
@@ -386,6 +411,15 @@ const SUITES = [
       'test/terraform/dependencies.spec.ts': 120,
       'test/terraform/resources.spec.ts': 90,
     },
+  },
+  {
+    name: 'terraform-basics',
+    stage: 'terraform',
+    tier: 'default',
+    sampleOf: 'terraform',
+    commands: [jestOn('terraform', 'test/terraform/source.spec.ts', 'test/terraform/resources.spec.ts')],
+    needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
+    seconds: 400,
   },
   {
     // Sample files with their verdicts, which are not part of the repository.
