@@ -11,9 +11,10 @@ import type { LivingCluster, IncidentTarget } from './incident-target';
 import { joinerReturnsLate } from './late-joiner';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
-import { platformMaintenance } from './platform-maintenance';
+import { blockUpgrade, platformMaintenance } from './platform-maintenance';
 import { restoreOldThenLose } from './restore-history';
 import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
+import { overridePowerCycle, staffRestore } from './staff-actions';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -113,6 +114,9 @@ export const INCIDENTS = {
   joinerReturnsLate: toCluster(joinerReturnsLate),
   defragment: toCluster(({ orders }, { tenant, name }) => orders.defragment(tenant, name)),
   platformMaintenance: toCluster(platformMaintenance),
+  blockUpgrade: toCluster(blockUpgrade),
+  staffRestore: toCluster(staffRestore),
+  overridePowerCycle: toCluster(overridePowerCycle),
   autoscale: toCluster(autoscale),
   badConfig: toCluster(({ orders }, { tenant, name }) =>
     orders.change(tenant, name, (spec) => ({
@@ -225,6 +229,8 @@ export const INCIDENTS = {
 export type IncidentKind = keyof typeof INCIDENTS;
 /** Incidents that time a fault against a step of the platform. */
 export const RACES = ['repairAfterFault', 'faultAfterPowerCycleOrder', 'joinerReturnsLate'] as const;
+/** Incidents in which the platform or its operator acts against a safeguard. */
+export const PRESSURES = ['blockUpgrade', 'staffRestore', 'overridePowerCycle'] as const;
 /** Kubernetes upgrades, incidents that need a backup, and CA rotations are drawn separately. */
 export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
   (kind) =>
@@ -245,5 +251,6 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'blockDiscovery',
       'rebootWithoutDiscovery',
       ...RACES,
+      ...PRESSURES,
     ].includes(kind),
 );

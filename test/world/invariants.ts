@@ -55,7 +55,9 @@ function clusterOf(world: World, clusterId: string): Row | undefined {
 /** No one has asked to discard its etcd data. */
 function isInService(world: World, { clusterId }: Machine): boolean {
   const { deleteRequestedAt, restore } = clusterOf(world, clusterId) ?? {};
-  return deleteRequestedAt === null && (restore as { by: string } | null)?.by !== 'tenant';
+  const { by, begunAt } = (restore ?? {}) as { by?: string; begunAt?: string };
+  // An operator's restore counts only once it has begun; `staffRestoresOnlyWhatIsDown` checks that it may.
+  return deleteRequestedAt === null && by !== 'tenant' && (by !== 'operator' || begunAt === undefined);
 }
 
 const requestOf = (world: World, { requestId }: Machine): Row | undefined =>

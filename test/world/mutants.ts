@@ -42,6 +42,8 @@ import * as undoBackup from '../../src/domain/planner/backups/await-undo-backup'
 import * as backupStatus from '../../src/database/statements/backup-status';
 import * as protection from '../../src/domain/planner/autoscaling/protect-machine';
 import * as scaling from '../../src/domain/planner/autoscaling/scale-pool';
+import * as operatorRestore from '../../src/domain/planner/backups/operator-restore';
+import * as platformWork from '../../src/domain/planner/observe/platform-work';
 
 interface Change {
   readonly module: object;
@@ -54,6 +56,7 @@ const { observeMembership } = membership;
 const { DISRUPTIONS } = table;
 const { planMachineTeardown } = machineEnd;
 const { removeMember } = departure;
+const { refuseRequest } = requestedRepair;
 
 const takenFor = (known: Membership, health: EtcdMember['health']): Membership =>
   known.known
@@ -268,6 +271,17 @@ export const MUTANTS = {
   restoreWithoutWipe: [{ module: restore, by: { unwipedMachines: () => [] } }],
   restoreWithoutBackup: [{ module: undoBackup, by: { awaitUndoBackup: () => undefined } }],
   restoreKeepsHistory: [{ module: backupStatus, by: { abandonHistory: async () => undefined } }],
+  staffRestoreNeverWithdrawn: [{ module: operatorRestore, by: { withdrawOperatorRestore: () => undefined } }],
+  budgetsIgnored: [{ module: platformWork, by: { isPlatformWork: () => false } }],
+  overrideOutlivesOutage: [
+    {
+      module: requestedRepair,
+      by: {
+        refuseRequest: (...[snapshot, machine, request]: Parameters<typeof refuseRequest>) =>
+          request.isOverride ? undefined : refuseRequest(snapshot, machine, request),
+      },
+    },
+  ],
   windowIgnored: [{ module: window, by: { awaitedWindow: () => undefined } }],
   busyMachineScaledDown: [{ module: protection, by: { whyProtected: () => undefined } }],
   /** The target drops, and the planner chooses the machine. */

@@ -68,3 +68,25 @@ export async function platformMaintenance(
   });
   await orders.change(tenant, name, (spec) => ({ ...spec, maintenanceWindow }));
 }
+
+/** The platform upgrades an idle cluster whose budget refuses every eviction. The tenant relaxes it later, and retries. */
+export async function blockUpgrade(
+  simulation: IncidentTarget,
+  { tenant, name }: LivingCluster,
+  luck: number,
+): Promise<void> {
+  const { world, orders } = simulation;
+  const { clock, budgets, database } = world;
+  if (!isIdle(simulation, name) || budgets.has(name)) {
+    return;
+  }
+  const clusterId = database.table('cluster').find({ where: { name } })[0]?.['id'] as string;
+  const lastsMs = (3 + 15 * luck) * MINUTE;
+  budgets.set(name, { clusterId, bindsUpgrade: true });
+  simulation.faultsUntil = Math.max(simulation.faultsUntil, clock.now + lastsMs + 7 * MINUTE);
+  clock.after(lastsMs, () => budgets.delete(name));
+  // By then a drain that last tried under the budget has ended.
+  clock.after(lastsMs + 6 * MINUTE, () => void orders.startMaintenance(tenant, name));
+  const upgrade = { isPatch: true, isImmediate: false };
+  await orders.change(tenant, name, (spec) => ({ ...spec, talosVersion: '1.13.9' }), upgrade);
+}

@@ -2,6 +2,7 @@
  * Scenarios that once failed. They run before the random ones. Write each one out: the scenario that a seed draws
  * changes with every new kind of fault.
  */
+import { SAFEGUARD_SCENARIOS } from './safeguard-scenarios';
 import type { NamedScenario, Scenario } from './scenario';
 
 interface Regression {
@@ -830,9 +831,12 @@ const REGRESSIONS: readonly Regression[] = [
   },
 ];
 
-export const REGRESSION_SCENARIOS: readonly NamedScenario[] = REGRESSIONS.flatMap(({ name, scenarios }) =>
-  scenarios.map((scenario, index) => ({
-    name: scenarios.length === 1 ? name : `${name} (${index + 1} of ${scenarios.length})`,
-    scenario,
-  })),
-);
+export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
+  ...REGRESSIONS.flatMap(({ name, scenarios }) =>
+    scenarios.map((scenario, index) => ({
+      name: scenarios.length === 1 ? name : `${name} (${index + 1} of ${scenarios.length})`,
+      scenario,
+    })),
+  ),
+  ...SAFEGUARD_SCENARIOS,
+];

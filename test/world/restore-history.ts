@@ -26,10 +26,8 @@ export async function restoreOldThenLose(
   if (oldest === undefined) {
     return;
   }
-  await orders.restore(tenant, name, {
-    id: oldest['id'] as string,
-    takenAt: (oldest['takenAt'] as Date).toISOString(),
-  });
+  const chosen = { id: oldest['id'] as string, takenAt: (oldest['takenAt'] as Date).toISOString() };
+  await orders.restore(tenant, name, { chosen });
   const lose = (minutesLeft: number): void => {
     const machines = world.center.machines.filter(
       (m) => m.exists && m.clusterId === clusterId && m.isControlPlane,

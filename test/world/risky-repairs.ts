@@ -7,7 +7,7 @@ const SECOND = 1_000;
 const OUTAGE_MS = 240 * SECOND;
 
 /** The voters of a cluster that can lose one, if all of them are healthy. */
-function healthyVoters(
+export function healthyVoters(
   { world: { center, database } }: IncidentTarget,
   { name }: LivingCluster,
 ): readonly Machine[] {
@@ -18,7 +18,7 @@ function healthyVoters(
   return voters.length >= 3 && voters.length === etcd?.voters.length ? voters : [];
 }
 
-function takeDown({ world }: IncidentTarget, machine: Machine | undefined): void {
+export function takeDown({ world }: IncidentTarget, machine: Machine | undefined): void {
   if (machine !== undefined) {
     world.note('fate', machine.ref);
     machine.reboot('fate', OUTAGE_MS);

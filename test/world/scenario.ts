@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
 import type { Condition } from '../../src/domain/shared/condition';
 import { unsettledPools } from './autoscaling';
 import type { Row } from './database/match-row';
-import { INCIDENTS, RACES, TROUBLES, type IncidentKind } from './incidents';
+import { INCIDENTS, PRESSURES, RACES, TROUBLES, type IncidentKind } from './incidents';
 import { watchAction } from './invariants';
 import { MISLEADING_FAULTS, type MisleadingFault } from './misleading-faults';
 import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
@@ -44,6 +44,7 @@ export interface NamedScenario {
 const MINUTE = 60_000;
 const FIRST_SIZES = ['xs', 'm', 'm', 'xl'] as const;
 const TROUBLED_MS = [5 * MINUTE, 15 * MINUTE, 25 * MINUTE] as const;
+const BACKED_UP: readonly IncidentKind[] = ['platformMaintenance', 'blockUpgrade', 'staffRestore'];
 /** Wake-up delays. Most are long, which keeps runs short. */
 const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
@@ -72,9 +73,14 @@ function withOperatorRequests(scenario: Scenario): Scenario {
     kind: random.pick(RACES) ?? 'repairAfterFault',
     luck: random.roll(),
   }));
+  const pressures = Array.from({ length: random.chance(0.3) ? 1 : 0 }, () => ({
+    at: random.between(6 * MINUTE, 15 * MINUTE),
+    kind: random.pick(PRESSURES) ?? 'staffRestore',
+    luck: random.roll(),
+  }));
   return {
     ...scenario,
-    incidents: [...scenario.incidents, ...requests, ...maintenance, ...outages, ...races].sort(
+    incidents: [...scenario.incidents, ...requests, ...maintenance, ...outages, ...races, ...pressures].sort(
       (a, b) => a.at - b.at,
     ),
   };
@@ -175,7 +181,7 @@ export class Simulation {
     this.world.lagMs = scenario.lagMs;
     this.orders = new Orders(
       this.world.database,
-      (name) => this.world.windows.delete(name),
+      (name) => this.world.requestChange(name),
       (hostname) => this.world.replacedOnRequest.add(hostname),
     );
   }
@@ -199,7 +205,7 @@ export class Simulation {
     const { clock } = world;
     // Only a cluster with scheduled backups is ever rebuilt while its machine exists.
     const backupIntervalSeconds = scenario.incidents.some(
-      ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS || kind === 'platformMaintenance',
+      ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS || BACKED_UP.includes(kind),
     )
       ? 3600
       : 0;

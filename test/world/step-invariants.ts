@@ -190,6 +190,29 @@ const STEP_INVARIANTS = {
       : undefined;
   },
 
+  staffRestoresOnlyWhatIsDown: (world, step, snapshot) => {
+    const { cluster, machines, now } = snapshot;
+    const isFirstWipe =
+      step.type === 'ResetMachine' &&
+      machines.some(({ id, role }) => id === step.machineId && role === 'control-plane') &&
+      machines.every(({ resetAttempts }) => resetAttempts === undefined);
+    const serving = controlPlaneOf(world, snapshot).find(
+      (m) => m.answersPlatform && now.getTime() - Math.max(m.servingSince, m.silentUntil) >= MINUTE,
+    );
+    const isStaffs = cluster.restore?.onlyIfDown === true && cluster.deleteRequestedAt === undefined;
+    return isStaffs && serving && (step.type === 'BeginRestore' || isFirstWipe)
+      ? `${step.type} for an operator's restore, although ${serving.ref} serves`
+      : undefined;
+  },
+
+  keepsToBudgets: ({ budgets }, step, { cluster, machines }) => {
+    const machine = machines.find(({ hostname }) => hostname === step.target);
+    const isBlocked = budgets.get(cluster.name)?.bindsUpgrade === true && machine?.drain?.budgets?.length;
+    return step.type === 'UpgradeTalos' && isBlocked && machine.facts?.nodeReady === true
+      ? `${step.target} is upgraded for the platform, although a budget protects its pods`
+      : undefined;
+  },
+
   reportsRestoresTruly: ({ center }, { type, target }, { cluster }) => {
     const { restoredAt = -Infinity } = center.etcds.get(identityOf(cluster.id)) ?? {};
     const wasRestored = restoredAt >= (cluster.restore?.at.getTime() ?? 0);

@@ -25,6 +25,10 @@ export class FakeKubernetesApi extends ClusterNodes {
   /** Some pods take their time, or stay. */
   async drain(via: ConfiguredTarget): ReturnType<ClusterNodes['drain']> {
     await this.serve(via);
+    const clusterId = this.world.center.byEndpoint(via.talosEndpoint)?.clusterId;
+    if ([...this.world.budgets.values()].some((budget) => budget.clusterId === clusterId)) {
+      return { left: ['default/guarded'], budgets: ['default/guard'] };
+    }
     return { left: this.world.random.chance(0.2) ? ['default/slow'] : [], budgets: [] };
   }
 

@@ -110,15 +110,36 @@ export class Orders {
     });
   }
 
+  /** Starts the work that waits for a window or was blocked by a disruption budget. */
+  startMaintenance(tenant: Tenant, name: string): Promise<void> {
+    return this.on(tenant, name, async (tx, cluster) => {
+      await this.clusters.requestChanges(tx, cluster.id);
+      await this.clusters.setMaintenance(tx, cluster.id, {
+        ...cluster.maintenance,
+        startedAt: new Date().toISOString(),
+      });
+      await this.operations.announce(tx, cluster.id);
+    });
+  }
+
   /** What people do when a control plane does not come back. */
-  restore(tenant: Tenant, name: string, chosen?: { id: string; takenAt: string }): Promise<void> {
+  restore(
+    tenant: Tenant,
+    name: string,
+    { chosen, by = 'tenant' }: { chosen?: { id: string; takenAt: string }; by?: 'tenant' | 'operator' } = {},
+  ): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       const newest = chosen ?? cluster.backup?.newest;
-      if (newest !== undefined && cluster.restore?.by !== 'tenant') {
+      if (
+        newest !== undefined &&
+        cluster.restore?.by !== 'tenant' &&
+        (by === 'tenant' || cluster.restore === null)
+      ) {
         const from = { backupId: newest.id, clusterId: cluster.id, takenAt: newest.takenAt, formerNodes: [] };
-        const word = { by: 'tenant', at: new Date().toISOString(), reason: 'lost' };
-        await this.clusters.restore(tx, cluster.id, { ...from, ...word });
-        await this.operations.start(tx, cluster, 'restore', 'tenant');
+        const word = { by, at: new Date().toISOString(), reason: 'lost' };
+        const terms = by === 'operator' && { onlyIfDown: true as const };
+        await this.clusters.restore(tx, cluster.id, { ...from, ...word, ...terms });
+        await this.operations.start(tx, cluster, 'restore', by);
       }
     });
   }
@@ -155,6 +176,7 @@ export class Orders {
     name: string,
     kind: RequestedRepair,
     choose: <T extends { readonly name: string }>(all: readonly T[]) => T | undefined,
+    terms: { readonly isOverride?: true } = {},
   ): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       const { items } = await this.clusters.listMachines(tx, cluster.id, { size: 50, after: undefined });
@@ -163,7 +185,12 @@ export class Orders {
         machine !== undefined &&
         (await this.running.findUnfinished(tx, cluster.id, 'repair')) === undefined
       ) {
-        await this.clusters.mark(tx, machine, kind, { by: 'operator', at: new Date(), reason: 'asked' });
+        await this.clusters.mark(tx, machine, kind, {
+          by: 'operator',
+          at: new Date(),
+          reason: 'asked',
+          ...terms,
+        });
         await this.operations.start(tx, cluster, 'repair', 'operator');
       }
     });

@@ -62,6 +62,8 @@ export interface Surroundings {
   readonly exemptions: Exemptions;
   /** The maintenance windows that bind the platform, by cluster name. */
   readonly windows: Map<string, { readonly opensAt: number; readonly closesAt: number }>;
+  /** The disruption budgets that refuse every eviction, by cluster name. Work that the tenant asks for does not wait for them. */
+  readonly budgets: Map<string, { readonly clusterId: string; bindsUpgrade: boolean }>;
   operatorPatch: WeightedPatch | undefined;
   /** Adds a line to the run's log. */
   note(...words: readonly string[]): void;
@@ -193,7 +195,7 @@ export class FakeTalosApi extends TalosMachines {
     const onlyWrites = talosHas('lifecycleService', observed);
     if (onlyWrites) {
       await this.world.clock.sleep(this.world.random.between(1_000, 90_000));
-      await beforeReboot();
+      await beforeReboot?.();
     }
     return this.call(target, 'Upgrade', { version }, (machine, etcd) => {
       if (!onlyWrites && machine.isControlPlane && etcd !== undefined) {

@@ -57,6 +57,7 @@ export class World implements Surroundings {
   /** How late a wake-up may come. */
   lagMs = 5_000;
   readonly windows: Surroundings['windows'] = new Map();
+  readonly budgets: Surroundings['budgets'] = new Map();
   operatorPatch: Surroundings['operatorPatch'];
   /** Hostnames of the machines whose replacement someone has asked for. */
   readonly replacedOnRequest = new Set<string>();
@@ -102,6 +103,12 @@ export class World implements Surroundings {
       this.note(action.by.name, action.kind, action.machine.config?.hostname ?? action.machine.ref);
       look();
     }
+  }
+
+  /** The tenant has asked for a change to the cluster's machines, which waits for no window and no budget. */
+  requestChange(name: string): void {
+    this.windows.delete(name);
+    Object.assign(this.budgets.get(name) ?? {}, { bindsUpgrade: false });
   }
 
   runningBackupOf(clusterId: string): Date | undefined {

@@ -1,0 +1,22 @@
+/** One scenario for each outcome of the incidents that act against a safeguard, so that every run has them. */
+import type { IncidentKind } from './incidents';
+import type { NamedScenario } from './scenario';
+
+const scenario = (name: string, kind: IncidentKind, luck: number): NamedScenario => ({
+  name,
+  scenario: {
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: kind === 'blockUpgrade' ? 1 : 0 }],
+    incidents: [{ at: 660_000, kind, luck }],
+  },
+});
+
+export const SAFEGUARD_SCENARIOS: readonly NamedScenario[] = [
+  scenario("An operator's restore of a healthy cluster is withdrawn", 'staffRestore', 0.0001),
+  scenario("A cluster recovers at about the time of an operator's restore", 'staffRestore', 0.0005),
+  scenario('An operator restores a cluster that has lost its quorum', 'staffRestore', 0.0009),
+  scenario('A machine responds again before its overridden power cycle', 'overridePowerCycle', 0.0001),
+  scenario('An overridden power cycle brings a hung voter back', 'overridePowerCycle', 0.0009),
+  scenario("A disruption budget blocks the platform's upgrade until it is relaxed", 'blockUpgrade', 0.0009),
+];

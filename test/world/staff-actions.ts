@@ -1,0 +1,73 @@
+/** Incidents in which a platform operator restores a cluster, or overrides a refused power cycle. */
+import type { IncidentTarget, LivingCluster } from './incident-target';
+import { healthyVoters, takeDown } from './risky-repairs';
+
+const SECOND = 1_000;
+const MINUTE = 60_000;
+
+/**
+ * An operator asks for a restore, whatever the cluster's state, because it can change after the command's check.
+ * Sometimes the cluster has lost its quorum, and the operator asks until etcd is back.
+ */
+export function staffRestore(
+  simulation: IncidentTarget,
+  cluster: LivingCluster,
+  luck: number,
+): Promise<void> {
+  const { world, orders } = simulation;
+  const ask = (): Promise<void> => orders.restore(cluster.tenant, cluster.name, { by: 'operator' });
+  const row = () => world.database.table('cluster').find({ where: { name: cluster.name } })[0];
+  const voters = healthyVoters(simulation, cluster);
+  const hasBackup = (row()?.['backup'] as { newest?: object } | null | undefined)?.newest !== undefined;
+  if (luck < 0.3 || voters.length === 0 || !hasBackup) {
+    return ask();
+  }
+  simulation.faultsUntil = Math.max(simulation.faultsUntil, world.clock.now + 8 * MINUTE);
+  const majority = voters.slice(0, Math.floor(voters.length / 2) + 1);
+  for (const machine of majority) {
+    world.note('fate', machine.ref);
+    if (luck < 0.65) {
+      // The cluster recovers at about the time of the request.
+      machine.reboot('fate', (2 + 4 * ((luck * 997) % 1)) * MINUTE);
+    } else {
+      Object.assign(machine, { exists: false, awayBecause: 'fate' });
+    }
+    machine.lastFaultAt = world.clock.now;
+  }
+  const askAgain = (attemptsLeft: number): void => {
+    const isServing = world.center.machines.some(
+      (m) => m.clusterId === row()?.['id'] && m.exists && world.center.etcdOf(m)?.isAvailable === true,
+    );
+    if (!isServing && attemptsLeft > 0) {
+      void ask();
+      world.clock.after(10 * MINUTE, () => askAgain(attemptsLeft - 1));
+    }
+  };
+  world.clock.after(4 * MINUTE, () => askAgain(40));
+  return Promise.resolve();
+}
+
+/**
+ * One voter fails while another hangs, and an operator overrides the refusal to power-cycle the hung one. Sometimes that
+ * machine responds again while the provider's agent is away, so the power cycle would cost the quorum.
+ */
+export function overridePowerCycle(simulation: IncidentTarget, cluster: LivingCluster, luck: number): void {
+  const { world, orders } = simulation;
+  const [failing, hung] = healthyVoters(simulation, cluster);
+  if (hung === undefined) {
+    return;
+  }
+  simulation.faultsUntil = Math.max(simulation.faultsUntil, world.clock.now + 6 * MINUTE);
+  takeDown(simulation, failing);
+  Object.assign(hung, { isHung: true, awayBecause: 'fate', lastFaultAt: world.clock.now });
+  world.clock.after(70 * SECOND, () => {
+    if (luck < 0.5) {
+      const until = world.clock.now + MINUTE;
+      world.agentFaults.forEach((faults) => (faults.awayUntil = Math.max(faults.awayUntil, until)));
+      world.clock.after(20 * SECOND, () => (hung.isHung = false));
+    }
+    const choose = <T extends { readonly name: string }>(all: readonly T[]): T | undefined =>
+      all.find(({ name }) => name === hung.config?.hostname);
+    void orders.repair(cluster.tenant, cluster.name, 'power-cycle', choose, { isOverride: true });
+  });
+}
