@@ -62,9 +62,9 @@ export function overridePowerCycle(simulation: IncidentTarget, cluster: LivingCl
   Object.assign(hung, { isHung: true, awayBecause: 'fate', lastFaultAt: world.clock.now });
   world.clock.after(70 * SECOND, () => {
     if (luck < 0.5) {
-      const until = world.clock.now + MINUTE;
+      const until = world.clock.now + 45 * SECOND;
       world.agentFaults.forEach((faults) => (faults.awayUntil = Math.max(faults.awayUntil, until)));
-      world.clock.after(20 * SECOND, () => (hung.isHung = false));
+      world.clock.after(15 * SECOND, () => (hung.isHung = false));
     }
     const choose = <T extends { readonly name: string }>(all: readonly T[]): T | undefined =>
       all.find(({ name }) => name === hung.config?.hostname);
