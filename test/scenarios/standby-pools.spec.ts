@@ -55,9 +55,11 @@ async function call(
 ): Promise<string> {
   const url = `/api/v1/${tenant === 'platform' ? '' : `tenants/${tenant}/`}${path}`;
   const headers = { authorization: `Bearer ${tokenOf(tenant)}` };
-  const { statusCode, body } = await (
-    await app()
-  ).inject({ method, url, headers, ...(payload && { payload }) });
+  // Twenty syncs at once can wait too long for a connection on a busy host, and a client is then told to retry.
+  const { statusCode, body } = await until('the database is not busy', async () => {
+    const response = await (await app()).inject({ method, url, headers, ...(payload && { payload }) });
+    return response.statusCode !== 503 && response;
+  });
   expect(statusCode < 300 || body).toBe(true);
   return body;
 }
