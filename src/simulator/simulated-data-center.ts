@@ -194,6 +194,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
         schematic: own?.text,
         platform: body.platform,
         secureBoot: body.secureBoot,
+        ...(body.diskImage === true && { installedVersion: body.talosVersion.replace(/^v/, '') }),
         network: body.network,
         ports: await this.ports.chooseForMachine(),
         createdAt: new Date().toISOString(),

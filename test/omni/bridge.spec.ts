@@ -290,6 +290,31 @@ describe('a provider that reuses IDs', () => {
   });
 });
 
+describe('a provider that clones a disk image', () => {
+  const template = `${TEMPLATE.replace('shop', 'clones').replace('size: m', 'size: xs')}${WORKERS}systemExtensions: [siderolabs/iscsi-tools]\n`;
+
+  afterEach(async () => {
+    cloud.diskImage = undefined;
+    await platform.cli('cluster', 'delete', 'clones', '--yes');
+    await eventually(async () => expect(await requests()).toEqual([]));
+  });
+
+  test.each(['1.12.6', '1.13.9'])(
+    'a worker from an image of Talos %s gets its extensions before its config, and is not upgraded later',
+    async (version) => {
+      cloud.diskImage = version;
+      await sync(template);
+      await eventually(async () =>
+        expect(await platform.get('clusters/clones')).toMatchObject({ state: 'Ready' }),
+      );
+      const steps = await platform.installation.sql<{ type: string }>(`
+        SELECT type FROM step_journal s JOIN clusters c ON c.id = s.cluster_id
+        WHERE target LIKE 'clones-pool-%' AND error IS NULL ORDER BY started_at`);
+      expect(steps.map(({ type }) => type)).toEqual(['ReplaceImage', 'ApplyConfig']);
+    },
+  );
+});
+
 test('quorate-provider-check --link passes for the bridge', async () => {
   const env = { ...process.env, ...Bridge.settings(cloud.dir, 'check') };
   const check = ['bin/quorate-provider-check.mjs', `--link=${QUORATE}:8190`, '--certificate-seconds=10'];

@@ -4,6 +4,7 @@ import { isGone, type Presence } from '../../domain/machines/machine-presence';
 import type { Repair } from '../../domain/machines/repair';
 import type { SentUpgrade } from '../../domain/planner/model/cluster-snapshot';
 import type { ConfigRejection } from '../../domain/planner/model/config-rejection';
+import type { ImageReplacement } from '../../domain/planner/model/image-replacement';
 import type { MachinePower, PowerAction, PowerState } from '../../domain/providers/power';
 import type { MachineRow } from '../../reconcile/cluster/cluster-rows';
 import { kubernetesFrom } from './machine-kubernetes-statements';
@@ -45,6 +46,7 @@ export function machineOf(
     ...given('resetSentAt', m.resetSentAt),
     ...(m.resetAttempts !== null && { resetAttempts: resetAttemptsFrom(m.resetAttempts) }),
     ...(m.upgrade !== null && { upgrade: withSentAt(m.upgrade) as SentUpgrade }),
+    ...(m.imageReplacement !== null && { imageReplacement: withAt(m.imageReplacement) as ImageReplacement }),
     ...(m.kubernetes !== null && { kubernetes: kubernetesFrom(m.kubernetes) }),
     ...(m.configRejection !== null && { configRejection: withAt(m.configRejection) as ConfigRejection }),
     ...(m.configChange !== null && { configChange: withSentAt(m.configChange) as ConfigChange }),

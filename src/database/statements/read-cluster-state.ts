@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { AutoscaleRange, ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { MarkKind } from '../../domain/machines/machine-marks';
 import { evaluateHeartbeat, type ProviderHealth } from '../../domain/providers/evaluate-heartbeat';
@@ -183,6 +184,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     ...(r.goodPatches !== null && {
       goodPatches: (r.goodPatches as unknown as ClusterRecords['patches']).map(patchOf),
     }),
+    ...given('goodFeatures', r.goodFeatures as ConfigFeatures | null),
     ...(r.revertedSets !== null && { revertedSets: revertedFrom(r.revertedSets) }),
     strays: straysFrom(r.strayMembers),
     schematics: schematicsFrom(r.schematics),

@@ -1,8 +1,10 @@
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
+import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { replicasAfterSync, type MachineSetDraft } from '../../domain/clusters/list-machine-sets';
 import type { TenantPatchDraft } from '../../domain/clusters/list-tenant-patches';
 import type { BlockedDrain } from '../../domain/planner/model/drain';
+import { configFeaturesOf } from '../../domain/patch/config-features';
 import type { Condition } from '../../domain/shared/condition';
 import type { TenantTx } from '../tenant-unit-of-work';
 import { newId } from '../../platform/ids';
@@ -76,10 +78,10 @@ export async function writeTenantPatches(
   });
 }
 
-/** Saves a cluster's current patches for rollbacks before a template change, if every machine has applied them. */
+/** Saves a cluster's current patches and features for rollbacks before a template change, if every machine has applied them. */
 export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
   const client = clientOf(tx);
-  const { generation, observedGeneration, conditions, configRevision, blockedDrain } =
+  const { generation, observedGeneration, conditions, configRevision, blockedDrain, ...cluster } =
     await client.cluster.findUniqueOrThrow({
       where: { id },
       select: {
@@ -88,6 +90,8 @@ export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
         conditions: true,
         configRevision: true,
         blockedDrain: true,
+        spec: true,
+        konnectivityDefault: true,
       },
     });
   const isTenantWaiting = (blockedDrain as Pick<BlockedDrain, 'holdsTenantChange'> | null)?.holdsTenantChange;
@@ -100,9 +104,10 @@ export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
       where: { clusterId: id, origin: 'tenant' },
       orderBy: [{ weight: 'asc' }, { id: 'asc' }],
     });
+    const features = configFeaturesOf({ ...cluster, spec: cluster.spec as unknown as ClusterSpec });
     await client.cluster.update({
       where: { id },
-      data: { goodPatches: json(patches), goodConfigRevision: configRevision },
+      data: { goodPatches: json(patches), goodFeatures: json(features), goodConfigRevision: configRevision },
       select: { id: true },
     });
   }

@@ -98,6 +98,7 @@ export async function releaseMachineRow(tx: Tx, clusterId: string, machineId: st
     configRejection: Prisma.DbNull,
     configChange: Prisma.DbNull,
     upgrade: Prisma.DbNull,
+    imageReplacement: Prisma.DbNull,
     kubernetes: Prisma.DbNull,
     removal: Prisma.DbNull,
     drain: Prisma.DbNull,

@@ -3,7 +3,7 @@
  * the revision of its fixes: the newest at its creation, and again when its tenant changes the control plane's config.
  */
 import type { ClusterSpec } from '../clusters/cluster-spec';
-import { usesKonnectivity } from '../konnectivity/konnectivity';
+import { configFeaturesOf } from './config-features';
 
 /** The revision that introduced each fix. Never add a fix to a released revision. */
 const FIXES = {
@@ -37,10 +37,5 @@ function controlPlaneInputs(spec: ClusterSpec, konnectivityDefault: boolean): st
     ...patches,
     ...spec.machines.filter(({ machineId }) => ids.includes(machineId)).flatMap((machine) => machine.patches),
   ];
-  return JSON.stringify([
-    all.map(({ content }) => content),
-    usesKonnectivity({ spec, konnectivityDefault }),
-    spec.features.auditLog,
-    spec.features.workloadIdentity,
-  ]);
+  return JSON.stringify([all.map(({ content }) => content), configFeaturesOf({ spec, konnectivityDefault })]);
 }

@@ -30,6 +30,7 @@ import { readRunningImage } from './read-running-image';
 import { verifyMachine } from './verify-machine';
 import { TalosConnection, unary } from './talos-connection';
 import { closeConnections, withConnection } from './shared-connections';
+import { wantsStaging } from '../../domain/version/wants-staging';
 import { talosHas } from '../../domain/version/talos-capabilities';
 
 export interface GrpcTalosMachinesOptions {
@@ -102,19 +103,25 @@ export class GrpcTalosMachines extends TalosMachines {
     }
   }
 
-  async upgrade(target: ConfiguredTarget, { image, beforeReboot, ...call }: TalosUpgrade): Promise<void> {
+  async upgrade(
+    target: ConfiguredTarget,
+    { image, beforeReboot, mode, ...call }: TalosUpgrade,
+  ): Promise<void> {
     refuseIllegalUpgrade(call);
     const deadline = Date.now() + (this.options.upgradeTimeoutMs ?? UPGRADE_TIMEOUT_MS);
     const { observed } = call;
+    const send = async (connection: TalosConnection): Promise<void> => {
+      if (!talosHas('lifecycleService', observed)) {
+        // Maintenance mode refuses a staged upgrade.
+        const stage = mode !== 'maintenance' && wantsStaging(observed);
+        return upgradeAtOnce(connection, { image, stage }, deadline);
+      }
+      await writeTalos(connection, { observed, image }, deadline);
+      await beforeReboot?.();
+      return reboot(connection, this.commandDeadline());
+    };
     try {
-      await this.withIdentity(target, async (connection) => {
-        if (!talosHas('lifecycleService', observed)) {
-          return upgradeAtOnce(connection, { observed, image }, deadline);
-        }
-        await writeTalos(connection, { observed, image }, deadline);
-        await beforeReboot();
-        return reboot(connection, this.commandDeadline());
-      });
+      await (mode === 'maintenance' ? this.withoutIdentity(target, send) : this.withIdentity(target, send));
     } catch (error) {
       throw isServiceError(error) ? commandFailure(error) : error;
     }

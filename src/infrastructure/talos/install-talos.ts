@@ -3,7 +3,6 @@
  * reboot.
  */
 import { DomainError } from '../../domain/shared/errors';
-import { wantsStaging } from '../../domain/version/wants-staging';
 import { LifecycleServiceService } from '../../generated/proto/talos/machine/lifecycle';
 import {
   MachineServiceService,
@@ -16,14 +15,14 @@ import { collect, MESSAGE_BYTES, unary, type TalosConnection } from './talos-con
 /** Returns once the machine has pulled the image and accepted the call. */
 export async function upgradeAtOnce(
   { machine }: TalosConnection,
-  { observed, image }: { readonly observed: string; readonly image: string },
+  { image, stage }: { readonly image: string; readonly stage: boolean },
   deadline: number,
 ): Promise<void> {
   // Neither `force` nor `preserve`: both skip Talos's etcd check. Data is always kept since 1.8.
   const request = {
     image,
     preserve: false,
-    stage: wantsStaging(observed),
+    stage,
     force: false,
     rebootMode: UpgradeRequest_RebootMode.DEFAULT,
   };

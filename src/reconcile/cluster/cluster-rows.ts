@@ -21,6 +21,8 @@ import type {
   SentUpgrade,
   StrayMember,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { ConfigFeatures } from '../../domain/patch/config-features';
+import type { ImageReplacement } from '../../domain/planner/model/image-replacement';
 import type { ConfigRejection } from '../../domain/planner/model/config-rejection';
 import type { RestoreView } from '../../domain/planner/model/restore-view';
 import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
@@ -115,6 +117,7 @@ export interface ClusterRow {
   readonly poolNodes?: PoolNodesRecord | undefined;
   /** The tenant's patches before their last change, kept for rollbacks. */
   readonly goodPatches?: readonly PatchRow[];
+  readonly goodFeatures?: ConfigFeatures;
   /** The revision of the config fixes that went with `goodPatches`. */
   readonly goodConfigRevision?: number;
   /** The machine sets that reverted to their last good patches, by set ID. `hash` identifies the patches that failed. */
@@ -147,6 +150,7 @@ export interface MachineRow extends Presence {
   readonly resetSentAt?: Date;
   readonly resetAttempts?: ResetAttempts;
   readonly upgrade?: SentUpgrade;
+  readonly imageReplacement?: ImageReplacement;
   /** The machine's Kubernetes versions and upgrade state. Absent until its first config. */
   readonly kubernetes?: MachineKubernetes;
   readonly firstSeenAt: Date;

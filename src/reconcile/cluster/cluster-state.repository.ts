@@ -23,6 +23,7 @@ import type { WorkloadRestart } from '../../domain/planner/model/ca-rotation-vie
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition, ConditionDraft } from '../../domain/shared/condition';
+import type { ImageReplacement } from '../../domain/planner/model/image-replacement';
 import type { Lease } from '../runtime/lease';
 import type { BackupReason } from '../backup/backup-schedule.repository';
 import type {
@@ -268,6 +269,7 @@ export abstract class ClusterStateRepository {
   /** Records that the machine accepted the latest reset call. */
   abstract recordReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
   abstract recordFailedReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
+  abstract recordImageReplacement(lease: Lease, machineId: string, attempt: ImageReplacement): Promise<void>;
   /** Records a machine's Talos upgrade. Call it before the upgrade is sent. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;
   /** Records how a machine's Talos upgrade ended. A null failure means success, and clears the upgrade's record. */

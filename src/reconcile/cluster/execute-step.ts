@@ -48,6 +48,7 @@ import type { ClusterRows } from './cluster-rows';
 import { withOperatorPatchHidden } from './config/hide-operator-patch';
 import { endpointUrl, membersOf } from './config/machine-config-inputs';
 import { findSet } from './step-target';
+import { replaceImage } from './provision/replace-image';
 import { outdatedSchematics } from './provision/wanted-image';
 import { retryNodeTask } from './disruption/execute-node-cleanup';
 import type { StepTools } from './step-tools';
@@ -100,6 +101,8 @@ export async function executeStep(
       return revertPatches(tools, step, rows, lease);
     case 'RecordFailedInstall':
       return recordFailedInstall(tools, step, rows, lease);
+    case 'ReplaceImage':
+      return replaceImage(tools, step, rows, lease);
     case 'PinBootstrap':
       return store.pinBootstrap(lease, cluster.id, step.machineId, step.insteadOf, now());
     case 'Bootstrap':

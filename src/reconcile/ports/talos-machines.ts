@@ -80,7 +80,9 @@ export interface TalosUpgrade {
    * A final check between installation and reboot, for Talos versions that do not check etcd. If it throws, the machine
    * stays up.
    */
-  readonly beforeReboot: () => Promise<void>;
+  readonly beforeReboot?: () => Promise<void>;
+  /** A machine without a config accepts the upgrade, but only through SideroLink. */
+  readonly mode?: 'maintenance';
 }
 
 export interface MachineImage {

@@ -26,8 +26,8 @@ export interface Installation {
   /** The running Talos version, as x.y.z. */
   readonly host: string;
   readonly target: string;
-  /** The config that the target would boot with. */
-  readonly config: string;
+  /** The config that the target would boot with; undefined in maintenance mode. */
+  readonly config: string | undefined;
 }
 
 /** Why the installed system would not boot; undefined if it would. */
@@ -44,7 +44,9 @@ export function findInstallerFault({ host, target, config }: Installation): stri
     return `host version ${host} is too new to downgrade to Talos ${target}`;
   }
   try {
-    checkConfig(config, targetMinor);
+    if (config !== undefined) {
+      checkConfig(config, targetMinor);
+    }
     return undefined;
   } catch (error) {
     if (error instanceof ConfigRefused) {

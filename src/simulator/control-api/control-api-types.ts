@@ -36,6 +36,8 @@ export interface PutMachineBody {
   readonly platform?: string;
   /** The firmware boots only signed images. */
   readonly secureBoot?: boolean;
+  /** The machine is a clone of a disk image, so Talos is installed and its first config runs no installer. */
+  readonly diskImage?: boolean;
   readonly network?: ReportedNetwork;
   /** Only the SideroLink kernel arguments have an effect. */
   readonly kernelArgs?: readonly string[];

@@ -35,6 +35,7 @@ const MachineBody = z.strictObject({
   schematic: z.string().optional(),
   platform: text.optional(),
   secureBoot: z.boolean().optional(),
+  diskImage: z.boolean().optional(),
   network: z
     .strictObject({
       addresses: z.array(text).optional(),

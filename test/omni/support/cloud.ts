@@ -28,6 +28,8 @@ export class Cloud {
   readonly created = new Map<string, PutMachineBody>();
   /** While it is set, creating a machine fails with this message. */
   refusal: string | undefined;
+  /** While it is set, new workers are clones of a disk image with this Talos version, whatever was asked for. */
+  diskImage: string | undefined;
   /** The simulator's path of the machine that has each ID now. */
   private readonly paths = new Map<number, string>();
   private stall: Method | undefined;
@@ -91,7 +93,7 @@ export class Cloud {
       return [200, String(this.reserveId())];
     }
     const path = this.pathOf(url);
-    const response = await this.forward(method, url, body);
+    const response = await this.forward(method, url, method === 'PUT' ? this.withImage(body) : body);
     if (method === 'PUT') {
       this.created.set(path, JSON.parse(body) as PutMachineBody);
     }
@@ -100,6 +102,13 @@ export class Cloud {
     }
     this.stall = undefined;
     return new Promise(() => undefined);
+  }
+
+  private withImage(body: string): string {
+    const machine = JSON.parse(body) as PutMachineBody;
+    return this.diskImage === undefined || machine.site !== 'workers'
+      ? body
+      : JSON.stringify({ ...machine, diskImage: true, talosVersion: this.diskImage });
   }
 
   private reserveId(): number {

@@ -79,7 +79,7 @@ function awaitWindow(snapshot: ClusterSnapshot, due: readonly MachineView[]): Co
   );
 }
 
-/** Reverts a machine set to its last good patches after a rollback or a rejection, if only the patches caused the config change. */
+/** Reverts a machine set to its last good patches after a rollback or a rejection, if only patches and features caused the config change. */
 function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   const machine = [...haltedRollouts(snapshot).values()].find(
     (m) =>

@@ -27,6 +27,7 @@ import {
 } from '../observe/config-status';
 import { awaitsUpgrade } from '../observe/upgrade-hold';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
+import { planImageReplacement } from './plan-image-replacement';
 import { mayOldEtcdRun } from '../observe/observe-restore';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
@@ -72,6 +73,10 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
   }
   if (machine.awaitsImage === true) {
     return { steps: [], waiting: [{ on: hostname, message: 'no installer image yet' }] };
+  }
+  const image = planImageReplacement(snapshot, machine);
+  if (image !== undefined) {
+    return image;
   }
   const unfit = whyNotInstall(snapshot, machine) ?? whyNotJoin(snapshot, machine);
   if (unfit !== undefined) {
@@ -150,12 +155,13 @@ function waitingFor(snapshot: ClusterSnapshot, machine: MachineView): Contributi
 
 function describeSilence(
   { now }: ClusterSnapshot,
-  { facts, configAppliedAt, history, upgrade }: MachineView,
+  { facts, configAppliedAt, history, upgrade, imageReplacement }: MachineView,
 ): string {
   if (facts?.answeredBy !== undefined) {
     return 'a different machine responds at this address';
   }
-  const restartedAt = upgrade?.sentAt ?? (history.healthyAt === undefined ? configAppliedAt : undefined);
+  const installedAt = history.healthyAt === undefined ? (configAppliedAt ?? imageReplacement?.at) : undefined;
+  const restartedAt = upgrade?.sentAt ?? installedAt;
   return restartedAt !== undefined && now.getTime() - restartedAt.getTime() < RESTART_MS
     ? 'installing or rebooting'
     : 'the machine is unreachable';

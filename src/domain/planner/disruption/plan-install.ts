@@ -31,9 +31,26 @@ export function whyNotInstall(snapshot: ClusterSnapshot, machine: MachineView): 
   if (facts?.contact === 'maintenance' && awaitsGatewayPort === true) {
     return 'a machine without SideroLink needs a gateway port, which the cluster does not have yet';
   }
-  return facts?.contact === 'maintenance' && linked !== true && spec.features.diskEncryption
-    ? 'disk encryption needs a machine that connects by SideroLink'
-    : (whyNotJoin(facts, spec.talosVersion) ?? checkAddresses(snapshot, machine));
+  if (facts?.contact === 'maintenance' && linked !== true && spec.features.diskEncryption) {
+    return 'disk encryption needs a machine that connects by SideroLink';
+  }
+  return whyNotJoin(facts, spec.talosVersion) ?? whyWrongImage(machine) ?? checkAddresses(snapshot, machine);
+}
+
+/**
+ * Talos skips the installer if it is on the disk already, so a config would start such a machine with the image that it
+ * came with. Only SideroLink allows an upgrade before the first config.
+ */
+export function whyWrongImage(machine: MachineView): string | undefined {
+  const { facts, linked, wantedSchematic, configAppliedAt } = machine;
+  const isNew = facts?.contact === 'maintenance' && configAppliedAt === undefined;
+  if (!isNew || linked !== true || wantedSchematic === undefined || facts.schematicId === wantedSchematic) {
+    return undefined;
+  }
+  if (facts.isInstalled === undefined) {
+    return 'it is not known yet whether Talos is installed';
+  }
+  return facts.isInstalled && facts.lacksBootLoader !== true ? 'the machine has another image' : undefined;
 }
 
 /** A managed cluster's worker waits until its addresses can be compared with the control plane's. */

@@ -16,6 +16,7 @@ import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { DiscoveryCheck } from './discovery-check';
 import type { Drain } from './drain';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
+import type { ImageReplacement } from './image-replacement';
 import type { MaintenanceView } from './maintenance-view';
 import type { UpgradeHold } from './upgrade-hold-view';
 import type { NodeCleanup } from './node-cleanup';
@@ -251,6 +252,7 @@ export interface MachineView extends Presence {
   /** An operator's request to repair the machine. It stays until its outcome is known. */
   readonly repairAsked?: RepairRequest;
   readonly upgrade?: SentUpgrade;
+  readonly imageReplacement?: ImageReplacement;
   readonly kubernetes: MachineKubernetes;
   readonly firstSeenAt: Date;
   readonly repair?: Repair;

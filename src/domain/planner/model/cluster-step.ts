@@ -61,6 +61,11 @@ export type ClusterStep =
   | Of<'RevertPatches', { readonly setId: string; readonly rejectedAtOnce?: true }>
   /** Records that a machine failed to install Talos and is back in maintenance mode, for the `count`th time. */
   | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number }>
+  /** Upgrades a machine that booted from a disk image, before its first config. Versions have no `v` prefix. */
+  | Of<
+      'ReplaceImage',
+      { readonly machineId: string; readonly schematicId: string; readonly from: string; readonly to: string }
+    >
   | Of<'PinBootstrap', { readonly machineId: string; readonly insteadOf: string | null }>
   | Of<'Bootstrap', { readonly machineId: string }>
   /** Bootstraps etcd from a backup. */
@@ -274,6 +279,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   RollBackConfig: 5 * MINUTE_MS,
   RevertPatches: 10 * SECOND_MS,
   RecordFailedInstall: 10 * SECOND_MS,
+  ReplaceImage: 15 * MINUTE_MS,
   PinBootstrap: 10 * SECOND_MS,
   Bootstrap: 4 * MINUTE_MS,
   // Restoring etcd uploads a snapshot of up to several gigabytes.
@@ -352,6 +358,7 @@ const PARALLEL: readonly ClusterStepType[] = [
   'ApplyConfig',
   'EndConfigChange',
   'RollBackConfig',
+  'ReplaceImage',
   'CheckPower',
   'DrainNode',
   'RestartKubelet',

@@ -13,7 +13,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
     restore, recovery, ca_rotation`,
   machine_requests: 'created_at, deprovision_requested_at, gate_opened_at, power_asked_at, power_state_at',
   machines: `missing_since, gone_at, event_at, config_applied_at, config_rejection, config_change, reset_sent_at,
-    reset_attempts, upgrade, kubernetes, removal, drain, repair, history`,
+    reset_attempts, upgrade, image_replacement, kubernetes, removal, drain, repair, history`,
   cluster_machines: 'created_at, conditions',
   machine_marks: 'at',
   remediations: 'started_at, ended_at',

@@ -34,6 +34,7 @@ import {
 } from '../../../reconcile/cluster/cluster-state.repository';
 import type { FencedWrites } from '../../../reconcile/runtime/fenced-writes';
 import type { BackupReason } from '../../../reconcile/backup/backup-schedule.repository';
+import type { ImageReplacement } from '../../../domain/planner/model/image-replacement';
 import type { Lease } from '../../../reconcile/runtime/lease';
 import { allocateMachine, pinBootstrap, recordMembershipChange, resizeRequestSet } from './write-membership';
 import { addRequests, addRequestSet } from '../provision/add-machine-requests';
@@ -360,6 +361,10 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   recordFailedReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
     return this.changeMachine(lease, machineId, { resetAttempts });
+  }
+
+  recordImageReplacement(lease: Lease, machineId: string, imageReplacement: ImageReplacement): Promise<void> {
+    return this.changeMachine(lease, machineId, { imageReplacement });
   }
 
   recordUpgradeSent(lease: Lease, machineId: string, { sentAt, ...upgrade }: SentUpgrade): Promise<void> {

@@ -60,7 +60,7 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
       return { ...machine, configHash: hash };
     }),
   );
-  for (const manifest of manifestsOf(cluster, tools.settings).filter(
+  for (const manifest of manifestsOf(rows, tools.settings).filter(
     ({ mode, name }) => mode === 'full' && name !== ACCESS_MANIFEST,
   )) {
     await compare(`manifest ${manifest.name}`, objectChanges(tools, rows, manifest));

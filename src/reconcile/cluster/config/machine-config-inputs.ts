@@ -11,7 +11,7 @@ import type { MachineSetView } from '../../../domain/planner/model/cluster-snaps
 import { sortKeys } from '../../../domain/shared/sort-keys';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
-import { goodPatchesOf, revertOf } from './reverted-patches';
+import { goodPatchesOf, revertOf, withGoodFeatures } from './reverted-patches';
 import { schematicIdFor } from '../provision/wanted-image';
 import { TUNNEL_ENDPOINT } from '../../../domain/link/join-configuration';
 import { memoizeText } from '../../../domain/shared/memoize-text';
@@ -91,14 +91,14 @@ export function machineConfigInput(
   return usesTemplate ? input : goodInput(rows, set, machine, settings);
 }
 
-/** Collects a machine's config inputs with the last good patches and config fixes instead of the template's. */
+/** Collects a machine's config inputs with the last good patches, features and config fixes instead of the template's. */
 export const goodInput = (
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
   settings: ConfigSettings,
 ): SecretlessInput => {
-  const cluster = { ...rows.cluster, configRevision: rows.cluster.goodConfigRevision };
+  const cluster = { ...withGoodFeatures(rows.cluster), configRevision: rows.cluster.goodConfigRevision };
   return inputFrom({ ...rows, cluster, patches: goodPatchesOf(rows) }, set, machine, settings);
 };
 

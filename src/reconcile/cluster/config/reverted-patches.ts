@@ -1,18 +1,27 @@
 /**
- * After a rollback or a rejection, a machine set falls back to its last good patches until the template's patches change.
+ * After a rollback or a rejection, a machine set falls back to its last good patches and features until the template's change.
  * Replacements, restores and upgrades then work without the config that is known to fail.
  */
 import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { configFeaturesOf, withConfigFeatures } from '../../../domain/patch/config-features';
+import { sortKeys } from '../../../domain/shared/sort-keys';
 import type { ConfigRejection } from '../../../domain/planner/model/config-rejection';
 import { isRetried } from '../../../domain/planner/observe/config-status';
-import type { ClusterRows, PatchRow } from '../cluster-rows';
+import type { ClusterRow, ClusterRows, PatchRow } from '../cluster-rows';
 
-export function patchesHash({ patches }: ClusterRows, setId: string): string {
+/** Features count only while they differ from the last good ones, so that stored hashes stay valid. */
+export function patchesHash({ cluster, sets, patches }: ClusterRows, setId: string): string {
   const own = patches.filter(
     ({ origin, machineSetId = setId }) => origin === 'tenant' && machineSetId === setId,
   );
+  const features = configFeaturesOf(cluster);
+  const hasOtherFeatures =
+    sets.some(({ id, role }) => id === setId && role === 'control-plane') &&
+    !isDeepStrictEqual(features, cluster.goodFeatures ?? features);
   return createHash('sha256')
     .update(JSON.stringify(own.map(({ machineId, content }) => [machineId, content])))
+    .update(hasOtherFeatures ? JSON.stringify(sortKeys(features)) : '')
     .digest('hex');
 }
 
@@ -32,4 +41,15 @@ export function goodPatchesOf({ cluster: { goodPatches }, patches }: ClusterRows
   const isNew = ({ machineId }: PatchRow): boolean =>
     machineId !== undefined && !goodPatches.some((good) => good.machineId === machineId);
   return [...goodPatches, ...patches.filter((patch) => patch.origin !== 'tenant' || isNew(patch))];
+}
+
+export const withGoodFeatures = (cluster: ClusterRow): ClusterRow =>
+  cluster.goodFeatures === undefined
+    ? cluster
+    : { ...cluster, spec: withConfigFeatures(cluster.spec, cluster.goodFeatures) };
+
+/** The cluster with the features that its control plane is to run, which manifests and probes must follow. */
+export function withFeaturesInForce(rows: ClusterRows): ClusterRow {
+  const isReverted = rows.sets.some(({ id, role }) => role === 'control-plane' && revertOf(rows, id));
+  return isReverted ? withGoodFeatures(rows.cluster) : rows.cluster;
 }

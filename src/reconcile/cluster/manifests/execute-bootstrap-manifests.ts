@@ -10,6 +10,7 @@ import type { Lease } from '../../runtime/lease';
 import { reasonOf } from '../../runtime/reason-of';
 import type { ClusterRow, ClusterRows } from '../cluster-rows';
 import { normal, oneLine } from '../step-events';
+import { withFeaturesInForce } from '../config/reverted-patches';
 import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 import {
@@ -51,10 +52,10 @@ export async function syncBootstrapManifests(
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const dns = {
     has: before?.nodeLocalDns === true,
-    wants: usesKonnectivity(rows.cluster),
+    wants: usesKonnectivity(withFeaturesInForce(rows)),
     kubernetesVersion,
   };
-  const unrecorded = possibleLeftovers(rows.cluster);
+  const unrecorded = possibleLeftovers(withFeaturesInForce(rows));
   const renew = unrecorded.konnectivity ? renewRestoredObjects : renewBootstrapObjects;
   const renewal = await talos
     .bootstrapManifests(via)

@@ -41,7 +41,7 @@ export async function applyManifest(
 ): Promise<void> {
   const { store, kubernetes, now } = tools;
   const { id, manifests } = rows.cluster;
-  const wanted = manifestsOf(rows.cluster, tools.settings);
+  const wanted = manifestsOf(rows, tools.settings);
   const manifest = wanted.find((one) => one.name === name);
   if (manifest === undefined) {
     return;
@@ -96,7 +96,7 @@ export async function removeManifest(
 ): Promise<void> {
   const { store, kubernetes, now } = tools;
   const { id, manifests } = rows.cluster;
-  const wanted = manifestsOf(rows.cluster, tools.settings);
+  const wanted = manifestsOf(rows, tools.settings);
   const record = manifests[name];
   const refs = record?.mode === 'full' ? record.objects : [];
   const failure = await failureOf(async () =>

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import { accessManifest } from '../../../domain/access/access-manifest';
 import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import type { ManifestView } from '../../../domain/planner/model/manifest-view';
-import type { ClusterRow, ManifestRecord } from '../cluster-rows';
+import type { ClusterRow, ClusterRows, ManifestRecord } from '../cluster-rows';
+import { withFeaturesInForce } from '../config/reverted-patches';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import type { ConfigSettings } from '../config/machine-config-inputs';
 import { konnectivityManifests } from '../../../domain/konnectivity/agent-manifests';
@@ -21,7 +22,8 @@ export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string):
 
 const ACCESS = accessManifest();
 
-export function manifestsOf(cluster: ClusterRow, settings: ConfigSettings): readonly ManifestSpec[] {
+export function manifestsOf(rows: ClusterRows, settings: ConfigSettings): readonly ManifestSpec[] {
+  const cluster = withFeaturesInForce(rows);
   const { spec, hiddenNodes } = cluster;
   const platform = [
     ACCESS,

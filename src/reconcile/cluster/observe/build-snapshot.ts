@@ -19,7 +19,7 @@ import {
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { manifestsOf, viewManifests } from '../manifests/manifest-records';
-import { revertOf } from '../config/reverted-patches';
+import { revertOf, withFeaturesInForce } from '../config/reverted-patches';
 import { unregistered, wantedImage } from '../provision/wanted-image';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
@@ -43,7 +43,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       maintenance: cluster.maintenance,
       hasSecrets: cluster.hasSecrets,
       wasReady: wasReady(cluster),
-      ...(usesKonnectivity(cluster) && { konnectivity: true }),
+      ...(usesKonnectivity(withFeaturesInForce(rows)) && { konnectivity: true }),
       hiddenNodes: cluster.hiddenNodes,
       strays: cluster.strays,
       ...availableSince(cluster),
@@ -86,7 +86,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       })),
     ),
     unregistered: unregistered(rows, settings.imageFactory),
-    manifests: viewManifests(manifestsOf(cluster, settings), cluster.manifests),
+    manifests: viewManifests(manifestsOf(rows, settings), cluster.manifests),
     remediations: rows.remediations,
     affiliatesCleaned: cluster.affiliatesCleaned,
   };

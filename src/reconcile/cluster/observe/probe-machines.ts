@@ -11,6 +11,7 @@ import type { ClusterNodes } from '../../ports/cluster-nodes';
 import type { TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { SeenFacts } from '../cluster-state.repository';
+import { withFeaturesInForce } from '../config/reverted-patches';
 import { wasReady } from './build-snapshot';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
@@ -67,7 +68,7 @@ export async function probeMachines(
           role,
           ...(expectsMaintenance(machine) && { expectsMaintenance: true }),
           ...(awaitsSlowApi(machine, members) && { awaitsSlowApi: true }),
-          ...(usesKonnectivity(cluster) && { konnectivity: true }),
+          ...(usesKonnectivity(withFeaturesInForce(rows)) && { konnectivity: true }),
           ...(workers.length > 0 && { hasWorkers: true }),
           ...(observers.includes(machine.id) && { watchesPeers: true }),
           ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),

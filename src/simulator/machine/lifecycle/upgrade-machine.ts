@@ -3,7 +3,7 @@ import type { UpgradeRequest } from '../../../generated/proto/talos/machine/mach
 import { findInstallerFault, versionOfInstaller } from '../../config/check-installer';
 import { pullInstaller } from './pull-installer';
 import type { Machine } from '../machine-environment';
-import { failedPrecondition, invalidArgument, TalosError } from '../api/talos-error';
+import { failedPrecondition, invalidArgument, TalosError, unimplemented } from '../api/talos-error';
 import { imageKey } from './pull-image';
 import type { ContainerdInstance } from '../../../generated/proto/talos/common/common';
 
@@ -12,9 +12,12 @@ const PRESERVE_SKIPS = 12;
 
 export async function upgradeMachine(
   machine: Machine,
-  { image, force, preserve }: UpgradeRequest,
+  { image, force, preserve, stage }: UpgradeRequest,
 ): Promise<void> {
   const version = requireInstaller(machine, image);
+  if (machine.config === undefined && (force || preserve || stage)) {
+    throw unimplemented('upgrade --preserve, --stage, and --force are not supported in maintenance mode');
+  }
   const schematic = pullInstaller(machine.world, image);
   if (!force && !(preserve && machine.talosMinor >= PRESERVE_SKIPS)) {
     await requireHealthyEtcd(machine);
@@ -63,7 +66,7 @@ export function writeTalos(
   if (!machine.images.has(imageKey(image, containerd))) {
     throw new TalosError(status.NOT_FOUND, `image "${image}": not found`);
   }
-  const config = machine.world.files.readConfig(machine.record.ref) ?? '';
+  const config = machine.world.files.readConfig(machine.record.ref);
   const fault = findInstallerFault({ host: machine.talosVersion, target, config });
   if (fault !== undefined) {
     return { messages: [fault], exitCode: 1 };
@@ -94,7 +97,7 @@ function whyNotRun(machine: Machine, target: string): string | undefined {
   if (machine.fault.kind === 'roll-back') {
     return 'the new image failed to boot (injected fault)';
   }
-  const config = machine.world.files.readConfig(machine.record.ref) ?? '';
+  const config = machine.world.files.readConfig(machine.record.ref);
   return findInstallerFault({ host: machine.talosVersion, target, config });
 }
 

@@ -1,0 +1,47 @@
+/**
+ * Gives a machine that booted from a disk image its own image, in maintenance mode. It then has its extensions before it
+ * takes pods, and the link's kernel arguments before its disk is encrypted.
+ */
+import { whyNotJoin } from '../../machines/evaluate-join';
+import { MINUTE_MS } from '../../shared/units';
+import { compareVersions, minorsUp } from '../../version/parse-version';
+import { whyWrongImage } from '../disruption/plan-install';
+import { waitingFor, type Contribution } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+
+/** How long a machine may take to come back with the image. Up to Talos 1.12, a failed upgrade is not reported. */
+export const IMAGE_LIMIT_MS = 10 * MINUTE_MS;
+export const FAILED_IMAGE_RETRY_MS = 2 * MINUTE_MS;
+
+/** Undefined if the machine needs no other image, or cannot join in any case. */
+export function planImageReplacement(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+): Contribution | undefined {
+  const { id: machineId, hostname, facts, wantedSchematic: schematicId, imageReplacement: last } = machine;
+  const target = snapshot.cluster.spec.talosVersion;
+  if (schematicId === undefined || whyWrongImage(machine) === undefined || whyNotJoin(facts, target)) {
+    return undefined;
+  }
+  const from = facts?.talosVersion;
+  if (from === undefined || facts?.schematicId === undefined || facts.isInstalled !== true) {
+    return waitingFor(hostname, "the machine's image is not known yet");
+  }
+  if (last?.schematicId === schematicId) {
+    const ageMs = snapshot.now.getTime() - last.at.getTime();
+    if (last.failure === undefined && ageMs < IMAGE_LIMIT_MS) {
+      return waitingFor(hostname, 'replacing the disk image before the first config');
+    }
+    if (last.failure !== undefined && ageMs < FAILED_IMAGE_RETRY_MS) {
+      return waitingFor(hostname, `the disk image could not be replaced: ${last.failure}`);
+    }
+  }
+  // Talos is neither downgraded nor taken past a minor version.
+  const to = compareVersions(from, target) < 0 && (minorsUp(from, target) ?? 2) <= 1 ? target : from;
+  const because = 'the disk image lacks the extensions or kernel arguments that the machine needs';
+  return {
+    steps: [step('ReplaceImage', hostname, because, { machineId, schematicId, from, to })],
+    waiting: [],
+  };
+}

@@ -1,0 +1,59 @@
+import { A_SPEC, T0 } from '../../../../test/support/a-cluster';
+import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { SETTINGS } from '../../../../test/support/step-tools';
+import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import { AGENTS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
+import type { ClusterRow, ClusterRows } from '../cluster-rows';
+import { manifestsOf } from '../manifests/manifest-records';
+import { goodInput, machineConfigInput } from './machine-config-inputs';
+import { patchesHash, revertOf } from './reverted-patches';
+
+const set = aSetRow();
+const fresh = aMachineRow('new', { facts: { contact: 'maintenance' } });
+
+const withFeatures = (features: Partial<ClusterSpec['features']>, values: Partial<ClusterRow> = {}) =>
+  clusterRows({
+    cluster: {
+      spec: { ...A_SPEC, features: { ...A_SPEC.features, ...features } },
+      goodFeatures: { konnectivity: false },
+      ...values,
+    },
+  });
+
+const revertIn = (rows: ClusterRows): Partial<ClusterRow> => ({
+  revertedSets: { [set.id]: { hash: patchesHash(rows, set.id), message: 'failed', at: T0 } },
+});
+
+describe.each([{ konnectivity: true }, { workloadIdentity: true }] as const)(
+  'a failed change to %j',
+  (change) => {
+    const before = machineConfigInput(withFeatures({}), set, fresh, SETTINGS);
+    const failed = withFeatures(change);
+    const reverted = withFeatures(change, revertIn(failed));
+
+    it('has the earlier config as the last good one', () => {
+      expect(machineConfigInput(failed, set, fresh, SETTINGS)).not.toEqual(before);
+      expect(goodInput(failed, set, fresh, SETTINGS)).toEqual(before);
+    });
+
+    it('does not reach a new machine', () => {
+      expect(machineConfigInput(reverted, set, fresh, SETTINGS)).toEqual(before);
+    });
+
+    it('ends its revert when the tenant undoes it', () => {
+      expect(revertOf(reverted, set.id)).toBeDefined();
+      expect(revertOf(withFeatures({}, revertIn(failed)), set.id)).toBeUndefined();
+    });
+  },
+);
+
+it('a cluster whose control plane went back from konnectivity gets no agents', () => {
+  const failed = withFeatures({ konnectivity: true });
+  const names = (rows: ClusterRows) => manifestsOf(rows, SETTINGS).map(({ name }) => name);
+  expect(names(failed)).toContain(AGENTS_MANIFEST);
+  expect(names(withFeatures({ konnectivity: true }, revertIn(failed)))).not.toContain(AGENTS_MANIFEST);
+});
+
+it('a revert that was stored without good features stays when they are first recorded', () => {
+  expect(revertOf(withFeatures({}, revertIn(clusterRows())), set.id)).toBeDefined();
+});
