@@ -624,6 +624,18 @@ const REGRESSIONS: readonly Regression[] = [
     name: "A partition during a Kubernetes upgrade rolled back the config that carried kube-proxy's new version",
     scenarios: [
       {
+        // In a patch upgrade, the kubelet has the new version before kube-proxy.
+        seed: 31290190,
+        lagMs: 30_000,
+        clusters: [{ size: 'm', workers: 1 }],
+        incidents: [
+          { at: 294_108, kind: 'cutFromPeers', luck: 0.36787555646151304 },
+          { at: 516_756, kind: 'changeKubernetes', luck: 0.10383757948875427 },
+          { at: 857_959, kind: 'cutFromPeers', luck: 0.6618694618809968 },
+          { at: 1_069_174, kind: 'cutFromPeers', luck: 0.1473958275746554 },
+        ],
+      },
+      {
         seed: 889108684,
         lagMs: 60_000,
         clusters: [

@@ -114,7 +114,6 @@ async function beginChange(
   const isUpgrade =
     previous !== undefined &&
     target.role === 'control-plane' &&
-    kubernetes?.versions.proxy !== kubernetes?.versions.kubelet &&
     upgradesKubeProxy(openConfig(previous.sealed, target.secrets, id), text);
   const change = {
     hash,
