@@ -81,7 +81,7 @@ const KUBELET_CONFIG =
   'imageGCHighThresholdPercent imageGCLowThresholdPercent imageMinimumGCAge imageMaximumGCAge ' +
   'containerLogMaxSize containerLogMaxFiles serializeImagePulls maxParallelImagePulls maxPods serverTLSBootstrap';
 /** The taint that keeps the tenant's pods away. */
-const CONTROL_PLANE_TAINT = 'node-role.kubernetes.io/control-plane';
+export const CONTROL_PLANE_TAINT = 'node-role.kubernetes.io/control-plane';
 
 /** Policy rows for a component, as v1alpha1 section and as document. Unlisted flags and fields are reserved. */
 function component(
@@ -186,6 +186,7 @@ const MACHINE: readonly PolicyRow[] = [
   // Extra SANs in the Talos API certificate grant no access.
   ['machine.certSANs', OPEN],
   ['machine.features.hostDNS', OPEN],
+  ['ResolverConfig.hostDNS', OPEN],
   ['machine.features.kubePrism', reserved('control-plane components use it to reach the API server')],
   ['KubePrismConfig', reserved('control-plane components use it to reach the API server')],
   ['machine.features.kubernetesTalosAPIAccess', TALOS_API],

@@ -3,6 +3,7 @@ import type { Document, Scalar, YAMLMap } from 'yaml';
 import { DOCUMENT_KINDS } from '../../machine-config/schema/document-fields';
 import { limited, OPEN, policyOf, reserved, rows, type PolicyRow } from '../../patch/field-policy';
 import { findReservedOrRepeatedBelow, type Touched } from '../../patch/find-reserved';
+import { CONTROL_PLANE_TAINT } from '../../patch/hosted-control-plane';
 import { reservedFor } from '../../patch/reserved-fields';
 import { createNode, textOfNode } from './editable-yaml';
 import { partitionPatch, type Partition } from './partition-patch';
@@ -30,8 +31,11 @@ const OF_MACHINE = policyOf(
     ...rows('machine', 'controlPlane features.kubernetesTalosAPIAccess', NOT_FOR_WORKERS),
     ...rows('machine.network.interfaces', 'vip vlans.vip', VIP),
     [['machine', 'nodeLabels', LOAD_BALANCER_LABEL], NOT_DELETED],
+    [['KubeNodeConfig', 'labels', LOAD_BALANCER_LABEL], NOT_DELETED],
+    [['KubeNodeConfig', 'taints', CONTROL_PLANE_TAINT], NOT_FOR_WORKERS],
     ['Layer2VIPConfig', VIP],
     ['HCloudVIPConfig', VIP],
+    ...rows('KubeNetworkConfig', 'dnsDomain podSubnets serviceSubnets', OPEN),
     ...DOCUMENT_KINDS.filter((kind) => /^Kube(?!let|Node|Prism|Span|StaticPod|Credential)/.test(kind)).map(
       (kind): PolicyRow => [kind, NOT_FOR_WORKERS],
     ),
@@ -106,11 +110,7 @@ export class PatchConverter {
   }
 
   allowsWorkloads(entry: YAMLMap): boolean {
-    return this.read(entry).some((document) =>
-      ['ControlPlanes', 'Masters'].some((on) =>
-        /^(?:true|yes|on)$/i.test(textOfNode(document.getIn(['cluster', `allowSchedulingOn${on}`]))),
-      ),
-    );
+    return this.read(entry).some((document) => allowsScheduling(document) || deletesTaint(document));
   }
 
   private forControlPlane(entry: YAMLMap, path: string): Partition<Document> {
@@ -159,6 +159,18 @@ export class PatchConverter {
     return readEntry(entry, this.files);
   }
 }
+
+const allowsScheduling = (document: Document): boolean =>
+  ['ControlPlanes', 'Masters'].some((on) =>
+    /^(?:true|yes|on)$/i.test(textOfNode(document.getIn(['cluster', `allowSchedulingOn${on}`]))),
+  );
+
+/** Talos 1.14's way to allow pods on a control plane. */
+const deletesTaint = (document: Document): boolean =>
+  document.get('kind') === 'KubeNodeConfig' &&
+  [['taints'], ['taints', CONTROL_PLANE_TAINT]].some(
+    (path) => document.getIn([...path, '$patch']) === 'delete',
+  );
 
 const covers = (outer: Touched, inner: Touched): boolean => `${inner.field}.`.startsWith(`${outer.field}.`);
 

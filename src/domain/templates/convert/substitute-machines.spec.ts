@@ -137,3 +137,45 @@ test('an inline manifest that the cluster and the control plane both have is kep
   expect(JSON.stringify(spec).match(/kind: Namespace/g)).toHaveLength(1);
   expect(notes).toEqual([expect.stringContaining('dropped ControlPlane.patches: inline manifest ns')]);
 });
+
+const withPatch = (inline: string): string => `patches: [{name: p, inline: ${JSON.stringify(inline)}}]`;
+const contentsOf = ({ workers }: ClusterSpec): string =>
+  workers.flatMap(({ patches }) => patches.map(({ content }) => content)).join();
+
+test("machines' patches that differ only in comments, quotes and order move to their pool", () => {
+  const machine = (id: string, sysctls: string): string =>
+    `---\nkind: Machine\nname: ${id}\n${withPatch(`machine:\n  sysctls:\n${sysctls}`)}\n`;
+  const text =
+    template(NAMED) +
+    machine(A, '    vm.swappiness: "7" # for the database\n    fs.file-max: "9"\n') +
+    machine(B, "    fs.file-max: '9'\n    vm.swappiness: '7'\n");
+  expect(contentsOf(convert(text).spec)).toContain('vm.swappiness');
+});
+
+test.each([
+  ['machine: {network: {nameservers: [192.168.77.1, 9.9.9.9]}}', '192.168.77.1', '9.9.9.9'],
+  ['machine: {time: {servers: ["fd00::1", ntp.example.com]}}', 'fd00::1', 'ntp.example.com'],
+  ['machine: {env: {https_proxy: "http://10.0.0.3:3128", no_proxy: 10.0.0.0/8}}', '3128', 'no_proxy'],
+  [
+    'apiVersion: v1alpha1\nkind: ResolverConfig\nnameservers: [{address: 10.1.1.1}, {address: 9.9.9.9}]',
+    '10.1.1.1',
+    '9.9.9.9',
+  ],
+])('an offered class loses the private server in %j, with a note', (patch, lost, kept) => {
+  const { spec, notes } = convert(template(`${ofClass('omni')}\n${withPatch(patch)}`));
+  expect(contentsOf(spec)).not.toContain(lost);
+  expect(contentsOf(spec)).toContain(kept);
+  expect(notes).toContainEqual(expect.stringMatching(/^dropped .*original private network/));
+});
+
+test("a control plane that runs pods by Talos 1.14's form gets a pool in its place", () => {
+  const patch =
+    'apiVersion: v1alpha1\nkind: KubeNodeConfig\ntaints: {node-role.kubernetes.io/control-plane: {$patch: delete}}';
+  const text = template(ofClass('big'), 'v1.14.2').replace(
+    'size: 3}',
+    `size: 3}\n${withPatch(patch).replaceAll('$', '$$$$')}`,
+  );
+  const { workers } = convert(text, { talosReleases: ['1.14.2'] }).spec;
+  expect(workers.map(({ name }) => name).sort()).toEqual(['former-control-plane', 'workers']);
+  expect(workers.flatMap(({ patches }) => patches)).toEqual([]);
+});

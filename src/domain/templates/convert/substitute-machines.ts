@@ -1,13 +1,14 @@
 /** Replaces the machine classes and named machines that the tenant does not have with classes that it has. */
-import { isSeq, Pair, type YAMLMap } from 'yaml';
+import { isSeq, Pair, type Document, type YAMLMap } from 'yaml';
 import { rangeOf } from '../../autoscaling/autoscale-range';
 import type { MachineSource } from '../../clusters/cluster-spec';
 import { counted } from '../../shared/counted';
+import { sortKeys } from '../../shared/sort-keys';
 import { UNLIMITED } from '../read/read-machine-source';
 import { chooseClass, findClass } from './choose-class';
 import type { ConversionTarget, TargetClass } from './conversion-target';
 import type { ConversionNote } from './convert-patches';
-import { createNode, itemsAt, printEditable, setItems, textOfNode } from './editable-yaml';
+import { createNode, itemsAt, setItems, textOfNode } from './editable-yaml';
 import { withoutHardware } from './hardware-settings';
 import { patchesOf, readEntry } from './patch-entry';
 
@@ -20,6 +21,10 @@ export const machinesOf = (set: YAMLMap): string[] =>
 const pathOf = (set: YAMLMap): string => `Workers[${setNameOf(set)}]`;
 const patchName = (entry: YAMLMap): string =>
   ['name', 'idOverride', 'file'].map((key) => textOfNode(entry.get(key))).find(Boolean) ?? '';
+
+/** The same text for patches that differ only in comments, quotes and the order of keys. */
+const valuesOf = (documents: readonly Document[]): string =>
+  JSON.stringify(documents.map((document) => sortKeys(document.toJS())));
 
 export class MachineSubstitution {
   /** The Machine documents of the machines that were replaced. */
@@ -139,7 +144,7 @@ export class MachineSubstitution {
       return (machine ? this.portablePatches(machine, path) : []).map((entry) => ({
         entry,
         path: `${path}.patches[${patchName(entry)}]`,
-        text: printEditable(readEntry(entry, this.files)),
+        text: valuesOf(readEntry(entry, this.files)),
       }));
     });
     const shared = (lists[0] ?? []).filter(({ text }) =>
