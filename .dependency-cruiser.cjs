@@ -124,12 +124,17 @@ module.exports = {
     {
       name: 'agent-knows-the-contract',
       comment:
-        'An agent may import only src/generated/proto, process supervision and the unary gRPC handler. Its simulated provider may also import the types of the simulator.',
+        'An agent may import only src/generated/proto, process supervision, the unary gRPC handler and the YAML reader. Its simulated provider may also import the types of the simulator.',
       severity: 'error',
       from: { path: '^src/agent/', pathNot: ['^src/agent/providers/simulated/', TEST] },
       to: {
         path: '^src/',
-        pathNot: ['^src/agent/', '^src/generated/proto/', '^src/platform/(supervised-process|serve-unary)'],
+        pathNot: [
+          '^src/agent/',
+          '^src/generated/proto/',
+          '^src/platform/(supervised-process|serve-unary)',
+          '^src/domain/yaml/',
+        ],
       },
     },
     {

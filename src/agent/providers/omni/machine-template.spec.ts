@@ -40,10 +40,32 @@ test('a machine gets the first size that fits, and an error names the size to ad
 
 test.each([
   ['data: { cores: "${cpu}" }', /unknown placeholder \$\{cpu\}; use one of cpus/],
+  ['data: {}\n---\nworker: {}', /line 3: the template must be one YAML document/],
   ['date: {}', /Unrecognized key: "date"/],
   ['data: { password: [hunter2', /^(?!.*hunter2)OMNI_TEMPLATE_FILE: .*line 1/s],
 ])('the template %s is refused when it is read', (text, message) => {
   expect(() => new MachineTemplate(text)).toThrow(message);
+});
+
+const SHARED = 'data:\n  cores: ${cpus}\ncontrolPlane: &network\n  vlan: 30\nworker:\n  <<: *network\n';
+
+test.each([
+  ['a merge key', SHARED],
+  ['a final ---', `${SHARED}---\n`],
+  ['CR line ends', SHARED.replaceAll('\n', '\r')],
+  ['a byte order mark', `\ufeff${SHARED}`],
+  [
+    'sections whose fields are commented out',
+    'data: { cores: 2, vlan: 30 }\nworker:\n  # vlan: 40\nsizes:\n',
+  ],
+])('a template with %s gives a worker its VLAN', (_, text) => {
+  expect(new MachineTemplate(text).render(request(2), SCHEMA)).toEqual({ cores: 2, vlan: 30 });
+});
+
+test('a no-break space in the indentation is refused with its line', () => {
+  expect(() => new MachineTemplate('data:\n  cores: 2\n\u00a0 vlan: 30\n')).toThrow(
+    /line 3: .*non-breaking space/,
+  );
 });
 
 test.each([

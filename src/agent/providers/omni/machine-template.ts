@@ -1,7 +1,11 @@
 /** The operator's template, which turns a machine request into the data that the provider expects. */
 import { readFileSync } from 'node:fs';
-import { parse } from 'yaml';
 import { z } from 'zod';
+import { findInvisible } from '../../../domain/yaml/find-invisible';
+import { readYaml } from '../../../domain/yaml/read-yaml';
+import { Report } from '../../../domain/yaml/report';
+import { toPlainValue } from '../../../domain/yaml/to-plain-value';
+import { isNull } from '../../../domain/yaml/yaml-tree';
 import { ProviderError, type WorkRequest } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
 
@@ -13,6 +17,8 @@ export type TemplateInput = Pick<WorkRequest, 'name' | 'shape' | 'talosVersion' 
 type Data = Record<string, unknown>;
 
 const Fields = z.record(z.string(), z.unknown());
+/** A section whose fields are all commented out is null. */
+const Section = Fields.nullish().transform((fields) => fields ?? {});
 const Size = z.strictObject({
   cpus: z.int().positive(),
   memoryGiB: z.number().positive(),
@@ -20,10 +26,10 @@ const Size = z.strictObject({
   data: Fields,
 });
 const Template = z.strictObject({
-  data: Fields.default({}),
-  controlPlane: Fields.default({}),
-  worker: Fields.default({}),
-  sizes: z.array(Size).min(1).optional(),
+  data: Section,
+  controlPlane: Section,
+  worker: Section,
+  sizes: z.preprocess((sizes) => sizes ?? undefined, z.array(Size).min(1).optional()),
   idsAreNeverReused: z.boolean().default(false),
 });
 
@@ -48,6 +54,9 @@ const invalid = (message: string): ProviderError =>
 const describeIssues = ({ issues }: z.ZodError): string =>
   issues.map(({ path, message }) => [path.join('.'), message].filter(Boolean).join(': ')).join('; ');
 
+const describeFault = ({ line = 1, reason, remedy }: Report['violations'][number]): string =>
+  `line ${line}: ${reason} ${remedy}`;
+
 export class MachineTemplate {
   private readonly template: z.output<typeof Template>;
 
@@ -55,7 +64,10 @@ export class MachineTemplate {
   constructor(text: string) {
     const { data, error } = Template.safeParse(parseYaml(text));
     if (error !== undefined) {
-      throw invalid(`${describeIssues(error)}. See docs/how-to/omni-providers.md.`);
+      const [hidden] = findInvisible(text, '');
+      throw invalid(
+        hidden ? describeFault(hidden) : `${describeIssues(error)}. See docs/how-to/omni-providers.md.`,
+      );
     }
     this.template = data;
     this.samples().forEach((sample) => fill(data, valuesOf(sample)));
@@ -133,12 +145,18 @@ export class MachineTemplate {
 }
 
 function parseYaml(text: string): unknown {
-  try {
-    return parse(text);
-  } catch (error) {
-    // The other lines quote the file.
-    throw invalid(messageOf(error).replace(/:?\n.*/s, ''));
+  const report = new Report();
+  const [document, second] = readYaml({ text, file: '' }, report).filter((one) => !isNull(one));
+  const [fault] = report.violations;
+  if (fault !== undefined) {
+    throw invalid(describeFault(findInvisible(text, '')[0] ?? fault));
   }
+  if (second !== undefined) {
+    throw invalid(
+      `line ${second.at.line}: the template must be one YAML document. Remove the --- before this line.`,
+    );
+  }
+  return document && toPlainValue(document);
 }
 
 function readSchema(schema: string): z.ZodType | undefined {
