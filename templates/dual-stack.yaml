@@ -5,7 +5,7 @@ name: demo-dual-stack
 kubernetes:
   version: v1.36.8
 talos:
-  version: v1.14.0
+  version: v1.14.2
 patches:
   - name: dual-stack
     inline:

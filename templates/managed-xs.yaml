@@ -4,7 +4,7 @@ name: demo-xs
 kubernetes:
   version: v1.36.8
 talos:
-  version: v1.14.0
+  version: v1.14.2
 ---
 kind: ControlPlane
 managed:

@@ -6,7 +6,7 @@ name: demo-own
 kubernetes:
   version: v1.36.8
 talos:
-  version: v1.14.0
+  version: v1.14.2
 ---
 kind: ControlPlane
 machineClass:

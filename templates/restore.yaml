@@ -6,7 +6,7 @@ name: demo-restored
 kubernetes:
   version: v1.36.8 # as in the backup, or one minor above
 talos:
-  version: v1.14.0
+  version: v1.14.2
 ---
 kind: ControlPlane
 managed:

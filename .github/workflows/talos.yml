@@ -9,7 +9,7 @@ on:
         default: 1.13.9
       upgrade-talos:
         description: Talos version to upgrade to
-        default: 1.14.0
+        default: 1.14.2
       kubernetes-version:
         description: Kubernetes version to install
         default: 1.34.3

@@ -211,4 +211,6 @@ test.each([
     { name: 'demo', profile: null },
     { name: 'platform', profile: recorded },
   ]);
+  const policies = await api.sql.query('SELECT policy FROM version_policies');
+  expect(policies.rows).toEqual(recorded === 'production' ? [{ policy: { managedMinimum: '1.13.0' } }] : []);
 });

@@ -62,7 +62,7 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
     .option('--host <address>', 'the address at which the machines reach this host', address)
     .option('--talos-version <version>', 'version to install', version, '1.13.9')
     .option('--kubernetes-version <version>', 'version to install', version, '1.34.3')
-    .option('--upgrade-talos <version>', 'with --managed: version to upgrade to', version, '1.14.0')
+    .option('--upgrade-talos <version>', 'with --managed: version to upgrade to', version, '1.14.2')
     .option('--upgrade-kubernetes <version>', 'with --managed: version to upgrade to', version, '1.35.4')
     .option('--install-disk <path>', 'disk to install to (default: Quorate chooses)')
     .option('--stage-minutes <minutes>', 'time limit of each stage', minutes, 30)

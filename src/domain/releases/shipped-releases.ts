@@ -76,6 +76,9 @@ const ROWS: readonly Row[] = [
   ['1.13.9', '2026-08-18', '1.36.3', '3.6.12'],
   ['1.14.0-rc.1', '2026-08-14', '1.37.0-rc.0', '3.7.1'],
   ['1.14.0', '2026-09-03', '1.37.0', '3.7.1'],
+  // These two are taken to have the default Kubernetes and the etcd of 1.14.0.
+  ['1.14.1', '2026-09-15', '1.37.0', '3.7.1'],
+  ['1.14.2', '2026-09-29', '1.37.0', '3.7.1'],
 ];
 
 const WITHDRAWN: Readonly<Record<string, { reason: string; use: string }>> = {
@@ -83,6 +86,8 @@ const WITHDRAWN: Readonly<Record<string, { reason: string; use: string }>> = {
 };
 
 const UPGRADE_BUG = 'upgrades from it can hang (siderolabs/talos#10163)';
+const BOOT_BUG =
+  'with workload isolation, every boot takes up to three minutes longer (siderolabs/talos#14374); fixed in 1.14.2';
 const CAUTIONS: Readonly<Record<string, string>> = {
   '1.9.0': UPGRADE_BUG,
   '1.9.1': UPGRADE_BUG,
@@ -90,6 +95,8 @@ const CAUTIONS: Readonly<Record<string, string>> = {
   '1.10.0': 'containerd may crash and incomplete configs are accepted; fixed in 1.10.1',
   '1.11.4': 'superseded the same day by 1.11.5',
   '1.12.2': 'its kernel breaks the BPF programs of some Cilium releases',
+  '1.14.0': BOOT_BUG,
+  '1.14.1': BOOT_BUG,
 };
 
 function toRelease([version, releasedOn, defaultKubernetes, etcd]: Row): TalosRelease {

@@ -19,7 +19,7 @@ describe('create', () => {
   test.each([
     // Columns: Talos version, Kubernetes version, result when managed, result on a tenant's own machines.
     ['1.13.9', '1.36.3', 'allowed', 'allowed'],
-    ['v1.14.0', 'v1.37.0', 'allowed', 'allowed'],
+    ['v1.14.2', 'v1.37.0', 'allowed', 'allowed'],
     ['1.8.2', '1.31.1', 'allowed', 'allowed'],
     ['1.8.1', '1.31.1', 'allowed', 'allowed'],
     ['1.8.0', '1.31.1', 'TALOS_TOO_OLD', 'allowed'],
@@ -64,7 +64,7 @@ describe('create', () => {
     ['1.12.11', 'warn', 'allowed', 'TALOS_END_OF_SUPPORT'],
     // The next Talos minor was released on 2026-09-03, less than 120 days earlier.
     ['1.13.9', 'refuse', 'allowed', 'nothing'],
-    ['1.14.0', 'refuse', 'allowed', 'nothing'],
+    ['1.14.2', 'refuse', 'allowed', 'nothing'],
   ] as const)(
     'Talos %s with endOfSupport=%s gives %s and the warning %s',
     (talosVersion, endOfSupport, verdict, warning) => {
@@ -93,11 +93,11 @@ describe('create', () => {
   test.each([
     // The suggestion is the newest patch of the requested minor, or else the newest Talos that runs this Kubernetes.
     ['1.8.0', '1.30.1', true, {}, 'Use v1.12.11.'],
-    ['1.8.0', '1.33.2', true, {}, 'Use v1.14.0.'],
+    ['1.8.0', '1.33.2', true, {}, 'Use v1.14.2.'],
     ['1.8.0', '1.32.0', true, {}, 'Use v1.13.9.'],
-    ['1.7.0', '1.32.0', false, {}, 'Use v1.14.0.'],
-    ['1.13.99', '1.33.2', true, {}, 'Use v1.13.9 or v1.14.0.'],
-    ['latest', '1.36.0', true, {}, 'Use v1.14.0.'],
+    ['1.7.0', '1.32.0', false, {}, 'Use v1.14.2.'],
+    ['1.13.99', '1.33.2', true, {}, 'Use v1.13.9 or v1.14.2.'],
+    ['latest', '1.36.0', true, {}, 'Use v1.14.2.'],
     ['1.8.0', '1.36.0', true, { talosVersions: ['1.11.6', '1.13.8'] }, 'Use v1.13.8.'],
     [
       '1.8.0',
@@ -136,7 +136,7 @@ describe('create', () => {
   );
 
   test.each([
-    ['1.12.11', '1.35.0', 'Use v1.14.0.'],
+    ['1.12.11', '1.35.0', 'Use v1.14.2.'],
     [
       '1.12.11',
       '1.30.1',
@@ -343,7 +343,7 @@ test('every shipped release has a date and supports its default Kubernetes', () 
     expect(said(checkCreate(pair, lenient))).toBe(version === '1.13.1' ? 'TALOS_WITHDRAWN' : 'allowed');
   }
   expect(latestOfMinor(SHIPPED_RELEASES, '1.13')?.version).toBe('1.13.9');
-  expect(latestOfMinor(SHIPPED_RELEASES, '1.14')?.version).toBe('1.14.0');
+  expect(latestOfMinor(SHIPPED_RELEASES, '1.14')?.version).toBe('1.14.2');
   expect(supportEndedOn(SHIPPED_RELEASES, '1.13.9')).toBe('2026-09-03');
   expect(supportEndedOn(SHIPPED_RELEASES, '1.14.0')).toBeUndefined();
 });

@@ -51,3 +51,11 @@ test("a minor version of Talos that cannot run the starter's Kubernetes is kept,
     kubernetesVersion: expect.stringMatching(/^1\.31\./),
   });
 });
+
+test('a newer patch release that was discovered becomes the default, unless the policy excludes it', () => {
+  const found = { version: '1.14.9', releasedOn: '2026-11-01', defaultKubernetes: '1.37.0', etcd: '3.7.1' };
+  const catalogue = { ...SHIPPED_RELEASES, releases: [...SHIPPED_RELEASES.releases, found] };
+  const policy = { ...DEFAULT_VERSION_POLICY, talosVersions: ['1.13.9', '1.14.1'] };
+  expect(chooseStarterVersions({}, { ...context, catalogue }).talosVersion).toBe('1.14.9');
+  expect(chooseStarterVersions({}, { ...context, catalogue, policy }).talosVersion).toBe('1.14.1');
+});

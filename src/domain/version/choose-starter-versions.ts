@@ -9,10 +9,10 @@ interface Versions {
 }
 
 /** The versions of the shipped templates. Talos 1.13 runs this Kubernetes too. */
-const STARTER_VERSIONS: Versions = { talosVersion: '1.14.0', kubernetesVersion: '1.36.8' };
+const STARTER_VERSIONS: Versions = { talosVersion: '1.14.2', kubernetesVersion: '1.36.8' };
 
 /**
- * Fills in the versions of a new cluster: the starters' where they are allowed, else the newest Talos and its Kubernetes.
+ * Fills in the versions of a new cluster: the newest allowed patch release of the starters' Talos, else the newest Talos.
  * An installation with preferred Kubernetes releases gets the newest of those, because it may have no others.
  */
 export function chooseStarterVersions(
@@ -20,7 +20,8 @@ export function chooseStarterVersions(
   context: VersionContext,
 ): Versions {
   const offers = listRemedies(undefined, context);
-  const starter = offers.find(({ version }) => version === STARTER_VERSIONS.talosVersion) ?? offers[0];
+  const starter =
+    offers.find(({ version }) => minorOf(version) === minorOf(STARTER_VERSIONS.talosVersion)) ?? offers[0];
   const talosVersion =
     wanted.talosVersion?.replace(/^v/, '') ?? starter?.version ?? STARTER_VERSIONS.talosVersion;
   const offer = offers.find(({ version }) => [version, minorOf(version)].includes(talosVersion));

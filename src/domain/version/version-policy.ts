@@ -35,6 +35,9 @@ export const DEFAULT_VERSION_POLICY: VersionPolicy = {
   supportGraceDays: GRACE_DAYS,
 };
 
+/** Stored as the policy of a new production installation, whose operator may change it. */
+export const FIRST_PRODUCTION_POLICY: PolicyPart = { managedMinimum: '1.13.0' };
+
 export function effectivePolicy(
   base: VersionPolicy,
   { installation = {}, tier = {}, tenant = {} }: WrittenPolicies,

@@ -1,6 +1,7 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { InstallationProfile } from '../../domain/clusters/installation-profile';
 import { GIB } from '../../domain/shared/units';
+import { FIRST_PRODUCTION_POLICY } from '../../domain/version/version-policy';
 import { hashToken } from '../access/api-token';
 import { InstallationRepository } from './installation.repository';
 
@@ -39,12 +40,15 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
   constructor(private readonly store: InstallationRepository) {}
 
   async execute({ seed }: BootstrapInstallation): Promise<readonly string[]> {
-    const platform = await this.store.ensureTenant({
-      name: PLATFORM_TENANT,
-      displayName: 'Platform',
-      kind: 'platform',
-      ...(seed.profile && { profile: seed.profile }),
-    });
+    const platform = await this.store.ensureTenant(
+      {
+        name: PLATFORM_TENANT,
+        displayName: 'Platform',
+        kind: 'platform',
+        ...(seed.profile && { profile: seed.profile }),
+      },
+      seed.profile === 'production' ? FIRST_PRODUCTION_POLICY : undefined,
+    );
     const hidden = await this.store.ensureProvider(platform, {
       name: 'embedded',
       alias: 'default',

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { AccessRole } from '../../domain/access/roles';
 import type { InstallationProfile } from '../../domain/clusters/installation-profile';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
+import type { PolicyPart } from '../../domain/version/version-policy';
 import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf, inTenant } from '../../database/prisma/prisma-tenant-unit-of-work';
@@ -38,15 +39,23 @@ export interface ClassSeed {
 export class InstallationRepository {
   constructor(private readonly prisma: SystemPrisma) {}
 
-  async ensureTenant(tenant: TenantSeed): Promise<string> {
+  /** `policy` becomes the installation's version policy only if the tenant is new. */
+  ensureTenant(tenant: TenantSeed, policy?: PolicyPart): Promise<string> {
     const { name } = tenant;
-    const row = await this.prisma.tenant.upsert({
-      where: { name },
-      create: { id: newId(), ...tenant },
-      update: {},
-      select: { id: true },
+    const id = newId();
+    return this.prisma.$transaction(async (tx) => {
+      const row = await tx.tenant.upsert({
+        where: { name },
+        create: { id, ...tenant },
+        update: {},
+        select: { id: true },
+      });
+      if (row.id === id && policy !== undefined) {
+        const key = { id: newId(), tenantId: id, scope: 'installation', subject: '' };
+        await tx.versionPolicy.create({ data: { ...key, policy, updatedBy: 'seed', updatedAt: new Date() } });
+      }
+      return row.id;
     });
-    return row.id;
   }
 
   /** Creates a token unless it exists. Returns whether the stored token is active and has this secret. */
