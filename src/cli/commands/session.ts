@@ -21,10 +21,11 @@ export function openSession(terminal: Terminal, flags: SessionFlags): Session {
   return { terminal, api, format: formatOf(flags.output), now: terminal.now() };
 }
 
-export function durationFlag(flag: string, text: string): number {
+/** `examples` must be values that the flag accepts. */
+export function durationFlag(flag: string, text: string, examples = '90s, 15m, 1h30m or 7d'): number {
   const ms = parseDuration(text);
   if (ms === undefined) {
-    throw usageError(`${flag} ${text} is not a duration`, 'use a value such as 90s, 15m, 1h30m or 7d');
+    throw usageError(`${flag} ${text} is not a duration`, `use a value such as ${examples}`);
   }
   return ms;
 }

@@ -2,7 +2,7 @@
 import { isManaged, type ClusterSpec, type MachineSetSpec } from '../clusters/cluster-spec';
 import { setPath } from '../clusters/set-path';
 import type { Violation } from '../shared/errors';
-import { rangeOf } from './autoscale-range';
+import { hasAutoscaledPool, rangeOf } from './autoscale-range';
 import { isTooOldForAutoscaler, OLDEST_MINOR } from './autoscaler-pod';
 
 const refuse = (set: MachineSetSpec, reason: string, remedy: string): Violation[] =>
@@ -24,6 +24,21 @@ export function checkAutoscale(spec: ClusterSpec): Violation[] {
     ...refuse(spec.controlPlane, 'Only worker pools can be autoscaled.', 'Use size instead.'),
     ...spec.workers.flatMap(ofPool),
   ];
+}
+
+/** The autoscaler may use 512 MiB, and under memory pressure Talos kills the API server first, because it has no limit. */
+export function warnOfSmallControlPlane(spec: ClusterSpec): Violation[] {
+  const { source } = spec.controlPlane;
+  return source.kind === 'managed' && source.size === 'xs' && hasAutoscaledPool(spec)
+    ? [
+        {
+          path: 'ControlPlane.managed.size',
+          code: 'AUTOSCALE_SMALL_CONTROL_PLANE',
+          reason: 'Size xs leaves the autoscaler little memory beside the API server.',
+          remedy: 'Use size s or larger.',
+        },
+      ]
+    : [];
 }
 
 /** For a set whose machine class selects machines by label. */

@@ -9,6 +9,8 @@ export interface PatchSpec {
   readonly idOverride?: string;
   /** The patch as YAML, possibly several documents. */
   readonly content: string;
+  /** The patch as the template has it, if `content` is a translation of its Talos 1.14 documents. */
+  readonly written?: string;
   /** Set on a cluster-wide patch that skips the managed control plane. */
   readonly workersOnly?: true;
 }

@@ -4,6 +4,7 @@ import {
   FIRST_CONTRACT_WITH_GAPS,
   kindSince,
 } from '../machine-config/schema/document-fields';
+import { isControlPlaneSetting } from '../machine-config/control-plane-settings';
 import { compareVersions, minorOf } from '../version/parse-version';
 import type { Report } from '../yaml/report';
 import { suggestKey } from '../yaml/suggest-key';
@@ -240,7 +241,8 @@ class PatchChecker {
       const { field, at, why, byValue } = touched;
       const scope = managed ? ' in a managed cluster' : '';
       const what = byValue ? 'This value is not allowed' : 'This field is reserved';
-      const onlyThere = managed && role === 'any' && !forWorkers.has(placeOf(touched));
+      const onlyThere =
+        managed && role === 'any' && !forWorkers.has(placeOf(touched)) && !isControlPlaneSetting(field);
       const remedy = onlyThere
         ? 'Cluster patches also apply to the control plane. Move it to the Workers patches.'
         : (REMEDIES[field] ?? 'Remove it from the patch.');
@@ -261,7 +263,12 @@ const placeOf = ({ at: { file, line, column } }: Touched): string => `${file}:${
 
 export const CONVERT_HINT = 'To adapt the whole template, run quorate template convert --managed.';
 
+const SAVE_MANIFEST = 'Download the file, and list it under kubernetes.manifests.';
+
 const REMEDIES: Readonly<Record<string, string>> = {
+  'cluster.extraManifests': SAVE_MANIFEST,
+  'cluster.network.cni.urls': SAVE_MANIFEST,
+  KubeExternalManifestConfig: SAVE_MANIFEST,
   'machine.install.extensions': 'Use systemExtensions instead.',
   'machine.install': 'Remove it; the platform selects the image and disk of managed control planes.',
 };

@@ -6,6 +6,7 @@ import { entryOf, isNull, type YamlNode } from '../yaml/yaml-tree';
 import { findReserved, findReservedOrRepeated } from './find-reserved';
 import { reservedFor } from './reserved-fields';
 
+const OF_CLUSTER = /^Kube(?!letConfig|NodeConfig|PrismConfig|CredentialProviderConfig)/;
 const hosted = reservedFor({ role: 'control-plane', managed: true });
 const ofWorkers = reservedFor({ role: 'worker', managed: true });
 
@@ -36,12 +37,12 @@ const kindOf = (document: YamlNode): string | undefined => {
 };
 
 /**
- * Whether a document has only machine settings. Kinds that start with `Kube` count as cluster settings, and so does
+ * Whether a document has only machine settings. Most kinds that start with `Kube` are cluster settings, and so is
  * KubeSpan: the control plane and the workers must agree on it.
  */
 function isOfMachine(document: YamlNode): boolean {
   const kind = kindOf(document);
-  return document.kind === 'map' && (kind === undefined ? onlyMachine(document) : !kind.startsWith('Kube'));
+  return document.kind === 'map' && (kind === undefined ? onlyMachine(document) : !OF_CLUSTER.test(kind));
 }
 
 const onlyMachine = (document: YamlNode): boolean =>

@@ -2,6 +2,7 @@
 
 import { readPatch } from '../machine-config/merge/apply-patch';
 import { identityOf, valueAt, type ConfigMap } from '../machine-config/config-document';
+import { CONTROL_PLANE_FIELDS, IGNORED_ON_WORKERS } from '../machine-config/control-plane-settings';
 import type { Finding } from '../machine-config/validate/config-rules';
 import { itemsIn } from '../machine-config/validate/field-rule';
 import { readField } from './cluster-rules';
@@ -9,20 +10,14 @@ import { readField } from './cluster-rules';
 type Config = readonly ConfigMap[];
 
 const CODE = 'PATCH_WITHOUT_EFFECT';
-const CONTROL_PLANE_ONLY = [
-  ...['apiServer', 'controllerManager', 'scheduler', 'proxy', 'coreDNS', 'network.cni', 'adminKubeconfig'],
-  ...['inlineManifests', 'extraManifests', 'extraManifestHeaders', 'allowSchedulingOnControlPlanes'],
-].map((field) => `cluster.${field}`);
-const CONTROL_PLANE_KINDS =
-  /^Kube(APIServer|ControllerManager|Scheduler|Proxy|CoreDNS|FlannelCNI|AdmissionControl|AuditPolicy|Authorizer|InlineManifest|ExternalManifest)Config$/;
 
 /** Finds the settings in a patch for workers that only control planes read. */
 export function checkWorkerPatch(content: string): Finding[] {
   const paths = (readPatch(content).documents ?? []).flatMap((document) => {
     const { kind } = identityOf(document);
-    return CONTROL_PLANE_KINDS.test(kind)
+    return IGNORED_ON_WORKERS.includes(kind)
       ? [kind]
-      : CONTROL_PLANE_ONLY.filter((at) => valueAt(document, at) !== undefined);
+      : CONTROL_PLANE_FIELDS.filter((at) => valueAt(document, at) !== undefined);
   });
   const remedy = 'Move it to a patch of the ControlPlane or Cluster document.';
   return paths.map((path) => ({

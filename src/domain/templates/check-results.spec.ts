@@ -60,8 +60,10 @@ test.each([
   ],
   [
     'a second document for one field',
-    HEAD('1.14.0') + OWN + patches('{apiVersion: v1alpha1, kind: KubeProxyConfig, enabled: false}'),
-    't:11:7 CONFIG_CONFLICT ControlPlane.patches[0]: KubeProxyConfig',
+    HEAD('1.14.0') +
+      OWN +
+      patches('{machine: {time: {servers: [a]}}}', '{apiVersion: v1alpha1, kind: TimeSyncConfig}'),
+    't:14:7 CONFIG_CONFLICT ControlPlane.patches[1]: TimeSyncConfig',
   ],
   [
     'a VIP on workers',

@@ -3,7 +3,7 @@ import type { ClusterSpec, MachineSetSpec } from '../clusters/cluster-spec';
 import type { Report } from '../yaml/report';
 import type { Place } from '../yaml/yaml-tree';
 import { memberPath } from './member-path';
-import { checkAutoscale } from '../autoscaling/check-autoscale';
+import { checkAutoscale, warnOfSmallControlPlane } from '../autoscaling/check-autoscale';
 
 /** A set or machine of the spec with the path and place of its document. */
 export interface Placed<T> {
@@ -28,6 +28,7 @@ export function checkTemplate(
   checkMachines(spec, report);
   checkKernelArgs(spec, report);
   checkAutoscale(spec).forEach((found) => report.refuse(report.locate(found.path), found));
+  warnOfSmallControlPlane(spec).forEach((found) => report.warn(report.locate(found.path), found));
   // Skip the count warning if other errors may have caused the count.
   if (controlPlane !== undefined && report.violations.length === 0) {
     warnOfCount(controlPlane, report);

@@ -80,9 +80,7 @@ describe("a worker's labels and taints", () => {
 
   test('a reserved label in a KubeNodeConfig document gets a warning', () => {
     const workers = [document('KubeNodeConfig', 'labels: {kubernetes.io/role: a}')];
-    expect(findings({ talos: TALOS_14, workers })).toEqual(
-      warning('KubeNodeConfig.labels.kubernetes.io/role'),
-    );
+    expect(findings({ talos: TALOS_14, workers })).toEqual(warning('machine.nodeLabels.kubernetes.io/role'));
   });
 
   test('a taint gets a warning, also in a cluster-wide patch, but not on a control plane', () => {

@@ -19,6 +19,7 @@ import { peekVersion } from './read/suggest-version';
 import { warnOfBlanks } from './read/warn-of-blanks';
 import { draftOf } from './independent-errors';
 import { ContentBudget, type TemplateContext } from './template-context';
+import { translatePatches } from './translate-patches';
 import { findInvisible, withInvisible } from '../yaml/find-invisible';
 
 export interface TemplateInput {
@@ -127,7 +128,7 @@ function readSpec(
   };
   const placedControlPlane = documents.controlPlane && placed(controlPlaneSet, documents.controlPlane)[0];
   checkTemplate(spec, { controlPlane: placedControlPlane, workers }, report);
-  return spec;
+  return translatePatches(spec, report);
 }
 
 interface Sets {

@@ -42,8 +42,10 @@ export function printTemplate(spec: ClusterSpec): PrintedTemplate {
 
 function contentsOf(spec: ClusterSpec): string[] {
   const sets = [spec, spec.controlPlane, ...spec.workers, ...spec.machines];
-  const named = [...sets.flatMap(({ patches }) => patches), ...spec.manifests, ...(spec.healthChecks ?? [])];
-  return named.map(({ content }) => content);
+  return [
+    ...sets.flatMap(({ patches }) => patches).map(({ content, written = content }) => written),
+    ...[...spec.manifests, ...(spec.healthChecks ?? [])].map(({ content }) => content),
+  ];
 }
 
 function printDocument(fields: Fields): string {
@@ -185,8 +187,8 @@ const onlyTrue = (
 
 const printPatches = (patches: readonly PatchSpec[], files: ContentFiles): Fields[] | undefined =>
   unlessEmpty(
-    patches.map(({ name, idOverride, content }) =>
-      withoutAbsent({ name, idOverride, ...files.place('inline', 'patches', name, content) }),
+    patches.map(({ name, idOverride, content, written = content }) =>
+      withoutAbsent({ name, idOverride, ...files.place('inline', 'patches', name, written) }),
     ),
   );
 

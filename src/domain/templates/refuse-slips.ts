@@ -1,11 +1,13 @@
 /**
- * Two slips that earlier releases accepted are errors, unless the cluster already runs with their result. The parser
+ * Slips that earlier releases accepted are errors, unless the cluster already runs with their result. The parser
  * reports them as warnings, because it does not know the stored cluster.
  */
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import type { FieldVerdict } from '../clusters/check-unavailable-fields';
 import { isIanaName } from '../maintenance/time-zone-names';
 import type { Violation } from '../shared/errors';
+import { listPatches } from './spec-patches';
+import { UNTRANSLATABLE } from './translate-patches';
 
 /** `before` is undefined for a new cluster. */
 export function refuseSlips(
@@ -14,9 +16,18 @@ export function refuseSlips(
   before: ClusterSpec | undefined,
 ): FieldVerdict {
   const [was, zone = 'UTC'] = [before, after].map((spec) => spec?.maintenanceWindow?.timeZone);
-  const isRefused = ({ code }: Violation): boolean =>
-    code === 'NETWORK_COUNT'
-      ? before === undefined || before.features.authorizedNetworks !== undefined
-      : code === 'TIME_ZONE_AMBIGUOUS' && !isIanaName(zone) && zone.toUpperCase() !== was?.toUpperCase();
+  const translated = listPatches(after).filter(({ patch }) => patch.written !== undefined);
+  const isRefused = ({ code, path }: Violation): boolean => {
+    switch (code) {
+      case 'NETWORK_COUNT':
+        return before === undefined || before.features.authorizedNetworks !== undefined;
+      case 'TIME_ZONE_AMBIGUOUS':
+        return !isIanaName(zone) && zone.toUpperCase() !== was?.toUpperCase();
+      case UNTRANSLATABLE:
+        return translated.some((one) => path.startsWith(`${one.path}: `));
+      default:
+        return false;
+    }
+  };
   return { violations: warnings.filter(isRefused), warnings: warnings.filter((one) => !isRefused(one)) };
 }

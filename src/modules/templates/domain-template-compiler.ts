@@ -5,6 +5,7 @@ import { sortKeys } from '../../domain/shared/sort-keys';
 import { independent } from '../../domain/templates/independent-errors';
 import { nearestPlace } from '../../domain/templates/nearest-place';
 import { offerSizes } from '../../domain/templates/read/read-managed';
+import { hasTranslatedPatch, keepStoredPatches } from '../../domain/templates/translate-patches';
 import { chooseSize } from '../../domain/sizes/choose-size';
 import type { SizeTier } from '../../domain/sizes/size-tiers';
 import { checkClusterVersionChange } from '../../domain/version/check-version-change';
@@ -73,8 +74,15 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     const locate: CompiledTemplate['locate'] = (path) => nearestPlace((at) => places.get(at), path);
     const written = { talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
     const cluster = await this.clusters.findOverview(this.work.reader(tenantId), { name: spec.name });
+    // The overview has no patches.
+    const stored =
+      cluster !== undefined && hasTranslatedPatch(spec)
+        ? await this.work.run(tenantId, (tx) => this.clusters.find(tx, spec.name))
+        : undefined;
+    const kept = keepStoredPatches(spec, stored?.spec);
+    const all = [...warnings, ...kept.warnings.map((one) => ({ ...locate(one.path), ...one }))];
     const sized = await this.withSize(
-      { source, digest, errors, warnings, spec, written, locate },
+      { source, digest, errors, warnings: all, spec: kept.spec, written, locate },
       cluster,
       sizes,
     );

@@ -1,6 +1,6 @@
 /** Cluster settings as edits of the template. The server checks the values. */
 import type { Document } from 'yaml';
-import { type Session, namesFlag, secondsFlag } from '../session';
+import { type Session, namesFlag, durationFlag } from '../session';
 import type { ChangeFlags } from './run-change';
 import { parseLabelChanges } from '../../output/labels';
 import { type Edit, editTemplate } from './edit-template';
@@ -26,7 +26,11 @@ export async function backups(
   const value =
     interval === 'default'
       ? null
-      : { interval: ['off', '0'].includes(interval) ? '0s' : templateDuration('--interval', interval) };
+      : {
+          interval: ['off', '0'].includes(interval)
+            ? '0s'
+            : templateDuration('--interval', interval, '15m, 1h or 24h'),
+        };
   return editTemplate(session, cluster, () => [[['features', 'backupConfiguration'], value]], flags);
 }
 
@@ -85,7 +89,7 @@ export async function setWindow(session: Session, cluster: string, flags: Window
     days: days === undefined ? undefined : namesFlag(days),
     start,
     timeZone,
-    duration: duration === undefined ? undefined : templateDuration('--duration', duration),
+    duration: duration === undefined ? undefined : templateDuration('--duration', duration, '2h or 4h30m'),
     excludedDates: excludeDates === undefined ? undefined : namesFlag(excludeDates),
   };
   if (Object.values(fields).every((value) => value === undefined)) {
@@ -108,4 +112,5 @@ export function removeWindow(session: Session, cluster: string, flags: ChangeFla
 }
 
 /** Flags may count days, which templates cannot. */
-const templateDuration = (flag: string, text: string): string => `${secondsFlag(flag, text)}s`;
+const templateDuration = (flag: string, text: string, examples: string): string =>
+  `${Math.ceil(durationFlag(flag, text, examples) / 1000)}s`;

@@ -1,7 +1,8 @@
 /**
  * Config rules checked only on template sync. The reconciler skips them, so a new rule never blocks a stored cluster.
  */
-import { identityOf, isV1Alpha1, type ConfigMap } from '../config-document';
+import { identityOf, isV1Alpha1, valueAt, type ConfigMap } from '../config-document';
+import { REFUSED_ON_WORKERS } from '../control-plane-settings';
 import { FIRST_CONTRACT_WITH_GAPS, shapeAt } from '../schema/document-fields';
 import { talosContract } from '../talos-contract';
 import { BREAKING_RULES } from './breaking-rules';
@@ -27,8 +28,24 @@ function checkFields({ document, contract }: RuleContext): Finding[] {
     : checkShape(document, shape, path, { isComplete: false, upTo: contract });
 }
 
+function checkRole({ document, main }: RuleContext): Finding[] {
+  const { kind } = identityOf(document);
+  const remedy = 'Move it to a patch of the ControlPlane document.';
+  return valueAt(main, 'machine.type') === 'worker' && REFUSED_ON_WORKERS.includes(kind)
+    ? [
+        {
+          path: kind,
+          code: 'CONFIG_VALUE_INVALID',
+          reason: 'is allowed only on control-plane machines',
+          remedy,
+        },
+      ]
+    : [];
+}
+
 const CHECKS = [
   checkFields,
+  checkRole,
   compileRules([...V1ALPHA1_RULES, ...INTERFACE_RULES, ...DOCUMENT_RULES, ...FLAG_RULES]),
   compileRules(BREAKING_RULES, 'CONFIG_BREAKS_CLUSTER'),
 ];

@@ -21,6 +21,10 @@ import {
 import { ADDRESS, bytesOf, CIDR, NOT_NEGATIVE, SUBNET_FILTER, WIREGUARD_KEY } from './value-formats';
 import { talosHas } from '../../version/talos-capabilities';
 
+/** Every certificate and key is an ASN.1 sequence, whose base64 starts with M. */
+const pemOf = (label: string): RegExp =>
+  new RegExp(`-----BEGIN ${label}-----\\s+M[A-Za-z0-9+/=\\s]+-----END `);
+
 const UINT32 = between(0, 2 ** 32 - 1);
 const cel = (subject: Parameters<typeof celError>[1]): Check<ConfigValue> =>
   unlessEmpty((value) => celError(textIn(value), subject));
@@ -152,7 +156,9 @@ const RUNTIME_RULES: readonly FieldRule[] = [
   ['OOMConfig:triggerExpression|cgroupRankingExpression', cel('syntax')],
   ['OOMConfig|TimeSyncConfig:sampleInterval|bootTimeout', NOT_NEGATIVE],
   ['RegistryAuthConfig:', atMostOne('username', 'auth', 'identityToken')],
-  ['RegistryTLSConfig:ca', unlessEmpty(mustBe('a PEM certificate', /-----BEGIN CERTIFICATE-----/))],
+  ['RegistryTLSConfig:ca', unlessEmpty(mustBe('a PEM certificate', pemOf('CERTIFICATE')))],
+  ['RegistryTLSConfig:clientIdentity.cert', unlessEmpty(mustBe('a PEM certificate', pemOf('CERTIFICATE')))],
+  ['RegistryTLSConfig:clientIdentity.key', unlessEmpty(mustBe('a PEM key', pemOf('[A-Z0-9 ]*KEY')))],
   ['SideroLinkConfig:', needs('apiUrl')],
   [
     'SideroLinkConfig:apiUrl',

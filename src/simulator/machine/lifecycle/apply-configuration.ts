@@ -1,3 +1,4 @@
+import { status } from '@grpc/grpc-js';
 import { createPatch } from 'diff';
 import { ConfigRefused } from '../../config/parse-config';
 import { checkConfig, type Verdict } from '../../config/validate-config';
@@ -9,7 +10,9 @@ import {
 import { MIB } from '../../units';
 import { reserveMemory } from '../backends/choose-backend';
 import type { Machine } from '../machine-environment';
-import { failedPrecondition, invalidArgument, unimplemented } from '../api/talos-error';
+import { failedPrecondition, invalidArgument, TalosError, unimplemented } from '../api/talos-error';
+
+const GRPC_LIMIT = 4 * MIB;
 
 export async function applyConfiguration(
   machine: Machine,
@@ -34,8 +37,10 @@ function requireIdle(machine: Machine): void {
 }
 
 function validate(machine: Machine, { data }: ApplyConfigurationRequest): Verdict {
-  if (data.length > MIB) {
-    throw invalidArgument('configuration is too large');
+  // Up to Talos 1.12, the server of maintenance mode has gRPC's default limit.
+  if (machine.config === undefined && machine.talosMinor <= 12 && data.length > GRPC_LIMIT) {
+    const message = `grpc: received message larger than max (${data.length} vs. ${GRPC_LIMIT})`;
+    throw new TalosError(status.RESOURCE_EXHAUSTED, message);
   }
   try {
     return checkConfig(data.toString('utf8'), machine.talosMinor);
