@@ -76,8 +76,8 @@ const ROWS: readonly Row[] = [
   ['1.13.9', '2026-08-18', '1.36.3', '3.6.12'],
   ['1.14.0-rc.1', '2026-08-14', '1.37.0-rc.0', '3.7.1'],
   ['1.14.0', '2026-09-03', '1.37.0', '3.7.1'],
-  // These two are taken to have the default Kubernetes and the etcd of 1.14.0.
   ['1.14.1', '2026-09-15', '1.37.0', '3.7.1'],
+  // Taken to have the default Kubernetes and the etcd of 1.14.1.
   ['1.14.2', '2026-09-29', '1.37.0', '3.7.1'],
 ];
 
