@@ -44,6 +44,7 @@ features:
   # authorizedNetworks: [192.0.2.0/24, '2001:db8::/32'] # only these reach the Kubernetes API; default: all
   # auditLog: changes # or metadata, bodies; for a managed control plane
   workloadIdentity: false # true gives service-account tokens a public issuer, for good
+  metricsServer: false # true makes kubectl top and pod autoscaling work; for a managed control plane
   backupConfiguration:
     interval: 1h # 5m to 24h, 0 for off; managed sizes xs and s default to 5m, larger ones to 1h
 systemExtensions: [] # added to machine images; a set overrides this list, and a Machine overrides its set

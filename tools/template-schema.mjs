@@ -68,6 +68,10 @@ const features = {
     enum: ['changes', 'metadata', 'bodies'],
     description: 'Collects the Kubernetes audit log of a managed cluster.',
   },
+  metricsServer: typed(
+    'boolean',
+    'Runs metrics-server in a managed cluster, for kubectl top and pod autoscaling.',
+  ),
   workloadIdentity: typed('boolean', 'Gives service-account tokens a public issuer. Cannot be turned off.'),
   backupConfiguration: object({ interval: typed(['string', 'integer'], '5m to 24h, or 0 for no backups.') }),
   managedControlPlanes: typed('object', 'Deprecated: use managed in the ControlPlane document.'),

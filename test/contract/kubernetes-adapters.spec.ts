@@ -6,6 +6,7 @@ import { describeManifestErrors } from './kubernetes/manifest-errors';
 import { describeManifestPreviews } from './kubernetes/manifest-previews';
 import { describeManifests } from './kubernetes/manifests';
 import { describeNodes } from './kubernetes/nodes';
+import { describeServingRequests } from './kubernetes/serving-requests';
 import { describeSystemWorkloads } from './kubernetes/system-workloads';
 import { START_TIMEOUT_MS, TestCluster } from './kubernetes/test-cluster';
 
@@ -25,3 +26,4 @@ describe('manifests', () => describeManifests(cluster));
 describe('manifest previews', () => describeManifestPreviews(cluster));
 describe('manifest errors', () => describeManifestErrors(cluster));
 describe('system workloads', () => describeSystemWorkloads(cluster));
+describe('serving certificates', () => describeServingRequests(cluster));

@@ -6,6 +6,7 @@ import { LOG_COMPONENTS } from '../../src/domain/logs/merge-logs';
 import { barriers, cutOff, launch, visit } from '../browser/support/browser';
 import { type Prometheus, startPrometheus } from './support/prometheus';
 import { shell, startRealInstallation, STEP_MS } from './support/real-installation';
+import { forwardPort } from '../../src/simulator/link/forward-port';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -41,7 +42,7 @@ afterAll(async () => {
 });
 
 test('the CLI prints the logs of each component, without addresses', async () => {
-  for (const component of LOG_COMPONENTS.filter((name) => name !== 'audit')) {
+  for (const component of LOG_COMPONENTS.filter((name) => name.startsWith('kube-'))) {
     const log = await sh(`quorate cluster logs demo-xs --component ${component} --tail 1000`);
     expect(log).toMatch(/^I\d{4} \d\d:\d\d:\d\d/m);
     expect(log).not.toContain('127.0.0.1');
@@ -117,6 +118,30 @@ test('load from kubectl shows in the metrics, and Prometheus agrees', async () =
   ).toBeCloseTo(1, 1);
   expect(await query('quorate_control_plane_api_available{tenant="demo",cluster="demo-xs"}')).toBe(1);
   expect(await prometheus?.query('{host=~".*127.0.0.1.*"}')).toEqual([]);
+});
+
+test.each([
+  ['kube-scheduler', 10_259, 'scheduler_pending_pods'],
+  ['kube-controller-manager', 10_257, 'workqueue_depth'],
+])('with detail=all, %s is a target, and is scraped on port %i', async (component, port, metric) => {
+  // Simulated machines share one address, so their components listen on other ports.
+  const command = await sh(
+    `ps -ewwo args | grep -e '${machine}/[^ ]*/${component}/' | grep -e --secure-port`,
+  );
+  const forwarding = new AbortController();
+  const to = { host: '127.0.0.1', port: Number(/--secure-port=(\d+)/.exec(command)?.[1]) };
+  await forwardPort({ host: '127.0.0.1', port }, to, forwarding.signal);
+  const { body } = await installation.api('/tenants/demo/prometheus-targets?detail=all');
+  expect(body).toContainEqual(
+    expect.objectContaining({ labels: expect.objectContaining({ __param_component: component }) }),
+  );
+  const { url, token } = installation.quickstart;
+  const text = await fetch(`${url}/api/v1${CLUSTER}/prometheus?component=${component}&machine=${machine}`, {
+    headers: { authorization: `Bearer ${token}` },
+  })
+    .then((response) => response.text())
+    .finally(() => forwarding.abort());
+  expect(text).toContain(`# TYPE ${metric} `);
 });
 
 test('Prometheus has every metric that the alerts and the dashboard use', async () => {

@@ -1,7 +1,11 @@
 /** Machines behind NAT. The tests are the steps of one scenario; README.md says which parts are real. */
 import { DEFAULT_CHECK_IMAGE } from '../../src/domain/checks/check-job';
-import { KONNECTIVITY_IMAGES as IMAGES } from '../../src/domain/konnectivity/konnectivity';
+import {
+  KONNECTIVITY_IMAGES as IMAGES,
+  KONNECTIVITY_PORTS,
+} from '../../src/domain/konnectivity/konnectivity';
 import { LINK_NETWORK, LINK_PORTS, LINK_SERVER } from '../../src/domain/link/link-addresses';
+import { METRICS_SERVER_IMAGE } from '../../src/domain/metrics-server/metrics-server-manifest';
 import { describeAuthorizedNetworks } from './authorized-networks';
 import { describeLinkFailover } from './link-failover';
 import { startCloud } from './support/cloud';
@@ -56,6 +60,7 @@ beforeAll(async () => {
     IMAGES.agent,
     IMAGES.haproxy,
     DEFAULT_CHECK_IMAGE,
+    METRICS_SERVER_IMAGE,
   ]);
   const all = [...hosts, ...checked.map(({ neighbour }) => neighbour)];
   await startCloud(all, (ref) => (ref.includes(hidden.name) ? hidden : registered).controlPlane);
@@ -76,7 +81,7 @@ test('a worker joins over UDP, and appears with its labels, hardware and kernel 
   await Promise.all([
     hidden.bootWorker(),
     registered.bootWorker('--label', 'site=home'),
-    hidden.sync({}),
+    hidden.sync({ metricsServer: true }),
     registered.sync({ diskEncryption: true, konnectivity: false }),
   ]);
   // In place of a second installation: the setting is copied to the cluster at creation, and no machine exists yet.
@@ -169,6 +174,17 @@ describe.each(clusters)('with $name control-plane nodes', (cluster) => {
   test('the conditions say so', () => expectConditions(cluster, 'KonnectivityReady', 'ManifestsApplied'));
 });
 
+const expectTop = (nodes: number): Promise<void> =>
+  eventually(async () => {
+    const lines = (await hidden.kubectl('top nodes --no-headers')).split('\n');
+    expect(lines).toEqual(Array(nodes).fill(expect.stringMatching(/ \d+m .* \d+Mi /)));
+  });
+
+test('with features.metricsServer, Quorate approves the certificate of a kubelet, and kubectl top works', async () => {
+  await expectTop(1);
+  expect(await hidden.kubectl('get csr -o jsonpath={..reason}')).toContain('QuorateApproved');
+});
+
 test('pods on a registered control-plane node have logs too', () =>
   eventually(() =>
     expect(
@@ -184,9 +200,19 @@ test('the server rejects an agent with the token of another service account', as
   await eventually(async () => {
     await hidden.worker.sh(agent);
     expect(await hidden.controlPlane.sh('cat /var/log/pods/*/server/*.log')).toMatch(
-      /authentication failed.*default/,
+      /authentication failed.*jwt not valid/,
     );
   });
+});
+
+// It stays through the restart of the server, the loss of the link and the CA rotation below.
+test('under a fail-closed webhook for all resources, an agent that loses its connection is admitted again', async () => {
+  await hidden.installPolicyWebhook('kube-system', 'default');
+  const write = (): Promise<string> => hidden.kubectl('create -n kube-public configmap a --dry-run=server');
+  await eventually(write);
+  await hidden.worker.sh('kill -KILL $(busybox pidof proxy-agent)');
+  await expectLogs(hidden);
+  await eventually(write);
 });
 
 test('the server restarts when Talos rewrites its certificate', async () => {
@@ -221,7 +247,7 @@ test('after SIGKILL of the link role, no machine is replaced and all return by t
   const before = [await inventory(), await keys()];
   await platform.killLink();
   // A new spec with no effect, so that Quorate probes the machines now.
-  await hidden.sync({ konnectivity: true });
+  await hidden.sync({ metricsServer: true, konnectivity: true });
   await eventually(async () => {
     const explanations = await Promise.all(
       clusters.map(({ name }) => platform.get(`clusters/${name}/explain`)),
@@ -236,9 +262,35 @@ test('after SIGKILL of the link role, no machine is replaced and all return by t
   expect([await inventory(), await keys()]).toEqual(before);
 });
 
+test('a condition names the webhook whose only pod a drain would evict', () =>
+  eventually(() =>
+    expect(hidden.conditions()).resolves.toMatchObject({
+      WebhooksSafe: expect.stringMatching(/^validatingwebhookconfiguration\/policy blocks drains while/),
+    }),
+  ));
+
 describe.each(checked)('a workload with $name control-plane nodes', (cluster) =>
   describeWorkloadPath(cluster, () => platform),
 );
+
+test('kubectl top works after the CA rotation, also for the worker that joined later', () => expectTop(2));
+
+test('without any agent the verdict is at-risk and asks the tenant, and it recovers with the agents', async () => {
+  const expectVerdict = (verdict: object): Promise<void> =>
+    eventually(async () => {
+      await platform.installation.sql(`
+        UPDATE machines SET history = jsonb_set(history, '{agentlessSince}', to_jsonb(now() - interval '1 hour')) WHERE history ? 'agentlessSince';
+        UPDATE reconcile_keys SET due_at = now()`);
+      expect(await platform.get(`clusters/${hidden.name}`)).toMatchObject({ verdict });
+    });
+  const { controlPlane } = hidden;
+  await controlPlane.sh(`nft 'table inet test { chain in { type filter hook input priority filter
+    tcp dport ${KONNECTIVITY_PORTS.server} reject with tcp reset; }; }'`);
+  await expectVerdict({ status: 'at-risk', reason: 'WorkersUnreachable', actor: 'tenant' });
+  await controlPlane.sh('nft delete table inet test');
+  await expectVerdict({ status: 'available' });
+  await hidden.kubectl('delete validatingwebhookconfiguration policy');
+});
 
 if (IS_LONG) {
   describe('authorized networks', () => describeAuthorizedNetworks(hidden, () => platform));

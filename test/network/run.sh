@@ -20,9 +20,11 @@ if [ "$$" -ne 1 ] || [ "${1:-}" != --inside ]; then
   [ "${#missing[@]}" -eq 0 ] || fail "these programs are missing: ${missing[*]}."
   unshare --net --mount ip tuntap add mode tun || fail 'it needs network namespaces and /dev/net/tun.'
   setpriv --reuid 200000 unshare --user --net true || fail 'it needs unprivileged user namespaces.'
-  # Without optimization, the first build takes about two CPU minutes.
-  CGO_ENABLED=0 GOBIN=$tools go install -C test/network -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' tool ||
-    fail 'Go could not install konnectivity.'
+  # Without optimization, the first build takes about four CPU minutes. The two need different Kubernetes libraries.
+  for module in test/network test/network/metrics-server; do
+    CGO_ENABLED=0 GOBIN=$tools go install -C $module -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' tool ||
+      fail "Go could not install the tools of $module/go.mod."
+  done
   exec setpriv --pdeathsig KILL unshare --net --mount --ipc --pid --mount-proc --kill-child bash test/network/run.sh --inside "$@"
 fi
 
@@ -32,7 +34,7 @@ mount -t tmpfs -o mode=755 sandbox /run
 mkdir -p /run/sandbox/{bin,repository,konnectivity,images,hosts}
 mkdir -m 1777 /run/tmp
 mount --bind -o ro . /run/sandbox/repository
-cp "$tools"/{server,agent} /run/sandbox/konnectivity
+cp "$tools"/{server,agent,metrics-server} /run/sandbox/konnectivity
 for program in "${shared[@]}"; do
   touch "/run/sandbox/bin/$program"
   mount --bind -o ro "$(command -v "$program")" "/run/sandbox/bin/$program"

@@ -51,6 +51,15 @@ test.each([
   expect((await Promise.all(leases)).map((lease) => lease !== undefined)).toEqual(expected);
 });
 
+test('a machine takes a first config of more than 1 MiB', async () => {
+  const id = await world.create('large', 'xs', 1);
+  await world.patch(
+    id,
+    JSON.stringify({ cluster: { inlineManifests: [{ name: 'a', contents: '# filler\n'.repeat(150_000) }] } }),
+  );
+  expect(await outcome(id, 'create')).toBe('Succeeded');
+});
+
 test('a config that crashes the API server is rolled back on the first machine and reaches no other', async () => {
   const id = await world.create('gated', 'm', 3, 3600);
   expect(await outcome(id, 'create')).toBe('Succeeded');

@@ -12,8 +12,8 @@ const UNSEEN_MS = 30_000;
 
 /**
  * A one-machine control plane grows, the first new machine hangs or loses its network while it installs, and the tenant
- * shrinks the control plane again. The machine returns while its provider destroys it. Otherwise its network returns
- * after half an hour, and a hung machine needs a power cycle.
+ * shrinks the control plane again. The machine returns while its provider destroys it, if etcd has only one voter: beside
+ * two, its destruction is safe. Otherwise its network returns after half an hour, and a hung machine needs a power cycle.
  */
 export async function joinerReturnsLate(
   simulation: IncidentTarget,
@@ -49,6 +49,9 @@ export async function joinerReturnsLate(
       () => {
         setSlow(false);
         clock.after(RETURN_MS, () => {
+          if (controlPlane().some((one) => (center.etcdOf(one)?.voters.length ?? 0) > 1)) {
+            return;
+          }
           Object.assign(machine, { isHung: false, cutFromPeersUntil: clock.now });
           controlPlane().forEach((one) => (one.cutFromPlatformUntil = clock.now + UNSEEN_MS));
         });

@@ -43,6 +43,8 @@ export function historyFrom(stored: unknown): MachineHistory {
     discoveryOutageAt,
     progressAt,
     staleRootCaAt,
+    leaderlessSince,
+    agentlessSince,
     ...texts
   } = rest as Record<string, string>;
   return {
@@ -59,6 +61,8 @@ export function historyFrom(stored: unknown): MachineHistory {
     ...dated('returnedAt', returnedAt),
     ...dated('nodeReturnedAt', nodeReturnedAt),
     ...dated('staleRootCaAt', staleRootCaAt),
+    ...dated('leaderlessSince', leaderlessSince),
+    ...dated('agentlessSince', agentlessSince),
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),
   };

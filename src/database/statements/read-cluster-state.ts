@@ -154,6 +154,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     embeddedDiscovery: r.embeddedDiscovery,
     healthChecks: (r.healthChecks ?? undefined) as HealthCheckRound | undefined,
     nodeCleanup: (r.nodeCleanup ?? undefined) as ClusterRow['nodeCleanup'],
+    servingApproval: (r.servingApproval ?? undefined) as ClusterRow['servingApproval'],
     poolNodes: (r.poolNodes ?? undefined) as ClusterRow['poolNodes'],
     maintenance: maintenanceFrom(r),
     createdWithTalos: r.createdWithTalos,

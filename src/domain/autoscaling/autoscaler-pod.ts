@@ -5,6 +5,7 @@ import { compareVersions, minorOf, readVersion } from '../version/parse-version'
 export const AUTOSCALER = {
   namespace: 'kube-system',
   name: 'quorate-autoscaler',
+  container: 'cluster-autoscaler',
   /** The Kubernetes user in its client certificate. */
   user: 'quorate:cluster-autoscaler',
   /** The lease and the status ConfigMap have their upstream names. */
@@ -15,6 +16,7 @@ export const AUTOSCALER = {
 } as const;
 
 const HEALTH_PORT = 8138;
+export const AUTOSCALER_REPOSITORY = 'registry.k8s.io/autoscaling/cluster-autoscaler';
 export const OLDEST_MINOR = '1.30';
 
 /** One release for each Kubernetes minor version, oldest first. Changing one rolls it out to the clusters that use it. */
@@ -28,7 +30,7 @@ export const isTooOldForAutoscaler = (kubernetesVersion: string): boolean =>
 function imageFor(kubernetesVersion: string): string {
   const minor = `${minorOf(kubernetesVersion)}.0`;
   const release = RELEASES.find((one) => compareVersions(one, minor) >= 0) ?? RELEASES.at(-1);
-  return `registry.k8s.io/autoscaling/cluster-autoscaler:v${release}`;
+  return `${AUTOSCALER_REPOSITORY}:v${release}`;
 }
 
 const FLAGS = toFlags({
@@ -54,7 +56,7 @@ export const autoscalerPodSpec = (kubernetesVersion: string): object => ({
   terminationGracePeriodSeconds: 5,
   containers: [
     {
-      name: 'cluster-autoscaler',
+      name: AUTOSCALER.container,
       image: imageFor(kubernetesVersion),
       command: ['/cluster-autoscaler'],
       args: FLAGS,

@@ -89,3 +89,12 @@ test.each([
 ])('the unmet condition %s with the reason %p is ignored: %s', (name, reason, isIgnored) => {
   expect(concernsOnlyAutoscaler({ name, reason })).toBe(isIgnored);
 });
+
+test.each([
+  ['xs', RANGE, ['AUTOSCALE_SMALL_CONTROL_PLANE']],
+  ['s', RANGE, []],
+  ['xs', 'size: 1', []],
+])('a control plane of size %s with the pool {%s} gets the warnings %j', (size, sizing, codes) => {
+  const text = template(sizing, { controlPlane: `managed: {enabled: true, size: ${size}}` });
+  expect(parseTemplate({ text }).warnings.map(({ code }) => code)).toEqual(codes);
+});

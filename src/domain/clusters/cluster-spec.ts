@@ -93,6 +93,8 @@ export interface ClusterFeatures {
   readonly auditLog?: AuditPolicyName;
   /** Service-account tokens name a public issuer. */
   readonly workloadIdentity?: true;
+  /** Quorate runs metrics-server, and workers request serving certificates that it can verify. */
+  readonly metricsServer?: true;
   readonly enableNodeAuditSkip: boolean;
   /** 0 disables scheduled backups. `wantedBackupSeconds` applies the default for the cluster's size. */
   readonly backupIntervalSeconds: number;

@@ -10,6 +10,7 @@ import { formatTime } from '../shared/format-time';
 import {
   hasOwnChange,
   hasTenantCause,
+  isBlockedByWebhook,
   isLongDegraded,
   readyOf,
   unhealthy,
@@ -48,6 +49,7 @@ export const isFree = (cluster: MemberCluster): boolean =>
   cluster.isRestoring !== true &&
   cluster.isRotating !== true &&
   readyOf(cluster)?.reason !== 'NoSpace' &&
+  !isBlockedByWebhook(cluster) &&
   pending(cluster).every(({ reason }) => reason === 'Locked');
 
 function whyNotNow(cluster: MemberCluster, now: Date): string | undefined {

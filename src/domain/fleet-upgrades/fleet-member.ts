@@ -87,9 +87,12 @@ export const isOutsideWindow = (cluster: MemberCluster): boolean =>
 export const hasOwnChange = ({ hasChanged, isRestoring, isRotating }: MemberCluster): boolean =>
   hasChanged === true || isRestoring === true || isRotating === true;
 
-/** Whether the tenant's own change, or the data that filled etcd, explains why the cluster is unhealthy. */
+export const isBlockedByWebhook = ({ conditions }: MemberCluster): boolean =>
+  conditions.some(({ reason }) => reason === 'BlockedByWebhook');
+
+/** Whether the tenant's own change, its webhook or the data that filled etcd explains why the cluster is unhealthy. */
 export const hasTenantCause = (cluster: MemberCluster): boolean =>
-  hasOwnChange(cluster) || readyOf(cluster)?.reason === 'NoSpace';
+  hasOwnChange(cluster) || readyOf(cluster)?.reason === 'NoSpace' || isBlockedByWebhook(cluster);
 
 export const unhealthy = (cluster: MemberCluster): Outcome => ({
   state: 'Failed',

@@ -17,6 +17,7 @@ export interface OutdatedCluster extends PlatformConfigSummary {
   /** The cluster's name, as `TENANT/CLUSTER`. */
   readonly name: string;
   readonly hiddenNodes: boolean;
+  readonly konnectivity: boolean;
   /** It waits in the open upgrade. */
   readonly isQueued: boolean;
   /** The wanted config failed on it, and nobody has asked for a retry since. */

@@ -11,6 +11,7 @@ import { evaluateConfigMember, isConfigParked, isFree, mayBlameConfig } from './
 import {
   countTenants,
   hasTenantCause,
+  isBlockedByWebhook,
   isLongDegraded,
   isOutsideWindow,
   unfinishedUpgrades,
@@ -270,7 +271,11 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
     return { state: 'Upgrading', message: '' };
   }
   if (failure !== undefined) {
-    return { state: 'Failed', message: failure.message, isTenantFailure: failsOnOwnMachines(cluster) };
+    return {
+      state: 'Failed',
+      message: failure.message,
+      isTenantFailure: failsOnOwnMachines(cluster) || isBlockedByWebhook(cluster),
+    };
   }
   if (aborted !== undefined) {
     return { state: 'Skipped', message: aborted.message };

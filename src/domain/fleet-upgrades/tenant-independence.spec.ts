@@ -21,6 +21,8 @@ const degraded = (reason: Condition['reason']): Partial<MemberCluster> => ({
   conditions: [lacks('Ready', reason, 6)],
 });
 
+const BLOCKED = lacks('LeadersElected', 'BlockedByWebhook');
+
 const begun = (name: string, cluster: Partial<MemberCluster>, minutes = 10): FleetMember => ({
   ...{ clusterId: name, name, state: 'Upgrading', message: cluster.conditions?.[0]?.message ?? '' },
   progressedAt: ago(minutes),
@@ -66,6 +68,10 @@ describe.each([true, false])(
       ['that is self-hosted and rolled back', { ...ROLLED_BACK, isSelfHosted: true }],
       ['that is self-hosted and degraded', { ...degraded('QuorumLost'), isSelfHosted: true }],
       ['whose tenant has filled etcd', degraded('NoSpace')],
+      [
+        'that rolled back while a webhook blocks its leases',
+        { conditions: [...ROLLED_BACK.conditions, BLOCKED] },
+      ],
       ["that is degraded after its tenant's change", { ...degraded('NotAvailable'), hasChanged: true }],
     ])('%s', (_, cluster) => {
       expect(plan([begun('bad/a', cluster)], { automatic })).toMatchObject(GOES_ON);
@@ -164,6 +170,10 @@ describe('the rollout of a platform config', () => {
   test.each<[string, Partial<MemberCluster>]>([
     ["whose worker rolled back its tenant's config", { ...rolledBack, failedOn: ['offered'] }],
     ['whose tenant has filled etcd', degraded('NoSpace')],
+    [
+      'that rolled back while a webhook blocks its leases',
+      { conditions: [...rolledBack.conditions, BLOCKED], failedOn: ['managed'] },
+    ],
     ['with a blocking disruption budget', { conditions: [lacks('ConfigUpToDate', 'DisruptionBudget')] }],
     ['that rotates its CAs', { conditions: [lacks('ConfigUpToDate', 'Applying')], isRotating: true }],
   ])('goes on to the next tenant past a canary %s', (_, cluster) => {

@@ -20,6 +20,7 @@ export const KONNECTIVITY_PORTS = {
   agentProxy: 8135,
   agentHealth: 8136,
   agentAdmin: 8137,
+  tokenReviewer: 8139,
   apiProxy: 7446,
 } as const;
 

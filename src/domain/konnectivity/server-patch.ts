@@ -9,6 +9,7 @@ import {
   securityContext,
   toFlags,
 } from './konnectivity';
+import { REVIEWER_CONTAINER, REVIEWER_KUBECONFIG, reviewerConfig } from './token-reviewer';
 
 const DIRECTORY = '/var/lib/konnectivity';
 const EGRESS_FILE = `${DIRECTORY}/egress.json`;
@@ -23,14 +24,51 @@ const EGRESS = {
   ],
 };
 
-/**
- * Talos renews these files. The server faces the internet, so it gets copies and does not see the keys next to them.
- * The scheduler is the least privileged Talos identity that may review tokens.
- */
-const SCRIPT_PRELUDE = `files="/apiserver/apiserver.crt /apiserver/apiserver.key /scheduler/kubeconfig"
+/** Who checks the agents' tokens, and what the pod needs for that. */
+interface Review {
+  /** The directories below Talos's Kubernetes secrets, without the prefix `kube-`. */
+  readonly secrets: readonly string[];
+  /** The file that is copied beside the API server's certificate and key. */
+  readonly file: string;
+  /** The files that are written once, by name. */
+  readonly written: Readonly<Record<string, string>>;
+  readonly flags: Readonly<Record<string, string>>;
+  readonly containers: readonly object[];
+}
+
+const LOCAL_REVIEW: Review = {
+  secrets: ['apiserver'],
+  file: '/apiserver/service-account.pub',
+  written: {
+    kubeconfig: REVIEWER_KUBECONFIG,
+    'reviewer.cfg': reviewerConfig('/credentials/service-account.pub'),
+  },
+  flags: { 'kube-api-content-type': 'application/json' },
+  containers: [REVIEWER_CONTAINER],
+};
+
+/** The scheduler is the least privileged Talos identity that may review tokens. */
+const API_REVIEW: Review = {
+  secrets: ['apiserver', 'scheduler'],
+  file: '/scheduler/kubeconfig',
+  written: {},
+  flags: {},
+  containers: [],
+};
+
+/** Talos renews these files. The server faces the internet, so it gets copies and does not see the keys next to them. */
+const prelude = ({
+  file,
+}: Review): string => `files="/apiserver/apiserver.crt /apiserver/apiserver.key ${file}"
 copy() { cp $files /credentials && chmod 440 /credentials/*; }
 current() { for file in $files; do cmp -s $file /credentials/\${file##*/} || return 1; done; }
 `;
+
+const writeFiles = ({ written }: Review): string =>
+  Object.entries(written)
+    .map(([name, text]) => `cat > /credentials/${name} <<'END'\n${text}\nEND\n`)
+    .join('');
+
 const PREPARE = `chown ${NOBODY} ${SOCKET_DIRECTORY}
 until copy; do sleep 1; done
 `;
@@ -45,20 +83,19 @@ const SHARED_MOUNTS = [
   { name: 'socket', mountPath: SOCKET_DIRECTORY },
 ];
 
-const helper = (name: string, script: string, capability: string): object => ({
+const helper = (review: Review, name: string, script: string, capability: string): object => ({
   name,
   image: IMAGES.haproxy,
-  command: ['sh', '-ec', SCRIPT_PRELUDE + script],
+  command: ['sh', '-ec', prelude(review) + script],
   securityContext: securityContext('DAC_OVERRIDE', capability),
   volumeMounts: [
     ...SHARED_MOUNTS,
-    { name: 'apiserver', mountPath: '/apiserver', readOnly: true },
-    { name: 'scheduler', mountPath: '/scheduler', readOnly: true },
+    ...review.secrets.map((secret) => ({ name: secret, mountPath: `/${secret}`, readOnly: true })),
   ],
 });
 
 /** No readiness probe: it would need an agent, and Talos counts static pods toward the machine's readiness. */
-const SERVER = {
+const server = ({ flags }: Review): object => ({
   name: 'server',
   image: IMAGES.server,
   command: ['/proxy-server'],
@@ -84,14 +121,15 @@ const SERVER = {
     // The default verbosity logs every redial.
     v: 0,
     'keepalive-time': '15s',
+    ...flags,
   }),
   resources: { requests: { cpu: '10m', memory: '32Mi' } },
   securityContext: securityContext(),
   // Credentials are mounted read-only, because a more privileged container writes them.
   volumeMounts: SHARED_MOUNTS.map((mount) => ({ ...mount, readOnly: mount.name === 'credentials' })),
-};
+});
 
-const POD = {
+const pod = (review: Review): object => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: 'konnectivity-server', namespace: 'kube-system' },
@@ -101,22 +139,24 @@ const POD = {
     priority: 2_000_000_000,
     priorityClassName: 'system-cluster-critical',
     terminationGracePeriodSeconds: 5,
-    initContainers: [helper('prepare', PREPARE, 'CHOWN')],
-    containers: [SERVER, helper('reload', RELOAD, 'KILL')],
+    initContainers: [helper(review, 'prepare', writeFiles(review) + PREPARE, 'CHOWN')],
+    containers: [server(review), helper(review, 'reload', RELOAD, 'KILL'), ...review.containers],
     // Host paths have no type: the kubelet would check it in its own container, where Talos does not mount them.
     volumes: [
       { name: 'credentials', emptyDir: { medium: 'Memory' } },
       { name: 'socket', hostPath: { path: SOCKET_DIRECTORY } },
-      { name: 'apiserver', hostPath: { path: '/system/secrets/kubernetes/kube-apiserver' } },
-      { name: 'scheduler', hostPath: { path: '/system/secrets/kubernetes/kube-scheduler' } },
+      ...review.secrets.map((name) => ({
+        name,
+        hostPath: { path: `/system/secrets/kubernetes/kube-${name}` },
+      })),
     ],
   },
-};
+});
 
-const CONFIG = {
+const config = (review: Review): object => ({
   machine: {
     files: [{ path: EGRESS_FILE, op: 'create', permissions: 0o644, content: JSON.stringify(EGRESS) }],
-    pods: [POD],
+    pods: [pod(review)],
   },
   cluster: {
     apiServer: {
@@ -125,12 +165,16 @@ const CONFIG = {
       extraVolumes: [{ hostPath: DIRECTORY, mountPath: DIRECTORY, readonly: true }],
     },
   },
-};
+});
 
 /** Written as JSON: the text is part of the config hash, and must not depend on YAML formatting. */
-export const KONNECTIVITY_PATCH: WeightedPatch = {
+const patchWith = (review: Review): WeightedPatch => ({
   name: 'managed-konnectivity',
   weight: MANAGED_PATCH_WEIGHT,
   origin: 'managed',
-  content: JSON.stringify(CONFIG),
-};
+  content: JSON.stringify(config(review)),
+});
+
+export const KONNECTIVITY_PATCH: WeightedPatch = patchWith(LOCAL_REVIEW);
+/** For clusters whose platform config has not been rolled forward yet. */
+export const API_REVIEW_KONNECTIVITY_PATCH: WeightedPatch = patchWith(API_REVIEW);

@@ -4,6 +4,7 @@ export const LOG_COMPONENTS = [
   'kube-apiserver',
   'kube-controller-manager',
   'kube-scheduler',
+  'cluster-autoscaler',
   'audit',
 ] as const;
 export const MAX_LOG_LINES = 1000;

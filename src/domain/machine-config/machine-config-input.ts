@@ -53,10 +53,14 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly linkArgs?: readonly string[];
   /** The MTU of the machine's link, if KubeSpan must fit into it. */
   readonly linkMtu?: number | undefined;
+  /** The operator's mirror URLs by registry, for a worker that the platform supplies. */
+  readonly registryMirrors?: Readonly<Record<string, string>> | undefined;
   /**
    * Traffic to a KubeSpan peer that is down leaves the tunnel, so a rebooted etcd member returns without discovery. Only
    * for hidden control-plane machines: they run no pods, whose traffic would then be unencrypted.
    */
   readonly allowDownPeerBypass?: true;
+  /** A patch may tell the kubelet to request its serving certificate, which this machine cannot do. */
+  readonly keepsOwnKubeletCertificate?: true;
   readonly patches: readonly WeightedPatch[];
 }

@@ -111,6 +111,13 @@ export function findChangeProblem(
   return problem ?? (isEarly ? { message: 'the new config may not be in effect yet' } : undefined);
 }
 
+/** Whether Talos has no status of any control-plane pod, as when the kubelet has no serving certificate. */
+export const lacksPodStatuses = (facts: MachineFacts | undefined): boolean =>
+  Object.keys(facts?.staticPods ?? {}).length === 0;
+
+export const NO_POD_STATUSES =
+  "Talos cannot read the statuses of the control plane's pods; the kubelet may be waiting for its serving certificate";
+
 /**
  * Whether a sound machine lacks its Node, which the cluster's users can cause. Only on a worker that the config rebooted,
  * or whose kubelet it changed, is that evidence against the config: it may have cut the kubelet off from the API.

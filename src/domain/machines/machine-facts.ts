@@ -1,6 +1,8 @@
 /** The result of probing a machine's Talos API. Stored as `machines.facts`; only probes write it. */
+import type { BlockingWebhook } from '../kubernetes/blocking-webhooks';
 import type { ComponentVersions } from '../kubernetes/components';
 import type { ObservedLink } from '../link/link-state';
+import type { ServingRequest } from '../metrics-server/serving-certificates';
 import type { MachineNetwork } from '../network/machine-network';
 import type { Overlay } from '../schematic/schematic';
 
@@ -110,8 +112,15 @@ export interface MachineFacts {
   readonly kubeletSpec?: string;
   /** The Kubernetes API on this machine answers /readyz with ok; control planes only. */
   readonly kubernetesReady?: boolean;
-  /** The components whose leader lease is not held. Read only until the cluster is first Ready. */
+  /** The components whose leader lease is not known to be held. */
   readonly leaderless?: readonly string[];
+  /** Those of them whose lease was read, and has expired. */
+  readonly expiredLeases?: readonly string[];
+  /** The API server could not reach a ready worker, because its konnectivity server has no agent. */
+  readonly lacksAgents?: true;
+  readonly blockingWebhooks?: readonly BlockingWebhook[];
+  /** The workers' pending requests for serving certificates, if Quorate approves those. */
+  readonly servingRequests?: readonly ServingRequest[];
   /** Whether kube-root-ca.crt has the current CA in every namespace. Read only during a restore. */
   readonly rootCa?: 'current' | 'stale' | 'unknown';
   /** How many workers have a connected konnectivity agent, as this machine's API server reports it. */

@@ -36,6 +36,11 @@ export interface MachineHistory extends StartupProgress {
   readonly discoveryOutageAt?: Date;
   /** When its API server last had a kube-root-ca.crt that a restore had brought back from before a CA rotation. */
   readonly staleRootCaAt?: Date;
+  /** Since when every probe of its API server has found an expired leader lease, or no konnectivity agent. */
+  readonly leaderlessSince?: Date;
+  readonly agentlessSince?: Date;
+  /** Its latest addresses, which no other machine may claim while it is unreachable. */
+  readonly addresses?: readonly string[];
   /** It answered while its provider's inventory lacked it, so the provider's word that it is absent does not count. */
   readonly contradictsProvider?: true;
 }
@@ -104,8 +109,20 @@ export function remember(
     ...(schematicId !== undefined && { schematicId }),
     ...(overlay && { overlay }),
     ...rememberNode(history, facts),
+    ...rememberOutages(history, facts, timing),
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
+  };
+}
+
+function rememberOutages(
+  { leaderlessSince, agentlessSince }: MachineHistory,
+  { expiredLeases, lacksAgents }: MachineFacts,
+  { at, unobservedMs }: { readonly at: Date; readonly unobservedMs: number },
+): MachineHistory {
+  return {
+    ...(expiredLeases && { leaderlessSince: leaveOutUnseen(leaderlessSince ?? at, unobservedMs, at) }),
+    ...(lacksAgents && { agentlessSince: leaveOutUnseen(agentlessSince ?? at, unobservedMs, at) }),
   };
 }
 
@@ -116,7 +133,9 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
   const { hostname = history.hostname, nodeName = history.nodeName } = isReliable ? facts : history;
   const kubelet = facts.nodeReady === undefined ? undefined : facts.services?.['kubelet']?.since;
   const registeredKubelet = kubelet ?? history.registeredKubelet;
+  const { addresses } = facts.network ?? history;
   return {
+    ...(addresses && { addresses }),
     ...(hostname !== undefined && { hostname }),
     ...(nodeName !== undefined && { nodeName }),
     ...(registeredKubelet !== undefined && { registeredKubelet }),

@@ -15,6 +15,8 @@ import { readYaml } from '../yaml/read-yaml';
 import { Report } from '../yaml/report';
 import { checkPatch } from './check-patch';
 import { managedPatches } from './managed-patches';
+import type { PlatformConfig } from './platform-config';
+import { readPlatformImages, splitImagesDocument } from './platform-images';
 
 /** Above tenants' and providers' patches, below the platform's own. */
 const OPERATOR_PATCH_WEIGHT = 700;
@@ -30,23 +32,37 @@ export const operatorPatch = (text: string): WeightedPatch => ({
     .trimEnd(),
 });
 
+/** Separates what Talos gets from what Quorate reads itself. */
+export function readOperatorPatch(
+  written: WeightedPatch,
+  report: Report = new Report(),
+): Pick<PlatformConfig, 'operatorPatch' | 'images'> {
+  const { talos, images } = splitImagesDocument(written.content);
+  const isEmpty = images !== undefined && talos.split('\n').every((line) => /^(---)?\s*(#|$)/.test(line));
+  return {
+    ...(!isEmpty && { operatorPatch: { ...written, content: talos } }),
+    ...(images !== undefined && { images: readPlatformImages(images, report) }),
+  };
+}
+
 /**
  * Lists the patch's problems, without its secrets. It may set what a provider may, and must suit every supported Talos:
  * a cluster that cannot take it could not replace a machine.
  */
-export function checkOperatorPatch(patch: WeightedPatch): string[] {
+export function checkOperatorPatch(whole: WeightedPatch): string[] {
   const report = new Report();
+  const { operatorPatch: patch } = readOperatorPatch(whole, report);
   const file = 'patch';
   const at = { file, line: 1, column: 1 };
-  const documents = readYaml({ text: patch.content, file }, report);
-  if (report.violations.length === 0) {
+  const documents = readYaml({ text: patch?.content ?? '', file }, report);
+  if (patch !== undefined && report.violations.length === 0) {
     checkPatch(documents, { role: 'control-plane', managed: true, author: 'provider', path: '', at }, report);
   }
   const written = report.violations.map(
     ({ line = 1, path, reason, remedy }) => `line ${line}${path}: ${reason} ${remedy}`,
   );
-  const problems = written.length > 0 ? written : findVersionProblems(patch);
-  return problems.map((problem) => redactMessage(problem, patch.content));
+  const problems = written.length > 0 || patch === undefined ? written : findVersionProblems(patch);
+  return problems.map((problem) => redactMessage(problem, whole.content));
 }
 
 function findVersionProblems(patch: WeightedPatch): string[] {

@@ -3,10 +3,12 @@
  * release's fixes that restart nothing. Fixes that do restart something are in `config-revisions.ts`.
  */
 import type { WeightedPatch } from '../machine-config/machine-config-input';
+import type { PlatformImages } from './platform-images';
 
 export interface PlatformConfig {
   readonly revision: number;
   readonly operatorPatch?: WeightedPatch | undefined;
+  readonly images?: PlatformImages | undefined;
 }
 
 /** The config of the clusters that are older than staged rollouts: revision 0, and the operator's patch of that time. */
@@ -14,15 +16,18 @@ export const INITIAL_CONFIG_ID = 'initial';
 
 interface ClusterKind {
   readonly hiddenNodes: boolean;
+  readonly konnectivity: boolean;
 }
 
 /** The revision that introduced each fix, and the clusters that it is for. Never add a fix to a released revision. */
 const FIXES = {
   /** A control-plane machine returns to etcd without discovery. */
   bypassesDownPeers: { revision: 1, isFor: ({ hiddenNodes }: ClusterKind): boolean => hiddenNodes },
+  /** No admission webhook can keep konnectivity's agents out. */
+  reviewsAgentsLocally: { revision: 2, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
 } as const;
 
-type StagedFix = keyof typeof FIXES;
+export type StagedFix = keyof typeof FIXES;
 
 export const NEWEST_PLATFORM_REVISION: number = Math.max(
   ...Object.values(FIXES).map(({ revision }) => revision),

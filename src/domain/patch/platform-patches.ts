@@ -3,12 +3,14 @@ import type { ClusterSpec } from '../clusters/cluster-spec';
 import { EXAMPLE_URLS, type ClusterUrls } from '../clusters/cluster-urls';
 import { AUDIT_ROOTS_PATCH, auditPatch } from '../logs/audit-patch';
 import { usesKonnectivity } from '../konnectivity/konnectivity';
-import { KONNECTIVITY_PATCH } from '../konnectivity/server-patch';
+import { API_REVIEW_KONNECTIVITY_PATCH, KONNECTIVITY_PATCH } from '../konnectivity/server-patch';
 import { linkPatches } from '../link/join-configuration';
 import type { WeightedPatch } from '../machine-config/machine-config-input';
+import { SERVING_CERTIFICATE_PATCH } from '../metrics-server/serving-certificates';
 import { etcdQuotaOf } from '../sizes/size-tiers';
 import { hasConfigFix } from './config-revisions';
 import { LOCAL_API_SERVER_PATCH, managedPatches } from './managed-patches';
+import { withImageOverrides, type PlatformImages } from './platform-images';
 import { autoscalerPatch, type AutoscalerPlacement } from '../autoscaling/autoscaler-patch';
 
 export interface PlatformPatchesInput {
@@ -24,6 +26,9 @@ export interface PlatformPatchesInput {
   readonly linkUrl?: string | undefined;
   /** Checked when the server starts, and not with templates, because an error could quote it to a tenant. */
   readonly operatorPatch?: WeightedPatch | undefined;
+  readonly images?: PlatformImages | undefined;
+  /** The cluster's platform config is from before the konnectivity server had its own token reviewer. */
+  readonly apiServerReviewsAgents?: boolean;
   /** A template alone does not say which ID its cluster has. */
   readonly urls?: ClusterUrls;
   /** Set for a control-plane machine of a cluster with an autoscaled pool. */
@@ -38,19 +43,25 @@ export interface PlatformPatch extends WeightedPatch {
 /** Lists the patches in the order in which they are applied. */
 export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
   const { spec, role, managed, contractVersion, linkUrl, operatorPatch, urls = EXAMPLE_URLS } = input;
-  const { auditLog } = spec.features;
+  const { auditLog, metricsServer } = spec.features;
   const isControlPlane = role === 'control-plane';
   const etcdQuotaBytes = etcdQuotaOf(spec.controlPlane.source);
   return [
     ...(managed && isControlPlane && operatorPatch !== undefined ? [operatorPatch] : []),
     ...(managed ? managedPatches({ role, contractVersion, etcdQuotaBytes }) : []),
-    ...(isControlPlane && usesKonnectivity(input) ? [{ ...KONNECTIVITY_PATCH, visible: true as const }] : []),
+    ...(isControlPlane && usesKonnectivity(input)
+      ? [{ ...withImageOverrides(konnectivityPatch(input), input.images), visible: true as const }]
+      : []),
     ...(isControlPlane && auditLog ? [{ ...auditPatch(auditLog, urls.audit), visible: true as const }] : []),
     ...(isControlPlane ? controlPlaneFixes(input).map((fix) => ({ ...fix, visible: true as const })) : []),
-    ...(input.autoscaler ? [autoscalerPatch(input.autoscaler)] : []),
+    ...(!isControlPlane && metricsServer ? [{ ...SERVING_CERTIFICATE_PATCH, visible: true as const }] : []),
+    ...(input.autoscaler ? [withImageOverrides(autoscalerPatch(input.autoscaler), input.images)] : []),
     ...(linkUrl === undefined ? [] : linkPatches(linkUrl, role, spec.features.diskEncryption)),
   ].sort(inPatchOrder);
 }
+
+const konnectivityPatch = ({ apiServerReviewsAgents }: PlatformPatchesInput): WeightedPatch =>
+  apiServerReviewsAgents === true ? API_REVIEW_KONNECTIVITY_PATCH : KONNECTIVITY_PATCH;
 
 const controlPlaneFixes = ({ spec, managed, configRevision }: PlatformPatchesInput): WeightedPatch[] => [
   ...(spec.features.auditLog && hasConfigFix('auditTrustsMachineRoots', configRevision)

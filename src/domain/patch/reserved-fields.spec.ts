@@ -76,7 +76,7 @@ describe('a hosted control plane', () => {
     [kind('TrustedRootsConfig', 'name: a'), 'TrustedRootsConfig'],
     [kind('EnvironmentConfig'), 'EnvironmentConfig'],
     [kind('StaticHostConfig', 'name: a'), 'StaticHostConfig'],
-    [kind('ResolverConfig'), 'ResolverConfig'],
+    [kind('ResolverConfig', 'nameservers: [{address: 192.0.2.1}]'), 'ResolverConfig.nameservers'],
     [kind('KubeExternalManifestConfig', 'name: a'), 'KubeExternalManifestConfig'],
     // Fields that would cut off the platform's access, or reveal details of its machine.
     ['machine: {sysctls: {kernel.core_pattern: "|/a"}}', 'machine.sysctls'],

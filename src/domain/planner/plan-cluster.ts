@@ -16,6 +16,7 @@ import { awaitFinalBackup } from './disruption/await-backup';
 import { planBootstrap, skipBootstrapOnRemediated } from './provision/plan-bootstrap';
 import { planBootstrapManifests } from './manifests/plan-bootstrap-manifests';
 import { planCaRotation } from './config/plan-ca-rotation';
+import { planServingCertificates } from './config/plan-serving-certificates';
 import { planNodeCleanup } from './disruption/plan-node-cleanup';
 import { planBlockEnd, planUncordon } from './disruption/plan-drain';
 import { configsAfterGatewayPort, planGatewayPort } from './provision/plan-gateway-port';
@@ -80,6 +81,7 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
     planBootstrapManifests(snapshot),
     planCaRotation(snapshot),
     planPoolNodes(snapshot),
+    planServingCertificates(snapshot),
     chooseDisruption(snapshot, snapshot.cluster.standby && snapshot.cluster.wasReady ? [] : DISRUPTIONS),
     explainNetworkPaths(snapshot),
   ];

@@ -83,6 +83,7 @@ function ofFeatures({ spec, deletionProtection, konnectivityDefault }: ClusterSt
   const fields: Fields = {
     ...Object.fromEntries(Object.entries(flags).map(([key, isOn]) => [key, given(isOn)])),
     workloadIdentity: given(flags.workloadIdentity ?? false),
+    metricsServer: given(flags.metricsServer ?? false),
     disablePublicDiscoveryService: orDefault(flags.disablePublicDiscoveryService, false),
     konnectivity: orDefault(konnectivity, usesKonnectivity({ spec, konnectivityDefault })),
     deletionProtection: {

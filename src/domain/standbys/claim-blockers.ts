@@ -21,6 +21,7 @@ const MAY_DIFFER: readonly string[] = [
   'features.backupIntervalSeconds',
   'features.deletionProtection',
   'features.authorizedNetworks',
+  'features.metricsServer',
 ];
 
 /** Where the template has the fields of a spec. The first matching prefix applies. */

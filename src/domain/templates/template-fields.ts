@@ -80,6 +80,7 @@ export const FEATURE_FIELDS: Known = {
       'authorizedNetworks',
       'auditLog',
       'workloadIdentity',
+      'metricsServer',
     ],
     ...['enableNodeAuditSkip', 'backupConfiguration', 'managedControlPlanes'],
   ],

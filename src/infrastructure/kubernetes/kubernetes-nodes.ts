@@ -14,7 +14,9 @@ import { isSuccess, parseResponse, statusMessage, unavailable } from './kubernet
 import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
 import { AUTOSCALER } from '../../domain/autoscaling/autoscaler-pod';
 import type { PoolNode } from '../../domain/planner/model/autoscaling-view';
-import { isLeaseHeld } from './is-lease-held';
+import type { ServingRequest } from '../../domain/metrics-server/serving-certificates';
+import { approveServingRequest } from './serving-requests';
+import { readLease } from './read-lease';
 import { syncPoolNodes } from './sync-pool-nodes';
 
 /** Marks our own cordon, so that it is recognized after a crash. */
@@ -83,7 +85,11 @@ export class KubernetesNodes extends ClusterNodes {
 
   async isAutoscalerRunning(via: ConfiguredTarget): Promise<boolean> {
     const lease = { namespace: AUTOSCALER.namespace, name: AUTOSCALER.lease };
-    return isLeaseHeld(await this.targetOf(via), lease, Date.now() + TIMEOUT_MS);
+    return (await readLease(await this.targetOf(via), lease, Date.now() + TIMEOUT_MS)) === 'held';
+  }
+
+  approveServingRequest(via: ConfiguredTarget, request: Pick<ServingRequest, 'name' | 'uid'>): Promise<void> {
+    return approveServingRequest((call) => this.call(via, call, [404]), request);
   }
 
   async delete(via: ConfiguredTarget, name: string): Promise<void> {

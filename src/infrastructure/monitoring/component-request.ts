@@ -1,15 +1,15 @@
-/** One streamed HTTPS request to the API server or etcd of a machine, on a connection of its own. */
+/** One streamed HTTPS request to a control-plane component of a machine, on a connection of its own. */
 import { request, type IncomingMessage } from 'node:http';
 import { pipeline, type Readable } from 'node:stream';
-import { checkServerIdentity, connect } from 'node:tls';
+import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { dialMachine, splitEndpoint, type Target } from '../../platform/network/machine-dialer';
 import { type ClientIdentity, contextOf } from '../talos/talos-connection';
 import { talosHas } from '../../domain/version/talos-capabilities';
 
 export interface ComponentTarget extends Target {
-  /** A name that Talos puts into the component's certificate on every machine. */
-  readonly servername: string;
+  /** A name that Talos puts into the component's certificate on every machine. Absent if the certificate is self-signed. */
+  readonly servername?: string;
   readonly identity: ClientIdentity;
 }
 
@@ -26,8 +26,8 @@ export interface ComponentRequest {
 export interface ComponentResponse {
   readonly status: number;
   readonly contentType: string;
-  /** When the server's certificate expires, in milliseconds since the epoch. NaN for a resumed session. */
-  readonly certificateExpiresAt: number;
+  /** The server's verified certificate. Undefined for a resumed session. */
+  readonly certificate: PeerCertificate | undefined;
   /** The decompressed body. The caller must read or destroy it. */
   readonly body: Readable;
 }
@@ -37,6 +37,7 @@ const CHUNK_BYTES = 64 * 1024;
 const ETCD_CLIENT_PORT = 2379;
 /** From Talos 1.14, etcd's client port serves only gRPC, and HTTP has this port. */
 const ETCD_HTTP_PORT = 2383;
+const CONTROLLER_PORTS = { 'kube-controller-manager': 10_257, 'kube-scheduler': 10_259 } as const;
 
 /** The latest TLS session with each server. Node.js reports only those of verified servers. */
 const tlsSessions = new WeakMap<ClientIdentity, Map<string, Buffer>>();
@@ -44,6 +45,20 @@ const tlsSessions = new WeakMap<ClientIdentity, Map<string, Buffer>>();
 export const apiServerAt = (endpoint: string, identity: ClientIdentity): ComponentTarget => ({
   ...splitEndpoint(endpoint),
   servername: 'kubernetes',
+  identity,
+});
+
+/**
+ * The scheduler and the controller manager sign their own certificates, so they cannot be verified. They do verify the
+ * client, so another cluster's component at the same address serves nothing.
+ */
+export const controllerAt = (
+  talosEndpoint: string,
+  component: keyof typeof CONTROLLER_PORTS,
+  identity: ClientIdentity,
+): ComponentTarget => ({
+  host: splitEndpoint(talosEndpoint).host,
+  port: CONTROLLER_PORTS[component],
   identity,
 });
 
@@ -76,17 +91,18 @@ export async function requestComponent(
   const { servername, identity } = target;
   const secureContext = contextOf(identity);
   const sessions = tlsSessions.get(identity) ?? new Map<string, Buffer>();
-  const server = `${servername} ${target.host} ${target.port}`;
+  const server = `${servername ?? ''} ${target.host} ${target.port}`;
   tlsSessions.set(identity, sessions);
-  let certificateExpiresAt = NaN;
+  let certificate: PeerCertificate | undefined;
   const socket = connect({
     socket: await dialMachine(target, CONNECT_MS),
     servername,
     secureContext,
     session: resume === true ? sessions.get(server) : undefined,
-    checkServerIdentity: (name, certificate) => {
-      certificateExpiresAt = Date.parse(certificate.valid_to);
-      return checkServerIdentity(name, certificate);
+    rejectUnauthorized: servername !== undefined,
+    checkServerIdentity: (name, shown) => {
+      certificate = shown;
+      return checkServerIdentity(name, shown);
     },
   });
   socket.on('error', () => {
@@ -98,7 +114,7 @@ export async function requestComponent(
   }
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const method = body === undefined ? 'GET' : 'POST';
-    const sent = { ...headers, host: servername, 'accept-encoding': 'gzip' };
+    const sent = { ...headers, host: servername ?? 'localhost', 'accept-encoding': 'gzip' };
     request({ method, path, headers: sent, signal, createConnection: () => socket }, resolve)
       .on('error', reject)
       .end(body && JSON.stringify(body));
@@ -110,7 +126,7 @@ export async function requestComponent(
   return {
     status: response.statusCode ?? 0,
     contentType: response.headers['content-type'] ?? 'text/plain',
-    certificateExpiresAt,
+    certificate,
     // The reader gets pipeline errors from the returned stream.
     body:
       response.headers['content-encoding'] === 'gzip'

@@ -8,6 +8,7 @@ import {
 } from '../../modules/monitoring/control-planes';
 import {
   apiServerAt,
+  controllerAt,
   etcdAt,
   requestComponent,
   requestMetrics,
@@ -67,20 +68,27 @@ export class MachineScraper extends ControlPlaneScraper {
 
   private async probe(apiServer: ComponentTarget): Promise<MachineReading> {
     const signal = AbortSignal.timeout(this.timeoutMs / 2);
-    const { status, body, certificateExpiresAt } = await requestComponent(apiServer, {
+    const { status, body, certificate } = await requestComponent(apiServer, {
       path: '/readyz',
       signal,
     });
     body.destroy();
-    return { apiReady: status === 200, certificateExpiresAt };
+    return { apiReady: status === 200, certificateExpiresAt: Date.parse(certificate?.valid_to ?? '') };
   }
 }
 
-const locate = (
+function locate(
   machine: ControlPlaneMachine,
   component: ScrapedComponent,
   { etcd, kubernetes }: PlaneCredentials,
-): ComponentTarget =>
-  component === 'etcd'
-    ? etcdAt(machine.talosEndpoint, machine, etcd)
-    : apiServerAt(machine.kubernetesEndpoint, kubernetes);
+): ComponentTarget {
+  switch (component) {
+    case 'etcd':
+      return etcdAt(machine.talosEndpoint, machine, etcd);
+    case 'kube-apiserver':
+      return apiServerAt(machine.kubernetesEndpoint, kubernetes);
+    case 'kube-controller-manager':
+    case 'kube-scheduler':
+      return controllerAt(machine.talosEndpoint, component, kubernetes);
+  }
+}

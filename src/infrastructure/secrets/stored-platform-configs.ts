@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
-import { operatorPatch } from '../../domain/patch/operator-patch';
+import { operatorPatch, readOperatorPatch } from '../../domain/patch/operator-patch';
 import {
   configForNewCluster,
   INITIAL_CONFIG_ID,
@@ -72,7 +72,7 @@ export class StoredPlatformConfigs extends PlatformConfigs {
     const row = await this.prisma.platformConfig.findUnique({ where: { id } });
     if (row === null && id === INITIAL_CONFIG_ID) {
       // No worker of this release has run yet.
-      return { revision: 0, operatorPatch: this.patch };
+      return { revision: 0, ...(this.patch && readOperatorPatch(this.patch)) };
     }
     const text =
       typeof row?.patchDigest === 'string' ? await this.secrets.get(secretName(row.patchDigest)) : null;
@@ -81,7 +81,7 @@ export class StoredPlatformConfigs extends PlatformConfigs {
     }
     const config = {
       revision: row.revision,
-      ...(text && { operatorPatch: operatorPatch(Buffer.from(text).toString()) }),
+      ...(text && readOperatorPatch(operatorPatch(Buffer.from(text).toString()))),
     };
     this.known.set(id, config);
     return config;

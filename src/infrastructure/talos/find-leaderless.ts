@@ -1,7 +1,7 @@
 import { ELECTED_COMPONENTS, leaseOf } from '../../domain/kubernetes/leader-leases';
 import type { MachineFacts } from '../../domain/machines/machine-facts';
-import { isLeaseHeld } from '../kubernetes/is-lease-held';
 import type { KubernetesTarget } from '../kubernetes/kubernetes-call';
+import { readLease } from '../kubernetes/read-lease';
 import { STATIC_PODS } from './gather-components';
 import { listResources } from './read-resource';
 import type { TalosConnection } from './talos-connection';
@@ -11,7 +11,7 @@ export async function findLeaderless(
   connection: TalosConnection,
   api: KubernetesTarget,
   deadline: number,
-): Promise<Pick<MachineFacts, 'leaderless'>> {
+): Promise<Pick<MachineFacts, 'leaderless' | 'expiredLeases'>> {
   const pods = await listResources(connection, STATIC_PODS, deadline).catch(() => undefined);
   if (pods === undefined) {
     return { leaderless: ELECTED_COMPONENTS };
@@ -19,8 +19,12 @@ export async function findLeaderless(
   const found = await Promise.all(
     pods.map(async ({ id, yaml }) => {
       const lease = ELECTED_COMPONENTS.includes(id) ? leaseOf(id, yaml) : undefined;
-      return lease === undefined || (await isLeaseHeld(api, lease, deadline)) ? [] : [id];
+      return { id, state: lease === undefined ? 'held' : await readLease(api, lease, deadline) };
     }),
   );
-  return { leaderless: found.flat() };
+  const expiredLeases = found.flatMap(({ id, state }) => (state === 'expired' ? [id] : []));
+  return {
+    leaderless: found.flatMap(({ id, state }) => (state === 'held' ? [] : [id])),
+    ...(expiredLeases.length > 0 && { expiredLeases }),
+  };
 }

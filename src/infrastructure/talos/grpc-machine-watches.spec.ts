@@ -15,15 +15,15 @@ beforeAll(async () => {
 afterAll(() => pool.close());
 
 test.each([
-  { stage: 'running', ready: true, alarm: NONE, etcdAlarms: true, well: true },
-  { stage: 'running', ready: true, alarm: NOSPACE, etcdAlarms: true, well: false },
-  { stage: 'running', ready: true, alarm: NOSPACE, etcdAlarms: false, well: true },
-  { stage: 'running', ready: false, alarm: NONE, etcdAlarms: true, well: false },
-  { stage: 'rebooting', ready: true, alarm: NONE, etcdAlarms: true, well: false },
+  { stage: 'running', ready: true, alarm: NONE, wholeCluster: true, well: true },
+  { stage: 'running', ready: true, alarm: NOSPACE, wholeCluster: true, well: false },
+  { stage: 'running', ready: true, alarm: NOSPACE, wholeCluster: false, well: true },
+  { stage: 'running', ready: false, alarm: NONE, wholeCluster: true, well: false },
+  { stage: 'rebooting', ready: true, alarm: NONE, wholeCluster: true, well: false },
   // Talos reports ready without static pod statuses, and no API server answers.
-  { stage: 'running', ready: true, alarm: NONE, etcdAlarms: true, hasPods: false, well: false },
-])('stage $stage, ready $ready, alarm $alarm, alarm check $etcdAlarms: healthy is $well', async (given) => {
-  const { stage, ready, alarm, etcdAlarms, hasPods = true, well } = given;
+  { stage: 'running', ready: true, alarm: NONE, wholeCluster: true, hasPods: false, well: false },
+])('stage $stage, ready $ready, alarm $alarm, alarm check $wholeCluster: healthy is $well', async (given) => {
+  const { stage, ready, alarm, wholeCluster, hasPods = true, well } = given;
   const machine = await startFakeTalos({
     osCa: secrets.certs.os,
     answers: {
@@ -39,7 +39,7 @@ test.each([
     secrets,
   } as const;
   const watch = await new GrpcMachineWatches(new ClientIdentities(() => new Date())).watch(target, {
-    etcdAlarms,
+    wholeCluster,
   });
   expect(await watch.isHealthy()).toBe(well);
   machine.close();

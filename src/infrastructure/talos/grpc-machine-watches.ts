@@ -6,7 +6,10 @@ import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import { MachineWatches, type WatchTerms } from '../../reconcile/ports/machine-watches';
 import type { ObjectWatch } from '../../reconcile/runtime/idle-watch';
 import { isKubernetesReady } from '../kubernetes/kubernetes-readiness';
+import { lacksAgents } from '../kubernetes/lacks-agents';
+import { listServingRequests } from '../kubernetes/serving-requests';
 import type { ClientIdentities } from './client-identities';
+import { findLeaderless } from './find-leaderless';
 import { machineStatus } from './gather-machine-facts';
 import { STATIC_POD_STATUSES } from './gather-components';
 import { listResources } from './read-resource';
@@ -23,7 +26,7 @@ export class GrpcMachineWatches extends MachineWatches {
     super();
   }
 
-  async watch(target: ConfiguredTarget, { etcdAlarms }: WatchTerms): Promise<ObjectWatch> {
+  async watch(target: ConfiguredTarget, { wholeCluster }: WatchTerms): Promise<ObjectWatch> {
     const identity = await this.identities.talosAdmin(target.secrets);
     return {
       isHealthy: () =>
@@ -32,11 +35,31 @@ export class GrpcMachineWatches extends MachineWatches {
           const checks = [
             isReady(connection, deadline),
             ...(target.role === 'control-plane' ? [this.runsKubernetes(target, connection, deadline)] : []),
-            ...(etcdAlarms ? [isQuiet(connection, deadline)] : []),
+            ...(wholeCluster
+              ? [isQuiet(connection, deadline), this.runsPods(target, connection, deadline)]
+              : []),
           ];
           return (await Promise.all(checks.map((check) => check.catch(discard)))).every(Boolean);
         }),
     };
+  }
+
+  /** Whether no leader lease has expired, the API server has an agent if it needs one, and no worker awaits a certificate. */
+  private async runsPods(
+    { kubernetesEndpoint, secrets, agentNode, servingNodes = [] }: ConfiguredTarget,
+    connection: TalosConnection,
+    deadline: number,
+  ): Promise<boolean> {
+    const api = {
+      ...splitEndpoint(kubernetesEndpoint),
+      identity: await this.identities.kubernetesAdmin(secrets),
+    };
+    const [{ expiredLeases }, isAgentless, requests] = await Promise.all([
+      findLeaderless(connection, api, deadline),
+      agentNode !== undefined && lacksAgents(api, agentNode, deadline),
+      servingNodes.length > 0 ? listServingRequests(api, servingNodes, deadline) : [],
+    ]);
+    return expiredLeases === undefined && !isAgentless && requests.length === 0;
   }
 
   /** Talos's readiness covers the static pods only while it has their statuses. Without them, ask the API server. */

@@ -1,4 +1,5 @@
 /** Lists a machine's Kubernetes containers. They come from the container runtime, so they are never stale. */
+import { AUTOSCALER } from '../../domain/autoscaling/autoscaler-pod';
 import { ContainerDriver } from '../../generated/proto/talos/common/common';
 import { MachineServiceService, type ContainerInfo } from '../../generated/proto/talos/machine/machine';
 import { unary, type TalosConnection } from './talos-connection';
@@ -15,9 +16,12 @@ export async function listContainers(
 }
 
 /** Selects the containers of one static pod. Their IDs end with the first 12 characters of the runtime's ID. */
+const podOf = (component: string): string =>
+  component === AUTOSCALER.container ? AUTOSCALER.name : component;
+
 export const containersOf = (
   all: readonly ContainerInfo[],
   component: string,
   nodeName: string,
 ): readonly ContainerInfo[] =>
-  all.filter(({ id }) => id.startsWith(`kube-system/${component}-${nodeName}:${component}:`));
+  all.filter(({ id }) => id.startsWith(`kube-system/${podOf(component)}-${nodeName}:${component}:`));

@@ -15,8 +15,8 @@ import {
   bootId,
   maintenanceVersion,
 } from './gather-machine-facts';
-import { findLeaderless } from './find-leaderless';
 import { runningContainers } from './gather-components';
+import { kubernetesFacts } from './gather-kubernetes-facts';
 import { inspectTls } from './inspect-tls';
 import { listContainers } from './list-containers';
 import { readLog } from './read-log';
@@ -25,9 +25,6 @@ import { readNetwork, readPeersUp } from './read-network';
 import { schematicFacts } from './read-running-image';
 import { splitEndpoint, observeLink } from '../../platform/network/machine-dialer';
 import { TalosConnection } from './talos-connection';
-import { countKonnectivityAgents } from '../kubernetes/count-konnectivity-agents';
-import { readNetworkAddons } from '../kubernetes/read-network-addons';
-import { hasStaleRootCa } from '../kubernetes/read-root-ca';
 import type { ClientIdentities } from './client-identities';
 import { withConnection } from './shared-connections';
 
@@ -199,49 +196,6 @@ async function apiServerLogFacts(
   const config = await readConfig(connection, Date.now() + timeoutMs).catch(() => undefined);
   const error = config === undefined ? undefined : findFatalError(redactMessage(log, config));
   return { apiServerRejectsFlags: true, ...(error !== undefined && { apiServerError: quote(error) }) };
-}
-
-async function kubernetesFacts(
-  connection: TalosConnection,
-  {
-    role,
-    kubernetesEndpoint,
-    secrets,
-    konnectivity,
-    hasWorkers,
-    watchesLeaders,
-    watchesRootCa,
-  }: ConfiguredTarget,
-  timeoutMs: number,
-  identities: ClientIdentities,
-): Promise<
-  Pick<MachineFacts, 'kubernetesReady' | 'konnectivityAgents' | 'networkAddons' | 'leaderless' | 'rootCa'>
-> {
-  if (role !== 'control-plane') {
-    return {};
-  }
-  const identity = await identities.kubernetesAdmin(secrets);
-  const asked = { ...splitEndpoint(kubernetesEndpoint), identity };
-  const deadline = Date.now() + timeoutMs;
-  const [kubernetesReady, konnectivityAgents, networkAddons] = await Promise.all([
-    isKubernetesReady(asked, deadline),
-    konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,
-    hasWorkers === true ? readNetworkAddons(asked, deadline) : undefined,
-  ]);
-  const rootCa =
-    kubernetesReady && watchesRootCa === true
-      ? await hasStaleRootCa(asked, secrets.certs.k8s.crt, deadline).then(
-          (isStale) => (isStale ? ('stale' as const) : ('current' as const)),
-          () => 'unknown' as const,
-        )
-      : undefined;
-  return {
-    kubernetesReady,
-    ...(konnectivityAgents !== undefined && { konnectivityAgents }),
-    ...(networkAddons && { networkAddons }),
-    ...(rootCa && { rootCa }),
-    ...(kubernetesReady && watchesLeaders === true && (await findLeaderless(connection, asked, deadline))),
-  };
 }
 
 type OutsideView = MachineFacts & { readonly isOurs: boolean };

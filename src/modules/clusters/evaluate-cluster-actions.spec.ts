@@ -73,6 +73,14 @@ test.each([
     refused: { 'retry-upgrade': 'NOTHING_TO_RETRY' },
   },
   {
+    name: 'an operator, for a cluster whose machine rejected its first config',
+    row: cluster({
+      conditions: [upToDate, { type: 'ConfigAccepted', status: 'False', reason: 'ConfigRejected' }],
+    }),
+    by: viewer('operator'),
+    refused: { 'abort-upgrade': 'NOTHING_TO_ABORT' },
+  },
+  {
     name: 'an operator, for a cluster that is being deleted',
     row: cluster({ deleteRequestedAt: new Date(0), caRotation }),
     by: viewer('operator'),

@@ -60,7 +60,11 @@ export function refuseOthersPause(
 }
 
 export function refuseUpgradeRetry(cluster: ClusterOverview): Refusal | undefined {
-  const isOver = isHalted(cluster) || upgradeHoldOf(cluster)?.kind === 'aborted';
+  // A machine that rejected its first config halts no rollout, so only this condition shows it.
+  const isRejected = cluster.conditions.some(
+    ({ type, status }) => type === 'ConfigAccepted' && status === 'False',
+  );
+  const isOver = isHalted(cluster) || isRejected || upgradeHoldOf(cluster)?.kind === 'aborted';
   return cluster.deleteRequestedAt !== null || !isOver
     ? { code: 'NOTHING_TO_RETRY', reason: `no upgrade of cluster ${cluster.name} has halted or was aborted` }
     : undefined;

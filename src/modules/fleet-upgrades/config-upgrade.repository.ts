@@ -23,6 +23,7 @@ export class ConfigUpgradeRepository {
     });
     const outdated = await this.prisma.$queryRaw<OutdatedCluster[]>`
       SELECT c.id::text AS "clusterId", t.name || '/' || c.name AS name, c.hidden_nodes AS "hiddenNodes",
+             coalesce((c.spec #>> '{features,konnectivity}')::boolean, c.konnectivity_default) AS konnectivity,
              p.revision, p.patch_digest AS "patchDigest", known.*
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id
       JOIN platform_configs p ON p.id = coalesce(c.platform_config_id, ${INITIAL_CONFIG_ID})

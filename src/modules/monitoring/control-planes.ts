@@ -25,8 +25,13 @@ export interface ControlPlane {
   readonly machines: readonly ControlPlaneMachine[];
 }
 
-export const SCRAPED_COMPONENTS = ['kube-apiserver', 'etcd'] as const;
+export const SERVERS = ['kube-apiserver', 'etcd'] as const;
+export const SCRAPED_COMPONENTS = [...SERVERS, 'kube-controller-manager', 'kube-scheduler'] as const;
 export type ScrapedComponent = (typeof SCRAPED_COMPONENTS)[number];
+
+/** Only a managed control plane's scheduler and controller manager listen on the network. */
+export const componentsOf = ({ managed }: ControlPlane): readonly ScrapedComponent[] =>
+  managed ? SCRAPED_COMPONENTS : SERVERS;
 
 export abstract class ControlPlaneScraper {
   /** Scrapes a control plane within seconds. An unreachable machine is reported in the result, not thrown. */

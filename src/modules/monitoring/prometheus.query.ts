@@ -6,7 +6,7 @@ import { API_PREFIX, type Call } from '../../platform/http/route';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ControlPlaneAccess } from './control-plane-access';
 import { ControlPlaneRepository } from './control-plane.repository';
-import { ControlPlaneScraper, SCRAPED_COMPONENTS, type ControlPlane } from './control-planes';
+import { componentsOf, ControlPlaneScraper, SERVERS, type ControlPlane } from './control-planes';
 import { currentSample, FleetMetricsRepository, MetricsRepository } from './metrics.repository';
 import { summaryText, verdictText, withoutAddressSeries } from './prometheus/exposition';
 import { scrapeCluster, type PrometheusTarget } from './prometheus/prometheus.schemas';
@@ -16,7 +16,7 @@ export class ListPrometheusTargets extends Query<PrometheusTarget[]> {
   constructor(
     /** `fleet` stands for the managed control planes of all tenants. */
     readonly scope: TenantRef | 'fleet',
-    readonly detail: 'summary' | 'full',
+    readonly detail: 'summary' | 'full' | 'all',
   ) {
     super();
   }
@@ -40,8 +40,8 @@ export class ListPrometheusTargetsHandler implements IQueryHandler<ListPrometheu
             ...one,
             tenant: scope.name,
           }));
-    const planes = detail === 'full' ? await this.planes.find(clusters.map(({ id }) => id)) : [];
-    const machines = new Map(planes.map((plane) => [plane.clusterId, plane.machines]));
+    const planes = detail === 'summary' ? [] : await this.planes.find(clusters.map(({ id }) => id));
+    const byId = new Map(planes.map((plane) => [plane.clusterId, plane]));
     const { host, protocol } = new URL(this.config.values.PUBLIC_URL);
     return clusters.flatMap(({ id, tenant, name: cluster }) => {
       const common = {
@@ -50,9 +50,11 @@ export class ListPrometheusTargetsHandler implements IQueryHandler<ListPrometheu
         tenant,
         cluster,
       };
+      const plane = byId.get(id);
+      const scraped = plane !== undefined && detail === 'all' ? componentsOf(plane) : SERVERS;
       // `component` would collide with a label of the API server's own metrics.
-      const components = (machines.get(id) ?? []).flatMap(({ hostname }) =>
-        SCRAPED_COMPONENTS.map((component) => ({
+      const components = (plane?.machines ?? []).flatMap(({ hostname }) =>
+        scraped.map((component) => ({
           __param_component: component,
           __param_machine: hostname,
           instance: hostname,
@@ -106,7 +108,7 @@ export class ScrapeClusterHandler implements IQueryHandler<ScrapeCluster> {
         { cause },
       );
     };
-    if (machine === undefined || ended.aborted) {
+    if (machine === undefined || !componentsOf(plane).includes(component) || ended.aborted) {
       return unavailable();
     }
     ended.addEventListener('abort', this.access.beginLiveRead(plane));

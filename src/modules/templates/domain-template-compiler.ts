@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { isManaged } from '../../domain/clusters/cluster-spec';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { sortKeys } from '../../domain/shared/sort-keys';
@@ -18,6 +19,7 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { VersionRules } from '../releases/version-rules';
 import { SizeRepository } from '../sizes/size.repository';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { CreationDefaults } from './creation-defaults';
 import { ManagedCatalogue } from './managed-catalogue.repository';
 import {
   TemplateCompiler,
@@ -42,6 +44,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     private readonly sizes: SizeRepository,
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+    private readonly defaults: CreationDefaults,
   ) {
     super();
   }
@@ -171,7 +174,17 @@ export class DomainTemplateCompiler extends TemplateCompiler {
       bootstrappedAt: row.bootstrappedAt,
       configRevision: runningRevision(row),
     };
-    return this.runner.run(tenantId, 'review', { source, spec, errors, catalogue, stored, withDiffs });
+    const { hiddenNodes, konnectivityDefault } = row ?? (await this.defaults.read(isManaged(spec)));
+    const defaults = { hiddenNodes, konnectivityDefault };
+    return this.runner.run(tenantId, 'review', {
+      source,
+      spec,
+      errors,
+      catalogue,
+      stored,
+      defaults,
+      withDiffs,
+    });
   }
 
   /** Resolves a name from PROVIDER_ALIASES to its provider, so that the cluster survives a change of that setting. */

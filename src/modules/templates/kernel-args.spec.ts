@@ -8,6 +8,10 @@ const install = (fields: string): string =>
 const ARGS = 'kernelArgs: [a=b]\n';
 const UKI = install('grubUseUKICmdline: true');
 const EXTRA = install('extraKernelArgs: [a=b]');
+const INSTALLATION = {
+  catalogue: SHIPPED_RELEASES,
+  defaults: { hiddenNodes: false, konnectivityDefault: false },
+};
 const REFUSED = ['error ControlPlane.kernelArgs:8'];
 const WARNED = ['warning ControlPlane.kernelArgs:8'];
 
@@ -36,9 +40,9 @@ test.each([
     REFUSED,
   ],
 ])('a new cluster is %s on Talos %s', async (_name, talos, fields, expected) => {
-  expect(
-    findings(await TEMPLATE_TASKS.review({ ...compile(talos, fields), catalogue: SHIPPED_RELEASES })),
-  ).toEqual(expected);
+  expect(findings(await TEMPLATE_TASKS.review({ ...compile(talos, fields), ...INSTALLATION }))).toEqual(
+    expected,
+  );
 });
 
 test.each([
@@ -59,7 +63,7 @@ test.each([
   const verdict = await TEMPLATE_TASKS.review({
     ...compile('1.13.9', after),
     stored,
-    catalogue: SHIPPED_RELEASES,
+    ...INSTALLATION,
   });
   expect(findings(verdict)).toEqual(expected);
 });

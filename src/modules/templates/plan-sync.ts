@@ -36,7 +36,7 @@ import {
 } from './ports/template-compiler';
 import { previewToken } from './preview-sync';
 import type { SyncPlan } from './sync-plan';
-import { warnOfHolds, warnOfMaintenance } from './warn-of-holds';
+import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
 
 export interface SyncOptions extends ChangeTerms {
   readonly lock: boolean;
@@ -156,6 +156,7 @@ export class SyncPlanner {
       ...placed(compiled, warnOfOpening(networks[0], networks[1])),
       ...review.warnings,
       ...warnOfHolds(existing),
+      ...warnOfWebhooks(existing, spec),
       ...warnOfMaintenance(existing, compiled),
       ...(await this.findAwaited(tx, compiled, existing?.id)),
     ];

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { differsOnlyInFormat } from '../../domain/clusters/differs-in-format';
+import type { ManagedDefaults } from '../../domain/clusters/installation-profile';
 import { refuseEtcdDowngrade } from '../../domain/clusters/refuse-etcd-downgrade';
 import { renderResources } from '../../domain/clusters/render-resources';
 import { manifestConsequences } from '../../domain/preview/manifest-consequences';
@@ -25,6 +26,7 @@ import {
   type TemplateInput,
 } from '../../domain/templates/parse-template';
 import { printTemplate } from '../../domain/templates/print-template';
+import { warnOfAddOns } from '../../domain/templates/warn-of-add-ons';
 import { withInvisible } from '../../domain/yaml/find-invisible';
 import type { Place, StoredCluster, TemplateReview, TemplateSource } from './ports/template-compiler';
 
@@ -48,6 +50,8 @@ interface ReviewInput {
   readonly errors?: readonly Violation[];
   readonly catalogue: ReleaseCatalogue;
   readonly stored?: StoredCluster | undefined;
+  /** What the stored cluster took from the installation, or what a new one would take. */
+  readonly defaults: ManagedDefaults;
   readonly withDiffs?: boolean;
 }
 
@@ -57,6 +61,7 @@ async function review({
   errors = [],
   catalogue,
   stored,
+  defaults,
   withDiffs,
 }: ReviewInput): Promise<TemplateReview> {
   const {
@@ -93,7 +98,11 @@ async function review({
     contents,
     images: placed([...etcd, ...kernelArgs.violations]),
     configs: withInvisible(placed(configs.violations), parsed?.warnings ?? []),
-    warnings: placed([...kernelArgs.warnings, ...configs.warnings]),
+    warnings: placed([
+      ...kernelArgs.warnings,
+      ...configs.warnings,
+      ...warnOfAddOns({ spec, ...defaults }, before),
+    ]),
     groups: isShown
       ? previewConfigs({ before, after: spec, contractVersion, konnectivityDefault, configRevision })
       : [],

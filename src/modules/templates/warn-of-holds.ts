@@ -1,4 +1,5 @@
 import { isOperatorPause } from '../../domain/access/pause-owner';
+import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { changesMachines } from '../../domain/maintenance/maintenance-record';
 import type { Violation } from '../../domain/shared/errors';
 import type { ClusterRow } from '../clusters/cluster-rows';
@@ -37,6 +38,21 @@ export function warnOfMaintenance(cluster: ClusterRow | undefined, { spec }: Com
           code: 'MAINTENANCE_STARTS',
           reason: 'This change also starts the maintenance that is waiting for the window.',
           remedy: `See what is waiting: quorate cluster explain ${cluster.name}`,
+        },
+      ]
+    : [];
+}
+
+/** Names the webhooks that can hold up an upgrade or another change that restarts machines. */
+export function warnOfWebhooks(cluster: ClusterRow | undefined, spec: ClusterSpec): Violation[] {
+  const condition = cluster?.conditions.find(({ reason }) => reason === 'WebhookCanBlock');
+  return cluster !== undefined && condition !== undefined && changesMachines(cluster.spec, spec)
+    ? [
+        {
+          path: '',
+          code: 'WEBHOOK_CAN_BLOCK',
+          reason: `A webhook can hold this change up: ${condition.message}.`,
+          remedy: 'Change the webhook first.',
         },
       ]
     : [];

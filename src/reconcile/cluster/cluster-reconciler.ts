@@ -15,7 +15,7 @@ import type { ClusterRow, ClusterRows } from './cluster-rows';
 import { withPlatformConfig } from './config/with-platform-config';
 import { executeStep } from './execute-step';
 import type { StepTools } from './step-tools';
-import { probeMachines, withFacts } from './observe/probe-machines';
+import { agentNodeOf, probeMachines, servingNodesOf, withFacts } from './observe/probe-machines';
 import { findSet, targetOf } from './step-target';
 import { statusWrite } from './status/status-write';
 import { withImages } from './provision/wanted-image';
@@ -92,9 +92,13 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     }
     const living = rows.machines.filter((machine) => !machine.gone);
     const ofEtcd = living.find((machine) => findSet(rows, machine.setId).role === 'control-plane');
+    const ofWorkers = { agentNode: agentNodeOf(rows), servingNodes: servingNodesOf(rows) };
     const all = await Promise.all(
       living.map(async (machine) =>
-        watches.watch(await targetOf(this.tools, rows, machine), { etcdAlarms: machine === ofEtcd }),
+        watches.watch(
+          { ...(await targetOf(this.tools, rows, machine)), ...ofWorkers },
+          { wholeCluster: machine === ofEtcd },
+        ),
       ),
     );
     return {

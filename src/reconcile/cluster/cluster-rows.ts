@@ -1,4 +1,5 @@
 /** One cluster's stored state at one point in time. */
+import type { ServingApproval } from '../../domain/metrics-server/serving-certificates';
 import type { ClusterSpec, ManifestSpec } from '../../domain/clusters/cluster-spec';
 import type { ConfigChange } from '../../domain/machines/config-change';
 import type { MachineFacts } from '../../domain/machines/machine-facts';
@@ -114,6 +115,7 @@ export interface ClusterRow {
   readonly bootstrapManifests?: BootstrapManifests;
   readonly healthChecks?: HealthCheckRound | undefined;
   readonly nodeCleanup?: NodeCleanup | undefined;
+  readonly servingApproval?: ServingApproval | undefined;
   readonly poolNodes?: PoolNodesRecord | undefined;
   /** The tenant's patches before their last change, kept for rollbacks. */
   readonly goodPatches?: readonly PatchRow[];

@@ -1,4 +1,5 @@
 /** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
+import type { ServingApproval } from '../../domain/metrics-server/serving-certificates';
 import type { PortRange } from '../../domain/clusters/gateway-ports';
 import type { ConfigChange } from '../../domain/machines/config-change';
 import type { MachineFacts } from '../../domain/machines/machine-facts';
@@ -265,6 +266,8 @@ export abstract class ClusterStateRepository {
   /** Omitting `task` deletes it. */
   abstract recordNodeTask(lease: Lease, node: string, task?: NodeTask): Promise<void>;
   abstract recordPoolNodes(lease: Lease, record: PoolNodesRecord | null): Promise<void>;
+
+  abstract recordServingApproval(lease: Lease, record: ServingApproval): Promise<void>;
   abstract recordHealthChecks(lease: Lease, clusterId: string, round: HealthCheckRound): Promise<void>;
   /** Records that the machine accepted the latest reset call. */
   abstract recordReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;

@@ -59,6 +59,7 @@ import {
   disarmEtcdAlarm,
   endEtcdUpkeep,
 } from './etcd/execute-etcd-upkeep';
+import { approveServingCertificates } from './config/approve-serving-certificates';
 import { syncPoolNodes } from './autoscaling/sync-pool-nodes';
 
 export async function executeStep(
@@ -223,6 +224,8 @@ export async function executeStep(
       return applyManifest(tools, step, rows, lease);
     case 'RemoveManifest':
       return removeManifest(tools, step, rows, lease);
+    case 'ApproveServingCertificates':
+      return approveServingCertificates(tools, step, rows, lease);
     case 'SyncPoolNodes':
       return syncPoolNodes(tools, step, rows, lease);
     case 'RestoreNodeLocalDns':

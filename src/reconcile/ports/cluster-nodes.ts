@@ -1,4 +1,5 @@
 import type { ConfiguredTarget } from './talos-machines';
+import type { ServingRequest } from '../../domain/metrics-server/serving-certificates';
 import type { PoolNode } from '../../domain/planner/model/autoscaling-view';
 
 export interface DrainResult {
@@ -33,6 +34,12 @@ export abstract class ClusterNodes {
 
   /** Whether an autoscaler holds its leader lease. */
   abstract isAutoscalerRunning(via: ConfiguredTarget): Promise<boolean>;
+
+  /** Approves a kubelet's request for a serving certificate, unless it was decided, deleted or replaced meanwhile. */
+  abstract approveServingRequest(
+    via: ConfiguredTarget,
+    request: Pick<ServingRequest, 'name' | 'uid'>,
+  ): Promise<void>;
 
   /** Deletes the Node if it exists. */
   abstract delete(via: ConfiguredTarget, name: string): Promise<void>;

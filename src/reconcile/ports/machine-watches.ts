@@ -2,8 +2,8 @@ import type { ObjectWatch } from '../runtime/idle-watch';
 import type { ConfiguredTarget } from './talos-machines';
 
 export interface WatchTerms {
-  /** Also check for etcd alarms. Any member reports the alarms of all members. */
-  readonly etcdAlarms: boolean;
+  /** Also check what one control-plane machine can tell for all: etcd's alarms, the leader leases and the agents. */
+  readonly wholeCluster: boolean;
 }
 
 /** Cheap health checks of recently healthy machines, over persistent connections. */

@@ -25,14 +25,16 @@ export interface TalosTarget {
   readonly secrets?: SecretsBundle;
   /** Whether a probe also counts the konnectivity agents. */
   readonly konnectivity?: boolean;
-  /** Whether a probe of a control-plane machine also reads the state of CoreDNS and flannel. */
+  /** Whether a probe of a control-plane machine also reads the state of CoreDNS and flannel, and the webhooks. */
   readonly hasWorkers?: boolean;
   /** Whether a probe also lists the KubeSpan peers. */
   readonly watchesPeers?: boolean;
   /** Whether a probe also lists the running containers of the static pods. */
   readonly watchesContainers?: boolean;
-  /** Whether a probe of a control-plane machine also reads the leader leases. */
-  readonly watchesLeaders?: boolean;
+  /** The Node of a ready worker, which a probe asks the API server to reach through konnectivity. */
+  readonly agentNode?: string | undefined;
+  /** The Nodes whose pending requests for serving certificates a probe of a control-plane machine also lists. */
+  readonly servingNodes?: readonly string[] | undefined;
   /** Whether a probe of a control-plane machine also checks the CA that pods get. */
   readonly watchesRootCa?: boolean;
   /** Hints that the machine is in maintenance mode, which makes a probe cheaper. */

@@ -46,7 +46,13 @@ export class Cluster {
     const kernelArgs = (await this.platform().cli('machine', 'join', '--print', 'kernel-args', ...joinFlags))
       .trim()
       .split(' ');
-    const body = { machineId, talosVersion: TALOS, cpus: 3, kernelArgs };
+    const body = {
+      machineId,
+      talosVersion: TALOS,
+      cpus: 3,
+      kernelArgs,
+      network: { addresses: [`${host.address}/30`] },
+    };
     expect(await callSimulator(host, 'PUT', '/machines/worker', JSON.stringify(body))).toContain(201);
   }
 
@@ -120,6 +126,30 @@ export class Cluster {
     return this
       .exec(`curl -sSf -m 10 --cacert ${ACCOUNT}/ca.crt -H "Authorization: Bearer $(cat ${ACCOUNT}/token)" --json '{}' \
       https://$KUBERNETES_SERVICE_HOST/apis/authentication.k8s.io/v1/selfsubjectreviews`);
+  }
+
+  /** Installs a fail-closed webhook for all resources outside the given namespaces, which the pod `app` serves. */
+  async installPolicyWebhook(...excluded: string[]): Promise<void> {
+    const caBundle = await this.kubectl('get apiservice v1.example.test -o jsonpath={.spec.caBundle}');
+    const webhook = {
+      ...{
+        name: 'policy.example.test',
+        admissionReviewVersions: ['v1'],
+        sideEffects: 'None',
+        timeoutSeconds: 3,
+      },
+      rules: [{ operations: ['CREATE', 'UPDATE'], apiGroups: ['*'], apiVersions: ['*'], resources: ['*'] }],
+      namespaceSelector: {
+        matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: excluded }],
+      },
+      clientConfig: { service: { namespace: 'default', name: 'app', path: '/admit' }, caBundle },
+    };
+    const configuration = {
+      ...{ apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingWebhookConfiguration' },
+      metadata: { name: 'policy' },
+      webhooks: [webhook],
+    };
+    await this.kubectl('apply --validate=false -f -', JSON.stringify(configuration));
   }
 
   async deployWorkload(): Promise<void> {

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Packs this system's programs into container images. Arguments: the tags of the server, the agent, HAProxy
-# and the image of `cluster check`.
+# Packs this system's programs into container images. Arguments: the tags of the server, the agent, HAProxy,
+# the image of `cluster check` and metrics-server.
 set -euo pipefail
 cd /run/sandbox/images
 
@@ -31,6 +31,7 @@ image server "$1" ../konnectivity/server /proxy-server
 image agent "$2" ../konnectivity/agent /proxy-agent
 image haproxy "$3" "${haproxy[@]}"
 image check "$4" "${shell[@]}"
+image metrics "$5" ../konnectivity/metrics-server /metrics-server
 image coredns images.test/coredns:1 "$(command -v coredns)" /coredns
 image pause images.test/pause:1 "${shell[@]}"
 image app images.test/app:1 "${haproxy[@]}" "$(command -v curl)" /bin/curl

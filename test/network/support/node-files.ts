@@ -2,6 +2,7 @@
 import { chownSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import path from 'node:path';
+import { NOBODY } from '../../../src/domain/konnectivity/konnectivity';
 import type { NodeConfig } from '../../../src/simulator/config/node-config';
 import { extraArgs, toArguments } from '../../../src/simulator/control-plane/extra-args';
 import {
@@ -23,9 +24,9 @@ export function writeFile(file: string, content: string | object, mode = 0o644):
   return file;
 }
 
-function writeSecret(name: string, content: string | object, owner = 65_534): string {
+function writeSecret(name: string, content: string): string {
   const file = writeFile(`/system/secrets/kubernetes/${name}`, content, 0o400);
-  chownSync(file, owner, owner);
+  chownSync(file, NOBODY, NOBODY);
   return file;
 }
 
@@ -56,12 +57,7 @@ export const renderUnconfined: typeof renderComponent = async (name, config, pla
   }
   const ca = keyPairOf(config.cluster.ca);
   const kubelet = await issueClientCertificate(ca, 'apiserver-kubelet-client', 'system:masters');
-  const scheduler = await issueClientCertificate(ca, 'system:kube-scheduler');
-  const user = {
-    'client-certificate-data': btoa(scheduler.certPem),
-    'client-key-data': btoa(scheduler.keyPem),
-  };
-  writeSecret('kube-scheduler/kubeconfig', kubeconfig(config, user), 65_533);
+  writeSecret(`${name}/service-account.pub`, readFileSync(`${placement.dir}/service-account.pub`, 'utf8'));
   for (const part of ['crt', 'key']) {
     writeSecret(`${name}/apiserver.${part}`, readFileSync(`${placement.dir}/serving.${part}`, 'utf8'));
   }
@@ -92,6 +88,7 @@ export const kubeletConfig = (config: NodeConfig): object => ({
   ...(config.role === 'controlplane' && {
     registerWithTaints: [{ key: CONTROL_PLANE, effect: 'NoSchedule' }],
   }),
+  ...(config.machine as { kubelet?: { extraConfig?: object } }).kubelet?.extraConfig,
   featureGates: { KubeletInUserNamespace: true },
   cgroupsPerQOS: false,
   enforceNodeAllocatable: [],

@@ -9,12 +9,14 @@ stringData:
   haproxy.cfg: |
     global
       maxconn 100
+      tune.bufsize 131072
     frontend app
       mode http
       timeout client 1m
       option http-buffer-request
       bind :8443 ssl crt /app/server.pem verify optional ca-file /app/front-proxy.crt
       http-request return content-type application/json lf-string '{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":{"uid":"%[req.body,json_query($.request.uid)]","allowed":false,"status":{"message":"the webhook saw %[req.body,json_query($.request.name)]"}}}' if { path /validate }
+      http-request return content-type application/json lf-string '{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":{"uid":"%[req.body,json_query($.request.uid)]","allowed":true}}' if { path /admit }
       http-request return content-type application/json string '{"apiVersion":"v1","kind":"APIResourceList","groupVersion":"example.test/v1","resources":[]}' if { path /apis/example.test/v1 }
       http-request return content-type text/plain lf-string 'called by %[ssl_c_s_dn(CN)]' if { path /apis/example.test/v1/caller }
       http-request return status 404

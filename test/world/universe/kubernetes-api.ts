@@ -48,6 +48,10 @@ export class FakeKubernetesApi extends ClusterNodes {
     return true;
   }
 
+  async approveServingRequest(via: ConfiguredTarget): Promise<void> {
+    await this.serve(via);
+  }
+
   async delete(via: ConfiguredTarget): Promise<void> {
     await this.serve(via);
   }

@@ -113,6 +113,7 @@ export class Orders {
   /** Starts the work that waits for a window or was blocked by a disruption budget. */
   startMaintenance(tenant: Tenant, name: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
+      this.asked(name);
       await this.clusters.requestChanges(tx, cluster.id);
       await this.clusters.setMaintenance(tx, cluster.id, {
         ...cluster.maintenance,

@@ -11,7 +11,13 @@ import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../clusters/cluster-context';
 import classes from './logs.module.css';
 
-const COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'audit'] as const;
+const COMPONENTS = [
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'cluster-autoscaler',
+  'audit',
+] as const;
 const FOLLOW_MS = 3_000;
 
 export function LogsPage() {

@@ -22,7 +22,7 @@ import { STARTERS } from './starters';
 import { SyncButton, useSync } from './sync-button';
 import { TemplateEditor } from './template-editor';
 import { TemplateForm } from './template-form';
-import { writeField, readField, addWorkers } from './template-text';
+import { writeField, writeValue, readField, addWorkers } from './template-text';
 import { usePreview } from './use-preview';
 import { Workbench } from './workbench';
 import classes from './template.module.css';
@@ -33,6 +33,8 @@ const isOrigin = (url: Partial<Origin>): url is Origin => ORIGIN.every((name) =>
 const NAME = { kind: 'Cluster', path: ['name'] } as const;
 const TALOS = { kind: 'Cluster', path: ['talos', 'version'] } as const;
 const KUBERNETES = { kind: 'Cluster', path: ['kubernetes', 'version'] } as const;
+const MANAGED = { kind: 'ControlPlane', path: ['managed', 'enabled'] } as const;
+const METRICS_SERVER = { kind: 'Cluster', path: ['features', 'metricsServer'] } as const;
 
 type Versions = Schemas['Options']['defaultVersions'];
 
@@ -45,6 +47,9 @@ const withVersions = (text: string, versions: Versions | undefined): string =>
         KUBERNETES,
         `v${versions.kubernetesVersion}`,
       );
+
+const withDefaults = (text: string, versions: Versions | undefined): string =>
+  withVersions(readField(text, MANAGED) === 'true' ? writeValue(text, METRICS_SERVER, true) : text, versions);
 
 /** Increments a name's suffix: demo, demo-2, demo-3. */
 const nextName = (name: string): string =>
@@ -113,7 +118,7 @@ function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
     template: isOrigin(url)
       ? beginFrom(starter?.text ?? '', url)
       : withWorkers(
-          withVersions(starter?.text ?? '', versions),
+          withDefaults(starter?.text ?? '', versions),
           chosen === undefined ? workerClass : undefined,
         ),
     files: {},
@@ -182,7 +187,7 @@ function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
                   ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])),
                   template: one.name,
                 });
-                begin(withVersions(one.text, versions));
+                begin(withDefaults(one.text, versions));
                 scrollTo({ top: 0 });
               }}
             >

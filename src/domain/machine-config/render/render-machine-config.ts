@@ -3,6 +3,7 @@
  * patches append to lists and so are not idempotent.
  */
 import { DomainError } from '../../shared/errors';
+import { withReviewedIssuers } from '../../konnectivity/token-reviewer';
 import { withKubeSpanMtu } from '../../network/kubespan-mtu';
 import { withKubeSpanSettings } from '../../network/kubespan-settings';
 import { applyPatch } from '../merge/apply-patch';
@@ -12,6 +13,8 @@ import { withEndpoint, withPublicIssuer } from './cluster-endpoint';
 import { identityOf, isV1Alpha1, printConfigDocuments, valueAt, type ConfigMap } from '../config-document';
 import { installerImage } from './installer-image';
 import type { MachineConfigBase, MachineConfigInput, WeightedPatch } from '../machine-config-input';
+import { withoutServingRequest } from './kubelet-certificate';
+import { withRegistryMirrors } from './registry-mirrors';
 import { mergeDocuments } from '../merge/strategic-merge';
 import { talosContract } from '../talos-contract';
 import { talosHas } from '../../version/talos-capabilities';
@@ -28,12 +31,13 @@ export function installerOf(input: MachineConfigInput): string {
 
 function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const documents = byWeight(input.patches).reduce(applyWeighted, baseDocuments(input));
-  const addressed = withPublicIssuer(withEndpoint(documents, input), input.publicIssuer);
-  const settled = settleDocuments(withGrubArgs(addressed, input.linkArgs), input);
+  const addressed = withReviewedIssuers(withPublicIssuer(withEndpoint(documents, input), input.publicIssuer));
+  const reachable = input.keepsOwnKubeletCertificate ? withoutServingRequest(addressed) : addressed;
+  const settled = settleDocuments(withGrubArgs(reachable, input.linkArgs), input);
   const routed = input.allowDownPeerBypass
     ? withKubeSpanSettings(settled, { allowDownPeerBypass: true })
     : settled;
-  return withKubeSpanMtu(routed, input.linkMtu);
+  return withRegistryMirrors(withKubeSpanMtu(routed, input.linkMtu), input.registryMirrors);
 }
 
 /** Without `grubUseUKICmdline`, GRUB ignores the image's kernel arguments. With it, Talos refuses `extraKernelArgs`. */

@@ -14,7 +14,7 @@ const RETRY_MS = 60_000;
 const RESYNC_MS = 5 * 60_000;
 
 export const NOT_RUNNING =
-  'cluster-autoscaler is not running, so the pools keep their size; it never runs on simulated machines';
+  'cluster-autoscaler does not hold its lease, so the pools keep their size until it runs';
 
 function wantedNodes(snapshot: ClusterSnapshot): (PoolNode & { readonly isReady: boolean })[] {
   const pools = new Set(snapshot.sets.flatMap(({ id, autoscale }) => (autoscale ? id : [])));

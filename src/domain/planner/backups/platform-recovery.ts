@@ -36,6 +36,7 @@ const ROUTINE: readonly ClusterStepType[] = [
   'DefragmentEtcd',
   'EndEtcdUpkeep',
   'SyncPoolNodes',
+  'ApproveServingCertificates',
 ];
 /** What follows from a step whose name does not say that data is destroyed. */
 const CONSEQUENCES: Readonly<Partial<Record<string, string>>> = {

@@ -138,8 +138,8 @@ test.each<[string, SnapshotBuilder, string[]]>([
   ],
   ['without pod statuses the rollout waits', after(NO_EVIDENCE_WAIT_MS - 1, {}, {}), []],
   [
-    'without pod statuses, unchanged pod specs verify the change',
-    after(SPEC_DELAY_MS, specs('1'), specs('1')),
+    'without pod statuses, unchanged pod specs verify the change of a self-hosted control plane',
+    after(SPEC_DELAY_MS, specs('1'), specs('1')).with({ managed: false }),
     ['EndConfigChange a'],
   ],
   [
@@ -149,9 +149,24 @@ test.each<[string, SnapshotBuilder, string[]]>([
   ],
   ['the rollout waits when pod statuses have just disappeared', after(NO_EVIDENCE_WAIT_MS - 1, {}), []],
   [
-    'without pod statuses, /readyz verifies the change after a timeout',
-    after(NO_EVIDENCE_WAIT_MS, {}, {}),
+    'without pod statuses, /readyz verifies the change of a self-hosted control plane after a timeout',
+    after(NO_EVIDENCE_WAIT_MS, {}, {}).with({ managed: false }),
     ['EndConfigChange a'],
+  ],
+  [
+    'a managed control plane that never had pod statuses gets no further config',
+    after(4 * LIMIT_MS, {}, {}),
+    [],
+  ],
+  [
+    'a corrected config may replace one that lacks pod statuses',
+    after(4 * LIMIT_MS, {}, {}).marked('a', { desiredConfigHash: 'newer' }),
+    ['ApplyConfig a'],
+  ],
+  [
+    'a config that made the pod statuses of a managed machine vanish is rolled back',
+    after(LIMIT_MS, {}),
+    ['RollBackConfig a'],
   ],
   [
     'a flag error in the log causes no rollback before the timeout',

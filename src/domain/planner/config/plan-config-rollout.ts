@@ -34,7 +34,12 @@ import { talosVersionState } from '../observe/observe-talos-versions';
 import { awaitedWindow, describeWindow } from '../observe/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
 import { isMachineReady } from '../observe/machine-health';
-import { isChangeInFlight, observeConfigChange, unreadyApiServer } from '../observe/observe-config-change';
+import {
+  isChangeInFlight,
+  isUnverifiable,
+  observeConfigChange,
+  unreadyApiServer,
+} from '../observe/observe-config-change';
 
 /** How long an unhealthy machine keeps an unverified config before a corrected one may replace it. */
 export const SUPERSEDE_AFTER_MS = 2 * 60_000;
@@ -51,9 +56,12 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
       .map((set) => planWorkers(snapshot, set, outdated)),
   ]);
   const changing = living.find((m) => m.role === 'control-plane' && isChangeInFlight(snapshot, m));
-  // A missing Node does not count against a config, but the config is not verified either.
+  // A missing Node or pod status does not count against a config, but the config is not verified either.
   const unverified = living.find(
-    (m) => m.role === 'control-plane' && m.configChange !== undefined && lacksNode(m.facts),
+    (m) =>
+      m.role === 'control-plane' &&
+      m.configChange !== undefined &&
+      (lacksNode(m.facts) || isUnverifiable(snapshot, m)),
   );
   const controlPlane = planControlPlane(snapshot, outdated, changing ?? unverified);
   return {
@@ -188,7 +196,7 @@ const candidates = (snapshot: ClusterSnapshot, outdated: readonly MachineView[])
     .filter((m) => (haltedRollouts(snapshot).get(m.setId) ?? m) === m && maySend(snapshot, m))
     .sort((a, b) => Number(isMachineReady(a)) - Number(isMachineReady(b)) || byHostname(a, b));
 
-/** While a machine's config change is unverified, it may only be resent, or replaced if the machine stays unhealthy. */
+/** While a machine's config change is unverified, it may only be resent, or replaced if the machine stays unhealthy or unverifiable. */
 function maySend(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { configChange: change, desiredConfigHash } = machine;
   if (change === undefined) {
@@ -196,7 +204,8 @@ function maySend(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   }
   const outcome = observeConfigChange(snapshot, machine)?.outcome;
   const isFailing =
-    !isMachineReady(machine) && snapshot.now.getTime() - change.sentAt.getTime() >= SUPERSEDE_AFTER_MS;
+    (!isMachineReady(machine) || isUnverifiable(snapshot, machine)) &&
+    snapshot.now.getTime() - change.sentAt.getTime() >= SUPERSEDE_AFTER_MS;
   return (outcome === 'pending' || outcome === 'stalled') && (change.hash === desiredConfigHash || isFailing);
 }
 

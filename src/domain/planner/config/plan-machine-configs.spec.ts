@@ -15,3 +15,19 @@ test.each([
     { on: 'a', message },
   ]);
 });
+
+test.each([
+  [false, true],
+  [true, false],
+])('with flannel: %s, the advice on a Node that is not Ready names the CNI: %s', (hasFlannel, isNamed) => {
+  const cluster = aCluster(1)
+    .machine('a', 'ready')
+    .seen('a', { networkAddons: { hasFlannel } })
+    .set({ id: 'w', name: 'workers', role: 'worker', replicas: 1 })
+    .machine('w1', 'ready', { setId: 'w' })
+    .seen('w1', { ready: false, nodeReady: false });
+  const { waiting } = planMachineConfigs(cluster.build());
+  expect(waiting.map(({ on, message }) => [on, message.includes('install your CNI')])).toEqual([
+    ['w1', isNamed],
+  ]);
+});

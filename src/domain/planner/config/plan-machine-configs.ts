@@ -149,7 +149,7 @@ function waitingFor(snapshot: ClusterSnapshot, machine: MachineView): Contributi
     case 'configured':
       return machine.facts.ready === true && machine.facts.stage === 'running'
         ? []
-        : [{ on, message: describeStage(machine) }];
+        : [{ on, message: describeStage(machine) + adviseOnCni(snapshot, machine) }];
   }
 }
 
@@ -166,6 +166,12 @@ function describeSilence(
     ? 'installing or rebooting'
     : 'the machine is unreachable';
 }
+
+/** A Node is not Ready without a CNI, so a script that waits for the cluster before it installs one would never end. */
+const adviseOnCni = ({ machines }: ClusterSnapshot, { facts }: MachineView): string =>
+  facts?.nodeReady === false && machines.some((m) => m.facts?.networkAddons?.hasFlannel === false)
+    ? '; flannel is off, so install your CNI now, or list it under kubernetes.manifests'
+    : '';
 
 function describeStage({ facts }: MachineView): string {
   const cause = facts && describeUnready(facts);

@@ -187,8 +187,24 @@ describe('resizing', () => {
   });
 });
 
+const STARTING = { ready: false, kubernetesReady: false, staticPods: { 'kube-apiserver': false } };
+
 test.each([
   ['grows is Scaling', living(3, 'a').machine('b', 'maintenance'), 'Scaling'],
+  [
+    'waits for the API server of a new member is Scaling',
+    living(3)
+      .marked('c', { history: {}, configAppliedAt: ago(30_000) })
+      .seen('c', STARTING),
+    'Scaling',
+  ],
+  [
+    'has lost the API server of an old member is Degraded',
+    living(3)
+      .marked('c', { history: { healthyAt: ago(60_000) } })
+      .seen('c', STARTING),
+    'Degraded',
+  ],
   ['shrinks is Scaling', living(1, 'abc'), 'Scaling'],
   [
     'has lost a machine is Degraded',

@@ -9,6 +9,7 @@ import type { ConfigChange } from '../../machines/config-change';
 import type { MachineFacts } from '../../machines/machine-facts';
 import type { Presence } from '../../machines/machine-presence';
 import type { Repair, RepairRequest } from '../../machines/repair';
+import type { ServingApproval } from '../../metrics-server/serving-certificates';
 import type { ProviderHealth } from '../../providers/evaluate-heartbeat';
 import type { Hold } from '../../shared/hold';
 import type { MachineShape } from '../../sizes/size-tiers';
@@ -83,6 +84,7 @@ export interface ClusterView {
   readonly healthChecks?: HealthCheckRound | undefined;
   readonly nodeCleanup?: NodeCleanup | undefined;
   readonly poolNodes?: PoolNodesRecord | undefined;
+  readonly servingApproval?: ServingApproval | undefined;
 }
 
 export interface BackupView {

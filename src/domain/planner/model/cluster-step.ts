@@ -238,6 +238,13 @@ export type ClusterStep =
       'SyncPoolNodes',
       { readonly viaMachineId: string; readonly nodes: readonly PoolNode[]; readonly fingerprint: string }
     >
+  | Of<
+      'ApproveServingCertificates',
+      {
+        readonly viaMachineId: string;
+        readonly requests: readonly { readonly name: string; readonly uid: string }[];
+      }
+    >
   /** Creates the deleted DaemonSet of node-local DNS again, and changes nothing else. */
   | Of<'RestoreNodeLocalDns', { readonly viaMachineId: string }>
   | Of<'LookAtAffiliates'>
@@ -345,6 +352,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   // The bootstrap manifests have about thirty objects, with a few API calls each.
   SyncBootstrapManifests: 3 * MINUTE_MS,
   RestoreNodeLocalDns: MINUTE_MS,
+  ApproveServingCertificates: 2 * MINUTE_MS,
   SyncPoolNodes: 2 * MINUTE_MS,
   LookAtAffiliates: 30 * SECOND_MS,
   DeleteAffiliates: 30 * SECOND_MS,

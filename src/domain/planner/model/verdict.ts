@@ -12,6 +12,8 @@ export type VerdictReason =
   | 'PlannedWork'
   | 'MachinesUnhealthy'
   | 'EtcdFull'
+  | 'ControllersStalled'
+  | 'WorkersUnreachable'
   | 'Unconfirmed'
   | 'ApiDown'
   | 'QuorumLost'

@@ -2,7 +2,9 @@
 import {
   findChangeProblem,
   isNodeMissingForOtherReasons,
+  lacksPodStatuses,
   NO_EVIDENCE_WAIT_MS,
+  NO_POD_STATUSES,
   type ChangeProblem,
   type ConfigChange,
 } from '../../machines/config-change';
@@ -73,9 +75,48 @@ function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigC
     return { outcome: 'roll-back', message: 'the rollback was not acknowledged' };
   }
   const ageMs = factsAt.getTime() - change.sentAt.getTime();
-  const problem = findChangeProblem(change, facts, role, ageMs);
+  const found = findChangeProblem(change, facts, role, ageMs);
+  if (found === undefined && isUnverifiable(snapshot, machine)) {
+    return awaitPodStatuses(snapshot, machine, change);
+  }
+  return judge(snapshot, machine, change, found);
+}
+
+/** A managed control plane's config is not verified without pod statuses: a crashing scheduler would go unnoticed. */
+export const isUnverifiable = (
+  { cluster }: ClusterSnapshot,
+  { role, facts, configChange }: MachineView,
+): boolean =>
+  cluster.managed &&
+  role === 'control-plane' &&
+  configChange !== undefined &&
+  configChange.isRollback !== true &&
+  facts?.contact === 'configured' &&
+  lacksPodStatuses(facts);
+
+/** Only a config that made the statuses vanish is rolled back. */
+function awaitPodStatuses(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  change: ConfigChange,
+): ChangeVerdict {
+  const message = NO_POD_STATUSES;
+  const hadStatuses = change.baseline.components['kube-apiserver']?.ready === true;
+  if (hadStatuses && change.previous !== undefined) {
+    return judge(snapshot, machine, change, { message });
+  }
+  return { outcome: isOverdue(snapshot, machine, change) ? 'stalled' : 'pending', message };
+}
+
+function judge(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  change: ConfigChange,
+  problem: ChangeProblem | undefined,
+): ChangeVerdict {
+  const { facts, factsAt = change.sentAt, role, configHash } = machine;
   if (problem === undefined) {
-    return isAcknowledged || ageMs >= NO_EVIDENCE_WAIT_MS
+    return configHash === change.hash || factsAt.getTime() - change.sentAt.getTime() >= NO_EVIDENCE_WAIT_MS
       ? { outcome: 'over', message: 'the config is verified' }
       : { outcome: 'pending', message: 'the config was not acknowledged' };
   }

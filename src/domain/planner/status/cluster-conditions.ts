@@ -11,6 +11,7 @@ import {
 } from '../model/cluster-snapshot';
 import { backupConditions } from '../backups/backup-conditions';
 import { caRotationConditions } from '../config/plan-ca-rotation';
+import { admissionConditions } from './admission-conditions';
 import { availableCondition } from './available-condition';
 import { kubernetesUpgradeCondition } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
@@ -67,6 +68,7 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     ...autoscalingConditions(snapshot),
     ...konnectivityConditions(snapshot),
     workloadNetworkCondition(snapshot),
+    ...admissionConditions(snapshot),
     configAccepted(snapshot),
     ...[talosCondition(snapshot), configUpToDate(snapshot), kubernetesUpgradeCondition(snapshot)].map(ifSeen),
     ...bootstrapManifestConditions(snapshot),

@@ -5,7 +5,7 @@ import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { areWorkersComplete } from './cluster-conditions';
 import { PROVIDER_LIMIT_MS } from './stuck-requests';
 import { REBUILD_ACTOR } from '../observe/observe-restore';
-import { isScaling } from './size-conditions';
+import { awaitsNewMembers, isScaling } from './size-conditions';
 import { isMachineReady } from '../observe/machine-health';
 import { observeConfigChange } from '../observe/observe-config-change';
 import { isUpgrading } from '../observe/observe-talos-versions';
@@ -46,7 +46,7 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
   if (isReconfiguring(snapshot) && !isTrue(conditions, 'Ready')) {
     return 'Updating';
   }
-  if (isScaling(snapshot)) {
+  if (isScaling(snapshot) || (!isTrue(conditions, 'Ready') && awaitsNewMembers(snapshot))) {
     return 'Scaling';
   }
   if (isTrue(conditions, 'Ready')) {

@@ -4,6 +4,8 @@ import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/machine-health';
+import { webhookThatBlocks } from '../observe/observe-controllers';
+import { EXCLUDE_SYSTEM } from './admission-conditions';
 
 const type = 'KonnectivityReady';
 const REMEDY =
@@ -16,7 +18,9 @@ export function konnectivityConditions(snapshot: ClusterSnapshot): ConditionDraf
   }
   const machines = activeMachines(snapshot);
   const workers = machines.filter((m) => m.role === 'worker' && isMachineReady(m)).length;
-  const reports = machines.flatMap(({ facts }) => facts?.konnectivityAgents ?? []);
+  const reports = machines.flatMap(({ facts }) =>
+    facts?.lacksAgents === true ? 0 : (facts?.konnectivityAgents ?? []),
+  );
   if (workers === 0) {
     return [{ type, status: 'True', reason: 'NoWorkers', message: 'no ready worker needs an agent' }];
   }
@@ -25,7 +29,10 @@ export function konnectivityConditions(snapshot: ClusterSnapshot): ConditionDraf
   }
   const connected = Math.min(workers, ...reports);
   const message = `agents are connected on ${connected} of ${counted(workers, 'ready worker')}`;
+  const webhook = webhookThatBlocks(snapshot, 'system pods');
+  const remedy =
+    webhook === undefined ? REMEDY : `${webhook} can block the agents' pods and tokens; ${EXCLUDE_SYSTEM}`;
   return connected === workers
     ? [{ type, status: 'True', reason: 'AgentsConnected', message }]
-    : [{ type, status: 'False', reason: 'AgentsDisconnected', message: `${message}: ${REMEDY}` }];
+    : [{ type, status: 'False', reason: 'AgentsDisconnected', message: `${message}: ${remedy}` }];
 }

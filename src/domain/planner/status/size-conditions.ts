@@ -65,6 +65,23 @@ export function isScaling(snapshot: ClusterSnapshot): boolean {
   );
 }
 
+/** Whether etcd has grown, and only the Kubernetes components of its new members are still starting. */
+export function awaitsNewMembers(snapshot: ClusterSnapshot): boolean {
+  const set = controlPlaneSet(snapshot);
+  const problems = set === undefined ? [] : healthProblems(snapshot, set);
+  return (
+    isInService(snapshot) &&
+    snapshot.cluster.restore === undefined &&
+    problems.length > 0 &&
+    problems.length < (set?.replicas ?? 0) &&
+    snapshot.remediations.every((r) => r.setId !== set?.id || r.endedAt !== undefined) &&
+    problems.every(
+      ({ overdue, machine }) =>
+        !overdue && machine.history.healthyAt === undefined && machine.facts?.etcd?.leaderId !== undefined,
+    )
+  );
+}
+
 /** MachinesHealthy does not affect Ready: a control plane can serve while machines are replaced. */
 export function machinesCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'MachinesHealthy';

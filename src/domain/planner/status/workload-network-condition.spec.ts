@@ -1,4 +1,4 @@
-import { aCluster, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import type { MachineFacts } from '../../machines/machine-facts';
 import { planCluster } from '../plan-cluster';
 
@@ -51,6 +51,18 @@ const CASES: [string, SnapshotBuilder, string, RegExp][] = [
     cluster(READY, ['cp'], ['cp']),
     'False PeersDown',
     /between a and b: .*UDP 51820/,
+  ],
+  [
+    'a worker that has only just joined',
+    cluster(READY, ['cp'], ['cp']).marked('b', { history: { healthyAt: T0 } }),
+    'True NetworkReady',
+    /ready/,
+  ],
+  [
+    'a worker that joined a minute ago and has no peers',
+    cluster(READY, ['cp'], ['cp']).marked('b', { history: { healthyAt: later(-60_000) } }),
+    'False PeersDown',
+    /between a and b/,
   ],
   [
     'no path between two machines of the platform',

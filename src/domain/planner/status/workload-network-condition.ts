@@ -15,6 +15,9 @@ import { isRunByPlatform } from './is-run-by-platform';
 
 type Addons = NonNullable<MachineFacts['networkAddons']>;
 
+/** KubeSpan needs up to half a minute to connect a machine that has started. */
+const HANDSHAKE_MS = 60_000;
+
 type Pair = readonly [MachineView, MachineView];
 
 const draft = (
@@ -80,8 +83,12 @@ function dnsProblem({ coreDns }: Addons): string | undefined {
 }
 
 /** With konnectivity, workers need no path to the control plane. Either side's report that a peer is up counts. */
-function pairsWithoutPath({ cluster }: ClusterSnapshot, ready: readonly MachineView[]): Pair[] {
-  const peers = ready.filter(({ role }) => role === 'worker' || cluster.konnectivity !== true);
+function pairsWithoutPath({ cluster, now }: ClusterSnapshot, ready: readonly MachineView[]): Pair[] {
+  const hasJustJoined = ({ history: { healthyAt, returnedAt } }: MachineView): boolean =>
+    [healthyAt, returnedAt].some((at) => at !== undefined && now.getTime() - at.getTime() < HANDSHAKE_MS);
+  const peers = ready.filter(
+    (m) => (m.role === 'worker' || cluster.konnectivity !== true) && !hasJustJoined(m),
+  );
   const seen = new Map(
     peers.flatMap((m) => (m.facts?.peersUp ? [[m, new Set(m.facts.peersUp)] as const] : [])),
   );

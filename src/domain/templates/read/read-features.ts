@@ -41,6 +41,7 @@ export function readFeatures(
     ...(authorizedNetworks && { authorizedNetworks }),
     ...(fields && readAuditLog(fields, context)),
     ...(fields && readWorkloadIdentity(fields, talosVersion)),
+    ...(fields && readMetricsServer(fields, context)),
     enableNodeAuditSkip: fields?.flag('enableNodeAuditSkip') ?? false,
   };
   const interval = fields && readBackupInterval(fields);
@@ -99,6 +100,22 @@ function readWorkloadIdentity(
     );
   }
   return isOn ? { workloadIdentity: true } : {};
+}
+
+function readMetricsServer(
+  fields: Fields,
+  { managed }: TemplateContext,
+): Pick<ClusterFeatures, 'metricsServer'> {
+  const isOn = fields.flag('metricsServer') === true;
+  if (isOn && !managed) {
+    fields.refuse(
+      'metricsServer',
+      'METRICS_SERVER_UNMANAGED',
+      'Quorate runs metrics-server only in a cluster with a managed control plane.',
+      'Remove it, and list metrics-server under kubernetes.manifests.',
+    );
+  }
+  return isOn ? { metricsServer: true } : {};
 }
 
 function checkEncryption(fields: Fields, talosVersion: string): void {

@@ -15,6 +15,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   deletionProtection: 'the template does not protect the cluster from deletion',
   auditLog: 'no audit log is collected',
   workloadIdentity: 'workload identity is off',
+  metricsServer: 'Quorate does not run metrics-server',
   backupConfiguration: 'the default backup interval applies, which is off for your own control plane',
   'backupConfiguration.interval':
     'the default backup interval applies, which is off for your own control plane',

@@ -333,6 +333,13 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.changeCluster(lease, lease.id, { poolNodes });
   }
 
+  recordServingApproval(
+    lease: Lease,
+    servingApproval: NonNullable<ClusterRow['servingApproval']>,
+  ): Promise<void> {
+    return this.changeCluster(lease, lease.id, { servingApproval });
+  }
+
   recordNodeTask(lease: Lease, node: string, task?: NodeTask): Promise<void> {
     return this.write(lease, (tx) => putNodeTask(tx, lease.id, node, task));
   }

@@ -14,9 +14,11 @@ const discovery = {
   tag: 'Monitoring',
   query: z.strictObject({
     detail: z
-      .enum(['summary', 'full'])
+      .enum(['summary', 'full', 'all'])
       .default('full')
-      .describe('summary lists one target per cluster; full adds each API server and etcd member.'),
+      .describe(
+        'summary lists one target per cluster; full adds each API server and etcd member; all also adds the schedulers and controller managers of managed control planes.',
+      ),
   }),
   status: 200,
   response: z.array(TargetGroup),

@@ -60,6 +60,7 @@ export interface StoredCluster {
 }
 
 export interface ReviewedCluster extends Omit<StoredCluster, 'configRevision'> {
+  readonly hiddenNodes: boolean;
   readonly configRevision: number | null;
   readonly goodConfigRevision: number | null;
   readonly conditions: readonly Condition[];

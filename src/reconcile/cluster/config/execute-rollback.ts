@@ -1,6 +1,7 @@
 /** Rolls a machine back to its last good config, and records why. */
 import { findFatalError } from '../../../domain/kubernetes/find-fatal-error';
 import { redactMessage } from '../../../domain/machine-config/secrets/redact-message';
+import { lacksPodStatuses, NO_POD_STATUSES } from '../../../domain/machines/config-change';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import type { ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
@@ -11,7 +12,7 @@ import type { StepTools } from '../step-tools';
 import { patchesHash } from './reverted-patches';
 import { openConfig } from './seal-config';
 import { sendConfig } from './send-config';
-import { findMachine, targetOf } from '../step-target';
+import { findMachine, findSet, targetOf } from '../step-target';
 
 type RollBack = Extract<ClusterStep, { type: 'RollBackConfig' }>;
 
@@ -86,7 +87,17 @@ export function endConfigChange(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { hostname, configRejection } = findMachine(rows, machineId);
+  const { hostname, configRejection, setId, facts } = findMachine(rows, machineId);
+  const isUnverified =
+    findSet(rows, setId).role === 'control-plane' &&
+    facts?.kubernetesReady === true &&
+    lacksPodStatuses(facts);
+  if (isUnverified && curedNothing !== true) {
+    const message = `${hostname}: only the API server was checked after the config change. ${NO_POD_STATUSES}.`;
+    return store
+      .withEvent({ type: 'Warning', reason: 'ConfigNotVerified', message })
+      .recordConfigState(lease, machineId, { change: null });
+  }
   if (curedNothing !== true || configRejection?.timedOut !== true) {
     return store.recordConfigState(lease, machineId, { change: null });
   }

@@ -3,6 +3,7 @@ import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/clus
 import { fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
 import { SETTINGS } from '../../../../test/support/step-tools';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import { changedFields } from '../../../domain/machine-config/changed-fields';
 import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
 import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
 import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
@@ -146,3 +147,51 @@ it.each([
     expect(validateMachineConfig(text, '1.13.9')).toEqual([]);
   },
 );
+
+const mainOf = (rows: ClusterRows, role: 'control-plane' | 'worker' = 'control-plane') => {
+  const input = machineConfigInput(rows, { ...set, role }, machine, settings);
+  return parseConfigDocuments(renderMachineConfig({ ...input, secrets: fixtureSecrets }))[0];
+};
+
+describe.each([
+  'machine: {kubelet: {extraArgs: {rotate-server-certificates: "true"}}}',
+  'machine: {kubelet: {extraConfig: {serverTLSBootstrap: true}}}',
+])('the stored patch %s', (content) => {
+  const patches = [{ name: 'p', weight: 100, origin: 'tenant' as const, content }];
+
+  it.each([
+    ['control-plane', true, false],
+    ['control-plane', false, true],
+    ['worker', true, true],
+  ] as const)('reaches a %s (hidden nodes: %s): %s', (role, hiddenNodes, reaches) => {
+    const main = mainOf(clusterRows({ cluster: { hiddenNodes }, patches }), role);
+    expect(/rotate-server-certificates|serverTLSBootstrap/.test(JSON.stringify(main))).toBe(reaches);
+  });
+});
+
+describe("the konnectivity server's token reviewer", () => {
+  const withRevision = (revision: number, features: object = {}): ClusterRows =>
+    clusterRows({
+      cluster: {
+        ...{ managed: true, konnectivityDefault: true, platformConfig: { revision } },
+        spec: { ...A_SPEC, features: { ...A_SPEC.features, ...features } },
+      },
+    });
+  const issuersOf = (rows: ClusterRows) =>
+    /"ISSUERS","value":"([^"]*)"/.exec(JSON.stringify(mainOf(rows)))?.[1];
+
+  it('comes with the second platform config, which changes only the static pod', () => {
+    const [before, after] = [1, 2].map((revision) => mainOf(withRevision(revision)) ?? {});
+    expect(issuersOf(withRevision(1))).toBeUndefined();
+    expect(changedFields([before!], [after!])).toEqual([expect.stringMatching(/^machine\.pods/)]);
+  });
+
+  it('accepts the issuers that the API server does', () => {
+    const own = `https://demo.test:${settings.gatewayPort}`;
+    expect(issuersOf(withRevision(2))).toBe(own);
+    expect(issuersOf(withRevision(2, { workloadIdentity: true }))?.split(' ')).toEqual([
+      expect.stringContaining(settings.publicUrl),
+      own,
+    ]);
+  });
+});

@@ -5,7 +5,9 @@ import { clusterUrls } from '../../../domain/clusters/cluster-urls';
 import { usesGatewayPort, type ClusterMember, type PortRange } from '../../../domain/clusters/gateway-ports';
 import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
-import { hasStagedFix } from '../../../domain/patch/platform-config';
+import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
+import { mayRequestServingCertificate } from '../../../domain/machine-config/render/kubelet-certificate';
+import { hasStagedFix, type StagedFix } from '../../../domain/patch/platform-config';
 import { inPatchOrder, platformPatches } from '../../../domain/patch/platform-patches';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import { sortKeys } from '../../../domain/shared/sort-keys';
@@ -113,6 +115,8 @@ function inputFrom(
   const { talosVersion, kubernetesVersion } = cluster.spec;
   const endpoint = endpointUrl(cluster, settings.gatewayPort);
   const kubePrismEndpoint = kubePrismEndpointOf(cluster, { ...machine, role: set.role });
+  const patches = patchesFor(rows, set, machine, settings);
+  const isHidden = set.role === 'control-plane' && cluster.hiddenNodes;
   return {
     clusterName: cluster.talosName ?? cluster.name,
     role: set.role,
@@ -134,15 +138,26 @@ function inputFrom(
     ...(settings.imageFactory !== undefined && { imageFactory: settings.imageFactory }),
     certSANs: [cluster.endpointHost],
     discoveryEndpoint: discoveryUrlOf(cluster, settings),
-    skipNodeRegistration: set.role === 'control-plane' && cluster.hiddenNodes,
+    skipNodeRegistration: isHidden,
+    ...(isHidden &&
+      patches.some(({ content }) => mayRequestServingCertificate(content)) && {
+        keepsOwnKubeletCertificate: true,
+      }),
     ...(set.role === 'control-plane' &&
-      hasStagedFix('bypassesDownPeers', cluster, cluster.platformConfig?.revision) && {
+      hasFix('bypassesDownPeers', cluster) && {
         allowDownPeerBypass: true,
       }),
-    patches: patchesFor(rows, set, machine, settings),
+    patches,
     ...(cluster.secretsRevision > 0 && { secretsRevision: cluster.secretsRevision }),
   };
 }
+
+const hasFix = (fix: StagedFix, cluster: ClusterRow): boolean =>
+  hasStagedFix(
+    fix,
+    { ...cluster, konnectivity: usesKonnectivity(cluster) },
+    cluster.platformConfig?.revision,
+  );
 
 function patchesFor(
   rows: ClusterRows,
@@ -165,6 +180,8 @@ function patchesFor(
     contractVersion: cluster.createdWithTalos,
     linkUrl: machine.linked ? linkUrl : undefined,
     operatorPatch: cluster.platformConfig?.operatorPatch,
+    images: cluster.platformConfig?.images,
+    apiServerReviewsAgents: !hasFix('reviewsAgentsLocally', cluster),
     ...(cluster.spec.features.auditLog && { urls: clusterUrls(publicUrl, cluster.id) }),
     ...(set.role === 'control-plane' &&
       hasAutoscaledPool(cluster.spec) && { autoscaler: placementOf(rows, machine, settings) }),

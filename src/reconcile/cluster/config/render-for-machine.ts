@@ -44,7 +44,8 @@ export async function renderForMachine(
   mode: ConfigMode,
 ): Promise<RenderedConfig> {
   const target = await targetOf(tools, rows, machine);
-  const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.settings);
+  const set = findSet(rows, machine.setId);
+  const input = machineConfigInput(rows, set, machine, tools.settings);
   const own = rows.cluster.spec.machines.find((m) => m.machineId === machine.id);
   const keepsHostname = mode !== 'maintenance' && reportedHostname(machine) === machine.hostname;
   const { linkUrl } = tools.settings;
@@ -53,6 +54,9 @@ export async function renderForMachine(
     ...(await readInstallerVariant(tools.talos, target, machine, mode)),
     ...(machine.linked && linkUrl !== undefined && { linkArgs: linkKernelArgs(linkUrl) }),
     ...(rows.cluster.managed && { linkMtu: machine.facts?.network?.mtu }),
+    ...(set.supply?.offeredClass !== undefined && {
+      registryMirrors: rows.cluster.platformConfig?.images?.workerMirrors,
+    }),
     keepsHostname,
     secrets: target.secrets,
   };

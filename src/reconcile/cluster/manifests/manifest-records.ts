@@ -13,6 +13,11 @@ import { listTenantPatches } from '../../../domain/clusters/list-tenant-patches'
 import type { ManifestSpec } from '../../../domain/clusters/cluster-spec';
 import { hasAutoscaledPool } from '../../../domain/autoscaling/autoscale-range';
 import { autoscalerManifest } from '../../../domain/autoscaling/autoscaler-manifest';
+import {
+  METRICS_SERVER_MANIFEST,
+  reachesServices,
+} from '../../../domain/metrics-server/metrics-server-manifest';
+import { withImageOverrides } from '../../../domain/patch/platform-images';
 
 export const hashOf = (content: string): string => createHash('sha256').update(content).digest('hex');
 
@@ -38,9 +43,16 @@ export function manifestsOf(rows: ClusterRows, settings: ConfigSettings): readon
           ),
         ]
       : []),
-  ];
+    ...(runsMetricsServer(cluster, rows) ? [METRICS_SERVER_MANIFEST] : []),
+  ].map((manifest) => withImageOverrides(manifest, cluster.platformConfig?.images));
   return [...platform, ...spec.manifests.filter(({ name }) => !platform.some((one) => one.name === name))];
 }
+
+/** While a registered API has no server, Kubernetes deletes no namespace. So it is registered only where it can be served. */
+const runsMetricsServer = (cluster: ClusterRow, { sets }: ClusterRows): boolean =>
+  cluster.spec.features.metricsServer === true &&
+  reachesServices({ konnectivity: usesKonnectivity(cluster), hiddenNodes: cluster.hiddenNodes }) &&
+  sets.some(({ role, replicas }) => role === 'worker' && replicas > 0);
 
 /** A port that comes on demand must not restart the agents, so it appears only where a patch may turn KubePrism off. */
 function gatewayRoutesOf(cluster: ClusterRow, settings: ConfigSettings): GatewayRoutes {

@@ -40,6 +40,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       healthChecks: cluster.healthChecks,
       nodeCleanup: cluster.nodeCleanup,
       poolNodes: cluster.poolNodes,
+      servingApproval: cluster.servingApproval,
       maintenance: cluster.maintenance,
       hasSecrets: cluster.hasSecrets,
       wasReady: wasReady(cluster),

@@ -12,8 +12,8 @@ import type { TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { SeenFacts } from '../cluster-state.repository';
 import { withFeaturesInForce } from '../config/reverted-patches';
-import { wasReady } from './build-snapshot';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
+import { requestsServingCertificates } from '../../../domain/metrics-server/serving-certificates';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
 /** Kubernetes takes this long to mark a silent Node NotReady, so an earlier Ready status proves nothing. */
@@ -57,6 +57,7 @@ export async function probeMachines(
         .sort()
         .slice(0, PEER_OBSERVERS)
     : [];
+  const servingNodes = servingNodesOf(rows);
   const look = (machines: readonly MachineRow[]): Promise<SeenFacts[]> =>
     Promise.all(
       machines.map(async (machine) => {
@@ -68,11 +69,13 @@ export async function probeMachines(
           role,
           ...(expectsMaintenance(machine) && { expectsMaintenance: true }),
           ...(awaitsSlowApi(machine, members) && { awaitsSlowApi: true }),
-          ...(usesKonnectivity(withFeaturesInForce(rows)) && { konnectivity: true }),
-          ...(workers.length > 0 && { hasWorkers: true }),
+          ...(usesKonnectivity(withFeaturesInForce(rows)) && {
+            konnectivity: true,
+            agentNode: agentNodeOf(rows),
+          }),
+          ...(workers.length > 0 && { hasWorkers: true, servingNodes }),
           ...(observers.includes(machine.id) && { watchesPeers: true }),
           ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
-          ...(!wasReady(cluster) && { watchesLeaders: true }),
           ...(cluster.restore !== undefined && { watchesRootCa: true }),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
@@ -95,6 +98,21 @@ export async function probeMachines(
     ...(await look(again)),
   ];
   return withNodeReadiness(nodes, rows, seen, terms);
+}
+
+function workersOf({ sets, machines }: ClusterRows): MachineRow[] {
+  const pools = new Set(sets.flatMap(({ id, role }) => (role === 'worker' ? id : [])));
+  return machines.filter(({ setId, gone }) => pools.has(setId) && !gone);
+}
+
+/** The workers' Nodes, if Quorate approves their serving certificates. */
+export const servingNodesOf = (rows: ClusterRows): string[] | undefined =>
+  requestsServingCertificates(rows.cluster.spec) ? workersOf(rows).map(nodeNameOf) : undefined;
+
+/** The Node of a ready worker, if the API servers reach it through konnectivity. */
+export function agentNodeOf(rows: ClusterRows): string | undefined {
+  const worker = workersOf(rows).find(({ facts }) => facts?.nodeReady === true);
+  return worker && usesKonnectivity(withFeaturesInForce(rows)) ? nodeNameOf(worker) : undefined;
 }
 
 const restartsComponents = ({ kubernetes, configChange }: MachineRow): boolean =>

@@ -3,8 +3,10 @@ import { isOperatorPause } from '../../../access/pause-owner';
 import { formatTime } from '../../../shared/format-time';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import type { Advice } from '../../model/verdict';
+import { webhookThatBlocks } from '../../observe/observe-controllers';
 import { planRemediation } from '../../remediation/plan-remediation';
 import { adviseStarting } from '../advise-starting';
+import { isRunByPlatform } from '../is-run-by-platform';
 
 const platform = (next: string): Advice => ({ actor: 'platform', next });
 const tenant = (next: string): Advice => ({ actor: 'tenant', next });
@@ -45,6 +47,25 @@ export function adviseOnQuorumLoss(snapshot: ClusterSnapshot): Advice {
   }
   const next = `${adviseStarting(snapshot)}Restore the backup from ${formatTime(backup.newest.takenAt)}; later changes are lost.`;
   return { ...tenant(next), action: 'restore' };
+}
+
+export function adviseOnControllers(snapshot: ClusterSnapshot): Advice {
+  if (webhookThatBlocks(snapshot, 'leases') !== undefined) {
+    return tenant('Exclude kube-system from the webhook that the condition LeadersElected names.');
+  }
+  return snapshot.cluster.managed
+    ? platform('The platform is responsible for finding the cause.')
+    : tenant('Read the logs of those components.');
+}
+
+/** The agents run on the workers, so the tenant acts unless the platform supplies all of those. */
+export function adviseOnAgents(snapshot: ClusterSnapshot): Advice {
+  const isTenants =
+    webhookThatBlocks(snapshot, 'system pods') !== undefined ||
+    snapshot.machines.some((machine) => !isRunByPlatform(snapshot, machine));
+  return isTenants
+    ? tenant('Follow the advice of the condition KonnectivityReady.')
+    : platform('The platform is responsible for the path to the workers.');
 }
 
 export const adviseOnFullEtcd = ({ cluster: { etcdUpkeep } }: ClusterSnapshot): Advice =>

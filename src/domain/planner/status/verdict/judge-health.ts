@@ -11,11 +11,19 @@ import type { RestoreView } from '../../model/restore-view';
 import type { Advice, Alarm, Verdict, VerdictReason } from '../../model/verdict';
 import { leavingMachines } from '../../observe/leaving-machines';
 import { hasConfig } from '../../observe/machine-health';
+import { isCutOffFromWorkers, stalledControllers } from '../../observe/observe-controllers';
 import { isOutOfSpace } from '../../observe/observe-etcd-space';
 import { REBUILD_ACTOR } from '../../observe/observe-restore';
 import { detectQuorumLoss } from '../../observe/quorum-loss';
 import { PROVIDER_LIMIT_MS } from '../stuck-requests';
-import { adviseOnFullEtcd, adviseOnHold, adviseOnMachines, adviseOnQuorumLoss } from './advise';
+import {
+  adviseOnAgents,
+  adviseOnControllers,
+  adviseOnFullEtcd,
+  adviseOnHold,
+  adviseOnMachines,
+  adviseOnQuorumLoss,
+} from './advise';
 import { isStarting, plannedUntil } from './expected-outage';
 
 const NOBODY: Advice = { actor: 'nobody', next: '' };
@@ -95,9 +103,29 @@ function judgeServing(snapshot: ClusterSnapshot): Verdict {
   }
   const available = { status: 'available', message: `${SERVING}.`, ...NOBODY } as const;
   const next = 'Planned work restarts parts of the control plane, so open connections may be reset.';
-  return machines.some((machine) => plannedUntil(snapshot, machine) !== undefined)
-    ? { ...available, reason: 'PlannedWork', planned: true, next }
-    : { ...available, reason: 'Serving' };
+  const isPlanned = machines.some((machine) => plannedUntil(snapshot, machine) !== undefined);
+  // Planned work restarts leaders and konnectivity servers, but it does not end an alarm.
+  const fault = isPlanned && snapshot.cluster.alarm === undefined ? undefined : judgeControllers(snapshot);
+  return (
+    fault ??
+    (isPlanned
+      ? { ...available, reason: 'PlannedWork', planned: true, next }
+      : { ...available, reason: 'Serving' })
+  );
+}
+
+/** No repair helps here, so a hold does not change who acts. */
+function judgeControllers(snapshot: ClusterSnapshot): Verdict | undefined {
+  const atRisk = { status: 'at-risk', alarm: 'at-risk' } as const;
+  const stalled = stalledControllers(snapshot);
+  if (stalled.length > 0) {
+    const message = `${SERVING}, but ${stalled.join(' and ')} ${stalled.length === 1 ? 'has' : 'have'} no leader, so new pods may not start.`;
+    return { ...atRisk, reason: 'ControllersStalled', message, ...adviseOnControllers(snapshot) };
+  }
+  const message = `${SERVING}, but it cannot reach the workers, so logs, exec and webhooks fail.`;
+  return isCutOffFromWorkers(snapshot)
+    ? { ...atRisk, reason: 'WorkersUnreachable', message, ...adviseOnAgents(snapshot) }
+    : undefined;
 }
 
 /** A short outage raises no alarm, but an alarm ends only when every machine is healthy. */

@@ -11,14 +11,16 @@ const Lease = z.object({
   }),
 });
 
-/** Judges a lease by the API server's clock, which may differ from Quorate's. Any failure counts as not held. */
-export function isLeaseHeld(
+/** Judges a lease by the API server's clock, which may differ from Quorate's. It is `unknown` if it cannot be read. */
+export function readLease(
   target: KubernetesTarget,
   { namespace, name }: LeaseRef,
   deadline: number,
-): Promise<boolean> {
+): Promise<'held' | 'expired' | 'unknown'> {
   const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${name}`;
   return callKubernetes(target, { method: 'GET', path }, deadline)
-    .then(({ body, date }) => isHeld(parseResponse(Lease, body).spec, new Date(date ?? Date.now())))
-    .catch(() => false);
+    .then(({ body, date }) =>
+      isHeld(parseResponse(Lease, body).spec, new Date(date ?? Date.now())) ? 'held' : 'expired',
+    )
+    .catch(() => 'unknown' as const);
 }

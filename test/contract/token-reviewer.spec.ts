@@ -1,0 +1,81 @@
+/** The konnectivity server's token reviewer, on real HAProxy. */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { createSign, generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { reviewerConfig } from '../../src/domain/konnectivity/token-reviewer';
+import { freePort } from '../support/free-port';
+import { until } from '../support/simulated-cloud';
+
+const ISSUERS = ['https://quorate.test/clusters/1', 'https://shop.acme.test:8443'];
+const AGENT = 'system:serviceaccount:kube-system:konnectivity-agent';
+const [own, other] = [1, 2].map(() => generateKeyPairSync('rsa', { modulusLength: 2048 }));
+const now = Math.floor(Date.now() / 1000);
+
+const encode = (part: object): string => Buffer.from(JSON.stringify(part)).toString('base64url');
+
+function tokenWith(changes: object = {}, key: KeyObject = own!.privateKey): string {
+  const claims = {
+    aud: ['system:konnectivity-server'],
+    exp: now + 3600,
+    iat: now,
+    iss: ISSUERS[1],
+    sub: AGENT,
+  };
+  const signed = `${encode({ alg: 'RS256', kid: 'a' })}.${encode({ ...claims, ...changes })}`;
+  return `${signed}.${createSign('sha256').update(signed).sign(key, 'base64url')}`;
+}
+
+let directory: string;
+let haproxy: ChildProcess;
+let port: number;
+
+async function review(token: unknown): Promise<unknown> {
+  const url = `http://127.0.0.1:${port}/apis/authentication.k8s.io/v1/tokenreviews`;
+  const response = await fetch(url, { method: 'POST', body: JSON.stringify({ spec: { token } }) });
+  return ((await response.json()) as { status: unknown }).status;
+}
+
+beforeAll(async () => {
+  directory = mkdtempSync(`${tmpdir()}/quorate-reviewer-`);
+  port = await freePort();
+  writeFileSync(`${directory}/key.pub`, own!.publicKey.export({ type: 'spki', format: 'pem' }));
+  writeFileSync(`${directory}/reviewer.cfg`, reviewerConfig(`${directory}/key.pub`, port));
+  const env = { ...process.env, ISSUERS: ISSUERS.join(' ') };
+  haproxy = spawn('haproxy', ['-db', '-f', `${directory}/reviewer.cfg`], { env, stdio: 'inherit' });
+  await until('HAProxy answers', () => review(''));
+});
+
+afterAll(() => {
+  haproxy.kill();
+  rmSync(directory, { recursive: true });
+});
+
+test.each(ISSUERS)("an agent's token from the issuer %s is accepted", async (iss) => {
+  expect(await review(tokenWith({ iss }))).toEqual({ authenticated: true, user: { username: AGENT } });
+});
+
+const [, claims = '', signature = ''] = tokenWith().split('.');
+const [header = '', , otherSignature = ''] = tokenWith({ sub: 'someone' }).split('.');
+
+test.each([
+  ['another service account', tokenWith({ sub: 'system:serviceaccount:kube-system:default' })],
+  [
+    'an account of that name in another namespace',
+    tokenWith({ sub: AGENT.replace('kube-system', 'default') }),
+  ],
+  ["the API's audience", tokenWith({ aud: [ISSUERS[1]] })],
+  ['another cluster', tokenWith({}, other!.privateKey)],
+  ['a restored copy with the same key', tokenWith({ iss: 'https://copy.acme.test:8443' })],
+  ['an issuer that only begins alike', tokenWith({ iss: `${ISSUERS[0]}0` })],
+  ['an end in the past', tokenWith({ iat: now - 3700, exp: now - 100 })],
+  ['no end', tokenWith({ exp: undefined })],
+  ['no start', tokenWith({ iat: undefined })],
+  ['a lifetime of a year', tokenWith({ iat: now - 365 * 86_400 })],
+  ['the signature of other claims', `${header}.${claims}.${otherSignature}`],
+  ['the algorithm none', `${encode({ alg: 'none' })}.${claims}.`],
+  ['no header', `${claims}.${signature}`],
+  ['no text', undefined],
+])('a token with %s is refused', async (_, token) => {
+  expect(await review(token)).toEqual({ authenticated: false });
+});
