@@ -48,7 +48,7 @@ const options = async (): Promise<{
 
 test('the options name the default versions of a new cluster', async () => {
   expect((await read('options')).body.defaultVersions).toEqual({
-    talosVersion: '1.14.0',
+    talosVersion: '1.14.2',
     kubernetesVersion: '1.36.8',
   });
 });
@@ -88,7 +88,7 @@ describe('releases', () => {
   test('are listed newest first, with Kubernetes range, end of support and withdrawal', async () => {
     const { body } = await read('releases');
     const of = (version: string) => body.items.find((item: { version: string }) => item.version === version);
-    expect(body.items[0].version).toBe('1.14.0');
+    expect(body.items[0].version).toBe('1.14.2');
     expect(of('1.14.0')).toMatchObject({
       kubernetes: { min: '1.32', max: '1.37', managedMin: '1.33' },
       supportEndedOn: null,
@@ -229,7 +229,7 @@ describe('upgrade targets of an existing cluster', () => {
     const of = (version: string) =>
       body.talos.targets.find((target: { version: string }) => target.version === version);
     expect([body.talos.current, body.kubernetes.current]).toEqual(['1.12.10', '1.35.0']);
-    expect(of('1.14.0')).toMatchObject({ allowed: false, code: 'MINOR_SKIPPED', next: '1.13.9' });
+    expect(of('1.14.2')).toMatchObject({ allowed: false, code: 'MINOR_SKIPPED', next: '1.13.9' });
     expect(of('1.13.1')).toMatchObject({ allowed: false, code: 'TALOS_WITHDRAWN', remedy: 'Use v1.13.2.' });
     // Whether its grace period is over depends on today's date.
     const warnings = of('1.13.9').warnings.filter(

@@ -32,7 +32,7 @@ it.each([
   [AGENT, /lose-only-machine needs --destroy/],
   [`${AGENT} --stages grow,reboot`, /no stage "reboot"/],
   [`${AGENT} --stages lose-leader`, /lose-leader needs grow/],
-  [`${AGENT} --stages upgrade-talos --talos-version 1.14.0`, /Use a version newer/],
+  [`${AGENT} --stages upgrade-talos --talos-version 1.14.2`, /Use a version newer/],
   [`${AGENT} --stages grow --baseline`, /instead of the stages/],
   [`${AGENT} --stages grow --install-disk /dev/sdb`, /only with --baseline/],
 ])('rejects the arguments "%s"', (args, message) => {
