@@ -75,6 +75,14 @@ updateStrategy: # rollout of config changes
   rolling:
     maxParallelism: 1
 drainTimeout: 5m # how long the drain of one worker may take
+maxSurge: 1 # new workers that join before old ones leave; 0 removes an old one first
+repair:
+  enabled: true
+  after: 5m # how long a worker may be unhealthy
+  maxUnhealthy: 40% # or a number; with more unhealthy workers, only lost ones are replaced
+nodeLabels:
+  node-role.kubernetes.io/worker: ''
+# nodeTaints: { dedicated: 'batch:NoSchedule' }
 upgradeStrategy: # rollout of Talos upgrades
   rolling:
     maxParallelism: 1

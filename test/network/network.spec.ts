@@ -6,6 +6,7 @@ import {
 } from '../../src/domain/konnectivity/konnectivity';
 import { LINK_NETWORK, LINK_PORTS, LINK_SERVER } from '../../src/domain/link/link-addresses';
 import { METRICS_SERVER_IMAGE } from '../../src/domain/metrics-server/metrics-server-manifest';
+import { WEB_MANIFESTS, WEB_PATH } from '../talos/agent-mode/web-manifests';
 import { describeAuthorizedNetworks } from './authorized-networks';
 import { describeLinkFailover } from './link-failover';
 import { startCloud } from './support/cloud';
@@ -274,6 +275,14 @@ describe.each(checked)('a workload with $name control-plane nodes', (cluster) =>
 );
 
 test('kubectl top works after the CA rotation, also for the worker that joined later', () => expectTop(2));
+
+test("the Service of the Talos suite's stage replace-pool answers through the API server", async () => {
+  for (const { path, body } of WEB_MANIFESTS) {
+    await hidden.kubectl(`create --raw ${path} -f -`, JSON.stringify(body));
+  }
+  await eventually(() => expect(hidden.kubectl(`get --raw ${WEB_PATH}`)).resolves.toBe('{}'));
+  expect(await hidden.kubectl('get nodes -l quorate.dev/pool=workers -o name')).toMatch(/^node\S+\nnode\S+$/);
+});
 
 test('without any agent the verdict is at-risk and asks the tenant, and it recovers with the agents', async () => {
   const expectVerdict = (verdict: object): Promise<void> =>

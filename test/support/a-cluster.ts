@@ -3,6 +3,7 @@ import type { ClusterSpec, MachineSource } from '../../src/domain/clusters/clust
 import { allAt } from '../../src/domain/kubernetes/components';
 import type { EtcdFacts, EtcdMemberFact, MachineFacts } from '../../src/domain/machines/machine-facts';
 import { failingKinds, OUTAGE_LIMIT_MS, OUTAGE_PROBES } from '../../src/domain/machines/machine-outages';
+import { planPoolNodes } from '../../src/domain/planner/autoscaling/plan-pool-nodes';
 import type {
   ClusterSnapshot,
   ClusterView,
@@ -262,8 +263,28 @@ export class SnapshotBuilder {
       remediations,
       affiliatesCleaned,
     };
-    return { cluster, now, sets, requests, machines, wanted, ...rest };
+    return withSyncedNodes({ cluster, now, sets, requests, machines, wanted, ...rest });
   }
+}
+
+/** The workers' Nodes have their labels, unless the test gives a record or an autoscaled pool. */
+function withSyncedNodes(snapshot: ClusterSnapshot): ClusterSnapshot {
+  const { cluster, sets, now } = snapshot;
+  const [step] =
+    'poolNodes' in cluster || sets.some(({ autoscale }) => autoscale)
+      ? []
+      : planPoolNodes({ ...snapshot }).steps;
+  if (step?.type !== 'SyncPoolNodes') {
+    return snapshot;
+  }
+  const poolNodes = {
+    fingerprint: step.fingerprint,
+    at: now.toISOString(),
+    isAutoscaled: false,
+    isRunning: false,
+    conflicts: [],
+  };
+  return { ...snapshot, cluster: { ...cluster, poolNodes } };
 }
 
 /** Gives a machine the outages that probes would have recorded had it been in its state since it became unhealthy. */

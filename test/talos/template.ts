@@ -17,6 +17,11 @@ export interface DesiredState {
   readonly workers: readonly string[];
   /** The number of workers of the machine class. */
   readonly poolSize: number;
+  readonly pool?: {
+    readonly machineClass?: string;
+    readonly nodeLabels?: object;
+    readonly nodeTaints?: object;
+  };
   /** The size of a managed control plane. */
   readonly size: Size;
   readonly apiServerArgs?: Readonly<Record<string, string>>;
@@ -35,12 +40,13 @@ export function initialState({
 export function renderTemplate(
   options: SuiteOptions,
   machines: readonly TalosMachine[],
-  { talosVersion, kubernetesVersion, workers, poolSize, size, apiServerArgs: extraArgs }: DesiredState,
+  { talosVersion, kubernetesVersion, workers, poolSize, pool, size, apiServerArgs: extraArgs }: DesiredState,
 ): string {
   const { managed, controlPlanes, installDisk: disk } = options;
   const uuidsOf = (addresses: readonly string[]): string[] =>
     machines.filter(({ address }) => addresses.includes(address)).map(({ uuid }) => uuid);
   const patches = options.patches.map((inline, index) => ({ name: `patch-${index + 1}`, inline }));
+  const { machineClass = WORKER_CLASS, ...ofNodes } = pool ?? {};
   const documents = [
     {
       kind: 'Cluster',
@@ -62,7 +68,7 @@ export function renderTemplate(
       ? [{ kind: 'Workers', machines: uuidsOf(workers), ...(managed && { patches }) }]
       : []),
     ...(poolSize > 0
-      ? [{ kind: 'Workers', machineClass: { name: WORKER_CLASS, size: poolSize }, patches }]
+      ? [{ kind: 'Workers', machineClass: { name: machineClass, size: poolSize }, ...ofNodes, patches }]
       : []),
     ...(disk === undefined
       ? []

@@ -148,6 +148,29 @@ describe("a tenant's other resources", () => {
     expect(await get(`${DEMO}/tokens/endless`)).toMatchObject({ expiresAt: expect.any(String) });
   });
 
+  test('a plan warns of an expired token, and changes nothing', async () => {
+    const other = await configured(
+      'resource "quorate_token" "a" {\n name = "brief"\n role = "viewer"\n ttl_seconds = 600\n}',
+    );
+    await other.succeed(APPLY);
+    await installation.sql(
+      `UPDATE api_tokens SET expires_at = now() - interval '1 minute' WHERE name = 'brief'`,
+    );
+    expect(await other.succeed('plan')).toMatch(/No changes[^]*The token "brief" has expired/);
+  });
+
+  test('a plan warns that a machine class in use cannot be replaced', async () => {
+    const other = await configured(
+      'resource "quorate_machine_class" "a" {\n name = "used"\n selector = { rack = "a" }\n}',
+    );
+    await other.succeed(APPLY);
+    other.edit('main.tf', '"a" }', '"b" }');
+    expect(await other.succeed('plan')).not.toContain('cannot be replaced');
+    const template = `kind: Cluster\nname: user\nkubernetes: {version: v1.36.8}\ntalos: {version: v1.14.2}\n---\nkind: ControlPlane\nmachineClass: {name: used, size: 1}`;
+    await post(`${DEMO}/templates:sync`, { template });
+    expect(await other.succeed('plan')).toContain('The machine class "used" cannot be replaced');
+  });
+
   test('a destroy removes them, even if a token was revoked meanwhile or its name is taken', async () => {
     tenant.write('spare.tf', 'resource "quorate_token" "spare" {\n name = "spare"\n role = "viewer"\n}');
     tenant.edit('main.tf', '  auth_header = "X-Key: s3cret"\n', '');

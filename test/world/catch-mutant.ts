@@ -22,6 +22,8 @@ export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
   voterLeavesFirst: 'keepsVoterUntilReplaced',
   windowIgnored: 'keepsToWindow',
   staffRestoreNeverWithdrawn: 'staffRestoresOnlyWhatIsDown',
+  rollAwaitsNothing: 'rollKeepsWorkers',
+  rollOverridesBudgets: 'rollKeepsWorkers',
   budgetsIgnored: 'keepsToBudgets',
   overrideOutlivesOutage: 'keepsQuorum',
   busyMachineScaledDown: 'scalesDownSafely',

@@ -4,6 +4,7 @@
  */
 import { REQUESTED_REPAIRS } from '../../src/domain/machines/repair';
 import type { Machine } from './universe/machine';
+import { rollPool } from './pool-rolls';
 import { patched, sized, withWorkers } from './universe/orders';
 import { autoscale } from './autoscaling';
 import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
@@ -118,6 +119,7 @@ export const INCIDENTS = {
   staffRestore: toCluster(staffRestore),
   overridePowerCycle: toCluster(overridePowerCycle),
   autoscale: toCluster(autoscale),
+  rollPool: toCluster(rollPool),
   badConfig: toCluster(({ orders }, { tenant, name }) =>
     orders.change(tenant, name, (spec) => ({
       ...spec,
@@ -248,6 +250,7 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'defragment',
       'platformMaintenance',
       'autoscale',
+      'rollPool',
       'blockDiscovery',
       'rebootWithoutDiscovery',
       ...RACES,

@@ -20,6 +20,7 @@ import { step, type ClusterStep } from '../../src/domain/planner/model/cluster-s
 import { awaitsBootstrap } from '../../src/domain/planner/observe/observe-bootstrap';
 import { observeKubernetes } from '../../src/domain/planner/observe/observe-kubernetes';
 import { observeRollout } from '../../src/domain/planner/observe/observe-talos-versions';
+import * as turnover from '../../src/domain/planner/observe/observe-turnover';
 import * as counting from '../../src/domain/quorum/etcd-membership';
 import type { EtcdMember, Membership } from '../../src/domain/quorum/etcd-membership';
 import * as lastWord from '../../src/domain/version/check-upgrade-call';
@@ -272,6 +273,8 @@ export const MUTANTS = {
   restoreWithoutBackup: [{ module: undoBackup, by: { awaitUndoBackup: () => undefined } }],
   restoreKeepsHistory: [{ module: backupStatus, by: { abandonHistory: async () => undefined } }],
   staffRestoreNeverWithdrawn: [{ module: operatorRestore, by: { withdrawOperatorRestore: () => undefined } }],
+  rollAwaitsNothing: [{ module: turnover, by: { countReady: () => 1000 } }],
+  rollOverridesBudgets: [{ module: turnover, by: { isBeingReplaced: () => false } }],
   budgetsIgnored: [{ module: platformWork, by: { isPlatformWork: () => false } }],
   overrideOutlivesOutage: [
     {

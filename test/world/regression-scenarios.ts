@@ -13,6 +13,29 @@ interface Regression {
 
 const REGRESSIONS: readonly Regression[] = [
   {
+    name: 'An autoscaled pool got no surge worker, so its change of class never ended',
+    scenarios: [
+      {
+        seed: 5003,
+        lagMs: 60000,
+        clusters: [{ size: 'xs', workers: 0 }],
+        incidents: [
+          { at: 39778, kind: 'autoscale', luck: 0 },
+          { at: 103217, kind: 'retryUpgrade', luck: 0.6334459483623505 },
+          { at: 171025, kind: 'slowLearners', luck: 0.1234347636345774 },
+          { at: 203586, kind: 'resize', luck: 0.39466403680853546 },
+          { at: 216213, kind: 'retryUpgrade', luck: 0.06597331631928682 },
+          { at: 255477, kind: 'rollPool', luck: 0.927282354561612 },
+          { at: 283462, kind: 'retryUpgrade', luck: 0.5500778902787715 },
+          { at: 726891, kind: 'changeTalos', luck: 0.9795547667890787 },
+          { at: 757150, kind: 'destroyMachine', luck: 0.8303128469269723 },
+          { at: 809957, kind: 'changeConfig', luck: 0.7553464635275304 },
+          { at: 815373, kind: 'unlistMachine', luck: 0.6567171574570239 },
+        ],
+      },
+    ],
+  },
+  {
     name: "A kubelet's upgrade counted as done before the new kubelet replaced the API server, so two were down together",
     scenarios: [
       {

@@ -78,11 +78,22 @@ function withOperatorRequests(scenario: Scenario): Scenario {
     kind: random.pick(PRESSURES) ?? 'staffRestore',
     luck: random.roll(),
   }));
+  const rolls = Array.from({ length: random.chance(0.2) ? 1 : 0 }, () => ({
+    at: random.between(1_000, 8 * MINUTE),
+    kind: 'rollPool' as const,
+    luck: random.roll(),
+  }));
   return {
     ...scenario,
-    incidents: [...scenario.incidents, ...requests, ...maintenance, ...outages, ...races, ...pressures].sort(
-      (a, b) => a.at - b.at,
-    ),
+    incidents: [
+      ...scenario.incidents,
+      ...requests,
+      ...maintenance,
+      ...outages,
+      ...races,
+      ...pressures,
+      ...rolls,
+    ].sort((a, b) => a.at - b.at),
   };
 }
 

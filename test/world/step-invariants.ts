@@ -10,6 +10,7 @@ import {
 } from '../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import { isMachineReady } from '../../src/domain/planner/observe/machine-health';
+import { rollKeepsWorkers } from './pool-rolls';
 import type { Machine } from './universe/machine';
 import type { Surroundings } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';
@@ -87,11 +88,13 @@ function keepsToWindow(
 
 const STEP_INVARIANTS = {
   keepsToWindow,
+  rollKeepsWorkers,
 
-  /** A surplus in an autoscaled pool would cost a machine that the autoscaler did not drain. No run lowers a maximum. */
+  /** A surplus in an autoscaled pool would cost a machine that the autoscaler did not drain. Only a roll may take one. */
   leavesRemovalsToAutoscaler: (_world, step, { cluster, sets, requests }) => {
     const request = requests.find(({ id }) => step.type === 'RequestDeprovision' && id === step.requestId);
     return cluster.deleteRequestedAt === undefined &&
+      request?.outdated !== true &&
       sets.some(({ id, autoscale }) => id === request?.setId && autoscale !== undefined)
       ? `${step.type} on ${step.target}, which the autoscaler did not name`
       : undefined;

@@ -38,7 +38,7 @@ module.exports = [
   'infrastructure/prisma/clock/future-schedules.ts',
   'infrastructure/prisma/clusters/fenced-statements.ts',
   'infrastructure/prisma/clusters/prisma-cluster-inspector.ts',
-  'infrastructure/prisma/clusters/prisma-cluster-state.repository.ts',
+  'infrastructure/prisma/clusters/fenced-cluster-writes.ts',
   'infrastructure/prisma/clusters/prisma-endpoint.repository.ts',
   'infrastructure/prisma/database-checks.ts',
   'infrastructure/prisma/discovery/prisma-affiliate.repository.ts',

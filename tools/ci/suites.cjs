@@ -301,6 +301,7 @@ const SUITES = [
       'monitoring',
       'outlives-its-machine',
       'package',
+      'pool-changes',
       'real-control-plane',
       'security-review',
       'stays-patched',

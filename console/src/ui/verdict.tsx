@@ -24,6 +24,9 @@ export function ClusterHealth({ verdict, state }: { verdict: Verdict; state: str
   if (!isJudged(verdict) || state === 'Deleting') {
     return <State state={state} />;
   }
+  if (verdict.status === 'available' && verdict.workers?.loss) {
+    return <State state="Available, workers lost" tone="warn" />;
+  }
   const isNews = state !== 'Ready' && (state !== 'Degraded' || verdict.status === 'available');
   return (
     <span>
@@ -33,13 +36,18 @@ export function ClusterHealth({ verdict, state }: { verdict: Verdict; state: str
   );
 }
 
+/** Such as "2 of 3 ready"; undefined without pools or a recent probe. */
+export const readyWorkers = ({ workers }: Verdict): string | undefined =>
+  workers?.wanted ? `${workers.ready} of ${workers.wanted} ready` : undefined;
+
 const ACTORS: Readonly<Record<'tenant' | 'operator', Partial<Record<Verdict['actor'], string>>>> = {
   tenant: { platform: 'You do not need to do anything.' },
   operator: { tenant: 'The tenant sees the same advice.' },
 };
 
 export function VerdictBanner({ verdict, reader }: { verdict: Verdict; reader: keyof typeof ACTORS }) {
-  const { status, message, next, actor, since } = verdict;
+  const { status, message, next, actor, since, workers } = verdict;
+  const loss = workers?.loss;
   return !isJudged(verdict) ? null : (
     <section aria-label="Health">
       <Notice
@@ -54,8 +62,14 @@ export function VerdictBanner({ verdict, reader }: { verdict: Verdict; reader: k
         }
       >
         <strong>{displayLabel(status)}</strong>
-        <p>{[message, next, ACTORS[reader][actor]].join(' ').trim()}</p>
+        <p>{[message, next, loss ? '' : ACTORS[reader][actor]].join(' ').trim()}</p>
       </Notice>
+      {loss && (
+        <Notice tone="warn">
+          <strong>Workers lost</strong>
+          <p>{[loss.message, loss.next, ACTORS[reader][loss.actor]].join(' ').trim()}</p>
+        </Notice>
+      )}
     </section>
   );
 }

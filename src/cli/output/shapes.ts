@@ -3,7 +3,7 @@ import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
 import { bytes, duration, relativeAge } from './relative-age';
 import { labelsText } from './labels';
-import { healthCell } from './verdict-text';
+import { healthCell, workersCell } from './verdict-text';
 
 const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 
@@ -32,6 +32,7 @@ export const clusterShape = (now: number): ListShape<api.Cluster> => ({
     { title: 'LAST BACKUP', cell: (c) => relativeAge(backupStateOf(c)?.newestAt ?? null, now), wide: true },
     { title: 'ENDPOINT', cell: (c) => c.endpoint, wide: true },
     { title: 'UNMET CONDITIONS', cell: (c) => notTrue(c.conditions), wide: true },
+    { title: 'WORKERS', cell: workersCell },
   ],
 });
 

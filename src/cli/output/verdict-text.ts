@@ -11,6 +11,11 @@ export function healthCell({ verdict }: Judged): string | null {
   return `${displayLabel(verdict.status)}${verdict.planned && verdict.status === 'unavailable' ? ' (planned)' : ''}`;
 }
 
+export function workersCell({ verdict }: Judged): string | null {
+  const workers = verdict?.workers;
+  return workers === undefined ? null : `${workers.ready}/${workers.wanted}${workers.loss ? ' (lost)' : ''}`;
+}
+
 const COMMANDS = {
   restore: (name: string): string =>
     `quorate backup list --cluster ${name}, then quorate backup restore ${name} BACKUP --reason TEXT`,
@@ -22,10 +27,15 @@ export function healthLines(judged: Judged, name: string): string[] {
   if (verdict === undefined) {
     return [];
   }
-  const { message, next, action } = verdict;
+  const { message, next, action, workers } = verdict;
   return [
     `Health: ${healthCell(judged)}. ${message}`,
     ...(next === '' ? [] : [`  ${next}`]),
     ...(action === null ? [] : [`  The tenant can run: ${COMMANDS[action](name)}`]),
+    ...(workers
+      ? [
+          `Workers: ${workers.loss ? `${workers.loss.message} ${workers.loss.next}` : `${workers.ready} of ${workers.wanted} ready`}`,
+        ]
+      : []),
   ];
 }

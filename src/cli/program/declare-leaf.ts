@@ -52,13 +52,24 @@ export const contextOf = (command: Command): ProgramContext =>
 export const pathOf = (command: Command): string =>
   command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
 
-export const option = (flags: string, about: string, value?: string): Option => {
+/** The placeholders of flags that take a comma-separated list. */
+const LIST = /<(dates|days|labels|limits|names|shares|taints|tenants|types|verdicts|versions)>$/;
+
+/** A list flag that is repeated adds to its earlier values, but replaces its default. */
+function declare(flags: string, about: string): Option {
   const made = new Option(flags, about);
+  let typed: string | undefined;
+  return LIST.test(flags)
+    ? made.argParser((value: string) => (typed = typed === undefined ? value : `${typed},${value}`))
+    : made;
+}
+
+export const option = (flags: string, about: string, value?: string): Option => {
+  const made = declare(flags, about);
   return value === undefined ? made : made.default(value);
 };
 
-export const required = (flags: string, about: string): Option =>
-  new Option(flags, about).makeOptionMandatory();
+export const required = (flags: string, about: string): Option => declare(flags, about).makeOptionMandatory();
 
 const OUTPUT = (): Option => option('-o, --output <format>', 'table, wide, json, yaml or name', 'table');
 export const WATCH = (): Option => option('-w, --watch', 'watch for changes');

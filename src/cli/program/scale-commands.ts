@@ -1,12 +1,13 @@
 import type { Command } from 'commander';
 import type * as actions from '../commands/templates/scale-actions';
+import type * as settings from '../commands/templates/setting-actions';
 import { leaf, option, group, required } from './declare-leaf';
 import { WAIT, CHANGE } from './template-commands';
 
 const load = (): typeof actions => require('../commands/templates/scale-actions') as typeof actions;
 
 const RANGE = (): ReturnType<typeof option>[] => [
-  option('--min <count>', 'fewest workers of an autoscaled pool (default: 0)'),
+  option('--min <count>', 'fewest workers of an autoscaled pool (default: 0 for a new range)'),
   option('--max <count>', 'most workers of an autoscaled pool'),
 ];
 
@@ -76,13 +77,46 @@ export function declareScaleCommands(cluster: Command): void {
   leaf(pool, {
     usage: 'scale <cluster> <pool> <count>',
     about: 'Set the number of workers in a pool',
-    examples: ['quorate cluster pool scale shop general 5 --wait'],
-    options: CHANGE(),
+    examples: [
+      'quorate cluster pool scale shop general 5 --wait',
+      'quorate cluster pool scale shop general 4 --remove shop-general-0a1b2c3d4e5f',
+    ],
+    options: [
+      option(
+        '--remove <names>',
+        'the machines to remove (default: unhealthy ones, then cordoned ones, then the newest)',
+      ),
+      ...CHANGE(),
+    ],
     run: () => load().scalePool,
   });
   leaf(pool, {
+    usage: 'set <cluster> <pool>',
+    about: "Change a pool's class, the labels and taints of its Nodes, or its repair policy",
+    summary: "Change a pool's class, labels, taints or repair policy",
+    examples: [
+      'quorate cluster pool set shop general --class large --wait',
+      'quorate cluster pool set shop batch --label tier=batch --taint dedicated=batch:NoSchedule',
+    ],
+    options: [
+      option('--class <name>', 'replace the workers with machines of this class'),
+      option('--max-surge <count>', 'new workers that may join before old ones leave'),
+      option('--label <labels>', 'KEY=VALUE to set a label of the Nodes, or KEY- to remove it'),
+      option('--taint <taints>', 'KEY=VALUE:EFFECT or KEY:EFFECT to set a taint, or KEY- to remove it'),
+      option('--repair <state>', 'on or off'),
+      option('--repair-after <duration>', 'how long a worker may be unhealthy'),
+      option(
+        '--max-unhealthy <limit>',
+        'a number or a percentage above which only lost workers are replaced',
+      ),
+      ...CHANGE(),
+    ],
+    run: () => (require('../commands/templates/setting-actions') as typeof settings).setPool,
+  });
+  leaf(pool, {
     usage: 'autoscale <cluster> <pool>',
-    about: 'Let a pool scale with its pods, change its range, or give it a fixed size again',
+    about:
+      'Let a pool scale with its pods, change one or both ends of its range, or give it a fixed size again',
     summary: 'Let a pool scale with its pods',
     examples: [
       'quorate cluster pool autoscale shop general --min 1 --max 10',

@@ -121,7 +121,7 @@ export function schematicsFrom(stored: unknown): ClusterRow['schematics'] {
 }
 
 export function drainFrom(stored: unknown): Drain {
-  const { startedAt, triedAt, left, endedAt, ...rest } = stored as Record<
+  const { startedAt, triedAt, left, endedAt, blockedAt, ...rest } = stored as Record<
     Exclude<keyof Drain, 'budgets'>,
     string
   > & {
@@ -132,6 +132,7 @@ export function drainFrom(stored: unknown): Drain {
     startedAt: new Date(startedAt),
     triedAt: new Date(triedAt),
     left,
+    ...dated('blockedAt', blockedAt),
     ...dated('endedAt', endedAt),
   };
 }

@@ -42,6 +42,7 @@ import {
   upgradeHoldFrom,
   etcdUpkeepFrom,
 } from './json-columns';
+import type { Turnover } from '../../domain/clusters/turnover';
 import { resolveSelectors } from './resolve-selectors';
 import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
@@ -81,23 +82,22 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
       setOf(
         set,
         isRetired(record, set),
-        parallelism(record, set),
+        settingsOf(record, set),
         supplies,
         requestSets.find((rs) => rs.machineSetId === set.id),
       ),
     ),
     requests: requests.map((r) => {
       const setId = setOfRequestSet.get(r.requestSetId) ?? '';
-      const { shape } = r.spec as { shape?: unknown };
       const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
       return {
         ...requestOf(
           r,
           setId,
-          wasReshaped(
+          isOutdated(
             sets.find((set) => set.id === setId),
             supplies,
-            shape,
+            r,
           ),
         ),
         providerHealth: health.get(r.providerId) ?? 'NeverSeen',
@@ -246,6 +246,7 @@ function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, S
         supplies.set(set.id, {
           providerId: found.providerId,
           shape: found.shape as unknown as MachineShape,
+          className: found.name,
           ...(typeof found.defaultQuota === 'number' && { offeredClass: found.name }),
         });
       }
@@ -260,14 +261,20 @@ function isRetired(cluster: ClusterRecord, { name, role }: SetRecord): boolean {
   return role === 'worker' && !workers.some((set) => set.name === name);
 }
 
-type Parallelism = Pick<MachineSetView, 'upgradeParallelism' | 'updateParallelism'>;
+type Settings = Pick<
+  MachineSetView,
+  'upgradeParallelism' | 'updateParallelism' | 'maxSurge' | 'repair' | 'turnover'
+>;
 
-function parallelism(cluster: ClusterRecord, { name }: SetRecord): Parallelism {
+function settingsOf(cluster: ClusterRecord, { name, turnover }: SetRecord): Settings {
   const { workers } = cluster.spec as unknown as ClusterSpec;
   const set = workers.find((one) => one.name === name);
   return {
     upgradeParallelism: set?.upgradeStrategy?.maxParallelism ?? 1,
     updateParallelism: set?.updateStrategy?.maxParallelism ?? 1,
+    ...given('maxSurge', set?.maxSurge ?? null),
+    ...given('repair', set?.repair ?? null),
+    ...given('turnover', (turnover ?? null) as Turnover | null),
   };
 }
 
@@ -281,10 +288,24 @@ function wasReshaped(
   return wanted !== undefined && !isDeepStrictEqual(shape, wanted);
 }
 
+/** A worker is outdated only by the name of its class, which a sync alone changes. */
+function isOutdated(
+  set: SetRecord | undefined,
+  supplies: ReadonlyMap<string, SetSupply>,
+  { spec }: RequestRecord,
+): boolean {
+  const { shape, className = (set?.turnover as Turnover | null)?.formerClass } = spec as {
+    shape?: unknown;
+    className?: string;
+  };
+  const wanted = set?.role === 'worker' ? supplies.get(set.id)?.className : undefined;
+  return wanted === undefined ? wasReshaped(set, supplies, shape) : (className ?? wanted) !== wanted;
+}
+
 function setOf(
   set: SetRecord,
   retired: boolean,
-  parallel: Parallelism,
+  settings: Settings,
   supplies: ReadonlyMap<string, SetSupply>,
   requestSet: { id: string; replicas: number; shape: unknown } | undefined,
 ): MachineSetView {
@@ -298,7 +319,7 @@ function setOf(
     replicas: set.replicas,
     ...(autoscale && { autoscale, ...given('growthLimit', set.growthLimit as GrowthLimit | null) }),
     retired,
-    ...parallel,
+    ...settings,
     ...(set.drainTimeoutSeconds !== null && { drainLimitMs: set.drainTimeoutSeconds * 1000 }),
     wantedMachineIds: machineIds,
     ...(supply && { supply }),

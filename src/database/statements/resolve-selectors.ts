@@ -1,3 +1,4 @@
+import type { Turnover } from '../../domain/clusters/turnover';
 import { selectMachines, type LabelledMachine, type Labels } from '../../domain/machines/select-machines';
 import type { ClusterRecords } from './read-cluster-records';
 
@@ -28,6 +29,7 @@ export function resolveSelectors(records: ClusterRecords): ClusterRecords {
       isUnlimited ? Infinity : set.replicas,
       members as LabelledMachine[],
       records.matching.filter(({ id }) => !taken.has(id)) as LabelledMachine[],
+      (set.turnover as Turnover | null)?.first,
     );
     machineIds.forEach((id) => taken.add(id));
     return {

@@ -1,3 +1,4 @@
+import { turnoverAfterSync, type StoredPool, type Turnover } from '../../domain/clusters/turnover';
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
@@ -30,19 +31,29 @@ export async function writeMachineSets(
   tx: TenantTx,
   clusterId: string,
   sets: readonly MachineSetDraft[],
+  removeFirst?: readonly string[],
 ): Promise<SetIds> {
   const client = clientOf(tx);
-  const retired = { clusterId, name: { notIn: sets.map((set) => set.name) } };
-  await client.machineSet.updateMany({
-    where: retired,
-    data: { replicas: 0, source: {}, version: { increment: 1 } },
-  });
+  const stored = await readPools(tx, clusterId);
+  const turnovers = turnoverAfterSync(stored, sets, removeFirst);
+  const kept = new Set(sets.map(({ name }) => name));
+  for (const { name } of stored.filter((pool) => !kept.has(pool.name))) {
+    const data = { replicas: 0, source: {}, turnover: json(turnovers.get(name)), version: { increment: 1 } };
+    await client.machineSet.updateMany({ where: { clusterId, name }, data });
+  }
   const ids = new Map<string, string>();
   const targets = await readSetTargets(tx, clusterId);
   for (const set of sets) {
     const { name, role, sourceKind, source, drainTimeoutSeconds = null } = set;
     const replicas = replicasAfterSync(set, targets.get(name));
-    const fields = { role, sourceKind, source: source as object, replicas, drainTimeoutSeconds };
+    const fields = {
+      role,
+      sourceKind,
+      source: source as object,
+      replicas,
+      drainTimeoutSeconds,
+      turnover: json(turnovers.get(name) ?? {}),
+    };
     const row = await client.machineSet.upsert({
       where: { tenantId_clusterId_name: { tenantId: tx.tenantId, clusterId, name } },
       create: { id: newId(), tenantId: tx.tenantId, clusterId, name, ...fields },
@@ -54,7 +65,26 @@ export async function writeMachineSets(
   return ids;
 }
 
-/** Replaces a cluster's patches that come from its tenant, but not those of providers or the platform. */
+async function readPools(tx: TenantTx, clusterId: string): Promise<StoredPool[]> {
+  const client = clientOf(tx);
+  const sets = await client.machineSet.findMany({ where: { clusterId, role: 'worker' } });
+  const machines =
+    sets.length === 0
+      ? []
+      : await client.clusterMachine.findMany({
+          where: { clusterId, role: 'worker' },
+          select: { id: true, name: true, setName: true, state: true, ready: true },
+        });
+  return sets.map(({ name, replicas, source, turnover }) => ({
+    ...{ name, replicas, source: source as StoredPool['source'], turnover: (turnover ?? {}) as Turnover },
+    machines: machines.filter(({ setName, state }) => setName === name && state !== 'Deleting'),
+  }));
+}
+
+/**
+ * Replaces a cluster's patches that come from its tenant, but not those of providers or the platform. A pool that left the
+ * template keeps its own, because its workers run on until it is their turn.
+ */
 export async function writeTenantPatches(
   tx: TenantTx,
   clusterId: string,
@@ -62,7 +92,13 @@ export async function writeTenantPatches(
   patches: readonly TenantPatchDraft[],
 ): Promise<void> {
   const client = clientOf(tx);
-  await client.configPatch.deleteMany({ where: { clusterId, origin: 'tenant' } });
+  await client.configPatch.deleteMany({
+    where: {
+      clusterId,
+      origin: 'tenant',
+      OR: [{ machineSetId: null }, { machineSetId: { in: [...setIds.values()] } }],
+    },
+  });
   await client.configPatch.createMany({
     data: patches.map(({ setName, machineId, name, weight, content }) => ({
       id: newId(),

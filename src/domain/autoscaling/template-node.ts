@@ -1,18 +1,16 @@
 /** Predicts the Node of a pool's next machine, so that the autoscaler can grow the pool from zero. */
 import type { ClusterSpec, MachineSetSpec } from '../clusters/cluster-spec';
 import type { ConfigValue } from '../machine-config/config-document';
-import { itemsIn, mapIn, textIn } from '../machine-config/validate/field-rule';
+import { mapIn, textIn } from '../machine-config/validate/field-rule';
 import { MIB } from '../shared/units';
 import type { MachineShape } from '../sizes/size-tiers';
+import { labelsAndTaintsOf, taintOf, type Taint } from '../kubernetes/labels-and-taints';
+import { pairsIn, taintsIn } from '../templates/check-kubelet';
+import { isReservedLabel } from '../templates/check-worker-node';
+import { reservedBy } from './reserved-resources';
 import { readField } from '../templates/cluster-rules';
 import { listConfigTargets } from '../templates/config-targets';
 import { talosHas } from '../version/talos-capabilities';
-
-interface Taint {
-  readonly key: string;
-  readonly value: string;
-  readonly effect: string;
-}
 
 export interface TemplateNode {
   readonly name: string;
@@ -26,12 +24,15 @@ export interface TemplateNode {
 const DEFAULT_MAX_PODS = 110;
 
 /** The estimates are low: if one were high, the autoscaler would add a machine for a pod that does not fit on it. */
-const allocatableOf = ({ cpus, memoryBytes, diskBytes }: MachineShape): MachineShape => ({
-  // Talos reserves 50m of CPU and 384 MiB. The kubelet keeps 100 MiB free, and the kernel takes a few percent.
-  cpus: cpus - 0.05,
-  memoryBytes: memoryBytes * 0.94 - 484 * MIB,
+const allocatableOf = (
+  { cpus, memoryBytes, diskBytes }: MachineShape,
+  reserved: MachineShape,
+): MachineShape => ({
+  cpus: Math.max(0, cpus - reserved.cpus),
+  // The kernel takes a few percent.
+  memoryBytes: memoryBytes * 0.94 - reserved.memoryBytes,
   // Talos's own partitions take up to 3 GiB, and the kubelet keeps a tenth of the rest free.
-  diskBytes: (diskBytes - 3072 * MIB) * 0.85,
+  diskBytes: (diskBytes - 3072 * MIB) * 0.85 - reserved.diskBytes,
 });
 
 const mebibytes = (bytes: number): string => `${Math.max(0, Math.floor(bytes / MIB))}Mi`;
@@ -46,22 +47,8 @@ const quantities = (
   pods: String(pods),
 });
 
-/** Splits a flag's value, such as `a=b,c:NoSchedule`, into keys and the text after them. */
-const pairsIn = (flag: ConfigValue | undefined): [string, string][] =>
-  [flag]
-    .flat()
-    .flatMap((text) => textIn(text).split(','))
-    .filter((pair) => pair !== '')
-    .map((pair) => [pair.replace(/[=:].*/, ''), pair.replace(/^[^=:]*=?/, '')]);
-
 const entriesIn = (map: ConfigValue | undefined): [string, string][] =>
   Object.entries(mapIn(map)).map(([key, value]) => [key, textIn(value)]);
-
-/** The text is `value:Effect` or `Effect`. */
-function taintOf([key, text]: [string, string]): Taint {
-  const at = text.lastIndexOf(':');
-  return { key, value: text.slice(0, Math.max(0, at)), effect: text.slice(at + 1) };
-}
 
 export function templateNode(
   spec: ClusterSpec,
@@ -77,6 +64,8 @@ export function templateNode(
   const maxPods = Number(flags['max-pods'] ?? kubelet['maxPods']);
   const pods = Number.isSafeInteger(maxPods) && maxPods > 0 ? maxPods : DEFAULT_MAX_PODS;
   const name = `${pool.name}-template`;
+  const ofTalos = entriesIn(read('machine.nodeLabels', 'KubeNodeConfig.labels'));
+  const ofPool = labelsAndTaintsOf(pool);
   return {
     name,
     labels: {
@@ -84,22 +73,19 @@ export function templateNode(
       'kubernetes.io/os': 'linux',
       'kubernetes.io/hostname': name,
       ...Object.fromEntries(pairsIn(flags['node-labels'])),
-      ...Object.fromEntries(entriesIn(read('machine.nodeLabels', 'KubeNodeConfig.labels'))),
+      // Kubernetes refuses all of Talos's labels together if one is reserved.
+      ...Object.fromEntries(ofTalos.some(([key]) => isReservedLabel(key)) ? [] : ofTalos),
+      ...ofPool.labels,
     },
     taints: [
-      ...itemsIn(kubelet['registerWithTaints'])
-        .map(mapIn)
-        .map(({ key, value, effect }) => ({
-          key: textIn(key),
-          value: textIn(value),
-          effect: textIn(effect),
-        })),
+      ...ofPool.taints,
+      ...taintsIn(kubelet['registerWithTaints']),
       ...pairsIn(flags['register-with-taints']).map(taintOf),
       ...(talosHas('registersNodeTaints', spec.talosVersion)
         ? entriesIn(read('machine.nodeTaints', 'KubeNodeConfig.taints')).map(taintOf)
         : []),
     ],
     capacity: quantities(shape, pods),
-    allocatable: quantities(allocatableOf(shape), pods),
+    allocatable: quantities(allocatableOf(shape, reservedBy(kubelet, flags, shape)), pods),
   };
 }

@@ -20,7 +20,7 @@ export function checkUnavailableFields(spec: ClusterSpec, hasKms = false): Field
   );
   return {
     violations: spec.features.diskEncryption && !hasKms ? [encryption] : [],
-    warnings: [...ofCluster(spec), ...spec.workers.flatMap(ofWorkers)],
+    warnings: ofCluster(spec),
   };
 }
 
@@ -51,14 +51,6 @@ export function refuseUnlimited(set: MachineSetSpec): Violation[] {
         ),
       ]
     : [];
-}
-
-function ofWorkers(set: MachineSetSpec): Violation[] {
-  const reason = 'This field has no effect yet: the workers that a change removes are all drained at once.';
-  const remedy = 'To remove fewer at a time, shrink the set in several syncs.';
-  return set.deleteStrategy === undefined
-    ? []
-    : [{ ...kept(`${setPath(set)}.deleteStrategy`), reason, remedy }];
 }
 
 function ofCluster({ features }: ClusterSpec): Violation[] {

@@ -100,13 +100,6 @@ describe('refuseImmutableChange', () => {
   const byClass = spec({ workers: [set('workers', 'worker', { kind: 'class', className: 'x', size: 1 })] });
   const byOther = spec({ workers: [set('workers', 'worker', { kind: 'class', className: 'y', size: 1 })] });
   test.each([
-    {
-      name: 'class of an occupied set',
-      before: byClass,
-      after: byOther,
-      occupiedSets: ['workers'],
-      codes: ['SOURCE_IMMUTABLE'],
-    },
     { name: 'the same spec', before: spec(), after: spec(), occupiedSets: ['workers'], codes: [] },
     {
       name: 'managed to own machines',

@@ -34,7 +34,20 @@ export interface AutoscaleRange {
 
 export interface RollingStrategy {
   readonly maxParallelism: number;
+  /** The template says `type: Unset`, which lifts the limit of a `deleteStrategy`. */
+  readonly isUnset?: true;
 }
+
+/** When a pool's unhealthy workers are repaired and replaced. Absent fields have the defaults. */
+export interface RepairPolicy {
+  readonly enabled?: false;
+  readonly afterSeconds?: number;
+  /** A number of machines, or a percentage of the pool such as `40%`. */
+  readonly maxUnhealthy?: number | `${number}%`;
+}
+
+/** If more of a pool is unhealthy, the cause is probably shared, so automatic replacement stops. */
+export const DEFAULT_MAX_UNHEALTHY = '40%';
 
 export interface MachineSetSpec {
   readonly name: string;
@@ -51,6 +64,12 @@ export interface MachineSetSpec {
   readonly upgradeStrategy?: RollingStrategy;
   /** How long the drain of one worker may take. */
   readonly drainTimeoutSeconds?: number;
+  /** How many new workers may join before old ones have left. */
+  readonly maxSurge?: number;
+  readonly repair?: RepairPolicy;
+  readonly nodeLabels?: Readonly<Record<string, string>>;
+  /** `value:Effect` or `Effect`, by key. */
+  readonly nodeTaints?: Readonly<Record<string, string>>;
   readonly bootstrapSpec?: { readonly clusterUUID: string; readonly snapshot: string };
 }
 

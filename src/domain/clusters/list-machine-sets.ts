@@ -11,17 +11,21 @@ export interface MachineSetDraft {
   readonly source: MachineSource;
   readonly replicas: number;
   readonly drainTimeoutSeconds?: number | undefined;
+  readonly deleteParallelism?: number | undefined;
 }
 
 export function listMachineSets(spec: ClusterSpec): MachineSetDraft[] {
-  return [spec.controlPlane, ...spec.workers].map(({ name, role, source, drainTimeoutSeconds }) => ({
-    name,
-    role,
-    sourceKind: source.kind,
-    source,
-    replicas: replicasOf(source),
-    drainTimeoutSeconds,
-  }));
+  return [spec.controlPlane, ...spec.workers].map(
+    ({ name, role, source, drainTimeoutSeconds, deleteStrategy }) => ({
+      name,
+      role,
+      sourceKind: source.kind,
+      source,
+      replicas: replicasOf(source),
+      drainTimeoutSeconds,
+      deleteParallelism: deleteStrategy?.maxParallelism,
+    }),
+  );
 }
 
 /** A set's replicas after a sync, given those that it has. An autoscaled pool keeps its target within the range. */

@@ -1,4 +1,4 @@
-/** Immutable after creation: whether the cluster is managed, its provider, and the source of a set that has machines. */
+/** Immutable after creation: whether the cluster is managed, its provider, and the kind of source of a set that has machines. */
 import { describeSet } from '../shared/display-labels';
 import type { Violation } from '../shared/errors';
 import { isManaged, type ClusterSpec, type MachineSetSpec, type MachineSource } from './cluster-spec';
@@ -9,9 +9,16 @@ export interface ImmutableChange {
   readonly before: ClusterSpec;
   readonly after: ClusterSpec;
   readonly occupiedSets: readonly string[];
+  /** The tenant's own classes among those that the two specs name. The platform offers the others. */
+  readonly ownClasses?: ReadonlyMap<string, 'provider' | 'selector'>;
 }
 
-export function refuseImmutableChange({ before, after, occupiedSets }: ImmutableChange): Violation[] {
+export function refuseImmutableChange({
+  before,
+  after,
+  occupiedSets,
+  ownClasses,
+}: ImmutableChange): Violation[] {
   if (isManaged(before) !== isManaged(after)) {
     return [managedFlag(isManaged(before))];
   }
@@ -22,7 +29,7 @@ export function refuseImmutableChange({ before, after, occupiedSets }: Immutable
   const occupied = new Set(occupiedSets);
   const sets = new Map([before.controlPlane, ...before.workers].map((set) => [set.name, set.source]));
   const sources = [after.controlPlane, ...after.workers].flatMap((set) =>
-    refuseSourceChange(occupied.has(set.name) ? sets.get(set.name) : undefined, set),
+    refuseSourceChange(occupied.has(set.name) ? sets.get(set.name) : undefined, set, ownClasses),
   );
   const all = [
     ...(moved ? [providerChange(was.provider)] : []),
@@ -73,8 +80,16 @@ const providerChange = (provider: string): Violation => ({
 });
 
 /** Refuses a change of a set's machine source. `was` is undefined if the set has no machines. */
-function refuseSourceChange(was: MachineSource | undefined, set: MachineSetSpec): Violation[] {
-  if (was === undefined || describeSource(was) === describeSource(set.source)) {
+function refuseSourceChange(
+  was: MachineSource | undefined,
+  set: MachineSetSpec,
+  ownClasses: ImmutableChange['ownClasses'],
+): Violation[] {
+  if (
+    was === undefined ||
+    describeSource(was) === describeSource(set.source) ||
+    mayRoll(was, set, ownClasses)
+  ) {
     return [];
   }
   return [
@@ -85,9 +100,21 @@ function refuseSourceChange(was: MachineSource | undefined, set: MachineSetSpec)
       remedy:
         set.role === 'control-plane'
           ? `Set it back to ${describeSource(was)}, or create a new cluster with another name.`
-          : 'Add a second set with the new source, then remove this one.',
+          : 'Rename the pool in the same change. Its old workers then leave as the new ones become ready.',
     },
   ];
+}
+
+/** A pool's requests have one owner, so it rolls only between offered classes, or between those of the tenant's providers. */
+function mayRoll(
+  was: MachineSource,
+  { role, source }: MachineSetSpec,
+  own: ImmutableChange['ownClasses'],
+): boolean {
+  const [from, to] = [was, source].map((one) =>
+    one.kind === 'class' ? (own?.get(one.className) ?? 'offered') : undefined,
+  );
+  return role === 'worker' && from === to && (to === 'offered' || to === 'provider');
 }
 
 /** Describes a machine source, including its class: two classes may use different providers. */

@@ -73,6 +73,40 @@ export function removePool(spec: ClusterSpec, name: string): ClusterSpec {
   };
 }
 
+/** Throws CHANGE_REFUSED unless the pools' sizes in `spec` make room for the removal of each named worker. */
+export function requireRemovable(
+  spec: ClusterSpec,
+  machines: readonly { readonly name: string; readonly setName: string; readonly state: string }[],
+  names: readonly string[],
+): void {
+  const running = machines.filter(({ state }) => state !== 'Deleting');
+  for (const name of names) {
+    const setName = running.find((machine) => machine.name === name)?.setName;
+    const { source } = spec.workers.find((pool) => pool.name === setName) ?? {};
+    if (source?.kind !== 'class') {
+      const reason = `${JSON.stringify(name)} is not a worker in a pool with a machine class.`;
+      throw refused({
+        path: 'Workers',
+        code: 'MACHINE_NOT_REMOVABLE',
+        reason,
+        remedy: `List the machines: quorate cluster machine list ${spec.name}`,
+      });
+    }
+    const staying = running.filter(
+      (machine) => machine.setName === setName && !names.includes(machine.name),
+    ).length;
+    if (source.size === 'unlimited' || source.autoscale !== undefined || source.size > staying) {
+      const reason = `The size of pool ${setName ?? ''} leaves no room to remove ${name}.`;
+      throw refused({
+        path: `Workers[${setName ?? ''}]`,
+        code: 'MACHINE_NOT_REMOVABLE',
+        reason,
+        remedy: `Give the pool a fixed size of at most ${staying}.`,
+      });
+    }
+  }
+}
+
 const refused = (violation: Violation): DomainError =>
   new DomainError('refused', 'CHANGE_REFUSED', 'the change was refused; nothing was changed', {
     violations: [violation],

@@ -1,4 +1,5 @@
 /** Everything that is needed to render one machine's config. */
+import type { Taint } from '../kubernetes/labels-and-taints';
 import type { ComponentVersions } from '../kubernetes/components';
 import type { InstallerVariant } from './render/installer-image';
 import type { SecretsBundle } from './secrets/secrets-bundle';
@@ -53,6 +54,8 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly linkArgs?: readonly string[];
   /** The MTU of the machine's link, if KubeSpan must fit into it. */
   readonly linkMtu?: number | undefined;
+  /** The pool's taints, which a Node must have from its registration. Quorate changes them on running Nodes itself. */
+  readonly registerWithTaints?: readonly Taint[];
   /** The operator's mirror URLs by registry, for a worker that the platform supplies. */
   readonly registryMirrors?: Readonly<Record<string, string>> | undefined;
   /**

@@ -148,6 +148,8 @@ export interface MachineFacts {
   readonly kubernetesVersions?: ComponentVersions;
   /** Kubernetes says that the Node is Ready; absent when it does not register. */
   readonly nodeReady?: boolean;
+  /** The Node takes no new pods. */
+  readonly isCordoned?: true;
   /** Why the probe failed. For operators only; may contain addresses. */
   readonly error?: string;
 }

@@ -1,6 +1,6 @@
 /** Which events become notifications. Every other event notifies nobody. */
 import type { NotificationType } from './notification';
-import { VERDICT_EVENTS } from '../planner/status/verdict/record-verdict';
+import { VERDICT_EVENTS, WORKER_EVENTS } from '../planner/status/verdict/record-verdict';
 
 /** A support session is no cluster event, so its outbox entry is given this reason. */
 export const SUPPORT_SESSION_OPENED = 'SupportSessionOpened';
@@ -29,6 +29,8 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'Restored', subject: 'cluster', type: 'cluster.restored', summary: 'was restored from a backup' },
   { reason: CLUSTER_EXPORTED, subject: 'cluster', type: 'cluster.exported', summary: 'was exported with the key of its Secrets' },
   { reason: 'RemediationReplaced', subject: 'cluster', type: 'machine.replaced', summary: 'had a machine replaced' },
+  { reason: WORKER_EVENTS.lost, subject: 'cluster', type: 'workers.lost', summary: 'has lost workers' },
+  { reason: WORKER_EVENTS.recovered, subject: 'cluster', type: 'workers.recovered', summary: 'has its workers again' },
   { reason: 'BackupMissed', subject: 'cluster', type: 'backup.overdue', summary: 'is overdue for a backup' },
   { reason: 'UpgradePlanned', subject: 'cluster', type: 'upgrade.planned', summary: 'has an upgrade planned' },
   { reason: 'TalosUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Talos upgrade' },

@@ -6,6 +6,8 @@ export const TENANT_NOTIFICATION_TYPES = [
   'cluster.restored',
   'cluster.exported',
   'machine.replaced',
+  'workers.lost',
+  'workers.recovered',
   'backup.overdue',
   'upgrade.planned',
   'upgrade.finished',

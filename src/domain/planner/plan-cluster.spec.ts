@@ -1,6 +1,7 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import { BOOTSTRAP_SETTLE_MS } from './provision/plan-bootstrap';
 import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './observe/config-status';
+import { poolRequests } from './observe/observe-turnover';
 import { planCluster } from './plan-cluster';
 import { RESET_DEADLINE_MS, RESET_RETRY_MS } from './disruption/plan-machine-teardown';
 
@@ -292,8 +293,9 @@ test('a shrinking set removes locked and excluded machines last', () => {
       .machine('kept', 'down', { ...w, kept: word });
   const order = ['unclaimed', 'failed', 'joining', 'ill', 'newest', 'oldest', 'kept', 'locked'];
   order.forEach((_, count) => {
-    const givenUp = stepsOf(given(order.length - count)).filter((s) => s.startsWith('RequestDeprovision'));
-    expect(givenUp).toEqual(order.slice(0, count).map((name) => `RequestDeprovision ${name}`));
+    const snapshot = given(order.length - count).build();
+    const surplus = snapshot.sets.flatMap((set) => poolRequests(snapshot, set).surplus);
+    expect(surplus.map(({ name }) => name)).toEqual(order.slice(0, count));
   });
 });
 

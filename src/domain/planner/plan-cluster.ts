@@ -38,13 +38,15 @@ import { progressOf } from './status/progress';
 import { planSecrets } from './provision/plan-secrets';
 import { explainNetworkPaths } from './status/network-paths';
 import { judgeHealth } from './status/verdict/judge-health';
+import { judgeWorkers } from './status/verdict/judge-workers';
 import { planPoolNodes } from './autoscaling/plan-pool-nodes';
 
 export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
   const { name, deleteRequestedAt, pause, freeze, recovery } = snapshot.cluster;
   const found = deleteRequestedAt === undefined ? planActive(snapshot) : planDeletion(snapshot);
   const stuck = findStuck(snapshot, found.conditions);
-  const verdict = judgeHealth(snapshot, found.state);
+  const workers = judgeWorkers(snapshot);
+  const verdict = { ...judgeHealth(snapshot, found.state), ...(workers && { workers }) };
   const plan = {
     ...found,
     stuck,

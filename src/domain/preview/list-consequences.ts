@@ -20,6 +20,8 @@ export interface RunningMachine {
   readonly name: string;
   readonly setName: string;
   readonly state: string;
+  /** A user chose it for removal. */
+  readonly isChosen?: boolean;
 }
 
 export function listConsequences(
@@ -45,7 +47,9 @@ export function listConsequences(
   const downtime = apiDowntime(before, after, groups, images, hiddenNodes);
   return [
     ...removals(before, after, machines),
+    ...classChanges(before, after, machines),
     ...additions(before, after, machines),
+    ...swaps(before, after, machines),
     ...autoscalings(before, after),
     ...reshapings(before, after),
     ...(sameVersion(before.talosVersion, after.talosVersion) ? [] : [upgrade(before, after)]),
@@ -97,8 +101,10 @@ function removals(
   });
 }
 
-const runningIn = ({ name }: MachineSetDraft, machines: readonly RunningMachine[]): RunningMachine[] =>
-  machines.filter(({ setName, state }) => setName === name && state !== 'Deleting');
+const runningIn = (
+  { name }: Pick<MachineSetDraft, 'name'>,
+  machines: readonly RunningMachine[],
+): RunningMachine[] => machines.filter(({ setName, state }) => setName === name && state !== 'Deleting');
 
 /** An unlimited set has as many machines as it runs, and never shrinks. An autoscaled one keeps those within its range. */
 function sizeOf(set: MachineSetDraft | undefined, running: readonly RunningMachine[], atLeast = 0): number {
@@ -111,13 +117,76 @@ function sizeOf(set: MachineSetDraft | undefined, running: readonly RunningMachi
 
 /** Names the machines that a scale-down may remove. The planner picks among them later, by their state. */
 function candidates(running: readonly RunningMachine[], count: number): string {
-  const names = running.map(({ name }) => name).join(', ');
+  const namesOf = (machines: readonly RunningMachine[]): string =>
+    machines.map(({ name }) => name).join(', ');
+  const chosen = running.filter(({ isChosen }) => isChosen);
   if (running.length === 0) {
     return '';
   }
-  return count >= running.length
-    ? `: ${names}`
-    : `, chosen from ${names} (unhealthy first, then by failure domain and age)`;
+  if (count >= running.length || count === chosen.length) {
+    return `: ${namesOf(count === chosen.length ? chosen : running)}`;
+  }
+  const first = chosen.length > 0 ? `${namesOf(chosen)} first, then unhealthy ones` : 'unhealthy first';
+  return `, chosen from ${namesOf(running)} (${first}, then cordoned ones, then by failure domain and age)`;
+}
+
+function classChanges(
+  before: ClusterSpec,
+  after: ClusterSpec,
+  machines: readonly RunningMachine[],
+): Consequence[] {
+  const classes = new Map(
+    before.workers.map(({ name, source }) => [name, source.kind === 'class' && source.className]),
+  );
+  return after.workers.flatMap(({ name, source, maxSurge }) => {
+    const count = runningIn({ name }, machines).length;
+    if (
+      source.kind !== 'class' ||
+      count === 0 ||
+      (classes.get(name) ?? source.className) === source.className
+    ) {
+      return [];
+    }
+    const order =
+      maxSurge === 0
+        ? 'an old one leaves before its successor joins'
+        : 'a new one is ready before an old one leaves';
+    return {
+      what: `${machinesOf(count)} of ${describeSet(name)} wiped and replaced by machines of class ${source.className}: ${order}`,
+      destructive: true,
+    };
+  });
+}
+
+const swaps = (
+  before: ClusterSpec,
+  after: ClusterSpec,
+  machines: readonly RunningMachine[],
+): Consequence[] => {
+  const [was, is] = [before, after].map((spec) => ({ ...spec, controlPlane: after.controlPlane })) as [
+    ClusterSpec,
+    ClusterSpec,
+  ];
+  return removals(was, is, machines).length > 0 && additions(was, is, machines).length > 0
+    ? [harmless('The old workers leave as the new ones become ready, within their disruption budgets')]
+    : [];
+};
+
+/** The groups of a preview count an autoscaled pool's maximum. This gives them the machines that exist. */
+export function withRunningCounts(
+  spec: ClusterSpec,
+  groups: readonly ConfigGroup[],
+  machines: readonly RunningMachine[],
+): ConfigGroup[] {
+  const autoscaled = new Map(
+    listMachineSets(spec).flatMap((set) => (rangeOf(set.source) ? [[set.name, set] as const] : [])),
+  );
+  return groups.map((group) => {
+    const set = autoscaled.get(group.machineSet);
+    return set === undefined
+      ? group
+      : { ...group, machines: replicasAfterSync(set, runningIn(set, machines).length) };
+  });
 }
 
 function autoscalings(before: ClusterSpec | undefined, after: ClusterSpec): Consequence[] {

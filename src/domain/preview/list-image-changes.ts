@@ -1,6 +1,8 @@
 /** Lists machines whose image changes. Each reboots as in an upgrade. */
 import type { ClusterSpec, MachineSetSpec } from '../clusters/cluster-spec';
-import { combineSchematic, type Schematic } from '../schematic/schematic';
+import { combineSchematic, isPlain, type Schematic } from '../schematic/schematic';
+import { describeSet } from '../shared/display-labels';
+import type { Violation } from '../shared/errors';
 
 export interface ImageChange {
   readonly machineSet: string;
@@ -16,6 +18,22 @@ export function listImageChanges(before: ClusterSpec, after: ClusterSpec): Image
   return [...is.values()].filter(({ image, machineSet, machine }) => {
     const old = was.get(keyOf(machineSet, machine)) ?? was.get(keyOf(machineSet));
     return old !== undefined && image !== undefined && JSON.stringify(old.image) !== JSON.stringify(image);
+  });
+}
+
+/** A machine keeps its image if the template names none, so removing the last setting removes nothing. */
+export function warnOfKeptImages(before: ClusterSpec, after: ClusterSpec): Violation[] {
+  const [was, is] = [imagesOf(before), imagesOf(after)];
+  return [...was.values()].flatMap(({ image, machineSet, machine, role }) => {
+    const next = is.get(keyOf(machineSet, machine)) ?? is.get(keyOf(machineSet));
+    return image === undefined || isPlain(image) || next === undefined || next.image !== undefined
+      ? []
+      : {
+          path: role === 'worker' ? `Workers[${machineSet}]` : 'ControlPlane',
+          code: 'ONLY_NEW_MACHINES',
+          reason: `Running machines of ${describeSet(machineSet)} keep ${[...image.extensions, ...(image.kernelArgs.length > 0 ? ['their kernel arguments'] : [])].join(', ')}; only new machines get the plain image.`,
+          remedy: 'To remove them from running machines too, with a reboot, write systemExtensions: [].',
+        };
   });
 }
 

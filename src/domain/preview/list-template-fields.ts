@@ -6,7 +6,10 @@ import {
   type MachineSource,
   type MachineSpec,
   type RollingStrategy,
+  RepairPolicy,
 } from '../clusters/cluster-spec';
+import { DEFAULT_MAX_UNHEALTHY } from '../clusters/cluster-spec';
+import { REPAIR_SECONDS } from '../templates/read/read-pool-settings';
 import { setPath } from '../clusters/set-path';
 import { usesKonnectivity } from '../konnectivity/konnectivity';
 import type { MaintenanceWindow } from '../maintenance/maintenance-window';
@@ -124,11 +127,26 @@ function ofSet(set: MachineSetSpec): Fields {
     'bootstrapSpec.snapshot': given(set.bootstrapSpec?.snapshot),
     'updateStrategy.rolling.maxParallelism': parallelism(set.updateStrategy),
     'upgradeStrategy.rolling.maxParallelism': parallelism(set.upgradeStrategy),
-    'deleteStrategy.rolling.maxParallelism': given(set.deleteStrategy?.maxParallelism),
+    'deleteStrategy.rolling.maxParallelism': set.deleteStrategy?.isUnset
+      ? given('no limit')
+      : parallelism(set.deleteStrategy),
     drainTimeout: orDefault(drain, printDuration(DRAIN_SECONDS.default)),
+    maxSurge: orDefault(set.maxSurge, 1),
+    ...ofRepair(set.repair),
+    ...ofEntries('nodeLabels', set.nodeLabels),
+    ...ofEntries('nodeTaints', set.nodeTaints),
     ...ofDocument(set),
   };
 }
+
+const ofRepair = ({ enabled, afterSeconds, maxUnhealthy }: RepairPolicy = {}): Fields => ({
+  'repair.enabled': orDefault(enabled, true),
+  'repair.after': orDefault(
+    afterSeconds && printDuration(afterSeconds),
+    printDuration(REPAIR_SECONDS.default),
+  ),
+  'repair.maxUnhealthy': orDefault(maxUnhealthy, DEFAULT_MAX_UNHEALTHY),
+});
 
 function ofSource(source: MachineSource): Fields {
   switch (source.kind) {
@@ -173,11 +191,15 @@ const ofMachine = (machine: MachineSpec): Fields => ({
 
 type Common = Pick<MachineSpec, 'labels' | 'annotations' | 'patches' | 'systemExtensions' | 'kernelArgs'>;
 
+const ofEntries = (key: string, texts: Common['labels'] = {}): Fields =>
+  Object.fromEntries(
+    Object.entries(texts).map(([name, text]) => [`${key}.${name}`, { text, isPrivate: true }]),
+  );
+
 function ofDocument({ labels, annotations, patches, systemExtensions, kernelArgs }: Common): Fields {
-  const entries = (key: string, texts: Common['labels']): [string, FieldValue][] =>
-    Object.entries(texts).map(([name, text]) => [`${key}.${name}`, { text, isPrivate: true }]);
   return {
-    ...Object.fromEntries([...entries('labels', labels), ...entries('annotations', annotations)]),
+    ...ofEntries('labels', labels),
+    ...ofEntries('annotations', annotations),
     systemExtensions: systemExtensions && { items: systemExtensions },
     kernelArgs: kernelArgs && { items: kernelArgs, isPrivate: true },
     ...ofContents('patches', patches, ({ idOverride }) => ({ idOverride })),

@@ -12,6 +12,7 @@ import { MIB } from '../shared/units';
 import { inMib } from '../yaml/yaml-limits';
 import type { Place } from '../yaml/yaml-tree';
 import { checkLeftRunning, checkWorkerPatch } from './check-idle-patches';
+import { checkKubelet } from './check-kubelet';
 import { checkWorkerNode } from './check-worker-node';
 import {
   checkImageTags,
@@ -126,6 +127,7 @@ function inspector(spec: ClusterSpec, targets: readonly ConfigTarget[]): Inspect
       ...admitDocuments(config, spec.talosVersion),
       ...checkImageTags(config, spec),
       ...checkWorkloadIdentity(config, spec),
+      ...checkKubelet(config),
       ...checkHostname(config),
       ...layersOf(layer).flatMap(({ findings = [] }) => findings),
     ];

@@ -4,7 +4,7 @@
  */
 import type { ConfigMap } from '../machine-config/config-document';
 import type { Finding } from '../machine-config/validate/config-rules';
-import { itemsIn, mapIn } from '../machine-config/validate/field-rule';
+import { itemsIn, mapIn, textIn } from '../machine-config/validate/field-rule';
 import { talosHas } from '../version/talos-capabilities';
 import { readField } from './cluster-rules';
 
@@ -25,7 +25,7 @@ const KUBELET_LABELS: ReadonlySet<string> = new Set([
   ]),
 ]);
 
-const isReserved = (label: string): boolean =>
+export const isReservedLabel = (label: string): boolean =>
   RESERVED_PREFIX.test(label) && !KUBELET_PREFIX.test(label) && !KUBELET_LABELS.has(label);
 
 const keysAt = (config: Config, fields: readonly string[]): { key: string; path: string }[] =>
@@ -52,18 +52,38 @@ export function checkWorkerNode(config: Config, talosVersion: string, running?: 
   ]);
   return [
     ...keysAt(config, LABELS)
-      .filter(({ key }) => isReserved(key))
-      .map(({ path }) =>
-        ignored(path, 'set this label', 'Use a prefix of your own, or set it with kubectl label node.'),
-      ),
-    ...keysAt(config, TAINTS)
-      .filter(({ key }) => !registered.has(key))
-      .map(({ path }) =>
-        ignored(
-          path,
-          'change its taints',
-          "Use the kubelet's registerWithTaints for new workers, and kubectl taint node for running ones.",
-        ),
-      ),
+      .filter(({ key }) => isReservedLabel(key))
+      .map(({ path }) => ignored(path, 'set this label', 'Move it to nodeLabels of the Workers document.')),
+    ...[
+      ...keysAt(config, TAINTS).filter(({ key }) => !registered.has(key)),
+      ...changedTaints(config, running),
+    ].map(({ path }) => ignored(path, 'change its taints', TAINT_REMEDY)),
+    ...checkRegisteredTaints(config, running),
   ];
+}
+
+const TAINT_REMEDY = 'Move it to nodeTaints of the Workers document, which also reaches running workers.';
+
+const valueOf = (config: Config, key: string): string | undefined =>
+  TAINTS.map((field) => mapIn(readField(config, field))[key])
+    .filter((value) => value !== undefined)
+    .map(textIn)[0];
+
+/** The taints that running workers have from Talos, and that the config changes or drops. */
+const changedTaints = (config: Config, running: Config = config): { path: string }[] =>
+  keysAt(running, TAINTS).filter(({ key }) => valueOf(running, key) !== valueOf(config, key));
+
+function checkRegisteredTaints(config: Config, running: Config = config): Finding[] {
+  const paths = [
+    ...REGISTERED.map((field) => `${field}.registerWithTaints`),
+    ...['register-with-taints', 'node-labels'].map((flag) => `machine.kubelet.extraArgs.${flag}`),
+  ];
+  return paths
+    .filter((path) => JSON.stringify(readField(config, path)) !== JSON.stringify(readField(running, path)))
+    .map((path) => ({
+      path,
+      code: 'ONLY_NEW_MACHINES',
+      reason: 'applies only when a Node registers, so running workers keep what they have',
+      remedy: 'Use nodeLabels or nodeTaints of the Workers document, which also reach running workers.',
+    }));
 }

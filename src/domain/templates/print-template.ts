@@ -105,6 +105,10 @@ function setDocument(set: MachineSetSpec, files: ContentFiles): Fields {
     deleteStrategy: printStrategy(set.deleteStrategy),
     upgradeStrategy: printStrategy(set.upgradeStrategy),
     drainTimeout: set.drainTimeoutSeconds && printInterval(set.drainTimeoutSeconds),
+    maxSurge: set.maxSurge,
+    repair: printRepair(set.repair),
+    nodeLabels: set.nodeLabels,
+    nodeTaints: set.nodeTaints,
     patches: printPatches(set.patches, files),
     ...overrides(set),
   };
@@ -154,7 +158,17 @@ function printSource(source: MachineSource): Fields {
 }
 
 const printStrategy = (strategy: RollingStrategy | undefined): Fields | undefined =>
-  strategy && { type: 'Rolling', rolling: { maxParallelism: strategy.maxParallelism } };
+  strategy?.isUnset
+    ? { type: 'Unset' }
+    : strategy && { type: 'Rolling', rolling: { maxParallelism: strategy.maxParallelism } };
+
+const printRepair = (policy: MachineSetSpec['repair']): Fields | undefined =>
+  policy &&
+  withoutAbsent({
+    enabled: policy.enabled,
+    after: policy.afterSeconds && printInterval(policy.afterSeconds),
+    maxUnhealthy: policy.maxUnhealthy,
+  });
 
 function printFeatures(spec: ClusterSpec): Fields | undefined {
   const {

@@ -48,6 +48,7 @@ export const WORKERS_FIELDS: Known = {
   keys: [
     ...['kind', 'name', ...METADATA, 'machines', 'machineClass', ...CONTENT],
     ...['updateStrategy', 'deleteStrategy', 'upgradeStrategy', 'drainTimeout'],
+    ...['maxSurge', 'repair', 'nodeLabels', 'nodeTaints'],
   ],
   hints: {
     ...KUBERNETES_HINTS,

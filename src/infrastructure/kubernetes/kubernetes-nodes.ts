@@ -13,7 +13,7 @@ import {
 import { isSuccess, parseResponse, statusMessage, unavailable } from './kubernetes-response';
 import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
 import { AUTOSCALER } from '../../domain/autoscaling/autoscaler-pod';
-import type { PoolNode } from '../../domain/planner/model/autoscaling-view';
+import type { SyncedNodes, WantedNodes } from '../../domain/planner/model/autoscaling-view';
 import type { ServingRequest } from '../../domain/metrics-server/serving-certificates';
 import { approveServingRequest } from './serving-requests';
 import { readLease } from './read-lease';
@@ -30,7 +30,10 @@ const Node = z.object({
   metadata: Metadata,
   spec: z.object({ unschedulable: z.boolean().default(false) }).default({ unschedulable: false }),
   status: z
-    .object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]) })
+    .object({
+      conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
+      volumesAttached: z.array(z.object({ name: z.string() })).nullish(),
+    })
     .default({ conditions: [] }),
 });
 
@@ -51,7 +54,7 @@ export class KubernetesNodes extends ClusterNodes {
     return nodes.map(({ name }) => name);
   }
 
-  async drain(via: ConfiguredTarget, name: string): Promise<DrainResult> {
+  async drain(via: ConfiguredTarget, name: string, awaitsVolumes = false): Promise<DrainResult> {
     const node = await this.find(via, name);
     if (node === undefined) {
       return { left: [], budgets: [] };
@@ -67,6 +70,10 @@ export class KubernetesNodes extends ClusterNodes {
       refusals.flatMap((budget) => budget ?? []).forEach((budget) => budgets.add(budget));
     }
     const left = pods.length === 0 ? [] : await this.podsOn(via, name);
+    if (left.length === 0 && awaitsVolumes) {
+      const { volumesAttached } = (pods.length === 0 ? node : await this.find(via, name))?.status ?? {};
+      return { left: (volumesAttached ?? []).map((volume) => `volume ${volume.name}`), budgets: [] };
+    }
     return { left: left.map((pod) => `${pod.namespace}/${pod.name}`).sort(), budgets: [...budgets].sort() };
   }
 
@@ -78,9 +85,9 @@ export class KubernetesNodes extends ClusterNodes {
     }
   }
 
-  syncPoolNodes(via: ConfiguredTarget, nodes: readonly PoolNode[]): Promise<readonly string[]> {
+  syncPoolNodes(via: ConfiguredTarget, wanted: WantedNodes): Promise<SyncedNodes> {
     const get = async (path: string): Promise<string> => (await this.call(via, { method: 'GET', path })).body;
-    return syncPoolNodes({ get, patch: (name, body) => this.patch(via, name, body) }, nodes);
+    return syncPoolNodes({ get, patch: (name, body) => this.patch(via, name, body) }, wanted);
   }
 
   async isAutoscalerRunning(via: ConfiguredTarget): Promise<boolean> {

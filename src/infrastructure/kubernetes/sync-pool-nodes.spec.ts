@@ -1,37 +1,68 @@
+import type { PoolNode } from '../../domain/planner/model/autoscaling-view';
 import { syncPoolNodes } from './sync-pool-nodes';
 
 const DISABLED = 'cluster-autoscaler.kubernetes.io/scale-down-disabled';
 const OURS = 'quorate.dev/scale-down-disabled';
 
-test("sets missing IDs, reports foreign ones, and never removes a tenant's own protection", async () => {
-  const node = (name: string, providerID?: string, annotations = {}): object => ({
-    metadata: { name, annotations },
-    spec: { providerID },
-  });
+const node = (name: string, providerID?: string, annotations = {}, taints: object[] = []): object => ({
+  metadata: { name, annotations },
+  spec: { providerID, taints },
+});
+
+async function sync(items: object[], nodes: PoolNode[]) {
+  const patches: Record<string, object> = {};
+  const api = {
+    get: async () => JSON.stringify({ metadata: {}, items }),
+    patch: async (name: string, body: object) => void (patches[name] = body),
+  };
+  return { patches, ...(await syncPoolNodes(api, { nodes, pools: {}, taintKeys: [] })) };
+}
+
+const scaled = (...names: string[]): PoolNode[] =>
+  names.map((name) => ({
+    name,
+    pool: 'pool',
+    providerId: `quorate://${name}`,
+    isProtected: name === 'locked',
+  }));
+
+test("sets missing IDs, and never removes a tenant's own protection", async () => {
   const items = [
     node('new'),
     node('fixed'),
-    node('foreign', 'aws://1'),
     node('locked', 'quorate://locked'),
     node('unlocked', 'quorate://unlocked', { [DISABLED]: 'true', [OURS]: 'true' }),
     node('pinned', 'quorate://pinned', { [DISABLED]: 'true' }),
   ];
-  const patches: Record<string, object> = {};
-  const conflicts = await syncPoolNodes(
-    {
-      get: async () => JSON.stringify({ metadata: {}, items }),
-      patch: async (name, body) => void (patches[name] = body),
-    },
-    ['new', 'foreign', 'locked', 'unlocked', 'pinned'].map((name) => ({
-      name,
-      providerId: `quorate://${name}`,
-      isProtected: name === 'locked',
-    })),
-  );
-  expect(conflicts).toEqual(['foreign']);
-  expect(patches).toEqual({
+  const { patches } = await sync(items, scaled('new', 'locked', 'unlocked', 'pinned'));
+  expect(Object.keys(patches)).toEqual(['new', 'locked', 'unlocked']);
+  expect(patches).toMatchObject({
     new: { spec: { providerID: 'quorate://new' } },
     locked: { metadata: { annotations: { [DISABLED]: 'true', [OURS]: 'true' } } },
     unlocked: { metadata: { annotations: { [DISABLED]: null, [OURS]: null } } },
+  });
+});
+
+test('a Node that awaits its cloud controller gets no ID', async () => {
+  const taint = { key: 'node.cloudprovider.kubernetes.io/uninitialized', effect: 'NoSchedule' };
+  expect(await sync([node('a', undefined, {}, [taint])], scaled('a'))).toEqual({
+    patches: {},
+    foreignIds: {},
+    conflicts: [],
+    awaitsIds: true,
+  });
+});
+
+test("a foreign ID is reported, unless it is another Node's too or looks like ours", async () => {
+  const items = [
+    node('a', 'hcloud://1'),
+    node('b', 'hcloud://2'),
+    node('c', 'hcloud://2'),
+    node('d', 'quorate://a'),
+  ];
+  expect(await sync(items, scaled('a', 'b', 'c', 'd'))).toEqual({
+    patches: {},
+    foreignIds: { a: 'hcloud://1' },
+    conflicts: ['b', 'c', 'd'],
   });
 });

@@ -34,7 +34,10 @@ const Version = z.object({ version: z.string() });
 const Hardware = z.object({ uuid: z.string().min(1) });
 const Identity = z.object({ nodeId: z.string() });
 const Nodename = z.object({ nodename: z.string().min(1) });
-const NodeStatus = z.object({ nodeReady: z.boolean().default(false) });
+const NodeStatus = z.object({
+  nodeReady: z.boolean().default(false),
+  unschedulable: z.boolean().default(false),
+});
 
 type Gathered = Omit<MachineFacts, 'contact' | 'error' | 'kubernetesReady'>;
 
@@ -196,7 +199,11 @@ function serviceFact({ state, health }: ServiceInfo): ServiceFact {
 /** A machine has at most one NodeStatus, named after its Node, and none if it does not register. */
 async function nodeStatus(connection: TalosConnection, deadline: number): Promise<Gathered> {
   const [found] = await listResources(connection, ['k8s', 'NodeStatuses.kubernetes.talos.dev'], deadline);
-  return found === undefined ? {} : NodeStatus.parse(parseSpec(found.yaml));
+  if (found === undefined) {
+    return {};
+  }
+  const { nodeReady, unschedulable } = NodeStatus.parse(parseSpec(found.yaml));
+  return { nodeReady, ...(unschedulable && { isCordoned: true }) };
 }
 
 async function nodeName(connection: TalosConnection, deadline: number): Promise<Gathered> {

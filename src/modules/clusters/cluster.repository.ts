@@ -38,6 +38,8 @@ export interface SpecWrite {
   readonly spec: ClusterSpec;
   readonly templateText: string;
   readonly sets: readonly MachineSetDraft[];
+  /** The workers that the user chose for removal, by name. */
+  readonly removeFirst?: readonly string[] | undefined;
   readonly patches: readonly TenantPatchDraft[];
   /** Whether the cluster uses embedded discovery. Once enabled, it stays enabled. */
   readonly embeddedDiscovery?: boolean;
@@ -334,8 +336,12 @@ export class ClusterRepository {
     return rows.map((row) => row.setName);
   }
 
-  private async writeParts(tx: TenantTx, clusterId: string, { sets, patches }: SpecWrite): Promise<void> {
-    const setIds = await writeMachineSets(tx, clusterId, sets);
+  private async writeParts(
+    tx: TenantTx,
+    clusterId: string,
+    { sets, patches, removeFirst }: SpecWrite,
+  ): Promise<void> {
+    const setIds = await writeMachineSets(tx, clusterId, sets, removeFirst);
     await writeTenantPatches(tx, clusterId, setIds, patches);
   }
 }

@@ -7,7 +7,7 @@ import {
   type StoredVerdict,
 } from '../../domain/planner/model/verdict';
 import { whileSuspended } from '../../domain/planner/status/verdict/while-suspended';
-import { Time } from '../../platform/http/names';
+import { Count, Time } from '../../platform/http/names';
 
 export const VerdictView = z
   .strictObject({
@@ -21,6 +21,17 @@ export const VerdictView = z
     action: z.enum(VERDICT_ACTIONS).nullable().describe('The request that the tenant should make.'),
     planned: z.boolean().describe('Planned work explains the status, and is within its time.'),
     since: Time.nullable().describe('When the status last changed.'),
+    workers: z
+      .strictObject({
+        ready: Count,
+        wanted: Count,
+        loss: z
+          .strictObject({ message: z.string(), actor: z.enum(VERDICT_ACTORS), next: z.string() })
+          .optional()
+          .describe('Set from the loss of workers until every pool has its ready workers again.'),
+      })
+      .optional()
+      .describe('Absent without pools or a recent probe. Workers have no part in the status.'),
   })
   .meta({ id: 'Verdict' });
 
@@ -28,7 +39,7 @@ export function presentVerdict(
   stored: StoredVerdict | null,
   isSuspended = false,
 ): z.output<typeof VerdictView> {
-  const { status, reason, message, actor, next, action, planned, since } =
+  const { status, reason, message, actor, next, action, planned, since, workers } =
     whileSuspended(stored, isSuspended) ?? NOT_PROBED;
   return {
     status,
@@ -39,6 +50,7 @@ export function presentVerdict(
     action: action ?? null,
     planned: planned ?? false,
     since: since ?? null,
+    ...(workers && { workers }),
   };
 }
 

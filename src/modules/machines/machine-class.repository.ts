@@ -49,12 +49,16 @@ export class MachineClassRepository {
     return toRow(row, 'provider' in source ? source.provider : '');
   }
 
+  async isInUse(tx: TenantTx, name: string): Promise<boolean> {
+    const where = { sourceKind: 'class', source: { path: ['className'], equals: name } };
+    return (await clientOf(tx).machineSet.findFirst({ where, select: { id: true } })) !== null;
+  }
+
   /** Returns the removed class's ID. Throws MACHINE_CLASS_NOT_FOUND or MACHINE_CLASS_IN_USE. */
   async remove(tx: TenantTx, name: string): Promise<string> {
     const client = clientOf(tx);
     const found = await this.get(tx, name);
-    const where = { sourceKind: 'class', source: { path: ['className'], equals: name } };
-    if ((await client.machineSet.findFirst({ where, select: { id: true } })) !== null) {
+    if (await this.isInUse(tx, name)) {
       throw new DomainError('refused', 'MACHINE_CLASS_IN_USE', `machine class ${name} is used by a cluster`);
     }
     await client.machineClass.delete({ where: { id: found.id } });

@@ -42,6 +42,7 @@ export interface MachineFilter {
 }
 
 export interface MachineClassRow {
+  readonly inUse?: boolean;
   readonly id: string;
   readonly name: string;
   readonly providerName: string;

@@ -106,6 +106,9 @@ export class GetMachineClassHandler implements IQueryHandler<GetMachineClass> {
   ) {}
 
   execute({ tenantId, name }: GetMachineClass): Promise<MachineClassRow> {
-    return this.work.run(tenantId, (tx) => this.classes.get(tx, name));
+    return this.work.run(tenantId, async (tx) => ({
+      ...(await this.classes.get(tx, name)),
+      inUse: await this.classes.isInUse(tx, name),
+    }));
   }
 }

@@ -82,6 +82,10 @@ export const MachineClassView = z
       .strictObject({ limit: z.int(), used: z.int() })
       .nullable()
       .describe('Set for a class that the platform offers for workers. Its provider is empty.'),
+    inUse: z
+      .boolean()
+      .optional()
+      .describe('Set when one class is read. A class that a template names cannot be deleted.'),
     createdAt: Time,
   })
   .meta({ id: 'MachineClass' });
@@ -96,6 +100,7 @@ export function presentMachineClass(row: MachineClassRow): z.output<typeof Machi
     diskBytes,
     selector: row.selector,
     quota: row.quota ?? null,
+    ...(row.inUse !== undefined && { inUse: row.inUse }),
     createdAt: timeOf(row.createdAt),
   };
 }

@@ -13,7 +13,8 @@ export class ControlPlaneRepository {
       SELECT c.id AS "clusterId", c.tenant_id AS "tenantId", c.managed,
         CASE WHEN c.talos_name IS NOT NULL THEN c.created_at END AS "claimedAt",
         c.spec #>> '{features,auditLog}' IS NOT NULL AS "hasAuditLog",
-        c.pool_nodes IS NOT NULL OR jsonb_path_exists(c.spec, '$.workers[*].source.autoscale') AS "hasAutoscaler",
+        coalesce((c.pool_nodes ->> 'isAutoscaled')::boolean, c.pool_nodes IS NOT NULL)
+          OR jsonb_path_exists(c.spec, '$.workers[*].source.autoscale') AS "hasAutoscaler",
         coalesce((SELECT revision FROM secrets WHERE cluster_id = c.id), 0) AS "secretsRevision",
         (SELECT coalesce(json_agg(json_strip_nulls(json_build_object(
             'hostname', m.hostname, 'nodeName', coalesce(m.history ->> 'nodeName', m.hostname),

@@ -256,7 +256,11 @@ export class SyncPlanner {
     // A field that could not be read would look like a change.
     const isWhole = errors.length === 0;
     const occupiedSets = await this.clusters.occupiedSets(tx, existing.id);
-    const immutable = isWhole ? refuseImmutableChange({ before, after: spec, occupiedSets }) : [];
+    const classNames = [...before.workers, ...spec.workers].flatMap(({ source }) =>
+      source.kind === 'class' ? source.className : [],
+    );
+    const ownClasses = await this.clusters.knownClasses(tx, classNames);
+    const immutable = isWhole ? refuseImmutableChange({ before, after: spec, occupiedSets, ownClasses }) : [];
     // A cluster with backups needs no consent to an unprotected upgrade, because a fresh backup is taken first.
     const allowUnprotected = terms.allowUnprotected || existing.backup?.newest !== undefined;
     const unavailable =

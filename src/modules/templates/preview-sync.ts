@@ -4,6 +4,7 @@ import { protectionAfterSync } from '../../domain/clusters/deletion-protection';
 import { immediateStart } from '../../domain/preview/immediate-start';
 import {
   listConsequences,
+  withRunningCounts,
   type Consequence,
   type RunningMachine,
 } from '../../domain/preview/list-consequences';
@@ -32,12 +33,13 @@ export function previewSync(
   {
     spec,
     existing,
-    review: { groups, objects, isFormatOnly },
+    review: { groups: ofTemplate, objects, isFormatOnly },
   }: { spec: ClusterSpec; existing: ClusterRow | undefined; review: TemplateReview },
   outcome: SyncPlan | DomainError,
   machines: readonly RunningMachine[],
 ): SyncPreview {
   const refused = outcome instanceof DomainError;
+  const groups = withRunningCounts(spec, ofTemplate, machines);
   return {
     spec,
     exists: existing !== undefined,

@@ -20,6 +20,11 @@ const SizeBody = z
       .record(z.string().min(1).max(63), Range.nullable())
       .optional()
       .describe('Autoscaling range per pool. Null turns autoscaling off, and needs a count in machines.'),
+    remove: z
+      .array(z.string().min(1).max(63))
+      .max(1000)
+      .optional()
+      .describe('Workers that the lower counts remove before any other, by name.'),
   })
   .refine(
     ({ size, machines, autoscale }) =>

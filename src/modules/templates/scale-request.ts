@@ -3,7 +3,9 @@ import { DomainError } from '../../domain/shared/errors';
 import type { Revision } from './stored-template';
 
 /** Applies requested sizes to a cluster spec. Throws CHANGE_REFUSED, listing every set that cannot be scaled. */
-export function withSizes(input: ScaleRequest): Revision {
+export function withSizes(
+  input: ScaleRequest & { readonly remove?: readonly string[] | undefined },
+): Revision {
   const revise: Revision = (before, sizes) => {
     const { spec, violations } = resizeSpec(before, input, sizes);
     if (violations.length > 0) {
@@ -12,5 +14,5 @@ export function withSizes(input: ScaleRequest): Revision {
     }
     return spec;
   };
-  return Object.assign(revise, { isResize: input.size !== undefined });
+  return Object.assign(revise, { isResize: input.size !== undefined, removeFirst: input.remove });
 }

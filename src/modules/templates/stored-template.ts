@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
+import { requireRemovable } from '../../domain/clusters/worker-pools';
 import type { SizeTier } from '../../domain/sizes/size-tiers';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
@@ -19,6 +20,8 @@ export interface Revision {
   (spec: ClusterSpec, sizes: readonly SizeTier[]): ClusterSpec;
   /** The edit names a size explicitly; see `chooseSize`. */
   readonly isResize?: boolean;
+  /** The workers that the user chose for removal, by name. */
+  readonly removeFirst?: readonly string[] | undefined;
 }
 
 export interface RevisionTerms extends SyncTerms {
@@ -66,6 +69,14 @@ export class StoredTemplate {
       existing(await this.clusters.find(tx, name), name),
     );
     const spec = revise(cluster.spec, await this.sizes.list());
+    const { removeFirst } = revise;
+    if (removeFirst !== undefined) {
+      const page = { size: 10_000, after: undefined };
+      const { items } = await this.work.run(tenantId, (tx) =>
+        this.clusters.listMachines(tx, cluster.id, page),
+      );
+      requireRemovable(spec, items, removeFirst);
+    }
     const { template, files } = await this.runner.run(tenantId, 'print', spec);
     const versions = { talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
     return {
@@ -75,6 +86,7 @@ export class StoredTemplate {
         files,
         fileName: `template of ${name}`,
         isResize: revise.isResize === true,
+        removeFirst,
         versions,
       },
     };

@@ -5,6 +5,7 @@ import { differsOnlyInFormat } from '../../domain/clusters/differs-in-format';
 import type { ManagedDefaults } from '../../domain/clusters/installation-profile';
 import { refuseEtcdDowngrade } from '../../domain/clusters/refuse-etcd-downgrade';
 import { renderResources } from '../../domain/clusters/render-resources';
+import { warnOfKeptImages } from '../../domain/preview/list-image-changes';
 import { manifestConsequences } from '../../domain/preview/manifest-consequences';
 import { previewConfigs } from '../../domain/preview/preview-configs';
 import type { ReleaseCatalogue } from '../../domain/releases/release';
@@ -102,6 +103,7 @@ async function review({
       ...kernelArgs.warnings,
       ...configs.warnings,
       ...warnOfAddOns({ spec, ...defaults }, before),
+      ...(before ? warnOfKeptImages(before, spec) : []),
     ]),
     groups: isShown
       ? previewConfigs({ before, after: spec, contractVersion, konnectivityDefault, configRevision })

@@ -265,7 +265,7 @@ export abstract class ClusterStateRepository {
   abstract recordBootstrapManifests(lease: Lease, clusterId: string, made: BootstrapManifests): Promise<void>;
   /** Omitting `task` deletes it. */
   abstract recordNodeTask(lease: Lease, node: string, task?: NodeTask): Promise<void>;
-  abstract recordPoolNodes(lease: Lease, record: PoolNodesRecord | null): Promise<void>;
+  abstract recordPoolNodes(lease: Lease, record: PoolNodesRecord): Promise<void>;
 
   abstract recordServingApproval(lease: Lease, record: ServingApproval): Promise<void>;
   abstract recordHealthChecks(lease: Lease, clusterId: string, round: HealthCheckRound): Promise<void>;

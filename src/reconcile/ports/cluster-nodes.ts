@@ -1,6 +1,6 @@
 import type { ConfiguredTarget } from './talos-machines';
 import type { ServingRequest } from '../../domain/metrics-server/serving-certificates';
-import type { PoolNode } from '../../domain/planner/model/autoscaling-view';
+import type { SyncedNodes, WantedNodes } from '../../domain/planner/model/autoscaling-view';
 
 export interface DrainResult {
   /** The remaining pods as `namespace/name`, excluding DaemonSet and static pods. */
@@ -20,17 +20,14 @@ export abstract class ClusterNodes {
   /** Names of the Nodes registered before `than`. */
   abstract listOlder(via: ConfiguredTarget, than: Date): Promise<readonly string[]>;
 
-  /** Cordons the Node and evicts its pods, within disruption budgets. */
-  abstract drain(via: ConfiguredTarget, name: string): Promise<DrainResult>;
+  /** Cordons the Node and evicts its pods, within disruption budgets. With `awaitsVolumes`, attached volumes are left too. */
+  abstract drain(via: ConfiguredTarget, name: string, awaitsVolumes?: boolean): Promise<DrainResult>;
 
   /** Uncordons the Node, unless someone else cordoned it. */
   abstract uncordon(via: ConfiguredTarget, name: string): Promise<void>;
 
-  /**
-   * Sets the provider ID and the protection of these Nodes, and lifts Quorate's protection from all others. Returns the
-   * names of those that have another provider ID, which Kubernetes does not let change.
-   */
-  abstract syncPoolNodes(via: ConfiguredTarget, nodes: readonly PoolNode[]): Promise<readonly string[]>;
+  /** Gives these Nodes their labels, taints, provider IDs and protection, and lifts Quorate's protection from all others. */
+  abstract syncPoolNodes(via: ConfiguredTarget, wanted: WantedNodes): Promise<SyncedNodes>;
 
   /** Whether an autoscaler holds its leader lease. */
   abstract isAutoscalerRunning(via: ConfiguredTarget): Promise<boolean>;

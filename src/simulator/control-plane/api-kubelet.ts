@@ -88,9 +88,13 @@ export class ApiKubelet {
     }
     if (this.observed !== undefined) {
       await this.renewLease(api, this.observed);
-      await this.syncNode(api, this.observed);
-      await this.syncPods(api, this.observed);
-      await this.publish(this.node.role === 'control-plane' ? server.admin : api, this.observed);
+      const { observed } = this;
+      const published = this.publish(this.node.role === 'control-plane' ? server.admin : api, observed);
+      // Kubernetes may refuse the labels for good, and the Node becomes Ready all the same.
+      await published.catch(() => undefined);
+      await this.syncNode(api, observed);
+      await this.syncPods(api, observed);
+      await published;
     }
   }
 
@@ -159,7 +163,13 @@ export class ApiKubelet {
 function registration(node: SimulatedNode): KubeObject {
   const object = nodeObject({ ...node, labels: {}, taints: [] }, Date.now());
   const { [CONTROL_PLANE_ROLE]: _, ...labels } = object.metadata.labels ?? {};
-  return { ...object, metadata: { ...object.metadata, labels } };
+  // A real Node is not Ready until its CNI runs, and by then it has Talos's labels.
+  const conditions = [{ type: 'Ready', status: 'False', reason: 'KubeletNotReady' }];
+  return {
+    ...object,
+    metadata: { ...object.metadata, labels },
+    status: { ...(object['status'] as object), conditions },
+  };
 }
 
 const mirrorHash = (pod: KubeObject): string | undefined => pod.metadata.annotations?.[MIRROR];

@@ -24,10 +24,13 @@ export async function create({ cluster }: AgentRun): Promise<void> {
   await writeSecret(cluster, 'after-create');
 }
 
+export const createClass = (cluster: TestCluster, name: string): Promise<string> =>
+  cluster.cli('machine-class', 'create', name, '--provider', WORKER_PROVIDER, ...SMALL_SHAPE);
+
 export async function addWorkers({ cluster, agents }: AgentRun): Promise<void> {
   if (!agents.has('workers')) {
     await cluster.cli('provider', 'create', WORKER_PROVIDER);
-    await cluster.cli('machine-class', 'create', WORKER_CLASS, '--provider', WORKER_PROVIDER, ...SMALL_SHAPE);
+    await createClass(cluster, WORKER_CLASS);
     agents.startForInstallation('workers', (await cluster.cli('provider', 'token', WORKER_PROVIDER)).trim());
   }
   await waitForAgent(cluster, 'demo', WORKER_PROVIDER);

@@ -4,6 +4,7 @@ import { MissedTarget, type Stage } from '../run-stages';
 import type { AgentRun } from './agent-run';
 import * as changes from './change-stages';
 import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './failure-stages';
+import { replacePool } from './replace-pool';
 import { rotateCa } from './rotate-ca';
 import type { StageName } from './stage-names';
 import { judgeUpgrade, type Poll } from './upgrade-rules';
@@ -18,6 +19,7 @@ const check: Action = ({ cluster }) => checkCluster(cluster);
 const ACTIONS: Readonly<Record<StageName, Action>> = {
   create: changes.create,
   'add-workers': changes.addWorkers,
+  'replace-pool': replacePool,
   'start-writers': ({ writers, options }) => writers.start(options.writerImage),
   check,
   'lose-only-machine': loseOnlyMachine,

@@ -3,6 +3,7 @@
 export const STAGE_NAMES = [
   'create',
   'add-workers',
+  'replace-pool',
   'start-writers',
   'check',
   'lose-only-machine',
@@ -22,6 +23,7 @@ export type StageName = (typeof STAGE_NAMES)[number];
 const ALWAYS: readonly StageName[] = ['create', 'delete'];
 
 const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
+  'replace-pool': 'add-workers',
   'start-writers': 'add-workers',
   check: 'add-workers',
   'lose-leader': 'grow',

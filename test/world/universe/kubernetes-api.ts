@@ -1,6 +1,6 @@
 /** The simulation's Kubernetes API for Nodes. It is available while etcd is. */
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
-import type { PoolNode } from '../../../src/domain/planner/model/autoscaling-view';
+import type { SyncedNodes, WantedNodes } from '../../../src/domain/planner/model/autoscaling-view';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { ClusterNodes } from '../../../src/reconcile/ports/cluster-nodes';
 import type { Renewal, StartedRestart } from '../../../src/reconcile/ports/kubernetes-objects';
@@ -36,11 +36,11 @@ export class FakeKubernetesApi extends ClusterNodes {
     await this.serve(via);
   }
 
-  async syncPoolNodes(via: ConfiguredTarget, nodes: readonly PoolNode[]): Promise<readonly string[]> {
+  async syncPoolNodes(via: ConfiguredTarget, { nodes }: WantedNodes): Promise<SyncedNodes> {
     for (const machine of (await this.serve(via)).filter((m) => m.isUp && !m.lacksNode)) {
       machine.nodeProviderId ??= nodes.find(({ name }) => name === machine.config?.hostname)?.providerId;
     }
-    return [];
+    return { foreignIds: {}, conflicts: [] };
   }
 
   async isAutoscalerRunning(via: ConfiguredTarget): Promise<boolean> {

@@ -142,9 +142,11 @@ export class World implements Surroundings {
       tenants.insert({ id, name, displayName: '' });
       const providerId = this.provide(id, { name: 'own' });
       const shape = { cpus: 2, memoryBytes: 4, diskBytes: 8 };
-      this.database
-        .table('machineClass')
-        .insert({ id: newId(), tenantId: id, name: className, providerId, shape });
+      for (const one of [className, `${className}-large`]) {
+        this.database
+          .table('machineClass')
+          .insert({ id: newId(), tenantId: id, name: one, providerId, shape });
+      }
     }
   }
 

@@ -17,7 +17,7 @@ import { useUrlState } from '../../ui/use-url-state';
 import { ClusterFilter } from './cluster-filter';
 import { NewCluster } from './new-cluster';
 import { runningVersion } from './running-version';
-import { ClusterHealth, isJudged } from '../../ui/verdict';
+import { readyWorkers, ClusterHealth, isJudged } from '../../ui/verdict';
 
 const columns: readonly Column<Cluster>[] = [
   {
@@ -35,6 +35,7 @@ const columns: readonly Column<Cluster>[] = [
     cell: ({ managed, size }) =>
       managed ? <Tag>managed {size}</Tag> : <span className="q-dim">self-hosted</span>,
   },
+  { title: 'Workers', width: '108px', room: 'much', cell: ({ verdict }) => readyWorkers(verdict) },
   { title: 'Talos', width: '132px', room: 'some', cell: (cluster) => runningVersion(cluster, 'talos') },
   {
     title: 'Kubernetes',
@@ -60,6 +61,9 @@ function StatusMessage({ cluster: { state, verdict, conditions, pause } }: { clu
         {verdict.message}
       </span>
     );
+  }
+  if (verdict.workers?.loss) {
+    return <span className="q-dim">{verdict.workers.loss.message}</span>;
   }
   const ready = conditions.find(({ type }) => type === 'Ready');
   return state === 'Ready' ? null : <span className="q-dim">{ready?.message}</span>;

@@ -13,7 +13,7 @@ import { Age, LastTime } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
 import { SIGNAL_NAMES, SIGNALS } from './signals';
 import classes from './fleet.module.css';
-import { ClusterHealth } from '../../ui/verdict';
+import { readyWorkers, ClusterHealth } from '../../ui/verdict';
 import { runningVersion } from '../clusters/running-version';
 
 const FILTERS = [
@@ -57,6 +57,7 @@ const columns: readonly Column<FleetCluster>[] = [
     order: 'waitsSince',
     cell: ({ waitsSince }) => waitsSince !== null && <Age at={waitsSince} />,
   },
+  { title: 'Workers', width: '108px', room: 'much', cell: ({ verdict }) => readyWorkers(verdict) },
   { title: 'Talos', width: '132px', room: 'much', cell: (cluster) => runningVersion(cluster, 'talos') },
   {
     title: 'Reconciled',

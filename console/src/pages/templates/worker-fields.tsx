@@ -1,10 +1,21 @@
 /** Form fields for machine sets that come from a machine class. */
-import { Button, NumberInput } from '@mantine/core';
+import { Button, NumberInput, TagsInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { Fragment } from 'react';
 import { rowsOf } from '../../api/paging';
 import { classesQuery } from '../../api/templates';
+import { labelsOf, pairsOf } from '../machines/labels';
 import { ClassSelect, useClassHint, defaultClassOf } from '../machines/machine-classes';
-import { addWorkers, readField, removeWorkers, workersIn, writeField, type Place } from './template-text';
+import {
+  addWorkers,
+  readField,
+  readMap,
+  removeWorkers,
+  workersIn,
+  writeField,
+  writeValue,
+  type Place,
+} from './template-text';
 import classes from './template.module.css';
 
 interface FieldsProps {
@@ -32,7 +43,10 @@ export function WorkerFields(props: FieldsProps) {
     <fieldset className={classes.sets}>
       <legend>Workers</legend>
       {(empty === undefined ? names : [unused]).map((name, index) => (
-        <SetFields key={index} {...props} text={empty ?? text} set={{ kind: 'Workers', index }} name={name} />
+        <Fragment key={index}>
+          <SetFields {...props} text={empty ?? text} set={{ kind: 'Workers', index }} name={name} />
+          {empty === undefined && <NodeFields {...props} index={index} name={name} />}
+        </Fragment>
       ))}
       {names.length === 0 && (
         <p className="q-dim">
@@ -62,6 +76,43 @@ export function WorkerFields(props: FieldsProps) {
         </div>
       )}
     </fieldset>
+  );
+}
+
+const NODE_FIELDS = [
+  ['nodeLabels', 'Node labels', 'key=value'],
+  ['nodeTaints', 'Node taints', 'key=value:NoSchedule'],
+] as const;
+
+function NodeFields({ text, setText, fault, index, name }: FieldsProps & { index: number; name: string }) {
+  const of = workersIn(text).length > 1 ? ` in ${name}` : '';
+  return (
+    <div className={classes.pair}>
+      {NODE_FIELDS.map(([field, label, placeholder]) => {
+        const place: Place = { kind: 'Workers', index, path: [field] };
+        // A taint without a value may be typed as key:Effect.
+        const write = (pairs: string[]): void =>
+          setText(
+            writeValue(
+              text,
+              place,
+              pairs.length === 0
+                ? undefined
+                : labelsOf(pairs.map((pair) => pair.replace(/^([^=:]+):/, '$1='))),
+            ),
+          );
+        return (
+          <TagsInput
+            key={field}
+            label={`${label}${of}`}
+            placeholder={placeholder}
+            value={pairsOf(readMap(text, place))}
+            onChange={write}
+            error={fault(`Workers[${name}].${field}`)}
+          />
+        );
+      })}
+    </div>
   );
 }
 

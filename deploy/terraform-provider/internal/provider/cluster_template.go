@@ -73,7 +73,12 @@ func (list violationList) Error() string {
 // Terraform does not wrap indented lines.
 func describe(preview *api.SyncPreview) (text string, isDestructive bool) {
 	var lines []string
-	for _, change := range preview.Changes {
+	// An older server does not name the changes as the template does.
+	changes := orZero(preview.Fields)
+	if len(changes) == 0 {
+		changes = preview.Changes
+	}
+	for _, change := range changes {
 		lines = append(lines, fmt.Sprintf("  %s %s", change.Path, change.Change))
 	}
 	if len(lines) > 0 {

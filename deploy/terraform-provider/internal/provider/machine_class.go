@@ -2,7 +2,10 @@ package provider
 
 import (
 	"context"
+	"fmt"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -35,6 +38,7 @@ func (s *session) machineClass() resource.Resource {
 		key:          "name",
 		notFound:     []string{"MACHINE_CLASS_NOT_FOUND"},
 		onPlanCreate: func(name string) { s.plannedClasses.Store(name, true) },
+		checkPlan:    s.warnOfClassInUse,
 		create: func(ctx context.Context, m *machineClassModel) error {
 			_, err := s.api.CreateMachineClassWithResponse(ctx, s.tenant,
 				&api.CreateMachineClassParams{IdempotencyKey: api.NewIdempotencyKey()},
@@ -61,4 +65,17 @@ func (s *session) machineClass() resource.Resource {
 			return err
 		},
 	}
+}
+
+// warnOfClassInUse only warns, because the same apply may first delete the clusters that use the class.
+func (s *session) warnOfClassInUse(ctx context.Context, name string, replaced path.Paths, diags *diag.Diagnostics) error {
+	if len(replaced) == 0 {
+		return nil
+	}
+	found, err := s.api.GetMachineClassWithResponse(ctx, s.tenant, name, nil)
+	if err == nil && orZero(found.JSON200.InUse) {
+		warn(diags, fmt.Sprintf("The machine class %q cannot be replaced", name),
+			"A cluster uses it, so the apply will fail. Add a class with another name, move the pools to it, and then remove this one.")
+	}
+	return err
 }

@@ -49,6 +49,8 @@ type object[M any] struct {
 	read         func(ctx context.Context, key string, model *M) error
 	// Optional. Whether the object needs an update although its arguments are unchanged.
 	isOutdated func(ctx context.Context, key string) (bool, error)
+	// Optional. Reports what the plan for an existing object does not show. replaced lists the arguments that replace it.
+	checkPlan func(ctx context.Context, key string, replaced path.Paths, diags *diag.Diagnostics) error
 	// Optional.
 	update func(context.Context, *M) error
 	remove func(ctx context.Context, key string) error
@@ -124,6 +126,11 @@ func (o object[M]) planChange(ctx context.Context, req resource.ModifyPlanReques
 	if !isUpdated && o.isOutdated != nil {
 		if isUpdated, err = o.isOutdated(ctx, key); !o.isGone(err) && reported(&resp.Diagnostics, o.cannot("plan"), err) {
 			return
+		}
+	}
+	if !isUpdated && o.checkPlan != nil {
+		if err := o.checkPlan(ctx, key, resp.RequiresReplace, &resp.Diagnostics); !o.isGone(err) {
+			reported(&resp.Diagnostics, o.cannot("plan"), err)
 		}
 	}
 	for _, name := range o.renewed {

@@ -2,8 +2,12 @@ package provider
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"time"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -66,6 +70,7 @@ func (s *session) token() resource.Resource {
 			return nil
 		},
 		isOutdated: s.hasRecreatedCluster,
+		checkPlan:  s.warnOfExpiry,
 		update: func(ctx context.Context, m *tokenModel) error {
 			reissued, err := s.api.ReissueTokenWithResponse(ctx, s.tenant, m.Name,
 				&api.ReissueTokenParams{IdempotencyKey: api.NewIdempotencyKey()},
@@ -101,4 +106,17 @@ func (s *session) hasRecreatedCluster(ctx context.Context, name string) (bool, e
 		}
 	}
 	return false, nil
+}
+
+// warnOfExpiry only warns, because a new secret in every plan after the expiry would undo the token's lifetime.
+func (s *session) warnOfExpiry(ctx context.Context, name string, replaced path.Paths, diags *diag.Diagnostics) error {
+	token, err := s.api.GetTokenWithResponse(ctx, s.tenant, name, nil)
+	if err != nil {
+		return err
+	}
+	if at := token.JSON200.ExpiresAt; len(replaced) == 0 && at != nil && at.Before(time.Now()) {
+		warn(diags, fmt.Sprintf("The token %q has expired", name),
+			fmt.Sprintf("It expired at %s. To give it a new secret, change ttl_seconds.", *timestamp(at)))
+	}
+	return nil
 }

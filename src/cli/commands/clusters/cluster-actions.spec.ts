@@ -28,9 +28,9 @@ describe('cluster', () => {
     );
     expect(await terminal.run('cluster', 'list')).toBe(0);
     expect(terminal.stdout).toBe(
-      'NAME   STATE   HEALTH   CONTROL PLANE   TALOS    KUBERNETES   AGE\n' +
-        'shop   Ready   -        managed xs      1.13.9   1.36.0       60m\n' +
-        'web    Ready   -        managed xs      1.13.9   1.36.0       60m\n',
+      'NAME   STATE   HEALTH   CONTROL PLANE   TALOS    KUBERNETES   AGE   WORKERS\n' +
+        'shop   Ready   -        managed xs      1.13.9   1.36.0       60m   -\n' +
+        'web    Ready   -        managed xs      1.13.9   1.36.0       60m   -\n',
     );
     await terminal.run('cluster', 'list', '-o', 'name');
     expect(terminal.stdout).toBe('cluster/shop\ncluster/web\n');

@@ -2,7 +2,7 @@ import { printList, printOne, type ListShape } from '../../output/print-result';
 import { duration, relativeAge } from '../../output/relative-age';
 import { type Session, countFlag } from '../session';
 import type { Fleet, FleetCluster, FleetOperation, FleetAgent } from '../../api/api-types';
-import { healthCell } from '../../output/verdict-text';
+import { healthCell, workersCell } from '../../output/verdict-text';
 import { displayLabel } from '../../../domain/shared/display-labels';
 
 const took = (seconds: number | null): string => (seconds === null ? '-' : duration(seconds * 1000));
@@ -57,6 +57,7 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
     { title: 'SINCE', cell: (c) => relativeAge(c.waitsSince, now) },
     { title: 'LAST RECONCILE', cell: (c) => relativeAge(c.passedAt, now) },
     { title: 'SIGNALS', cell: (c) => c.signals.map(nameOfSignal).join(', ') },
+    { title: 'WORKERS', cell: workersCell },
     { title: 'MESSAGE', cell: (c) => c.message },
   ],
 });

@@ -12,7 +12,7 @@ import { shouldAsk, confirmYes } from '../../terminal/confirm';
 import { finishUnchanged, finishOperation } from '../operations/finish-operation';
 import type { Violation } from '../../api/api-types';
 
-/** A field of the Cluster document and its new value. Null removes the field, and undefined keeps it. */
+/** A field of a document and its new value. Null removes the field, and undefined keeps it. */
 export type Edit = readonly [path: readonly string[], value: unknown];
 
 export async function editTemplate(
@@ -20,12 +20,13 @@ export async function editTemplate(
   cluster: string,
   edits: (document: Document) => readonly Edit[],
   flags: ChangeFlags,
+  pool?: string,
 ): Promise<void> {
   const { terminal, api } = session;
   durationFlag('--timeout', flags.timeout);
   const before = await api.get('clusters/{cluster}', { cluster });
   const { template, files } = await api.get('clusters/{cluster}/template', { cluster });
-  const input = { cluster, body: { template: edited(template, edits), files } };
+  const input = { cluster, body: { template: edited(template, edits, pool), files } };
   const preview = await api.dryRun('templates:sync', input).catch((error: unknown) => {
     throw error instanceof ApiError && error.problem.errors
       ? new ApiError(error.status, { ...error.problem, errors: error.problem.errors.map(withoutPlace) })
@@ -57,11 +58,25 @@ export async function editTemplate(
 /** The user has no file, so a line number would not help. */
 const withoutPlace = ({ file: _file, line: _line, column: _column, ...rest }: Violation): Violation => rest;
 
-/** An export begins with its Cluster document. The other documents keep their text. */
-function edited(template: string, edits: (document: Document) => readonly Edit[]): string {
-  const [document] = parseAllDocuments(template, { compat: 'yaml-1.1' });
-  if (document?.get('kind') !== 'Cluster') {
-    throw new CliError("the server's template does not begin with a Cluster document");
+/** Edits the Cluster document, or the Workers document of `pool`. The other documents keep their text. */
+function edited(
+  template: string,
+  edits: (document: Document) => readonly Edit[],
+  pool: string | undefined,
+): string {
+  const documents: Document.Parsed[] = parseAllDocuments(template, { compat: 'yaml-1.1' });
+  const document = documents.find((one) =>
+    pool === undefined
+      ? one.get('kind') === 'Cluster'
+      : one.get('kind') === 'Workers' && one.get('name') === pool,
+  );
+  if (document === undefined) {
+    throw pool === undefined
+      ? new CliError("the server's template has no Cluster document")
+      : new CliError(`the cluster has no worker pool ${JSON.stringify(pool)}`, {
+          exitCode: EXIT.notFound,
+          next: 'list the pools: quorate cluster pool list CLUSTER',
+        });
   }
   for (const [path, value] of edits(document)) {
     if (value === null && document.hasIn(path)) {
@@ -70,5 +85,6 @@ function edited(template: string, edits: (document: Document) => readonly Edit[]
       document.setIn(path, document.createNode(value));
     }
   }
-  return `${document.toString({ lineWidth: 0 })}${template.slice(document.range[2])}`;
+  const start = documents[documents.indexOf(document) - 1]?.range[2] ?? 0;
+  return `${template.slice(0, start)}${document.toString({ lineWidth: 0 })}${template.slice(document.range[2])}`;
 }

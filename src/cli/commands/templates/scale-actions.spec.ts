@@ -45,3 +45,16 @@ test.each([
   expect(await terminal.run('cluster', 'scale', 'shop', '--workers', '3')).toBe(2);
   expect(terminal.stderr).toContain(text);
 });
+
+test.each([
+  ['general --max 8', { min: 2, max: 8 }],
+  ['general --min 1', { min: 1, max: 4 }],
+  ['fixed --max 8', { min: 0, max: 8 }],
+])('with a range of 2 to 4 for general, pool autoscale %s asks for %j', async (line, range) => {
+  withPools({ ...GENERAL, autoscale: { min: 2, max: 4 } }, { ...GENERAL, name: 'fixed' }).on(
+    'POST tenants/acme/clusters/shop:scale',
+    { body: PREVIEW },
+  );
+  expect(await terminal.run('cluster', 'pool', 'autoscale', 'shop', ...line.split(' '), '--dry-run')).toBe(0);
+  expect(Object.values((server.asked.at(-1)?.body as { autoscale: object }).autoscale)).toEqual([range]);
+});

@@ -1,6 +1,6 @@
 import { usageError } from '../../cli-error';
 import { type ChangeFlags, runChange } from './run-change';
-import { countFlag, type Session } from '../session';
+import { countFlag, namesFlag, type Session } from '../session';
 import { printList } from '../../output/print-result';
 import { poolSizeText } from '../clusters/cluster-texts';
 
@@ -41,9 +41,12 @@ export async function scalePool(
   cluster: string,
   pool: string,
   count: string,
-  flags: ChangeFlags,
+  flags: ChangeFlags & { readonly remove?: string },
 ): Promise<void> {
-  const body = { machines: { [pool]: countFlag('the count', count) } };
+  const body = {
+    machines: { [pool]: countFlag('the count', count) },
+    ...(flags.remove !== undefined && { remove: namesFlag(flags.remove) }),
+  };
   return runChange(session, 'clusters/{cluster}:scale', { cluster, body }, flags);
 }
 
@@ -94,7 +97,10 @@ export async function autoscalePool(
   pool: string,
   flags: PoolFlags,
 ): Promise<void> {
-  const range = readRange(flags);
+  const isHalf = (flags.min === undefined) !== (flags.max === undefined) && flags.size === undefined;
+  const { pools = [] } = isHalf ? await session.api.get('clusters/{cluster}', { cluster }) : {};
+  const kept = pools.find(({ name }) => name === pool)?.autoscale;
+  const range = readRange({ ...(kept && { min: String(kept.min), max: String(kept.max) }), ...flags });
   if (range === undefined && flags.size === undefined) {
     throw usageError('no range specified', 'add --max COUNT, or --size COUNT to turn autoscaling off');
   }

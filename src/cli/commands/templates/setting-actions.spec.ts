@@ -91,6 +91,27 @@ test.each([
   expect([await run(undo), stored]).toEqual([0, before]);
 });
 
+test('a repeated list flag adds to its earlier values', async () => {
+  await run(`${WINDOW} --days sat --days sun,mon`);
+  expect([...(stored.maintenanceWindow?.days ?? [])].sort()).toEqual(['mon', 'sat', 'sun']);
+});
+
+test('pool set changes the settings of that pool alone, and removes labels and taints again', async () => {
+  const before = stored;
+  await run(
+    'pool set shop workers --class large --max-surge 0 --repair off --repair-after 10m --max-unhealthy 50%',
+  );
+  await run('pool set shop workers --label a=yes --label b= --taint c=1:NoSchedule,d:NoExecute');
+  expect(stored.workers[0]).toMatchObject({
+    nodeLabels: { a: 'yes', b: '' },
+    nodeTaints: { c: '1:NoSchedule', d: 'NoExecute' },
+  });
+  await run('pool set shop workers --label a-,b- --taint c:NoSchedule- --taint d-');
+  const source = { kind: 'class', className: 'large', size: 2 };
+  const repair = { enabled: false, afterSeconds: 600, maxUnhealthy: '50%' };
+  expect(stored).toEqual({ ...before, workers: [{ ...before.workers[0], source, maxSurge: 0, repair }] });
+});
+
 test('window set keeps the fields that have no flag', async () => {
   await run(`${WINDOW} --days sat`);
   await run('window set shop --start 23:30');
@@ -109,6 +130,8 @@ test('a setting shows its preview, and syncs with the token of that preview', as
 
 test.each([
   [`${WINDOW} --dry-run`, 0, 'would update'],
+  ['pool set shop workers', 2, 'nothing to change'],
+  ['pool set shop gpu --class large', 4, 'no worker pool "gpu"'],
   ['window set shop --days sat', 2, 'needs --start and --time-zone'],
   ['window set shop', 2, 'nothing to change'],
   ['set authorized-networks shop ,', 2, 'no network specified'],

@@ -1,6 +1,6 @@
 /** Cluster settings as edits of the template. The server checks the values. */
 import type { Document } from 'yaml';
-import { type Session, namesFlag, durationFlag } from '../session';
+import { type Session, countFlag, namesFlag, durationFlag } from '../session';
 import type { ChangeFlags } from './run-change';
 import { parseLabelChanges } from '../../output/labels';
 import { type Edit, editTemplate } from './edit-template';
@@ -73,6 +73,49 @@ export async function authorizedNetworks(
   }
   const value = networks.join() === 'all' ? null : networks;
   return editTemplate(session, cluster, () => [[['features', 'authorizedNetworks'], value]], flags);
+}
+
+interface PoolFlags extends ChangeFlags {
+  readonly class?: string;
+  readonly maxSurge?: string;
+  readonly label?: string;
+  readonly taint?: string;
+  readonly repair?: string;
+  readonly repairAfter?: string;
+  readonly maxUnhealthy?: string;
+}
+
+/** Reads `KEY=VALUE:EFFECT`, `KEY:EFFECT` and `KEY-`, as kubectl taint does. */
+const taintChanges = (text: string): Record<string, string | null> =>
+  parseLabelChanges(
+    namesFlag(text).map((taint) => taint.replace(/^([^=:]+)[=:].*-$/, '$1-').replace(/^([^=:]+):/, '$1=')),
+  );
+
+export async function setPool(
+  session: Session,
+  cluster: string,
+  pool: string,
+  flags: PoolFlags,
+): Promise<void> {
+  const { maxSurge, label = '', taint = '', repair, repairAfter, maxUnhealthy } = flags;
+  if (repair !== undefined && repair !== 'on' && repair !== 'off') {
+    throw usageError(`expected --repair on or off, not "${repair}"`);
+  }
+  const edits: Edit[] = [
+    [['machineClass', 'name'], flags.class],
+    [['maxSurge'], maxSurge && countFlag('--max-surge', maxSurge)],
+    [['repair', 'enabled'], repair && repair === 'on'],
+    [['repair', 'after'], repairAfter && templateDuration('--repair-after', repairAfter, '5m or 1h')],
+    [['repair', 'maxUnhealthy'], maxUnhealthy],
+    ...Object.entries(parseLabelChanges(namesFlag(label))).map(
+      ([key, value]): Edit => [['nodeLabels', key], value],
+    ),
+    ...Object.entries(taintChanges(taint)).map(([key, value]): Edit => [['nodeTaints', key], value]),
+  ];
+  if (edits.every(([, value]) => value === undefined)) {
+    throw usageError('nothing to change', 'add a flag such as --class, --label or --taint');
+  }
+  return editTemplate(session, cluster, () => edits, flags, pool);
 }
 
 interface WindowFlags extends ChangeFlags {

@@ -15,6 +15,7 @@ import { installerImage } from './installer-image';
 import type { MachineConfigBase, MachineConfigInput, WeightedPatch } from '../machine-config-input';
 import { withoutServingRequest } from './kubelet-certificate';
 import { withRegistryMirrors } from './registry-mirrors';
+import { withTaints } from './register-with-taints';
 import { mergeDocuments } from '../merge/strategic-merge';
 import { talosContract } from '../talos-contract';
 import { talosHas } from '../../version/talos-capabilities';
@@ -37,7 +38,10 @@ function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const routed = input.allowDownPeerBypass
     ? withKubeSpanSettings(settled, { allowDownPeerBypass: true })
     : settled;
-  return withRegistryMirrors(withKubeSpanMtu(routed, input.linkMtu), input.registryMirrors);
+  return withRegistryMirrors(
+    withKubeSpanMtu(withTaints(routed, input.registerWithTaints), input.linkMtu),
+    input.registryMirrors,
+  );
 }
 
 /** Without `grubUseUKICmdline`, GRUB ignores the image's kernel arguments. With it, Talos refuses `extraKernelArgs`. */

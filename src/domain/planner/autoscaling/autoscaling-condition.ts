@@ -29,7 +29,7 @@ export function autoscalingConditions(snapshot: ClusterSnapshot): ConditionDraft
   if (hold !== undefined) {
     return no('ScalingHeld', `the pools keep their size, because ${hold}`);
   }
-  if (last === undefined || last.failure !== undefined) {
+  if (last === undefined || last.isAutoscaled === false || last.failure !== undefined) {
     const message = last?.failure ?? 'waiting for the Kubernetes API';
     return [{ type, status: 'Unknown', reason: 'NotSeenYet', message }];
   }
@@ -45,7 +45,7 @@ export function autoscalingConditions(snapshot: ClusterSnapshot): ConditionDraft
     const nodes = firstFew(last.conflicts);
     return no(
       'ProviderIdConflict',
-      `the autoscaler ignores Nodes with another provider ID (${nodes}): ${remedy}`,
+      `the autoscaler ignores Nodes whose provider ID is not theirs alone (${nodes}): ${remedy}`,
     );
   }
   const sizes = pools.map(

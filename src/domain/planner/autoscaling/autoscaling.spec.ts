@@ -148,7 +148,8 @@ test('WorkersReady ignores a scale-up, but not the minimum or a machine that fai
 describe("the pools' Nodes", () => {
   const record = (values: Partial<PoolNodesRecord> = {}): Partial<ClusterView> => ({
     poolNodes: {
-      fingerprint: 'x:00,y:00',
+      fingerprint: (planPoolNodes(pool().build()).steps[0] as { fingerprint: string }).fingerprint,
+      isAutoscaled: true,
       at: LATE.toISOString(),
       isRunning: true,
       conflicts: [],
@@ -156,10 +157,27 @@ describe("the pools' Nodes", () => {
     },
   });
 
-  test('are not touched in a cluster without an autoscaled pool', () => {
+  test('are not touched in a cluster without workers', () => {
     expect([planPoolNodes(living(1).build()).steps, conditionOf(living(1), 'Autoscaling')]).toEqual([
       [],
       undefined,
+    ]);
+  });
+
+  test('of a fixed pool are updated when its labels change or a Node may be new, and never by time alone', () => {
+    const fixed = () =>
+      living(1)
+        .set({ id: 'w', name: 'web', role: 'worker', replicas: 1 })
+        .machine('x', 'ready', { setId: 'w' });
+    const { poolNodes, spec } = fixed().build().cluster;
+    const workers = [{ ...spec.controlPlane, name: 'web', nodeLabels: { a: 'b' } }];
+    const clusters = [
+      fixed().at(new Date(LATE.getTime() + 86_400_000)),
+      fixed().with({ spec: { ...spec, workers } }),
+      fixed().marked('x', { history: { registeredKubelet: 'later' } }),
+    ];
+    expect(clusters.map((given) => planPoolNodes(given.with({ poolNodes }).build()).steps.length)).toEqual([
+      0, 1, 1,
     ]);
   });
 

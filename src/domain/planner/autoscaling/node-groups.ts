@@ -9,6 +9,8 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { nodeNameOf } from '../../machines/reported-names';
+import { countQueued, poolRequests } from '../observe/observe-turnover';
 import { whyHeld } from './protect-machine';
 
 /** How many more machines a tenant may have. */
@@ -47,8 +49,11 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
     }
     const { room, cap } = roomFor(set, headroom);
     // With both limits at the target, the autoscaler drains no Node and asks for none.
-    const minSize = isHeld ? replicas : autoscale.min;
-    const maxSize = isHeld ? replicas : Math.min(autoscale.max, replicas + Math.max(0, room));
+    const minSize = isHeld || countQueued(snapshot, set) > 0 ? replicas : autoscale.min;
+    const maxSize =
+      isHeld || startsUnasked(snapshot, set)
+        ? replicas
+        : Math.min(autoscale.max, replicas + Math.max(0, room));
     const instances = listInstances(snapshot, set, replicas - minSize);
     return [
       {
@@ -60,6 +65,30 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
       },
     ];
   });
+}
+
+/** A machine that has not started within this time no longer keeps its pool from growing. */
+const START_MS = 10 * 60_000;
+
+/**
+ * Whether machines are starting that the autoscaler did not ask for: at the pool's creation, in a repair or after a change
+ * of class. cluster-autoscaler 1.36 does not count those, and would add more for the same pods.
+ */
+function startsUnasked(snapshot: ClusterSnapshot, set: MachineSetView): boolean {
+  const machines = machinesByRequest(snapshot);
+  const { old, current } = poolRequests(snapshot, set);
+  const starting = current.filter(
+    ({ id, createdAt, phase }) =>
+      machines.get(id)?.history.healthyAt === undefined &&
+      phase !== 'Failed' &&
+      snapshot.now.getTime() - createdAt.getTime() < START_MS,
+  );
+  const isRepair = ({ id }: MachineRequestView): boolean =>
+    snapshot.remediations.some(({ replacementRequestId }) => replacementRequestId === id);
+  return (
+    starting.length > 0 &&
+    (old.length > 0 || set.replicas <= (set.autoscale?.min ?? 0) || starting.some(isRepair))
+  );
 }
 
 export function findGroup(groups: readonly NodeGroup[], name: string): NodeGroup {
@@ -105,11 +134,12 @@ function listInstances(snapshot: ClusterSnapshot, set: MachineSetView, spare: nu
   const requests = snapshot.requests.filter(({ setId }) => setId === set.id);
   const alive = requests.filter((request) => request.deprovisionRequestedAt === undefined);
   const failed = alive.filter((r) => !machines.has(r.id) && (r.lacksCapacity ?? r.givenUp)).slice(0, spare);
+  const foreignIds = new Map(Object.entries(snapshot.cluster.poolNodes?.foreignIds ?? {}));
   const requested = requests.map((request): Instance => {
     const machine = machines.get(request.id);
     const hasStarted = machine?.history.healthyAt !== undefined;
     return {
-      id: providerIdOf(request.id),
+      id: (machine && foreignIds.get(nodeNameOf(machine))) ?? providerIdOf(request.id),
       state: request.deprovisionRequestedAt !== undefined ? 'deleting' : hasStarted ? 'running' : 'creating',
       request,
       machine,

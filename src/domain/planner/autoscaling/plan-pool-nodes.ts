@@ -1,9 +1,14 @@
-/** Gives the Nodes of autoscaled pools their provider IDs, and protects those that the autoscaler must not drain. */
+/**
+ * Gives workers' Nodes the labels and taints of their pools. In autoscaled pools it also sets their provider IDs, and
+ * protects those that the autoscaler must not drain. Only those are checked again while nothing changes.
+ */
 import { providerIdOf } from '../../autoscaling/autoscaler-identity';
+import { labelsAndTaintsOf } from '../../kubernetes/labels-and-taints';
 import { nodeNameOf } from '../../machines/reported-names';
-import type { PoolNode } from '../model/autoscaling-view';
+import { sortKeys } from '../../shared/sort-keys';
+import type { PoolNode, PoolNodesRecord, WantedNodes } from '../model/autoscaling-view';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/find-api-server';
 import { whyProtected } from './protect-machine';
@@ -12,46 +17,82 @@ import { whyProtected } from './protect-machine';
 const RETRY_MS = 60_000;
 /** The delay otherwise. A Node that was deleted and has registered again needs its ID again. */
 const RESYNC_MS = 5 * 60_000;
+const MOST_TAINT_KEYS = 1000;
 
 export const NOT_RUNNING =
   'cluster-autoscaler does not hold its lease, so the pools keep their size until it runs';
 
-function wantedNodes(snapshot: ClusterSnapshot): (PoolNode & { readonly isReady: boolean })[] {
-  const pools = new Set(snapshot.sets.flatMap(({ id, autoscale }) => (autoscale ? id : [])));
-  return activeMachines(snapshot)
-    .filter(({ setId, configAppliedAt }) => pools.has(setId) && configAppliedAt !== undefined)
-    .map((machine) => ({
-      name: nodeNameOf(machine),
+/** A pool that has left the template keeps its labels and taints, so that no other pods land on its last workers. */
+function listNodes(snapshot: ClusterSnapshot): { readonly node: PoolNode; readonly machine: MachineView }[] {
+  const pools = new Map(
+    snapshot.sets.filter(({ role, retired }) => role === 'worker' && !retired).map((set) => [set.id, set]),
+  );
+  return activeMachines(snapshot).flatMap((machine) => {
+    const pool = pools.get(machine.setId);
+    if (pool === undefined || machine.configAppliedAt === undefined) {
+      return [];
+    }
+    const scaled = pool.autoscale && {
       providerId: providerIdOf(machine.requestId ?? machine.id),
       isProtected: whyProtected(snapshot, machine) !== undefined,
-      isReady: machine.facts?.nodeReady === true,
-    }));
+    };
+    return { machine, node: { name: nodeNameOf(machine), pool: pool.name, ...scaled } };
+  });
 }
 
-/** It includes readiness, because a Node that becomes Ready may have registered only now. */
-const fingerprintOf = (nodes: ReturnType<typeof wantedNodes>): string =>
-  nodes.map(({ name, isProtected, isReady }) => `${name}:${Number(isProtected)}${Number(isReady)}`).join();
+/** A Node may have registered anew if its readiness changed, its kubelet restarted or etcd was restored. */
+function fingerprintOf(
+  { cluster }: ClusterSnapshot,
+  nodes: ReturnType<typeof listNodes>,
+  pools: WantedNodes['pools'],
+): string {
+  const states = nodes.map(({ node, machine: { facts, history } }) =>
+    [node.name, node.isProtected, facts?.nodeReady, history.registeredKubelet].join(':'),
+  );
+  return JSON.stringify([cluster.bootstrappedAt, sortKeys(pools), states.join()]);
+}
 
 export function planPoolNodes(snapshot: ClusterSnapshot): Contribution {
-  const { name, poolNodes: last, restore } = snapshot.cluster;
-  const hasPools = snapshot.sets.some(({ autoscale }) => autoscale !== undefined);
+  const { name, poolNodes: last, restore, spec } = snapshot.cluster;
+  const listed = listNodes(snapshot);
+  const isAutoscaled = snapshot.sets.some(({ autoscale }) => autoscale !== undefined);
   // After the last pool stops being autoscaled, one more step removes the protections.
-  const via = (hasPools || last !== undefined) && restore === undefined ? findApiServer(snapshot) : undefined;
+  const isNeeded = isAutoscaled || listed.length > 0 || (last !== undefined && last.isAutoscaled !== false);
+  const via = isNeeded && restore === undefined ? findApiServer(snapshot) : undefined;
   if (via === undefined) {
     return NOTHING;
   }
-  const nodes = wantedNodes(snapshot);
-  const fingerprint = hasPools ? fingerprintOf(nodes) : 'off';
-  const problem = last?.failure ?? (last?.isRunning === false ? NOT_RUNNING : undefined);
-  const ageMs = Math.abs(snapshot.now.getTime() - Date.parse(last?.at ?? ''));
-  if (last?.fingerprint === fingerprint && ageMs < (problem === undefined ? RESYNC_MS : RETRY_MS)) {
-    return problem === undefined
-      ? NOTHING
-      : { steps: [], waiting: [{ on: 'autoscaling', message: problem }] };
+  const pools = Object.fromEntries(spec.workers.map((pool) => [pool.name, labelsAndTaintsOf(pool)]));
+  const fingerprint = fingerprintOf(snapshot, listed, pools);
+  if (last?.fingerprint === fingerprint && last.isAutoscaled === isAutoscaled && !isDue(snapshot, last)) {
+    const message = problemOf(last);
+    return {
+      steps: [],
+      waiting:
+        message === undefined ? [] : [{ on: isAutoscaled ? 'autoscaling' : "the workers' Nodes", message }],
+    };
   }
-  const fields = { viaMachineId: via.id, nodes, fingerprint };
+  const keys = Object.values(pools).flatMap(({ taints }) => taints.map(({ key }) => key));
+  const taintKeys = [...new Set([...keys, ...(last?.taintKeys ?? [])])].slice(0, MOST_TAINT_KEYS);
+  const fields = {
+    viaMachineId: via.id,
+    nodes: listed.map(({ node }) => node),
+    pools,
+    taintKeys,
+    fingerprint,
+  };
   return {
-    steps: [step('SyncPoolNodes', name, 'the autoscaler finds machines by their Nodes', fields)],
+    steps: [step('SyncPoolNodes', name, "the workers' Nodes must match their pools", fields)],
     waiting: [],
   };
+}
+
+function problemOf({ failure, isAutoscaled, isRunning, awaitsIds }: PoolNodesRecord): string | undefined {
+  const ofIds = awaitsIds && 'a Node waits for a cloud controller to give it a provider ID';
+  return failure ?? (isAutoscaled === true && !isRunning ? NOT_RUNNING : ofIds);
+}
+
+function isDue({ now }: ClusterSnapshot, last: PoolNodesRecord): boolean {
+  const ageMs = Math.abs(now.getTime() - Date.parse(last.at));
+  return problemOf(last) === undefined ? last.isAutoscaled === true && ageMs >= RESYNC_MS : ageMs >= RETRY_MS;
 }

@@ -148,7 +148,7 @@ function evaluateSets(snapshot: ClusterSnapshot): string[] {
         : [];
     }),
     ...outdated.map(
-      ({ name }) => `${name} has another size than the template specifies, so it would be replaced`,
+      ({ name }) => `${name} has another size or class than the template specifies, so it would be replaced`,
     ),
   ];
 }

@@ -8,6 +8,7 @@ import { compareVersions, minorsUp } from '../../version/parse-version';
 import { whyWrongImage } from '../disruption/plan-install';
 import { waitingFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { ImageReplacement } from '../model/image-replacement';
 import { step } from '../model/cluster-step';
 
 /** How long a machine may take to come back with the image. Up to Talos 1.12, a failed upgrade is not reported. */
@@ -28,14 +29,9 @@ export function planImageReplacement(
   if (from === undefined || facts?.schematicId === undefined || facts.isInstalled !== true) {
     return waitingFor(hostname, "the machine's image is not known yet");
   }
-  if (last?.schematicId === schematicId) {
-    const ageMs = snapshot.now.getTime() - last.at.getTime();
-    if (last.failure === undefined && ageMs < IMAGE_LIMIT_MS) {
-      return waitingFor(hostname, 'replacing the disk image before the first config');
-    }
-    if (last.failure !== undefined && ageMs < FAILED_IMAGE_RETRY_MS) {
-      return waitingFor(hostname, `the disk image could not be replaced: ${last.failure}`);
-    }
+  const awaited = last?.schematicId === schematicId ? describeAttempt(last, snapshot.now) : undefined;
+  if (awaited !== undefined) {
+    return waitingFor(hostname, awaited);
   }
   // Talos is neither downgraded nor taken past a minor version.
   const to = compareVersions(from, target) < 0 && (minorsUp(from, target) ?? 2) <= 1 ? target : from;
@@ -44,4 +40,13 @@ export function planImageReplacement(
     steps: [step('ReplaceImage', hostname, because, { machineId, schematicId, from, to })],
     waiting: [],
   };
+}
+
+/** Undefined once another attempt is due. */
+function describeAttempt({ at, failure }: ImageReplacement, now: Date): string | undefined {
+  const ageMs = now.getTime() - at.getTime();
+  if (failure === undefined) {
+    return ageMs < IMAGE_LIMIT_MS ? 'replacing the disk image before the first config' : undefined;
+  }
+  return ageMs < FAILED_IMAGE_RETRY_MS ? `the disk image could not be replaced: ${failure}` : undefined;
 }

@@ -1,6 +1,7 @@
 /**
  * Drains a machine before it goes down, within disruption budgets and a time limit, and uncordons machines that stay.
  * The platform's own upgrades and reboots are deferred if a budget still blocks them at the limit.
+ * A worker that a new one replaces waits for its budgets without a limit.
  * A machine without a Node or a working kubelet is not drained.
  */
 import { counted } from '../../shared/counted';
@@ -25,6 +26,7 @@ import {
   holdsTenantChange,
   isPlatformWork,
 } from '../observe/platform-work';
+import { isBeingReplaced } from '../observe/observe-turnover';
 import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/upgrade-hold';
 
 /** How long a drain may take, unless the machine's set has another limit. */
@@ -70,9 +72,22 @@ export function drainFirst(
     );
   }
   const because = 'the node must be drained before it goes down';
-  const fields = { machineId, viaMachineId: peer.id };
+  const fields = {
+    machineId,
+    viaMachineId: peer.id,
+    ...(reboot === undefined && { awaitsVolumes: true as const }),
+  };
   return { steps: [step('DrainNode', hostname, because, fields)], holds, waiting: [] };
 }
+
+/** A failed attempt does not show that the budgets are satisfied. */
+export const isHeldByBudget = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.drain?.endedAt === undefined &&
+  ((machine.drain?.budgets?.length ?? 0) > 0 || machine.drain?.failure !== undefined) &&
+  isBeingReplaced(snapshot, machine);
+
+export const drainLimitOf = ({ sets }: ClusterSnapshot, { setId }: MachineView): number =>
+  sets.find(({ id }) => id === setId)?.drainLimitMs ?? DRAIN_LIMIT_MS;
 
 /** Ends a drain that has reached its time limit. */
 function endDrain(
@@ -81,22 +96,32 @@ function endDrain(
   drain: Drain,
   reboot: BlockedDrain['kind'] | undefined,
 ): ClusterStep | undefined {
-  const { id: machineId, hostname, setId } = machine;
-  const { startedAt, left, failure, budgets = [] } = drain;
+  const { id: machineId, hostname } = machine;
+  const { startedAt, blockedAt, budgets = [] } = drain;
+  // The pods that a budget held back get the whole time to stop.
+  const isReplaced = reboot === undefined && isBeingReplaced(snapshot, machine);
+  const countedFrom = isReplaced ? (blockedAt ?? startedAt) : startedAt;
   const keepsBudgets = reboot !== undefined && isPlatformWork(snapshot, machine, reboot);
   const isForced = keepsBudgets && areBudgetsOverridden(snapshot, reboot);
-  const ownLimitMs = snapshot.sets.find(({ id }) => id === setId)?.drainLimitMs ?? DRAIN_LIMIT_MS;
+  const ownLimitMs = drainLimitOf(snapshot, machine);
   const limitMs = isForced ? Math.min(ownLimitMs, DRAIN_LIMIT_MS) : ownLimitMs;
-  if (snapshot.now.getTime() - startedAt.getTime() < limitMs) {
+  if (
+    snapshot.now.getTime() - countedFrom.getTime() < limitMs ||
+    (isReplaced && isHeldByBudget(snapshot, machine))
+  ) {
     return undefined;
   }
-  const cause = failure === undefined ? '' : `: ${failure}`;
-  const limit = limitMs % 60_000 === 0 ? counted(limitMs / 60_000, 'minute') : `${limitMs / 1000} seconds`;
-  const because = `${listed(left)} could not be evicted within ${limit}${blockedBy(drain)}${cause}`;
+  const because = describeTimeout(drain, limitMs);
   if (!keepsBudgets || isForced || budgets.length === 0) {
     return step('GiveUpDrain', hostname, because, { machineId });
   }
   return deferDrain(snapshot, machine, { kind: reboot, budgets }, because);
+}
+
+function describeTimeout(drain: Drain, limitMs: number): string {
+  const cause = drain.failure === undefined ? '' : `: ${drain.failure}`;
+  const limit = limitMs % 60_000 === 0 ? counted(limitMs / 60_000, 'minute') : `${limitMs / 1000} seconds`;
+  return `${listed(drain.left)} could not be evicted within ${limit}${blockedBy(drain)}${cause}`;
 }
 
 function deferDrain(
@@ -132,7 +157,7 @@ export function planBlockEnd(snapshot: ClusterSnapshot): Contribution {
     : { steps: [step('EndBlockedDrain', name, 'no machine waits for a reboot', {})], waiting: [] };
 }
 
-const blockedBy = ({ budgets = [] }: Drain): string =>
+export const blockedBy = ({ budgets = [] }: Drain): string =>
   budgets.length === 0 ? '' : `, because of ${describeBudgets(budgets)}`;
 
 export const begunFirst = (a: MachineView, b: MachineView): number =>

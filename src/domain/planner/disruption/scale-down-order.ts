@@ -1,6 +1,6 @@
 /**
- * The order in which a shrinking machine set removes machines: unclaimed, failed, not joined, unhealthy, in the fullest
- * failure domain, then newest. Machines that are locked or excluded from replacement go last.
+ * The order in which a shrinking machine set removes machines: chosen by a user, unclaimed, failed, not joined, unhealthy,
+ * cordoned, in the fullest failure domain, then newest. Other machines that are locked or excluded from replacement go last.
  */
 import {
   machinesByRequest,
@@ -19,7 +19,10 @@ function rank(request: MachineRequestView, machine: MachineView | undefined): nu
   if (machine?.facts?.contact !== 'configured') {
     return 2;
   }
-  return machine.facts.ready === true ? 4 : 3;
+  if (machine.facts.ready !== true) {
+    return 3;
+  }
+  return machine.facts.isCordoned === true && machine.role === 'worker' ? 4 : 5;
 }
 
 export function scaleDownOrder(
@@ -32,7 +35,9 @@ export function scaleDownOrder(
     const machine = machines.get(id);
     return machine?.gone === false && (machine.locked || machine.kept !== undefined);
   };
+  const chosen = new Set(snapshot.sets.flatMap(({ turnover }) => turnover?.first ?? []));
   return (a, b) =>
+    Number(chosen.has(b.name)) - Number(chosen.has(a.name)) ||
     Number(isHeld(a)) - Number(isHeld(b)) ||
     rankOf(a) - rankOf(b) ||
     crowdOf(b) - crowdOf(a) ||

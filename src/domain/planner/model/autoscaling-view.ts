@@ -1,5 +1,7 @@
 /** The stored state of a cluster's autoscaling. Times are ISO 8601. */
 
+import type { LabelsAndTaints } from '../../kubernetes/labels-and-taints';
+
 /** Why an autoscaled pool is not growing. Stored as `machine_sets.growth_limit`, and written by the autoscaler's calls. */
 export interface GrowthLimit {
   readonly reason: 'QuotaExceeded' | 'TenantSuspended' | 'NoCapacity' | 'ProvisioningFailed';
@@ -9,22 +11,42 @@ export interface GrowthLimit {
   readonly failedAt?: string;
 }
 
-/** What the Node of an autoscaled pool must have. */
+/** What a worker's Node must have. */
 export interface PoolNode {
   readonly name: string;
-  readonly providerId: string;
+  readonly pool: string;
+  /** Set in an autoscaled pool. A Node that has another ID, or awaits a cloud controller, does not get it. */
+  readonly providerId?: string;
   /** The autoscaler must not drain it. */
-  readonly isProtected: boolean;
+  readonly isProtected?: boolean;
 }
 
-/** The latest update of the pools' Nodes. Stored as `clusters.pool_nodes`. */
-export interface PoolNodesRecord {
+export interface WantedNodes {
+  readonly nodes: readonly PoolNode[];
+  /** By pool. */
+  readonly pools: Readonly<Record<string, LabelsAndTaints>>;
+  /** The keys of the taints that pools have had. A new Node may have registered with one that has been removed since. */
+  readonly taintKeys: readonly string[];
+}
+
+export interface SyncedNodes {
+  /** The provider IDs that something else gave Nodes of autoscaled pools, by Node. */
+  readonly foreignIds: Readonly<Record<string, string>>;
+  /** The Nodes whose provider ID is another Node's too, or looks like one of Quorate's. */
+  readonly conflicts: readonly string[];
+  /** A Node of an autoscaled pool waits for a cloud controller to give it an ID. */
+  readonly awaitsIds?: true;
+}
+
+/** The latest update of the workers' Nodes. Stored as `clusters.pool_nodes`. Release 0.4.0 wrote no optional field but `failure`. */
+export interface PoolNodesRecord extends Partial<SyncedNodes> {
   /** The `fingerprintOf` the machines at that time. */
   readonly fingerprint: string;
   readonly at: string;
+  readonly isAutoscaled?: boolean;
   /** An autoscaler holds the leader lease. */
   readonly isRunning: boolean;
-  /** The Nodes that already had another provider ID. */
   readonly conflicts: readonly string[];
+  readonly taintKeys?: readonly string[];
   readonly failure?: string;
 }

@@ -3,7 +3,8 @@ import type { ConfigRejection } from './config-rejection';
 import type { UndecidedDeletion } from './undecided-deletion';
 import type { CaRotationView } from './ca-rotation-view';
 import type { ManifestView } from './manifest-view';
-import type { AutoscaleRange, ClusterSpec } from '../../clusters/cluster-spec';
+import type { AutoscaleRange, ClusterSpec, RepairPolicy } from '../../clusters/cluster-spec';
+import type { Turnover } from '../../clusters/turnover';
 import type { ComponentVersions } from '../../kubernetes/components';
 import type { ConfigChange } from '../../machines/config-change';
 import type { MachineFacts } from '../../machines/machine-facts';
@@ -68,6 +69,8 @@ export interface ClusterView {
   readonly availableSince?: Date;
   /** The alarm that webhooks were last sent, until the cluster recovers. */
   readonly alarm?: Alarm;
+  /** Webhooks were told that workers are lost, and not yet that they are back. */
+  readonly hasLostWorkers?: true;
   /** The latest etcd membership change, recorded before it is sent. */
   readonly membershipChange?: MembershipChange;
   readonly strays: readonly StrayMember[];
@@ -134,6 +137,8 @@ export interface StrayMember {
 /** The provider that creates a machine set's machines, and the size and settings that it is asked for. */
 export interface SetSupply {
   readonly providerId: string;
+  /** Absent for a managed control plane. */
+  readonly className?: string;
   /** Set if the machines come from a class that the platform offers. */
   readonly offeredClass?: string;
   readonly shape: MachineShape;
@@ -159,6 +164,10 @@ export interface MachineSetView {
   readonly upgradeParallelism: number;
   /** How many of the set's machines may take a config change at once. */
   readonly updateParallelism: number;
+  /** How many new workers may join before old ones have left; absent for the default. */
+  readonly maxSurge?: number;
+  readonly repair?: RepairPolicy;
+  readonly turnover?: Turnover;
   /** How long the drain of one of the set's machines may take; absent for the default. */
   readonly drainLimitMs?: number;
   /** The Image Factory schematic for the set's new machines; absent for the default image. */
@@ -211,7 +220,7 @@ export interface MachineRequestView {
   readonly lacksCapacity?: true;
   /** The provider failed permanently to create the machine, and the request is not retried. */
   readonly givenUp: boolean;
-  /** The machine was requested with another size or settings than its set now asks for. */
+  /** The machine was requested with another size, class or settings than its set now asks for. */
   readonly outdated: boolean;
 }
 

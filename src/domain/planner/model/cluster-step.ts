@@ -8,7 +8,7 @@ import type { ComponentFailure } from './sent-component';
 import type { BlockedDrain } from './drain';
 import type { Step } from './plan';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
-import type { PoolNode } from './autoscaling-view';
+import type { WantedNodes } from './autoscaling-view';
 
 type Of<T extends string, Fields = unknown> = Step & { readonly type: T } & Fields;
 
@@ -158,7 +158,10 @@ export type ClusterStep =
       }
     >
   | Of<'EndRemediation', { readonly remediationId: string; readonly outcome: RemediationOutcome }>
-  | Of<'DrainNode', { readonly machineId: string; readonly viaMachineId: string }>
+  | Of<
+      'DrainNode',
+      { readonly machineId: string; readonly viaMachineId: string; readonly awaitsVolumes?: true }
+    >
   | Of<'GiveUpDrain', { readonly machineId: string }>
   /** Records that disruption budgets block the platform's work, which then waits. `isRepeat` means that it was reported. */
   | Of<'DeferDrain', Omit<BlockedDrain, 'at'> & { readonly isRepeat: boolean }>
@@ -234,10 +237,7 @@ export type ClusterStep =
   | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>
   /** Applies the bootstrap manifests, such as CoreDNS, as the given control-plane machine now renders them. */
   | Of<'SyncBootstrapManifests', { readonly viaMachineId: string }>
-  | Of<
-      'SyncPoolNodes',
-      { readonly viaMachineId: string; readonly nodes: readonly PoolNode[]; readonly fingerprint: string }
-    >
+  | Of<'SyncPoolNodes', WantedNodes & { readonly viaMachineId: string; readonly fingerprint: string }>
   | Of<
       'ApproveServingCertificates',
       {

@@ -2,10 +2,12 @@
 export interface Drain {
   readonly startedAt: Date;
   readonly triedAt: Date;
-  /** The pods that remained after the latest eviction attempt, as `namespace/name`. */
+  /** The pods that remained after the latest eviction attempt, as `namespace/name`, or else the attached volumes. */
   readonly left: readonly string[];
   /** The PodDisruptionBudgets that refused the latest evictions, as `namespace/name`. */
   readonly budgets?: readonly string[];
+  /** When a budget last refused an eviction. */
+  readonly blockedAt?: Date;
   /** Why the latest attempt could not cordon the Node or list its pods. */
   readonly failure?: string;
   readonly endedAt?: Date;

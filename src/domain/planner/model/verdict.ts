@@ -45,6 +45,15 @@ export interface Verdict extends Advice {
   /** Requested or scheduled work explains the status, and is within its time. */
   readonly planned?: true;
   readonly alarm?: Alarm;
+  /** Absent if the cluster has no pools. It has no part in the status, which is that of the control plane. */
+  readonly workers?: WorkerHealth;
+}
+
+export interface WorkerHealth {
+  readonly ready: number;
+  readonly wanted: number;
+  /** Set from the time that workers which had run are lost, until every pool has its ready workers again. */
+  readonly loss?: Pick<Advice, 'actor' | 'next'> & { readonly message: string };
 }
 
 /** Stored as `clusters.verdict`. Its alarm is the last one that was sent, and stays until the cluster is available. */

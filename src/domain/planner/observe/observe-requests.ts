@@ -3,7 +3,7 @@ import type { ClusterSnapshot, MachineRequestView, MachineSetView } from '../mod
 
 /** The number of control-plane machines to request: one extra while some have an outdated size. */
 export function wantedRequests(set: MachineSetView, alive: readonly MachineRequestView[]): number {
-  const surge = set.role === 'control-plane' && alive.some((r) => r.outdated) ? 1 : 0;
+  const surge = alive.some((r) => r.outdated) ? 1 : 0;
   return set.replicas + surge;
 }
 

@@ -21,6 +21,11 @@ import { isOutOfSpace } from './observe-etcd-space';
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
 
+function unhealthyLimitOf({ sets }: ClusterSnapshot, { setId }: MachineView): number {
+  const seconds = sets.find(({ id }) => id === setId)?.repair?.afterSeconds;
+  return seconds === undefined ? UNHEALTHY_LIMIT_MS : seconds * 1000;
+}
+
 export const startupLimitOf = ({ startupLimitMs = STARTUP_LIMIT_MS }: ClusterSnapshot): number =>
   startupLimitMs;
 
@@ -131,12 +136,13 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const began = new Date(
     Math.max(...[from, served, history.linkOutageAt, undiscovered].map((at) => at?.getTime() ?? 0)),
   );
+  const limitMs = unhealthyLimitOf(snapshot, machine);
   const isLate = isNew
     ? isStartupOverdue(snapshot, machine, began)
-    : now.getTime() - began.getTime() >= UNHEALTHY_LIMIT_MS;
+    : now.getTime() - began.getTime() >= limitMs;
   const isTenantControlled = !hasMachineFault(facts, role);
   // Time in which only tenant-controlled checks failed does not count against the machine itself.
-  const overdue = isLate && (isTenantControlled || hasOutageFor(machine, 'machine', UNHEALTHY_LIMIT_MS, now));
+  const overdue = isLate && (isTenantControlled || hasOutageFor(machine, 'machine', limitMs, now));
   return { machine, since: began, overdue, isTenantControlled, reason, message };
 }
 

@@ -1,19 +1,18 @@
 /** Supplies machines to each set: one request per replica, or one allocation per listed machine. */
 import { counted } from '../../shared/counted';
 import { describeSet } from '../../shared/display-labels';
-import { scaleDownOrder } from '../disruption/scale-down-order';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { withDrain } from '../disruption/plan-drain';
 import { planDecidedEnd, planMachineTeardown } from '../disruption/plan-machine-teardown';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 import type { Contribution } from '../model/cluster-plan';
 import {
-  unnamedWorkers,
   type ClusterSnapshot,
   type MachineRequestView,
   type MachineSetView,
 } from '../model/cluster-snapshot';
 import { aliveRequests, wantedRequests } from '../observe/observe-requests';
+import { chooseUnnamed, planRequestRemoval, wantedWorkers } from './plan-worker-removal';
 
 export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {
   const parts = snapshot.sets.map((set) => planSet(snapshot, set));
@@ -66,7 +65,8 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution
 
 /** Removes workers that a set no longer lists by ID. Control-plane machines are removed by `planScaleDown`. */
 function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribution[] {
-  return unnamedWorkers(snapshot, set).map((m) => {
+  const { machines, waiting } = chooseUnnamed(snapshot, set);
+  const ends = machines.map((m) => {
     // A listed worker's removal time is not recorded, so its reset deadline counts from when it became unreachable.
     const downSince = m.facts?.contact === 'unreachable' ? m.history.outages?.talos?.since : undefined;
     const since = downSince ?? (m.facts?.contact === 'maintenance' ? m.firstSeenAt : snapshot.now);
@@ -74,6 +74,7 @@ function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribut
     // A listed worker's removal time is not recorded, so its drain does not wait for an unavailable API server.
     return withNodeCleanup(snapshot, m, withDrain(snapshot, m, new Date(0), end));
   });
+  return [...ends, { steps: [], waiting }];
 }
 
 function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
@@ -98,17 +99,18 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
   const requestSetId = set.requestSet.id;
   const alive = aliveRequests(snapshot, set.id);
   const steps = resize(set, set.requestSet);
-  const wanted = wantedRequests(set, alive);
+  const wanted = set.role === 'worker' ? wantedWorkers(snapshot, set) : wantedRequests(set, alive);
+  const removal = planRequestRemoval(snapshot, set);
   if (alive.length < wanted) {
     const because =
       wanted > set.replicas
-        ? 'replacing machines with an outdated spec, one at a time'
+        ? 'new machines replace those with an outdated spec'
         : `${alive.length} of ${counted(set.replicas, 'machine is', 'machines are')} requested`;
     steps.push(step('CreateRequests', set.name, because, { setId: set.id, requestSetId, alive: wanted }));
   }
   return {
-    steps: [...steps, ...alive.flatMap(planDecidedEnd), ...planSurplus(snapshot, set, alive)],
-    waiting: waitingForProvider(alive),
+    steps: [...steps, ...alive.flatMap(planDecidedEnd), ...removal.steps],
+    waiting: [...waitingForProvider(alive), ...removal.waiting],
   };
 }
 
@@ -125,21 +127,6 @@ function resize(
     : `${counted(replicas, 'machine is', 'machines are')} needed, but ${requestSet.replicas} requested`;
   const fields = { setId, requestSetId: requestSet.id, replicas, shape: supply.shape };
   return [step('ResizeRequestSet', name, because, fields)];
-}
-
-/** Removes a worker set's surplus machines. Control-plane machines are removed by `planScaleDown`. */
-function planSurplus(
-  snapshot: ClusterSnapshot,
-  set: MachineSetView,
-  alive: readonly MachineRequestView[],
-): readonly ClusterStep[] {
-  const surplus = alive.length - set.replicas;
-  if (surplus <= 0 || set.role === 'control-plane') {
-    return [];
-  }
-  const order = [...alive].sort(scaleDownOrder(snapshot));
-  const because = `${describeSet(set.name)} has ${counted(surplus, 'machine')} more than the desired ${set.replicas}`;
-  return order.slice(0, surplus).map((r) => step('RequestDeprovision', r.name, because, { requestId: r.id }));
 }
 
 function waitingForProvider(alive: readonly MachineRequestView[]): Contribution['waiting'] {

@@ -174,10 +174,14 @@ function answerReplacementRequest(
 }
 
 const isReplaceable = (
-  { sourceKind }: MachineSetView,
+  { sourceKind, repair }: MachineSetView,
   { machine, isTenantControlled }: HealthProblem,
 ): boolean =>
-  sourceKind !== 'machines' && !isTenantControlled && !machine.locked && machine.kept === undefined;
+  sourceKind !== 'machines' &&
+  repair?.enabled !== false &&
+  !isTenantControlled &&
+  !machine.locked &&
+  machine.kept === undefined;
 
 const hasVote = (membership: Membership, { machine }: HealthProblem): boolean =>
   memberOf(membership, machine.id)?.isLearner === false;

@@ -38,6 +38,7 @@ const NO_REPAIR_REASONS: readonly string[] = [
   'NotOwned',
   'NodeStillReady',
   'RemediationPaused',
+  'RepairOff',
 ];
 /** Reasons for refusing to replace the only control-plane machine. They still allow repairing it. */
 const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];

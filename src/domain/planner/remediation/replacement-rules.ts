@@ -1,4 +1,5 @@
 /** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
+import { DEFAULT_MAX_UNHEALTHY } from '../../clusters/cluster-spec';
 import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
@@ -27,13 +28,15 @@ export const MAX_RETRIES = 3;
 export const MIN_HEALTHY_MS = 60 * 60_000;
 /** Delay between consecutive replacements of a machine. It doubles each time. */
 export const RETRY_PERIOD_MS = 10 * 60_000;
-/** If more than this share of a worker set is unhealthy, the cause is probably shared, so automatic replacement stops. */
-const MAX_UNHEALTHY_WORKERS = 0.4;
 
 /** How many machines of a set may be unhealthy at once. For a control plane, as many as quorum tolerates. */
 export function maxUnhealthy(set: MachineSetView, membership: Membership): number {
   if (set.role === 'worker') {
-    return Math.max(1, Math.floor(set.replicas * MAX_UNHEALTHY_WORKERS));
+    const limit = set.repair?.maxUnhealthy ?? DEFAULT_MAX_UNHEALTHY;
+    return Math.max(
+      1,
+      typeof limit === 'number' ? limit : Math.floor((set.replicas * parseInt(limit, 10)) / 100),
+    );
   }
   const voters = membership.known ? headcount(membership.members).n : set.replicas;
   return Math.max(1, voters - quorumOf(voters));
@@ -59,17 +62,9 @@ export function refuseReplacement(
     refusal: { action: 'Remediate', target: machine.hostname, reason, ...(arithmetic && { arithmetic }) },
   });
   const request = requestOf(snapshot, machine.requestId);
-  if (machine.kept !== undefined) {
-    return no('Kept', `the machine is excluded from replacement: ${machine.kept.reason}`);
-  }
-  if (machine.locked) {
-    return no('Locked', 'the machine is locked');
-  }
-  if (request === undefined) {
-    return no('NotOwned', 'a machine named in the template must be replaced by its owner');
-  }
-  if (machine.remediationPaused === true && !isRequested(snapshot, machine)) {
-    return no('RemediationPaused', 'many machines are failing at once, so automatic remediation is paused');
+  const hold = refuseHeld(snapshot, set, machine, no);
+  if (hold !== undefined || request === undefined) {
+    return hold;
   }
   // Without a control plane no worker is healthy, which `refuseLoss` reports.
   if (isTenantControlled && (set.role === 'control-plane' || isAvailable(snapshot))) {
@@ -83,8 +78,8 @@ export function refuseReplacement(
     return no('NodeStillReady', 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
-  // A user may override the limit on unhealthy machines for workers only. On a control plane it protects quorum.
-  if (unhealthy > max && !(set.role === 'worker' && isRequested(snapshot, machine))) {
+  // On a control plane the limit protects quorum. A worker is exempt if a user asks, or if nothing is left of it to lose.
+  if (unhealthy > max && !(set.role === 'worker' && (machine.gone || isRequested(snapshot, machine)))) {
     const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
     return no('TooManyUnhealthy', `too many machines are unhealthy (${unhealthy}, limit ${max})`, arithmetic);
   }
@@ -101,6 +96,33 @@ export function refuseReplacement(
     return no('MachineBeingDeleted', `${leaving.machine.hostname} is leaving the control plane`);
   }
   return refuseRetry(snapshot, request, no) ?? refuseLoss(snapshot, set, membership, machine, no);
+}
+
+/** Refuses what a user, the template or the circuit breaker has ruled out. */
+function refuseHeld(
+  snapshot: ClusterSnapshot,
+  { repair }: MachineSetView,
+  machine: MachineView,
+  no: Say,
+): No | undefined {
+  if (machine.kept !== undefined) {
+    return no('Kept', `the machine is excluded from replacement: ${machine.kept.reason}`);
+  }
+  if (machine.locked) {
+    return no('Locked', 'the machine is locked');
+  }
+  if (requestOf(snapshot, machine.requestId) === undefined) {
+    return no('NotOwned', 'a machine named in the template must be replaced by its owner');
+  }
+  if (isRequested(snapshot, machine)) {
+    return undefined;
+  }
+  if (repair?.enabled === false) {
+    return no('RepairOff', 'repair is turned off for its pool');
+  }
+  return machine.remediationPaused === true
+    ? no('RemediationPaused', 'many machines are failing at once, so automatic remediation is paused')
+    : undefined;
 }
 
 /** Whether a user requested the machine's replacement, or a restore that needs it. */

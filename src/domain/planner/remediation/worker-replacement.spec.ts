@@ -16,7 +16,7 @@ const replacing = (replicas: number, replacement: 'gone' | 'installing') =>
     .remediated({ hostname: 'old-y', setId: 'w', replacementRequestId: 'request-y' });
 
 test.each([
-  ['above the unhealthy limit, nothing is replaced automatically', replacing(2, 'gone'), []],
+  ['absent workers are replaced above the unhealthy limit too', replacing(2, 'gone'), ['y']],
   [
     'a request does not wait for a lost replacement',
     replacing(2, 'gone').marked('x', { replacementAsked }),

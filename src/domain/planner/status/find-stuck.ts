@@ -11,6 +11,7 @@ import { observeKubernetes } from '../observe/observe-kubernetes';
 import { observeMembership } from '../observe/observe-membership';
 import { observeRollout } from '../observe/observe-talos-versions';
 import { blockedWork, describeBudgetHold, DISRUPTION_BUDGET } from '../observe/platform-work';
+import { blockedBy, drainLimitOf, isHeldByBudget } from '../disruption/plan-drain';
 import { AWAITS_WIPE } from '../disruption/plan-machine-teardown';
 import { describeRejection, finalRejection, finalReverts } from '../observe/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
@@ -43,6 +44,7 @@ export function findStuck(
     ...restoring(snapshot),
     ...halted(snapshot),
     ...blocked(snapshot),
+    ...heldByBudgets(snapshot),
     ...refusing(snapshot),
     ...halfInstalled(snapshot),
     ...undiscovered(snapshot),
@@ -192,6 +194,26 @@ function blocked(snapshot: ClusterSnapshot): Draft[] {
           ...(managed && { operatorAction }),
         },
       ];
+}
+
+/** Reports workers whose replacement a disruption budget has held for longer than a drain may take. */
+function heldByBudgets(snapshot: ClusterSnapshot): Draft[] {
+  return snapshot.machines.flatMap((machine) => {
+    const { drain, hostname } = machine;
+    const isLate =
+      drain !== undefined &&
+      snapshot.now.getTime() - drain.startedAt.getTime() >= drainLimitOf(snapshot, machine);
+    return isLate && drain.budgets?.length && isHeldByBudget(snapshot, machine)
+      ? {
+          kind: 'Machine',
+          name: hostname,
+          waitsFor: DISRUPTION_BUDGET,
+          since: drain.startedAt,
+          message: `its replacement waits${blockedBy(drain)}`,
+          action: 'Let the budget allow an eviction, or delete its pods on that Node yourself.',
+        }
+      : [];
+  });
 }
 
 const fixConfig = (cluster: string): string =>

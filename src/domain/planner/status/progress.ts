@@ -7,6 +7,7 @@ import { CA_ROTATION } from '../config/plan-ca-rotation';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ConditionType } from '../../shared/condition-names';
 import { counted } from '../../shared/counted';
+import { poolRequests } from '../observe/observe-turnover';
 import { isTrue } from './condition-queries';
 
 export const TALOS_STAGE = 'Talos at its version';
@@ -68,10 +69,15 @@ export function progressOf(
   return [...stages, { name: REMOVAL_STAGE, state: leaving === 0 ? 'done' : 'running', message }];
 }
 
-function leavingWorkers({ sets, requests, machines }: ClusterSnapshot): number {
+function leavingWorkers(snapshot: ClusterSnapshot): number {
+  const { sets, requests, machines } = snapshot;
   const workerSets = new Map(sets.filter(({ role }) => role === 'worker').map((set) => [set.id, set]));
   const wanted = new Set([...workerSets.values()].flatMap((set) => set.wantedMachineIds));
+  const queued = sets
+    .map((set) => poolRequests(snapshot, set))
+    .flatMap(({ old, surplus }) => [...old, ...surplus]);
   return (
+    queued.length +
     requests.filter((r) => workerSets.has(r.setId) && r.deprovisionRequestedAt !== undefined).length +
     machines.filter((m) => workerSets.get(m.setId)?.sourceKind === 'machines' && !wanted.has(m.id)).length
   );

@@ -100,6 +100,7 @@ export function adviseOnLoss(snapshot: ClusterSnapshot): Advice {
 
 const ADVICE: Readonly<Record<string, string>> = {
   TooManyUnhealthy: 'Too many machines are unhealthy to replace automatically. Look for a common cause.',
+  RepairOff: 'Fix the machine, or turn on repair for its pool.',
   NotOwned: 'Fix the machine, or replace it in the template.',
   NodeStillReady: 'Fix the network path to its Talos API.',
   RetriesExhausted: 'Find out why replacements fail. The next one is possible an hour after the last.',

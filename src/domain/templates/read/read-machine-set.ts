@@ -7,6 +7,7 @@ import { readMetadata } from './read-metadata';
 import { readManaged } from './read-managed';
 import { readOverrides } from './read-overrides';
 import { readPatches } from './read-patches';
+import { readPoolSettings } from './read-pool-settings';
 import { readSeconds } from './read-seconds';
 import { readStrategy } from './read-strategy';
 import type { TemplateContext } from '../template-context';
@@ -68,6 +69,7 @@ export function readWorkers(spot: Spot, context: TemplateContext): MachineSetSpe
     role: 'worker',
     source: readMachineSource(fields) ?? NO_MACHINES,
     ...readCommon(fields, 'worker', context),
+    ...readPoolSettings(fields),
     ...(strategies.updateStrategy && { updateStrategy: strategies.updateStrategy }),
     ...(strategies.deleteStrategy && { deleteStrategy: strategies.deleteStrategy }),
     ...(strategies.upgradeStrategy && { upgradeStrategy: strategies.upgradeStrategy }),

@@ -17,7 +17,7 @@ export function readMetadata(fields: Fields): Metadata {
   return { labels: readTexts(fields, 'labels'), annotations: readTexts(fields, 'annotations') };
 }
 
-function readTexts(fields: Fields, field: string): Record<string, string> {
+export function readTexts(fields: Fields, field: string): Record<string, string> {
   const spot = fields.get(field);
   if (spot === undefined) {
     return {};

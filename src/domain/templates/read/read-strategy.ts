@@ -1,4 +1,4 @@
-/** Reads rolling strategies. `type: Unset` means none; a `rolling` block applies even without `type`. */
+/** Reads rolling strategies. `type: Unset` lifts the limit only for removals; a `rolling` block applies even without `type`. */
 import type { RollingStrategy } from '../../clusters/cluster-spec';
 import { openFields, type Fields } from '../../yaml/fields';
 
@@ -23,7 +23,10 @@ export function readStrategy(parent: Fields, key: string): RollingStrategy | und
   const rollingSpot = fields.get('rolling');
   const rolling = rollingSpot && openFields(rollingSpot, { keys: ['maxParallelism'] }, parent.report);
   const maxParallelism = (rolling && readParallelism(rolling)) ?? DEFAULT_PARALLELISM;
-  if (type === 'Unset' && key !== 'deleteStrategy') {
+  if (type === 'Unset' && key === 'deleteStrategy') {
+    return { maxParallelism: MAX_PARALLELISM, isUnset: true };
+  }
+  if (type === 'Unset') {
     const reason = 'Unset does not lift the limit: machines change one at a time, and rolling is ignored.';
     fields.warn(
       'type',

@@ -44,6 +44,8 @@ const MEANINGS: Readonly<Record<string, string>> = {
   maxParallelism: ONE_AT_A_TIME,
   type: 'the strategy is Rolling',
   drainTimeout: 'a drain may take 5m',
+  maxSurge: 'one new worker joins before an old one leaves',
+  repair: 'unhealthy workers are repaired and replaced',
   locked: 'the machine is not locked',
   install: NO_DISK,
   disk: NO_DISK,

@@ -1,4 +1,3 @@
-import { Prisma } from '../../../generated/prisma/client';
 import type { GateReason, RemediationOutcome } from '../../../domain/planner/model/cluster-step';
 import type {
   BootstrapManifests,
@@ -19,20 +18,19 @@ import type {
   MachineRow,
   ManifestRecord,
 } from '../../../reconcile/cluster/cluster-rows';
-import {
+import type {
   ClusterStateRepository,
-  type ConfigState,
-  type GatewayPortRequest,
-  type ClusterEvent,
-  type KubernetesChange,
-  type KnownBackup,
-  type RemediationStart,
-  type RequestEnd,
-  type RestoreRefusal,
-  type SeenFacts,
-  type StatusWrite,
+  ConfigState,
+  GatewayPortRequest,
+  ClusterEvent,
+  KubernetesChange,
+  KnownBackup,
+  RemediationStart,
+  RequestEnd,
+  RestoreRefusal,
+  SeenFacts,
+  StatusWrite,
 } from '../../../reconcile/cluster/cluster-state.repository';
-import type { FencedWrites } from '../../../reconcile/runtime/fenced-writes';
 import type { BackupReason } from '../../../reconcile/backup/backup-schedule.repository';
 import type { ImageReplacement } from '../../../domain/planner/model/image-replacement';
 import type { Lease } from '../../../reconcile/runtime/lease';
@@ -51,16 +49,10 @@ import {
   forgetMachineSetRows,
   releaseMachineRow,
 } from '../../../database/statements/write-cluster-state';
-import {
-  type ClusterFields,
-  type MachineFields,
-  writeClusterStatus,
-  writeMachineFacts,
-  writeRowChange,
-} from './fenced-statements';
+import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
+import { FencedClusterWrites } from './fenced-cluster-writes';
 import { writeKubernetes } from '../../../database/statements/machine-kubernetes-statements';
 import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
-import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { putManifest, putNodeTask, putSchematic, putWorkloadRestart } from './put-cluster-records';
 import { readClusterRecords } from '../../../database/statements/read-cluster-records';
 import { json } from '../../../database/statements/json-columns';
@@ -73,7 +65,6 @@ import {
   restoreOlder,
 } from '../../../database/statements/write-restore';
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
-import { systemClientOf } from '../reconcile/reconcile-fenced-writes';
 import {
   cancelRebuild,
   recordRepair,
@@ -86,17 +77,7 @@ import type { EtcdUpkeep } from '../../../domain/planner/model/etcd-upkeep-view'
 import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
 import type { HealthCheckRound } from '../../../domain/planner/model/health-check-round';
 
-type Tx = Prisma.TransactionClient;
-
-export class PrismaClusterStateRepository extends ClusterStateRepository {
-  constructor(
-    private readonly prisma: SystemPrisma,
-    private readonly fenced: FencedWrites,
-    private readonly pendingEvent?: ClusterEvent,
-  ) {
-    super();
-  }
-
+export class PrismaClusterStateRepository extends FencedClusterWrites {
   withEvent(event: ClusterEvent): ClusterStateRepository {
     return new PrismaClusterStateRepository(this.prisma, this.fenced, event);
   }
@@ -104,24 +85,6 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   async load(clusterId: string): Promise<ClusterRows | undefined> {
     const records = await readClusterRecords(this.prisma, clusterId);
     return records && rowsOf(records);
-  }
-
-  private write(lease: Lease, work: (tx: Tx) => Promise<unknown>): Promise<void> {
-    return this.fenced.run(lease, async (tx) => {
-      const client = systemClientOf(tx);
-      await work(client);
-      if (this.pendingEvent !== undefined) {
-        await recordEvent(client, lease, this.pendingEvent);
-      }
-    });
-  }
-
-  private changeCluster(lease: Lease, id: string, cluster: ClusterFields): Promise<void> {
-    return writeRowChange(this.prisma, lease, { id, cluster }, this.pendingEvent);
-  }
-
-  private changeMachine(lease: Lease, id: string, machine: MachineFields): Promise<void> {
-    return writeRowChange(this.prisma, lease, { id, machine }, this.pendingEvent);
   }
 
   writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void> {
@@ -329,7 +292,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.write(lease, (tx) => putManifest(tx, clusterId, name, record));
   }
 
-  recordPoolNodes(lease: Lease, poolNodes: NonNullable<ClusterRow['poolNodes']> | null): Promise<void> {
+  recordPoolNodes(lease: Lease, poolNodes: NonNullable<ClusterRow['poolNodes']>): Promise<void> {
     return this.changeCluster(lease, lease.id, { poolNodes });
   }
 

@@ -20,11 +20,17 @@ export async function addRequests(
     return [];
   }
   const { id: requestSetId, tenantId, providerId, shape } = await followClass(tx, requestSet, set);
-  const most = set.autoscale === undefined ? wanted : Math.min(wanted, await lockTarget(tx, set.id));
+  const removed =
+    set.autoscale === undefined ? 0 : Math.max(0, set.replicas - (await lockTarget(tx, set.id)));
   const alive = await tx.machineRequest.count({ where: { requestSetId, deprovisionRequestedAt: null } });
-  const made = Array.from({ length: Math.max(0, most - alive) }, () => newId());
+  const made = Array.from({ length: Math.max(0, wanted - removed - alive) }, () => newId());
   const { schematicId } = set;
-  const spec = json({ shape, talosVersion: cluster.spec.talosVersion, schematicId });
+  const spec = json({
+    shape,
+    talosVersion: cluster.spec.talosVersion,
+    schematicId,
+    className: set.supply?.className,
+  });
   const orderedBy = cluster.tenantId;
   const common = {
     tenantId,
@@ -50,7 +56,7 @@ async function lockTarget(tx: Tx, id: string): Promise<number> {
   return set?.replicas ?? 0;
 }
 
-/** A set without machines may change its class, so its request set moves to the class's provider and shape. */
+/** After a change of class, the request set moves to the class's provider and shape. */
 async function followClass(
   tx: Tx,
   requestSet: MachineRequestSet,

@@ -118,6 +118,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       embeddedDiscovery,
       deletionProtection: protectionAfterSync(existing, spec),
       sets: listMachineSets(spec),
+      removeFirst: compiled.source.removeFirst,
       patches: listTenantPatches(spec),
     };
     if (existing !== undefined) {

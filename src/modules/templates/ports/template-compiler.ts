@@ -18,6 +18,8 @@ export interface TemplateSource {
   readonly depth?: number | undefined;
   /** The user asked for the template's size explicitly; see `chooseSize`. */
   readonly isResize?: boolean;
+  /** The workers that a scale-down removes before any other, by name. */
+  readonly removeFirst?: readonly string[] | undefined;
   /** The exact versions of the spec that the template was printed from. */
   readonly versions?: VersionPair;
 }

@@ -87,7 +87,11 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
       if (!(outcome instanceof DomainError)) {
         await this.restores.admit(tx, outcome, terms.role);
       }
-      return this.standbys.explain(previewSync(compiled, outcome, machines?.items ?? []));
+      const running = (machines?.items ?? []).map((one) => ({
+        ...one,
+        isChosen: source.removeFirst?.includes(one.name) === true,
+      }));
+      return this.standbys.explain(previewSync(compiled, outcome, running));
     });
   }
 }

@@ -1,4 +1,4 @@
-/** Executes the step that updates the Nodes of autoscaled pools. A failure is recorded, and blocks nothing else. */
+/** Executes the step that updates the workers' Nodes. A failure is recorded, and blocks nothing else. */
 import { hasAutoscaledPool } from '../../../domain/autoscaling/autoscale-range';
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
@@ -10,22 +10,37 @@ import type { StepTools } from '../step-tools';
 
 export async function syncPoolNodes(
   tools: StepTools,
-  { viaMachineId, nodes: wanted, fingerprint }: Extract<ClusterStep, { type: 'SyncPoolNodes' }>,
+  step: Extract<ClusterStep, { type: 'SyncPoolNodes' }>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
   const { nodes, store, now } = tools;
+  const { viaMachineId, fingerprint, taintKeys } = step;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-  const found = await Promise.all([nodes.syncPoolNodes(via, wanted), nodes.isAutoscalerRunning(via)]).then(
-    ([conflicts, isRunning]) => ({ conflicts, isRunning }),
+  const isAutoscaled = hasAutoscaledPool(rows.cluster.spec);
+  const found = await Promise.all([
+    nodes.syncPoolNodes(via, step),
+    isAutoscaled && nodes.isAutoscalerRunning(via),
+  ]).then(
+    ([synced, isRunning]) => ({ ...synced, isRunning }),
     (error: unknown) => {
       if (!(error instanceof DomainError)) {
         throw error;
       }
-      const failure = oneLine(`cannot update the Nodes of the autoscaled pools: ${error.message}`);
-      return { conflicts: [], isRunning: false, failure };
+      const failure = oneLine(`cannot update the workers' Nodes: ${error.message}`);
+      return {
+        foreignIds: rows.cluster.poolNodes?.foreignIds ?? {},
+        conflicts: [],
+        isRunning: false,
+        failure,
+      };
     },
   );
-  const isOver = !hasAutoscaledPool(rows.cluster.spec) && !('failure' in found);
-  await store.recordPoolNodes(lease, isOver ? null : { ...found, fingerprint, at: now().toISOString() });
+  await store.recordPoolNodes(lease, {
+    ...found,
+    isAutoscaled,
+    taintKeys,
+    fingerprint,
+    at: now().toISOString(),
+  });
 }

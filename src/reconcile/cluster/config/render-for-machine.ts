@@ -10,6 +10,9 @@ import {
   renderMachineConfig,
 } from '../../../domain/machine-config/render/render-machine-config';
 import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
+import { taintOf } from '../../../domain/kubernetes/labels-and-taints';
+import type { MachineConfigInput } from '../../../domain/machine-config/machine-config-input';
+import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import { findAddressClash, staticAddresses } from '../../../domain/network/address-clash';
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { ConfigMode, ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
@@ -53,10 +56,7 @@ export async function renderForMachine(
     ...input,
     ...(await readInstallerVariant(tools.talos, target, machine, mode)),
     ...(machine.linked && linkUrl !== undefined && { linkArgs: linkKernelArgs(linkUrl) }),
-    ...(rows.cluster.managed && { linkMtu: machine.facts?.network?.mtu }),
-    ...(set.supply?.offeredClass !== undefined && {
-      registryMirrors: rows.cluster.platformConfig?.images?.workerMirrors,
-    }),
+    ...unhashedInput(rows, set, machine),
     keepsHostname,
     secrets: target.secrets,
   };
@@ -86,6 +86,22 @@ export async function renderForMachine(
   return disk.fault !== undefined && mode === 'maintenance'
     ? { ...config, faults: [...faults, disk.fault] }
     : config;
+}
+
+/** These are no part of the config's hash, so a running machine gets them only with its next change. */
+function unhashedInput(
+  { cluster }: ClusterRows,
+  set: MachineSetView,
+  { facts }: MachineRow,
+): Pick<MachineConfigInput, 'linkMtu' | 'registryMirrors' | 'registerWithTaints'> {
+  const { nodeTaints = {} } = cluster.spec.workers.find(({ name }) => name === set.name) ?? {};
+  return {
+    ...(cluster.managed && { linkMtu: facts?.network?.mtu }),
+    ...(set.supply?.offeredClass !== undefined && {
+      registryMirrors: cluster.platformConfig?.images?.workerMirrors,
+    }),
+    registerWithTaints: Object.entries(nodeTaints).map(taintOf),
+  };
 }
 
 /** Checks the addresses that patches add to a managed cluster's worker. One that it already has stops no change. */

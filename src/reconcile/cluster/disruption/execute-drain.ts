@@ -22,7 +22,7 @@ function reasonOf(error: unknown): string {
 /** Drains a Node. The start is recorded first, so that the drain timeout runs even if no API server answers. */
 export async function drainNode(
   tools: StepTools,
-  { machineId, viaMachineId, target: hostname }: StepOf<'DrainNode'>,
+  { machineId, viaMachineId, awaitsVolumes, target: hostname }: StepOf<'DrainNode'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -37,12 +37,19 @@ export async function drainNode(
     message: `${hostname}: draining the node`,
   } as const;
   await (before === undefined ? store.withEvent(event) : store).recordDrain(lease, machineId, begun);
-  const result = await nodes.drain(via, nodeNameOf(machine)).catch(reasonOf);
+  const result = await nodes.drain(via, nodeNameOf(machine), awaitsVolumes).catch(reasonOf);
   const { startedAt, triedAt } = begun;
+  const blockedAt = typeof result !== 'string' && result.budgets.length > 0 ? triedAt : begun.blockedAt;
   const drain =
     typeof result === 'string'
       ? { ...begun, failure: result }
-      : { startedAt, triedAt, ...result, ...(result.left.length === 0 && { endedAt: now() }) };
+      : {
+          startedAt,
+          triedAt,
+          ...(blockedAt && { blockedAt }),
+          ...result,
+          ...(result.left.length === 0 && { endedAt: now() }),
+        };
   await store.recordDrain(lease, machineId, drain);
 }
 

@@ -49,6 +49,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       strays: cluster.strays,
       ...availableSince(cluster),
       ...(cluster.verdict?.alarm && { alarm: cluster.verdict.alarm }),
+      ...(cluster.verdict?.workers?.loss && { hasLostWorkers: true }),
       ...(needsGatewayPort(cluster, membersOf(rows), settings.clusterPorts, now) && {
         needsGatewayPort: true,
       }),

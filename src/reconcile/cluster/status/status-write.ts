@@ -17,7 +17,7 @@ import { mergeConditions, type Condition, type ConditionDraft } from '../../../d
 import type { ClusterRow, ClusterRows, OperationRow, ProjectionRow } from '../cluster-rows';
 import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
 import { followRequest, isOperatorRequest } from './follow-request';
-import { recordVerdict } from '../../../domain/planner/status/verdict/record-verdict';
+import { recordVerdict, workerEvents } from '../../../domain/planner/status/verdict/record-verdict';
 import { runningVersions } from '../../../domain/version/running-versions';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
@@ -73,7 +73,11 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
     reachedTalos,
     machines,
     operations,
-    events: [...events(cluster, plan, conditions), ...(event === undefined ? [] : [event])],
+    events: [
+      ...events(cluster, plan, conditions),
+      ...(event === undefined ? [] : [event]),
+      ...workerEvents(cluster.verdict, plan.verdict),
+    ],
   };
 }
 

@@ -2,7 +2,7 @@
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link, useParams } from 'react-router';
 import { operationsQuery, type Operation } from '../../../api/cluster';
-import { clustersQuery, clusterSummaryQuery } from '../../../api/clusters';
+import { clusterListParams, clustersQuery, clusterSummaryQuery } from '../../../api/clusters';
 import { eventsQuery, stuckQuery } from '../../../api/tenant';
 import { HealthBar } from '../../../ui/health-bar';
 import { NewCluster } from '../new-cluster';
@@ -51,7 +51,11 @@ function Attention({ tenant }: { tenant: string }) {
     ({ verdict }) => isJudged(verdict) && !verdict.planned,
   );
   const waiting = stuck.data?.items ?? [];
-  const isQuiet = clusters.length + waiting.length === 0;
+  const listed = useInfiniteQuery(clustersQuery(tenant, clusterListParams({}))).data?.pages[0]?.items ?? [];
+  const losses = listed.flatMap(({ name, verdict }) =>
+    verdict.workers?.loss ? { name, ...verdict.workers.loss } : [],
+  );
+  const isQuiet = clusters.length + losses.length + waiting.length === 0;
   return (
     <Section title="Needs attention">
       {unhealthy.isPending || stuck.isPending ? (
@@ -71,6 +75,16 @@ function Attention({ tenant }: { tenant: string }) {
                   {displayLabel(verdict.status)}: {verdict.message}
                 </span>
                 <span>{verdict.next}</span>
+              </div>
+            </li>
+          ))}
+          {losses.slice(0, SHOWN).map(({ name, message, next }) => (
+            <li key={name}>
+              <Glyph tone="warn" />
+              <div className={classes.description}>
+                <Link to={`/t/${tenant}/clusters/${name}`}>{name}</Link>
+                <span className="q-dim">{message}</span>
+                <span>{next}</span>
               </div>
             </li>
           ))}

@@ -5,7 +5,7 @@ import { counted } from '../../../ui/format';
 import { Listing } from '../../../ui/lists/listing';
 import { PlainTable } from '../../../ui/lists/plain-table';
 import { Section } from '../../../ui/page';
-import { ClusterHealth } from '../../../ui/verdict';
+import { ClusterHealth, readyWorkers } from '../../../ui/verdict';
 import { runningVersion } from '../running-version';
 import { mostWorkers } from '../machines/pool-size';
 
@@ -27,6 +27,9 @@ function workersOf({ pools }: Cluster): string {
 function nextStepOf({ state, verdict, pause, pools, managed, allowedActions }: Cluster): string {
   if (state !== 'Ready') {
     return state === 'Degraded' && !verdict.planned ? 'See what is wrong' : 'Follow the progress';
+  }
+  if (verdict.workers?.loss) {
+    return 'See what is wrong';
   }
   if (pause !== null) {
     return 'Review the pause';
@@ -56,7 +59,7 @@ export function YourClusters({ tenant, total }: { tenant: string; total: number 
               Name: (cluster) => <Link to={to(cluster)}>{cluster.name}</Link>,
               Health: (cluster) => <ClusterHealth {...cluster} />,
               'Control plane': ({ managed, size }) => (managed ? `Managed, ${size ?? ''}` : 'Self-hosted'),
-              Workers: workersOf,
+              Workers: (cluster) => readyWorkers(cluster.verdict) ?? workersOf(cluster),
               Kubernetes: (cluster) => runningVersion(cluster, 'kubernetes'),
               'Next step': (cluster) => <Link to={to(cluster)}>{nextStepOf(cluster)}</Link>,
             }}

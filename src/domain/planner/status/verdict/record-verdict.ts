@@ -8,6 +8,8 @@ export const VERDICT_EVENTS = {
   available: 'ClusterRecovered',
 } as const;
 
+export const WORKER_EVENTS = { lost: 'WorkersLost', recovered: 'WorkersRecovered' } as const;
+
 export interface RecordedVerdict {
   readonly stored: StoredVerdict;
   readonly event?: { readonly type: 'Normal' | 'Warning'; readonly reason: string; readonly message: string };
@@ -32,6 +34,26 @@ export function recordVerdict(
   const message = `${verdict.message} ${verdict.next}`.trim();
   const type = alarm === undefined ? 'Normal' : 'Warning';
   return { stored, event: { type, reason: VERDICT_EVENTS[alarm ?? 'available'], message } };
+}
+
+/** Announces a loss of workers once, and then their recovery. A cluster that is being deleted has no count. */
+export function workerEvents(
+  before: Verdict | undefined,
+  { workers }: Verdict,
+): NonNullable<RecordedVerdict['event']>[] {
+  if (workers === undefined || (workers.loss === undefined) === (before?.workers?.loss === undefined)) {
+    return [];
+  }
+  const { loss, ready, wanted } = workers;
+  return loss === undefined
+    ? [
+        {
+          type: 'Normal',
+          reason: WORKER_EVENTS.recovered,
+          message: `${ready} of ${wanted} workers are ready.`,
+        },
+      ]
+    : [{ type: 'Warning', reason: WORKER_EVENTS.lost, message: `${loss.message} ${loss.next}` }];
 }
 
 function openAlarm(open: Alarm | undefined, { status, alarm }: Verdict): Alarm | undefined {

@@ -1,0 +1,71 @@
+import type { MachineSetDraft } from './list-machine-sets';
+import { turnoverAfterSync, type StoredPool, type Turnover } from './turnover';
+
+const pool = (name: string, replicas: number, className = 'small'): MachineSetDraft => ({
+  ...{ name, role: 'worker', sourceKind: 'class', replicas },
+  source: { kind: 'class', className, size: replicas },
+});
+const listing = (...machineIds: string[]): MachineSetDraft => ({
+  ...pool('web', machineIds.length),
+  sourceKind: 'machines',
+  source: { kind: 'machines', machineIds },
+});
+
+/** Each letter is a machine, which is ready unless it is a capital. */
+const stored = (name: string, replicas: number, machines: string, turnover: Turnover = {}): StoredPool => ({
+  ...{ name, replicas, turnover, source: replicas === 0 ? {} : { className: 'small' } },
+  machines: machines.split('').map((id) => ({ id, name: id, ready: id === id.toLowerCase() })),
+});
+const WEB = stored('web', 3, 'abc');
+const SWAPPED = stored('web', 0, 'abc', { swap: { leaving: 3, successors: { v2: 0 } } });
+
+test.each<[string, StoredPool[], MachineSetDraft[], object | undefined]>([
+  ['shrinks a pool', [WEB], [pool('web', 1)], undefined],
+  [
+    'shrinks a pool beside one that is still starting',
+    [WEB, stored('gpu', 2, 'XY')],
+    [pool('web', 1), pool('gpu', 2)],
+    undefined,
+  ],
+  ['swaps a pool for a new one', [WEB], [pool('v2', 3)], { leaving: 3, successors: { v2: 0 } }],
+  [
+    'moves workers to a pool that exists',
+    [WEB, stored('gpu', 2, 'xY')],
+    [pool('web', 1), pool('gpu', 4)],
+    { leaving: 2, successors: { gpu: 1 } },
+  ],
+  [
+    'changes something else during a swap',
+    [SWAPPED, stored('v2', 3, 'xYZ')],
+    [pool('v2', 3)],
+    { leaving: 3, successors: { v2: 1 } },
+  ],
+  [
+    'replaces a new pool that never got machines',
+    [SWAPPED, stored('v2', 3, 'XYZ')],
+    [pool('v3', 3)],
+    { leaving: 3, successors: { v3: 0 } },
+  ],
+  ['brings the old pool back', [SWAPPED, stored('v2', 3, 'XYZ')], [pool('web', 3)], undefined],
+  [
+    'lists another machine in place of one',
+    [{ ...WEB, source: { machineIds: ['a', 'b', 'c'] } }],
+    [listing('a', 'b', 'd')],
+    { leaving: 1, successors: { web: 2 } },
+  ],
+])('a sync that %s records only the new workers that old ones must wait for', (_, before, after, swap) => {
+  expect(turnoverAfterSync(before, after).get('web')?.swap).toEqual(swap);
+});
+
+test('a pool keeps its first class through later changes, and its pace after its removal', () => {
+  const changed = turnoverAfterSync([WEB], [{ ...pool('web', 3, 'large'), deleteParallelism: 2 }]).get('web');
+  const next = { ...stored('web', 3, 'abc', changed), source: { className: 'large' } };
+  expect(turnoverAfterSync([next], []).get('web')).toEqual({ formerClass: 'small', parallelism: 2 });
+});
+
+test('a chosen machine stays chosen until it is gone', () => {
+  const chosen = turnoverAfterSync([WEB], [pool('web', 1)], ['a']).get('web');
+  const firstOf = (machines: string) =>
+    turnoverAfterSync([stored('web', 1, machines, chosen)], [pool('web', 1)]).get('web')?.first;
+  expect([firstOf('abc'), firstOf('bc')]).toEqual([['a'], undefined]);
+});

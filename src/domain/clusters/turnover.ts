@@ -1,0 +1,92 @@
+/** What a sync records about a pool, so that its workers leave at the right pace and in the right order. */
+import { replicasAfterSync, type MachineSetDraft } from './list-machine-sets';
+
+/** Stored as `machine_sets.turnover`. It outlasts the pool's place in the template. */
+export interface Turnover {
+  /** How many workers may be removed at once; absent for one. */
+  readonly parallelism?: number | undefined;
+  /** The class of the requests that do not name theirs, if the pool has had another since. */
+  readonly formerClass?: string | undefined;
+  /** The machines that a user chose for removal. */
+  readonly first?: readonly string[] | undefined;
+  readonly swap?: Swap | undefined;
+}
+
+/** A sync removed workers of this pool and added others, so each old worker waits for a new one. */
+export interface Swap {
+  /** How many of this pool's workers had to leave at the latest sync. */
+  readonly leaving: number;
+  /** The pools that get the new workers, each with the number of ready ones that it had then. */
+  readonly successors: Readonly<Record<string, number>>;
+}
+
+export interface StoredPool {
+  readonly name: string;
+  readonly replicas: number;
+  readonly source: { readonly className?: string; readonly machineIds?: readonly string[] };
+  readonly turnover: Turnover;
+  /** Its machines and requests, without those that are being removed. */
+  readonly machines: readonly { readonly id: string; readonly name: string; readonly ready: boolean }[];
+}
+
+interface PoolChange {
+  readonly name: string;
+  readonly was: StoredPool | undefined;
+  readonly is: MachineSetDraft | undefined;
+  readonly leaving: number;
+  readonly ready: number;
+  readonly wanted: number;
+  readonly grows: boolean;
+}
+
+function compare(name: string, was: StoredPool | undefined, is: MachineSetDraft | undefined): PoolChange {
+  const { machines = [], replicas = 0, source } = was ?? {};
+  const wanted = is === undefined ? 0 : replicasAfterSync(is, replicas);
+  const named = is?.source.kind === 'machines' ? is.source.machineIds : undefined;
+  const staying = machines.filter(({ id }) => named?.includes(id) ?? is !== undefined);
+  const isUnlimited = is?.source.kind === 'class' && is.source.size === 'unlimited';
+  return {
+    ...{ name, was, is, wanted },
+    leaving: machines.length - (isUnlimited ? machines.length : Math.min(staying.length, wanted)),
+    ready: staying.filter(({ ready }) => ready).length,
+    grows: named?.some((id) => source?.machineIds?.includes(id) !== true) ?? wanted > replicas,
+  };
+}
+
+/** The turnover of each pool after a sync, by name. `first` are the machines that the sync's user chose for removal. */
+export function turnoverAfterSync(
+  stored: readonly StoredPool[],
+  sets: readonly MachineSetDraft[],
+  first: readonly string[] = [],
+): Map<string, Turnover> {
+  const before = new Map(stored.map((pool) => [pool.name, pool]));
+  const after = new Map(sets.filter(({ role }) => role === 'worker').map((set) => [set.name, set]));
+  const changes = [...new Set([...before.keys(), ...after.keys()])].map((name) =>
+    compare(name, before.get(name), after.get(name)),
+  );
+  const growing = changes.filter(({ grows }) => grows);
+  const unfinished = changes.filter(({ ready, wanted }) => ready < wanted);
+  return new Map(
+    changes.map(({ name, was, is, leaving }) => {
+      const earlier = was?.turnover ?? {};
+      const awaited = unfinished.filter((pool) => Object.hasOwn(earlier.swap?.successors ?? {}, pool.name));
+      const successors = Object.fromEntries([...growing, ...awaited].map((pool) => [pool.name, pool.ready]));
+      const isSwap = leaving > 0 && (growing.length > 0 || earlier.swap !== undefined);
+      const chosen = was?.machines
+        .map((machine) => machine.name)
+        .filter((one) => [...first, ...(earlier.first ?? [])].includes(one));
+      const turnover: Turnover = {
+        parallelism: is === undefined ? earlier.parallelism : is.deleteParallelism,
+        formerClass: earlier.formerClass ?? formerClassOf(was, is),
+        first: leaving > 0 && chosen?.length ? chosen : undefined,
+        swap: isSwap ? { leaving, successors } : undefined,
+      };
+      return [name, turnover];
+    }),
+  );
+}
+
+function formerClassOf(was: StoredPool | undefined, is: MachineSetDraft | undefined): string | undefined {
+  const className = is?.source.kind === 'class' ? is.source.className : undefined;
+  return was?.source.className === className ? undefined : was?.source.className;
+}

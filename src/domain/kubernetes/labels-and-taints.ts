@@ -1,0 +1,45 @@
+/** The labels and taints of Nodes. Source: k8s.io/apimachinery, pkg/util/validation. */
+
+/** Quorate gives every worker's Node the name of its pool. */
+export const POOL_LABEL = 'quorate.dev/pool';
+
+export const TAINT_EFFECTS: readonly string[] = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
+
+export interface Taint {
+  readonly key: string;
+  readonly value: string;
+  readonly effect: string;
+}
+
+/** The text is `value:Effect` or `Effect`. */
+export function taintOf([key, text]: readonly [string, string]): Taint {
+  const at = text.lastIndexOf(':');
+  return { key, value: text.slice(0, Math.max(0, at)), effect: text.slice(at + 1) };
+}
+
+export const isLabelValue = (text: string): boolean => /^([a-z\d]([\w.-]{0,61}[a-z\d])?)?$/i.test(text);
+
+const isDnsName = (text: string): boolean =>
+  text.length <= 253 && text.split('.').every((part) => /^[a-z\d]([a-z\d-]*[a-z\d])?$/.test(part));
+
+export function isLabelKey(key: string): boolean {
+  const [name = '', prefix, ...more] = key.split('/').reverse();
+  return (
+    name !== '' && isLabelValue(name) && more.length === 0 && (prefix === undefined || isDnsName(prefix))
+  );
+}
+
+export interface LabelsAndTaints {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly taints: readonly Taint[];
+}
+
+export const labelsAndTaintsOf = (pool: {
+  readonly name: string;
+  readonly nodeLabels?: Readonly<Record<string, string>>;
+  readonly nodeTaints?: Readonly<Record<string, string>>;
+}): LabelsAndTaints => ({
+  // A pool's name may begin or end with a dash, which a label's value may not.
+  labels: { ...pool.nodeLabels, [POOL_LABEL]: pool.name.replace(/^-+|-+$/g, '') },
+  taints: Object.entries(pool.nodeTaints ?? {}).map(taintOf),
+});

@@ -1,0 +1,193 @@
+import { later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { ago, LATE, living } from '../../../../test/support/a-running-control-plane';
+import { listNodeGroups } from '../autoscaling/node-groups';
+import type { MachineSetView } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+
+/**
+ * Adds a pool with a machine for each letter, named after the pool and its place: `r` is ready, `s` is starting, `o` is
+ * ready and has the earlier class, `p` is a request of that class without a machine, and `l` is such a worker that is leaving.
+ */
+function withPool(
+  given: SnapshotBuilder,
+  id: string,
+  replicas: number,
+  machines: string,
+  set: Partial<MachineSetView> = {},
+): SnapshotBuilder {
+  given.set({ id, name: id, role: 'worker', sourceKind: 'class', replicas, ...set });
+  machines.split('').forEach((kind, index) => {
+    const name = `${id}${index}`;
+    if (kind === 'p') {
+      given.request(name, { setId: id });
+    } else {
+      given.machine(name, kind === 's' ? 'installing' : 'ready', {
+        setId: id,
+        ...(kind === 's' ? { configAppliedAt: LATE } : { history: { healthyAt: T0 } }),
+      });
+    }
+    given.seen(name, { nodeReady: kind !== 's' });
+    given.requested(name, {
+      outdated: 'opl'.includes(kind),
+      createdAt: kind === 's' ? LATE : later(index),
+      ...(kind === 'l' && { deprovisionRequestedAt: LATE }),
+    });
+  });
+  return given;
+}
+
+const pool = (replicas: number, machines: string, set?: Partial<MachineSetView>): SnapshotBuilder =>
+  withPool(living(1), 'w', replicas, machines, set);
+
+/** The pool `w` had three workers, and gives way to the pool `n`. */
+const swap = (
+  old: string,
+  size: number,
+  successors: string,
+  set?: Partial<MachineSetView>,
+): SnapshotBuilder =>
+  withPool(
+    pool(0, old, { retired: true, turnover: { swap: { leaving: 3, successors: { n: 0 } } } }),
+    'n',
+    size,
+    successors,
+    set,
+  );
+
+const stepsOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).steps.flatMap((step) =>
+    step.type === 'CreateRequests'
+      ? `${step.target} to ${step.alive}`
+      : step.type === 'RequestDeprovision'
+        ? `remove ${step.target}`
+        : [],
+  );
+
+test.each<[string, SnapshotBuilder, string[]]>([
+  ['a new class first adds one worker', pool(3, 'ooo'), ['w to 4']],
+  ['no old worker leaves while the new one starts', pool(3, 'ooos'), []],
+  ['an old worker leaves when the new one is ready', pool(3, 'ooor'), ['remove w2']],
+  ['the next new worker waits until the old one is destroyed', pool(3, 'oolr'), []],
+  ['then it is requested', pool(3, 'oor'), ['w to 4']],
+  ['nothing is left to do with the last old worker leaving', pool(3, 'lrrr'), []],
+  ['maxSurge: 2 replaces two at once', pool(3, 'ooorr', { maxSurge: 2 }), ['remove w2', 'remove w1']],
+  ['maxSurge: 0 removes one old worker first', pool(3, 'ooo', { maxSurge: 0 }), ['remove w2']],
+  ['maxSurge: 0 requests nothing until that one is destroyed', pool(3, 'ool', { maxSurge: 0 }), []],
+  ['maxSurge: 0 waits for its successor', pool(3, 'oos', { maxSurge: 0 }), []],
+  ['an old request without a machine goes at once', pool(3, 'oops'), ['remove w2']],
+  ['a locked worker keeps its class', pool(2, 'or').marked('w0', { locked: true }), []],
+  ['fewer, larger workers all join first', pool(2, 'oooo'), ['w to 6']],
+  ['and no small one leaves for the first of them', pool(2, 'oooors'), []],
+  ['a swap removes nothing while the new pool has no ready worker', swap('rrr', 3, 'sss'), []],
+  ['a swap removes one old worker for one new one', swap('rrr', 3, 'rss'), ['remove w2']],
+  ['and no second one for the same new worker', swap('rr', 3, 'rss'), []],
+  ['a swap goes on once a smaller new pool is complete', swap('rr', 1, 'r'), ['remove w1']],
+  [
+    'a swap with maxSurge: 0 removes one old worker first',
+    swap('rrr', 3, 'sss', { maxSurge: 0 }),
+    ['remove w2'],
+  ],
+  ['a plain removal takes one worker at a time', pool(0, 'rrr'), ['remove w2']],
+  ['and waits for the one that is being drained', pool(0, 'rrr').leaving('w2'), []],
+  [
+    'but not for one that is unreachable',
+    pool(0, 'rrr').leaving('w2').seen('w2', { contact: 'unreachable' }),
+    ['remove w1'],
+  ],
+  [
+    'deleteStrategy lets more go at once',
+    pool(0, 'rrr', { turnover: { parallelism: 1000 } }),
+    ['remove w2', 'remove w1', 'remove w0'],
+  ],
+  [
+    'a cordoned worker goes before a newer one',
+    pool(2, 'rrr').seen('w0', { isCordoned: true }),
+    ['remove w0'],
+  ],
+  [
+    'a chosen worker goes before an unhealthy one',
+    pool(2, 'rrr', { turnover: { first: ['w1'] } }).seen('w0', { ready: false }),
+    ['remove w1'],
+  ],
+  [
+    'a paused cluster removes nothing',
+    pool(3, 'ooor').with({ pause: { by: 'ann', reason: 'test', at: T0 } }),
+    [],
+  ],
+])('%s', (_, given, steps) => {
+  expect(stepsOf(given)).toEqual(steps);
+});
+
+test.each([
+  ['change of class', pool(3, 'ooos')],
+  ['swap', swap('rrr', 3, 'sss')],
+])('a %s that waits for a new worker names maxSurge: 0, and its operation stays open', (_, given) => {
+  const { explain, progress } = planCluster(given.build());
+  expect(explain.waiting).toContainEqual({ on: 'pool w', message: expect.stringContaining('maxSurge: 0') });
+  expect(progress.at(-1)).toMatchObject({ name: 'Workers removed', state: 'running' });
+});
+
+test('workers that a pool no longer lists are drained one at a time', () => {
+  const given = living(1).set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'machines', replicas: 0 });
+  ['x', 'y'].forEach((name) =>
+    given.bare(name, 'ready', { setId: 'w', history: { healthyAt: T0 } }).seen(name, { nodeReady: true }),
+  );
+  const drained = () =>
+    planCluster(given.build()).steps.flatMap(({ type, target }) => (type === 'DrainNode' ? target : []));
+  expect(drained()).toEqual(['x']);
+  given.marked('y', { drain: { startedAt: ago(9_000), triedAt: ago(9_000), left: ['default/a'] } });
+  expect(drained()).toEqual(['y']);
+});
+
+describe('a drain that has taken an hour', () => {
+  const drain = { startedAt: T0, triedAt: ago(9_000), left: ['default/web'] };
+  const blocked = { ...drain, budgets: ['default/web'], blockedAt: drain.triedAt };
+  const isGivenUp = (given: SnapshotBuilder): boolean =>
+    planCluster(given.build()).steps.some(({ type }) => type === 'GiveUpDrain');
+
+  test.each<[string, SnapshotBuilder, boolean]>([
+    [
+      'is given up against a budget in a plain removal',
+      pool(0, 'r').leaving('w0').marked('w0', { drain: blocked }),
+      true,
+    ],
+    ['waits for a budget in a roll', pool(1, 'lr').marked('w0', { drain: blocked }), false],
+    ['waits for a budget in a swap', swap('r', 1, 'r').leaving('w0').marked('w0', { drain: blocked }), false],
+    [
+      'gives a pod that a budget has just released its time to stop',
+      pool(1, 'lr').marked('w0', { drain: { ...drain, blockedAt: ago(20_000) } }),
+      false,
+    ],
+    ['is given up in a roll if a pod merely does not stop', pool(1, 'lr').marked('w0', { drain }), true],
+  ])('%s', (_, given, expected) => {
+    expect(isGivenUp(given)).toBe(expected);
+  });
+
+  test('is listed as stuck in a roll, with the budget', () => {
+    expect(planCluster(pool(1, 'lr').marked('w0', { drain: blocked }).build()).stuck).toContainEqual(
+      expect.objectContaining({
+        name: 'w0',
+        waitsFor: 'DisruptionBudget',
+        message: expect.stringContaining('default/web'),
+      }),
+    );
+  });
+});
+
+test.each<[string, number, string, number[]]>([
+  ['at rest', 2, 'rr', [1, 5]],
+  ['that grows at its request', 3, 'rrs', [1, 5]],
+  ['whose first worker is starting', 1, 's', [1, 1]],
+  ['whose surge worker is starting', 2, 'oos', [2, 2]],
+  ['whose surge worker is ready', 2, 'oor', [2, 5]],
+])(
+  'the autoscaler sees a pool %s, with a target of %i and the machines %s, with the limits %j',
+  (_, replicas, machines, limits) => {
+    const headroom = { isSuspended: false, machines: 100, classes: new Map() };
+    const [group] = listNodeGroups(
+      pool(replicas, machines, { autoscale: { min: 1, max: 5 } }).build(),
+      headroom,
+    );
+    expect([group?.minSize, group?.maxSize]).toEqual(limits);
+  },
+);

@@ -1,0 +1,122 @@
+/**
+ * Chooses the workers whose removal begins now. Old workers leave as new ones become ready, and others at the pace of
+ * their pool's `deleteStrategy`.
+ */
+import { counted } from '../../shared/counted';
+import { describeSet } from '../../shared/display-labels';
+import type { Contribution } from '../model/cluster-plan';
+import {
+  machinesByRequest,
+  unnamedWorkers,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineSetView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import {
+  countQueued,
+  countReady,
+  isDispensable,
+  isEmptying,
+  maxSurgeOf,
+  observeSwap,
+  poolRequests,
+  queuedWorkers,
+} from '../observe/observe-turnover';
+
+const NO_SURGE = 'To remove an old worker first, set maxSurge: 0';
+
+/** How many requests a pool should have now, with those of its earlier class. */
+export function wantedWorkers(snapshot: ClusterSnapshot, set: MachineSetView): number {
+  const { old } = poolRequests(snapshot, set);
+  if (shrinksToo(snapshot, set)) {
+    return old.length + set.replicas;
+  }
+  // An old machine uses its capacity until it is destroyed. A deletion that waits for a person holds nothing up.
+  const leaving = snapshot.requests.filter(
+    (r) =>
+      r.setId === set.id && r.outdated && r.deprovisionRequestedAt !== undefined && r.undecided === undefined,
+  );
+  return set.replicas + Math.min(old.length, maxSurgeOf(set) - leaving.length);
+}
+
+/** Fewer and larger workers replace the old ones. All new ones then join first, because none stands for just one old one. */
+const shrinksToo = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
+  poolRequests(snapshot, set).old.length > set.replicas && maxSurgeOf(set) > 0;
+
+export function planRequestRemoval(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
+  const { old, surplus } = poolRequests(snapshot, set);
+  if (old.length + surplus.length === 0) {
+    return { steps: [], waiting: [] };
+  }
+  const machines = machinesByRequest(snapshot);
+  const emptying = snapshot.requests.filter(
+    (r) => r.setId === set.id && r.deprovisionRequestedAt !== undefined && isEmptying(machines.get(r.id)),
+  ).length;
+  const queue = surplus.length > 0 ? surplus : old;
+  const unused = queue.filter(({ id }) => isDispensable(machines.get(id)));
+  const { count, waiting } =
+    surplus.length > 0 ? paceRemoval(snapshot, set, emptying) : paceRoll(snapshot, set, emptying);
+  const because =
+    surplus.length > 0
+      ? `${describeSet(set.name)} has ${counted(surplus.length, 'machine')} more than the desired ${set.replicas}`
+      : `${describeSet(set.name)} has another machine class now`;
+  const remove = ({ id, name }: MachineRequestView): Contribution['steps'][number] =>
+    step('RequestDeprovision', name, because, { requestId: id });
+  return {
+    steps: (unused.length > 0 ? unused : queue.slice(0, count)).map(remove),
+    waiting: unused.length > 0 ? [] : waiting,
+  };
+}
+
+/** Of the workers that a set no longer lists, those whose removal has begun or begins now. */
+export function chooseUnnamed(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+): { readonly machines: readonly MachineView[] } & Pick<Contribution, 'waiting'> {
+  const all = unnamedWorkers(snapshot, set);
+  const queue = queuedWorkers(snapshot, set).filter(
+    (machine) => !isDispensable(machine) && isEmptying(machine),
+  );
+  const begun = all.filter((machine) => !queue.includes(machine));
+  if (queue.length === 0) {
+    return { machines: begun, waiting: [] };
+  }
+  const { count, waiting } = paceRemoval(snapshot, set, begun.filter(isEmptying).length);
+  return { machines: [...begun, ...queue.slice(0, count)], waiting };
+}
+
+interface Pace extends Pick<Contribution, 'waiting'> {
+  /** How many workers may begin to leave. */
+  readonly count: number;
+}
+
+function paceRemoval(snapshot: ClusterSnapshot, set: MachineSetView, emptying: number): Pace {
+  const free = Math.max(0, (set.turnover?.parallelism ?? 1) - emptying);
+  const { awaited, credit } = observeSwap(snapshot);
+  if (set.turnover?.swap === undefined || awaited.length === 0) {
+    return { count: free, waiting: [] };
+  }
+  const count = firstToGiveWay(snapshot) === set ? Math.min(free, Math.max(0, credit)) : 0;
+  const pools = awaited.map(({ name }) => describeSet(name)).join(' and ');
+  const advice = awaited.every((pool) => maxSurgeOf(pool) > 0) ? `. ${NO_SURGE} there` : '';
+  const message = `its workers leave as those of ${pools} become ready${advice}`;
+  return { count, waiting: credit > 0 ? [] : [{ on: describeSet(set.name), message }] };
+}
+
+/** One pool at a time spends the credit, so that two cannot both count on the same new worker. */
+const firstToGiveWay = (snapshot: ClusterSnapshot): MachineSetView | undefined =>
+  snapshot.sets.find((set) => set.turnover?.swap !== undefined && countQueued(snapshot, set) > 0);
+
+function paceRoll(snapshot: ClusterSnapshot, set: MachineSetView, emptying: number): Pace {
+  const { old } = poolRequests(snapshot, set);
+  const [ready, maxSurge] = [countReady(snapshot, set), maxSurgeOf(set)];
+  const spare =
+    shrinksToo(snapshot, set) && ready < set.replicas
+      ? 0
+      : ready + old.length - set.replicas + (maxSurge === 0 ? 1 : 0);
+  const count = Math.max(0, Math.min(spare, Math.max(1, maxSurge) - emptying));
+  const message = `${counted(old.length, 'worker has', 'workers have')} the earlier class, and each leaves when a new one is ready${maxSurge > 0 ? `. ${NO_SURGE}` : ''}`;
+  return { count, waiting: spare > 0 ? [] : [{ on: describeSet(set.name), message }] };
+}

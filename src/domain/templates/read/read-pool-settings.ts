@@ -1,0 +1,103 @@
+/** Reads how a pool's workers are replaced and repaired, and what their Nodes get. */
+import type { MachineSetSpec, RepairPolicy } from '../../clusters/cluster-spec';
+import { isLabelKey, isLabelValue, TAINT_EFFECTS, taintOf } from '../../kubernetes/labels-and-taints';
+import { HOUR_SECONDS } from '../../shared/units';
+import { openFields, type Fields } from '../../yaml/fields';
+import { readTexts } from './read-metadata';
+import { readSeconds } from './read-seconds';
+
+/** An outage takes two minutes to be confirmed. */
+export const REPAIR_SECONDS = { min: 120, max: 24 * HOUR_SECONDS, default: 300 };
+const MOST_MACHINES = 1000;
+
+type Settings = Pick<MachineSetSpec, 'maxSurge' | 'repair' | 'nodeLabels' | 'nodeTaints'>;
+
+export function readPoolSettings(fields: Fields): Settings {
+  const maxSurge = readCount(fields, 'maxSurge', 0, 'Use a whole number, such as 1.');
+  const repair = readRepair(fields);
+  const nodeLabels = readEntries(fields, 'nodeLabels', (value) => (isLabelValue(value) ? undefined : VALUE));
+  const nodeTaints = readEntries(fields, 'nodeTaints', findTaintFault);
+  return {
+    ...(maxSurge !== undefined && { maxSurge }),
+    ...(repair && { repair }),
+    ...(nodeLabels && { nodeLabels }),
+    ...(nodeTaints && { nodeTaints }),
+  };
+}
+
+function readCount(fields: Fields, key: string, least: number, remedy: string): number | undefined {
+  const text = fields.text(key);
+  const count = /^\d{1,4}$/.test(text ?? '') ? Number(text) : -1;
+  if (text !== undefined && (count < least || count > MOST_MACHINES)) {
+    fields.refuse(
+      key,
+      'MACHINE_COUNT',
+      `${key} must be ${least} to ${MOST_MACHINES}, not "${text.slice(0, 40)}".`,
+      remedy,
+    );
+    return undefined;
+  }
+  return text === undefined ? undefined : count;
+}
+
+function readRepair(pool: Fields): RepairPolicy | undefined {
+  const spot = pool.get('repair');
+  const fields = spot && openFields(spot, { keys: ['enabled', 'after', 'maxUnhealthy'] }, pool.report);
+  if (fields === undefined) {
+    return undefined;
+  }
+  const percent = /^(100|[1-9]\d?)%$/.exec(fields.text('maxUnhealthy') ?? '')?.[1];
+  const remedy = 'Use a whole number, or a share such as 40%. To repair nothing, set enabled: false.';
+  const maxUnhealthy =
+    percent === undefined ? readCount(fields, 'maxUnhealthy', 1, remedy) : (`${Number(percent)}%` as const);
+  const policy: RepairPolicy = {
+    ...(fields.flag('enabled') === false && { enabled: false }),
+    ...(fields.has('after') && { afterSeconds: Math.round(readSeconds(fields, 'after', REPAIR_SECONDS)) }),
+    ...(maxUnhealthy !== undefined && { maxUnhealthy }),
+  };
+  return Object.keys(policy).length === 0 ? undefined : policy;
+}
+
+type Fault = readonly [reason: string, remedy: string];
+
+const CHARACTERS =
+  'Use at most 63 letters, digits, dashes, underscores and dots, with a letter or digit at each end';
+const KEY: Fault = [
+  'Kubernetes does not accept this key.',
+  `${CHARACTERS}, after an optional prefix such as example.com/.`,
+];
+const VALUE: Fault = ['Kubernetes does not accept this value.', `${CHARACTERS}.`];
+const RESERVED: Fault = ['Kubernetes or Quorate sets this key itself.', 'Use a key of your own.'];
+
+const RESERVED_KEY =
+  /^(quorate\.dev\/|node\.(cloudprovider\.)?kubernetes\.io\/(?!instance-type$|exclude-from-)|(beta\.)?kubernetes\.io\/(hostname|os|arch)$|node-role\.kubernetes\.io\/(control-plane|master)$)/;
+
+function findTaintFault(text: string): Fault | undefined {
+  const { value, effect } = taintOf(['', text]);
+  if (!TAINT_EFFECTS.includes(effect)) {
+    return [
+      'A taint needs an effect.',
+      `Write VALUE:EFFECT or EFFECT, with one of ${TAINT_EFFECTS.join(', ')}.`,
+    ];
+  }
+  return isLabelValue(value) ? undefined : VALUE;
+}
+
+function readEntries(
+  pool: Fields,
+  field: string,
+  findFault: (value: string) => Fault | undefined,
+): Record<string, string> | undefined {
+  const entries = readTexts(pool, field);
+  const spot = pool.get(field);
+  const keys = spot?.node.kind === 'map' ? spot.node.entries.map(({ key }) => key.text) : undefined;
+  const fields = spot && keys && openFields(spot, { keys }, pool.report);
+  for (const [key, value] of Object.entries(entries)) {
+    const ofKey = isLabelKey(key) ? undefined : KEY;
+    const fault = RESERVED_KEY.test(key) ? RESERVED : (ofKey ?? findFault(value));
+    if (fault !== undefined) {
+      fields?.refuse(key, field === 'nodeLabels' ? 'NODE_LABEL' : 'NODE_TAINT', ...fault);
+    }
+  }
+  return Object.keys(entries).length === 0 ? undefined : entries;
+}
