@@ -4,7 +4,7 @@
  */
 import { REQUESTED_REPAIRS } from '../../src/domain/machines/repair';
 import type { Machine } from './universe/machine';
-import { rollPool } from './pool-rolls';
+import { rollPool } from './roll-pool';
 import { patched, sized, withWorkers } from './universe/orders';
 import { autoscale } from './autoscaling';
 import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';

@@ -10,7 +10,7 @@ import {
 } from '../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import { isMachineReady } from '../../src/domain/planner/observe/machine-health';
-import { rollKeepsWorkers } from './pool-rolls';
+import { rollKeepsWorkers } from './roll-invariant';
 import type { Machine } from './universe/machine';
 import type { Surroundings } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';

@@ -98,7 +98,7 @@ describe('refuseImmutableChange', () => {
     controlPlane: set(CONTROL_PLANE_SET, 'control-plane', { ...managed, provider: 'other' }),
   });
   const byClass = spec({ workers: [set('workers', 'worker', { kind: 'class', className: 'x', size: 1 })] });
-  const byOther = spec({ workers: [set('workers', 'worker', { kind: 'class', className: 'y', size: 1 })] });
+
   test.each([
     { name: 'the same spec', before: spec(), after: spec(), occupiedSets: ['workers'], codes: [] },
     {

@@ -17,6 +17,8 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'cluster.restore_requested': 'A platform operator requested a restore',
   'cluster.restored': 'Data was restored',
   'cluster.exported': 'Cluster was exported',
+  'workers.lost': 'Cluster has lost workers',
+  'workers.recovered': 'Cluster has its workers again',
   'machine.replaced': 'Machine was replaced',
   'backup.overdue': 'Backup is overdue',
   'upgrade.planned': 'Upgrade is planned',

@@ -65,11 +65,7 @@ export function drainFirst(
     return mayReturn ? wait('the drain is waiting for the Kubernetes API') : undefined;
   }
   if (drain !== undefined && ago(drain.triedAt) < DRAIN_RETRY_MS) {
-    return wait(
-      drain.failure === undefined
-        ? `waiting to evict ${listed(drain.left)}${blockedBy(drain)}`
-        : `cannot drain the node: ${drain.failure}`,
-    );
+    return wait(describeWait(drain));
   }
   const because = 'the node must be drained before it goes down';
   const fields = {
@@ -79,6 +75,11 @@ export function drainFirst(
   };
   return { steps: [step('DrainNode', hostname, because, fields)], holds, waiting: [] };
 }
+
+const describeWait = (drain: Drain): string =>
+  drain.failure === undefined
+    ? `waiting to evict ${listed(drain.left)}${blockedBy(drain)}`
+    : `cannot drain the node: ${drain.failure}`;
 
 /** A failed attempt does not show that the budgets are satisfied. */
 export const isHeldByBudget = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>

@@ -5,7 +5,7 @@
 import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
-import { scaleDownOrder } from '../disruption/scale-down-order';
+import { scaleDownOrder } from '../observe/scale-down-order';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import {
   controlPlaneSet,

@@ -1,6 +1,5 @@
 /** Finds the workers that must leave a pool, and how many of them the ready new workers make up for. */
 import { oncePer } from '../../shared/once-per';
-import { scaleDownOrder } from '../disruption/scale-down-order';
 import {
   activeMachines,
   machinesByRequest,
@@ -12,6 +11,7 @@ import {
 } from '../model/cluster-snapshot';
 import { isMachineReady } from './machine-health';
 import { aliveRequests } from './observe-requests';
+import { scaleDownOrder } from './scale-down-order';
 
 export const maxSurgeOf = ({ maxSurge = 1 }: MachineSetView): number => maxSurge;
 
