@@ -114,7 +114,7 @@ test('the admin creates a cluster with two workers, and downloads a kubeconfig w
   expect(await faultsOf(admin)).toEqual([]);
 });
 
-test('the admin autoscales the pool, and the overview says that no autoscaler runs on simulated machines', async () => {
+test('the admin autoscales the pool, and the overview says that the autoscaler is not running', async () => {
   await goTo(admin, 'Home');
   await admin.getByRole('link', { name: 'Get a kubeconfig' }).click(LONG);
   await click(admin, 'Scale…');
@@ -122,7 +122,7 @@ test('the admin autoscales the pool, and the overview says that no autoscaler ru
   await field(admin, 'Maximum').fill('3');
   await click(admin, 'Scale');
   await admin.getByText('autoscaled from 0 to 3').waitFor(LONG);
-  await admin.getByText(/^Autoscaling: cluster-autoscaler .*never runs on simulated machines/).waitFor(LONG);
+  await admin.getByText(/^Autoscaling: cluster-autoscaler does not hold its lease/).waitFor(LONG);
 });
 
 test('the admin removes the pool, and Home and the overview say that pods need workers', async () => {

@@ -73,13 +73,14 @@ func (list violationList) Error() string {
 // Terraform does not wrap indented lines.
 func describe(preview *api.SyncPreview) (text string, isDestructive bool) {
 	var lines []string
-	// An older server does not name the changes as the template does.
-	changes := orZero(preview.Fields)
-	if len(changes) == 0 {
-		changes = preview.Changes
+	for _, field := range orZero(preview.Fields) {
+		lines = append(lines, fmt.Sprintf("  %s %s", field.Path, field.Change))
 	}
-	for _, change := range changes {
-		lines = append(lines, fmt.Sprintf("  %s %s", change.Path, change.Change))
+	// An older server does not name the changes as the template does.
+	if len(lines) == 0 {
+		for _, change := range preview.Changes {
+			lines = append(lines, fmt.Sprintf("  %s %s", change.Path, change.Change))
+		}
 	}
 	if len(lines) > 0 {
 		lines = append(lines, "")
