@@ -34,6 +34,7 @@ import { isTrue, hasHalted } from './status/condition-queries';
 import { stateOf, isConverged } from './status/cluster-state';
 import { summaryOf, explain } from './status/explain-plan';
 import { IDLE_RESYNC_MS, requeueAfter, requeueDeletion, allowBackoff } from './status/requeue-timing';
+import { awaitsHandshake } from './status/workload-network-condition';
 import { progressOf } from './status/progress';
 import { planSecrets } from './provision/plan-secrets';
 import { explainNetworkPaths } from './status/network-paths';
@@ -100,7 +101,11 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
   const complete = state === 'Ready' && steps.length === 0 && isConverged(snapshot, conditions);
   // A cluster is not idle while its upgrade is halted, because the failed machine may still recover.
   const isIdle =
-    complete && !hasHalted(conditions) && waiting.length === 0 && isTrue(conditions, 'DiscoveryClean');
+    complete &&
+    !hasHalted(conditions) &&
+    waiting.length === 0 &&
+    isTrue(conditions, 'DiscoveryClean') &&
+    !awaitsHandshake(snapshot);
   return {
     steps,
     conditions,

@@ -8,6 +8,7 @@ import type { Explain } from '../model/plan';
 import type { ConditionDraft } from '../../shared/condition';
 import { isTrue } from './condition-queries';
 import { isRestarting } from './cluster-state';
+import { awaitsHandshake } from './workload-network-condition';
 
 /** Booting machines are polled, because they send no notifications. */
 const BOOT_POLL_MS = 1_000;
@@ -18,6 +19,8 @@ const MIN_POLL_MS = 100;
 const PROVIDER_POLL_MS = 10_000;
 /** A fallback poll interval, in case the notification that a backup has ended is missed. */
 const BACKUP_POLL_MS = 30_000;
+/** The health probes of an idle cluster do not read KubeSpan peers. */
+const HANDSHAKE_POLL_MS = 10_000;
 /** Upper bound on the time a machine takes to install and boot. */
 const BOOT_LIMIT_MS = 15 * 60_000;
 /** The longest time between probes of any cluster. */
@@ -32,7 +35,7 @@ export function requeueAfter(
 ): number {
   const isChanging = snapshot.machines.some((m) => !m.gone && m.configChange !== undefined);
   if (isTrue(conditions, 'Ready') && waiting.length === 0 && !isChanging) {
-    return MAX_POLL_MS;
+    return awaitsHandshake(snapshot) ? HANDSHAKE_POLL_MS : MAX_POLL_MS;
   }
   const rebootingMs = msSinceReboot(snapshot);
   if (rebootingMs !== undefined) {

@@ -110,3 +110,12 @@ test.each(CASES.map(([input, given, verdict, message]) => ({ input, given, verdi
     expect(state).toBe('Ready');
   },
 );
+
+test.each([
+  { input: 'lacks a peer', peers: ['cp'], delayMs: 10_000 },
+  { input: 'has all its peers', peers: ['a', 'cp'], delayMs: 60_000 },
+])('a cluster whose new worker $input is reconciled again after $delayMs ms', ({ peers, delayMs }) => {
+  const given = cluster(READY, ['cp'], peers).marked('b', { history: { healthyAt: T0 } });
+  const plan = planCluster(given.build());
+  expect(plan.requeueAfterMs).toBe(delayMs);
+});

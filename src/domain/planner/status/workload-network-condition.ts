@@ -52,7 +52,10 @@ export function workloadNetworkCondition(snapshot: ClusterSnapshot): ConditionDr
       ? draft('True', 'OwnNetwork', `the cluster has its own CNI; to test it, ${hint}`)
       : draft('Unknown', 'OwnNetwork', `the cluster has its own CNI, and ${dns}; ${hint}`);
   }
-  const down = pairsWithoutPath(snapshot, ready);
+  const down = pairsWithoutPath(
+    snapshot,
+    ready.filter((machine) => !hasJustJoined(snapshot, machine)),
+  );
   if (down.length > 0) {
     return draft('False', 'PeersDown', describeDownPairs(snapshot, down, hint));
   }
@@ -82,13 +85,21 @@ function dnsProblem({ coreDns }: Addons): string | undefined {
   return coreDns?.readyPods === 0 ? 'no CoreDNS pod is ready' : undefined;
 }
 
-/** With konnectivity, workers need no path to the control plane. Either side's report that a peer is up counts. */
-function pairsWithoutPath({ cluster, now }: ClusterSnapshot, ready: readonly MachineView[]): Pair[] {
-  const hasJustJoined = ({ history: { healthyAt, returnedAt } }: MachineView): boolean =>
-    [healthyAt, returnedAt].some((at) => at !== undefined && now.getTime() - at.getTime() < HANDSHAKE_MS);
-  const peers = ready.filter(
-    (m) => (m.role === 'worker' || cluster.konnectivity !== true) && !hasJustJoined(m),
+const hasJustJoined = ({ now }: ClusterSnapshot, { history }: MachineView): boolean =>
+  [history.healthyAt, history.returnedAt].some(
+    (at) => at !== undefined && now.getTime() - at.getTime() < HANDSHAKE_MS,
   );
+
+/** Whether a machine that has just joined still lacks a path to a peer, so that the condition must be decided again soon. */
+export function awaitsHandshake(snapshot: ClusterSnapshot): boolean {
+  const ready = activeMachines(snapshot).filter(isMachineReady);
+  const isNew = (machine: MachineView): boolean => hasJustJoined(snapshot, machine);
+  return ready.some(isNew) && pairsWithoutPath(snapshot, ready).some((pair) => pair.some(isNew));
+}
+
+/** With konnectivity, workers need no path to the control plane. Either side's report that a peer is up counts. */
+function pairsWithoutPath({ cluster }: ClusterSnapshot, ready: readonly MachineView[]): Pair[] {
+  const peers = ready.filter((m) => m.role === 'worker' || cluster.konnectivity !== true);
   const seen = new Map(
     peers.flatMap((m) => (m.facts?.peersUp ? [[m, new Set(m.facts.peersUp)] as const] : [])),
   );
