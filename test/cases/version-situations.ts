@@ -63,6 +63,12 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     expected: 'refuse',
     ask: () => change(talos('1.14.0', '1.16.0', '1.36.0')),
   },
+  V15: {
+    is: 'a known Talos version that the policy does not allow',
+    expected: 'refuse',
+    ask: () =>
+      change({ ...talos('1.13.8', '1.14.1', '1.36.0'), policy: { talosVersions: ['1.13.8', '1.13.9'] } }),
+  },
   V21: {
     is: 'the running Talos version has a known upgrade bug',
     expected: 'allow+warn',
