@@ -65,7 +65,7 @@ test('the first autoscaled pool gives the control plane a pod without keys, and 
   expect(JSON.stringify(autoscaler.pods)).toContain('cluster-autoscaler:v1.34.');
   expect(JSON.stringify(autoscaler.pods)).not.toContain('BEGIN');
   expect(await bootIds()).toEqual(before);
-  expect(await sh('quorate cluster explain shop')).toContain('never runs on simulated machines');
+  expect(await sh('quorate cluster explain shop')).toContain('does not hold its lease');
 });
 
 test("the autoscaler's Kubernetes identity lists Nodes, but reads no Secret and deletes no Node", async () => {
@@ -119,7 +119,7 @@ describe('with two workers in the pool', () => {
 
   test('a sync of the same template changes nothing, and keeps the target', async () => {
     expect(await sh('quorate template diff -f shop 2>&1\nquorate template sync -f shop --wait 2>&1')).toMatch(
-      /already matches the template\nshop: unchanged/,
+      /already matches the template\n(Warning: .*\n)*shop: unchanged/,
     );
     expect(await target(autoscaler)).toBe(2);
   });

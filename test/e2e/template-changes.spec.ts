@@ -104,5 +104,7 @@ test('a rejected config stops at the first worker', async () => {
   expect(await run('sync --wait', fixture('rollout-2'))).toMatch(/^exit [1-9]/);
   await untilShown('clusters/orchard', '"type":"ConfigUpToDate","status":"False"');
   await terminal.run('cluster', 'explain', 'orchard');
-  expect(terminal.stdout.match(/the rollout halted at/g)?.length).toBeGreaterThanOrEqual(2);
+  expect(terminal.stdout).toContain('the config rollout halted');
+  const rejections = (await shown('events')).match(/orchard-workers-\w+ rejected its config/g);
+  expect(new Set(rejections).size).toBe(1);
 });
