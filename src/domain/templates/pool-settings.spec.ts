@@ -165,7 +165,7 @@ test('a machine can be chosen for removal only if it is a worker, and its pool s
     requireRemovable(specOf('', `name: small, size: ${size}`), RUNNING, [name]);
   expect(choose(1, 'a')).not.toThrow();
   expect(choose(2, 'a')).toThrow('refused');
-  expect(choose(1, 'stranger')).toThrow('refused');
+  expect(choose(1, 'unknown')).toThrow('refused');
 });
 
 describe("the autoscaler's template Node", () => {

@@ -40,7 +40,7 @@ export function describeServingRequests(cluster: TestCluster): void {
 
   test("a worker's request is listed with its names until it is approved", async () => {
     await ask('w1', 'DNS:w1,IP:192.0.2.5,IP:2001:db8::5');
-    await ask('stranger', 'DNS:stranger');
+    await ask('unknown', 'DNS:unknown');
     const requests = await list('w1');
     expect(requests).toMatchObject([
       { node: 'w1', asks: { hostnames: ['w1'], addresses: ['192.0.2.5', '2001:db8::5'], ofApiServer: [] } },

@@ -40,7 +40,7 @@ function listNodes(snapshot: ClusterSnapshot): { readonly node: PoolNode; readon
   });
 }
 
-/** A Node may have registered anew if its readiness changed, its kubelet restarted or etcd was restored. */
+/** A Node may have registered again if its readiness changed, its kubelet restarted or etcd was restored. */
 function fingerprintOf(
   { cluster }: ClusterSnapshot,
   nodes: ReturnType<typeof listNodes>,
