@@ -22,6 +22,8 @@ export interface DesiredState {
     readonly nodeLabels?: object;
     readonly nodeTaints?: object;
   };
+  /** Whether the cluster has metrics-server and the policy webhook. */
+  readonly hasAddOns?: boolean;
   /** The size of a managed control plane. */
   readonly size: Size;
   readonly apiServerArgs?: Readonly<Record<string, string>>;
@@ -40,7 +42,16 @@ export function initialState({
 export function renderTemplate(
   options: SuiteOptions,
   machines: readonly TalosMachine[],
-  { talosVersion, kubernetesVersion, workers, poolSize, pool, size, apiServerArgs: extraArgs }: DesiredState,
+  {
+    talosVersion,
+    kubernetesVersion,
+    workers,
+    poolSize,
+    pool,
+    hasAddOns,
+    size,
+    apiServerArgs: extraArgs,
+  }: DesiredState,
 ): string {
   const { managed, controlPlanes, installDisk: disk } = options;
   const uuidsOf = (addresses: readonly string[]): string[] =>
@@ -53,7 +64,10 @@ export function renderTemplate(
       name: CLUSTER,
       kubernetes: { version: `v${kubernetesVersion}` },
       talos: { version: `v${talosVersion}` },
-      features: { backupConfiguration: { interval: '1h' } },
+      features: {
+        backupConfiguration: { interval: '1h' },
+        ...(hasAddOns === true && { metricsServer: true }),
+      },
       // A managed control plane gets the patches from the operator.
       ...(!managed && { patches }),
     },

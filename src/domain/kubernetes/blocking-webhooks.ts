@@ -1,7 +1,10 @@
 /** Finds the admission webhooks that can stop the cluster itself when their own pods are away. */
 
-/** `system pods`: a konnectivity agent cannot start or renew its token. `drains`: a Node cannot be cordoned or emptied. */
-export type Blocked = 'system pods' | 'leases' | 'drains';
+/**
+ * `system pods`: a konnectivity agent cannot start or renew its token. `drains`: a Node cannot be cordoned or emptied.
+ * `certificate requests`: a kubelet without a certificate cannot start, which matters during a CA rotation.
+ */
+export type Blocked = 'system pods' | 'leases' | 'drains' | 'certificate requests';
 
 export interface BlockingWebhook {
   /** The configuration's kind in lower case and its name, as kubectl takes them. */
@@ -38,7 +41,7 @@ export interface Webhook {
 type Labels = Readonly<Record<string, string>>;
 type Request = readonly [operation: string, group: string, resource: string, scope: string];
 
-const IN_KUBE_SYSTEM: Readonly<Record<Exclude<Blocked, 'drains'>, readonly Request[]>> = {
+const IN_KUBE_SYSTEM: Readonly<Record<'system pods' | 'leases', readonly Request[]>> = {
   'system pods': [
     ['CREATE', '', 'pods', 'Namespaced'],
     ['CREATE', '', 'serviceaccounts/token', 'Namespaced'],
@@ -49,23 +52,34 @@ const OF_DRAIN: readonly Request[] = [
   ['UPDATE', '', 'nodes', 'Cluster'],
   ['CREATE', '', 'pods/eviction', 'Namespaced'],
 ];
+const OF_CERTIFICATE: readonly Request[] = [
+  ['CREATE', 'certificates.k8s.io', 'certificatesigningrequests', 'Cluster'],
+  ['UPDATE', 'certificates.k8s.io', 'certificatesigningrequests/approval', 'Cluster'],
+  ['UPDATE', 'certificates.k8s.io', 'certificatesigningrequests/status', 'Cluster'],
+];
 
 /**
  * What a webhook refuses while it cannot be reached. It blocks drains only if its pods are on a single Node, which the
- * caller checks. One with match conditions or required labels is taken to be narrowed on purpose.
+ * caller checks. One with match conditions or required labels is taken to be narrowed on purpose, except for certificate
+ * requests, where a wrong guess only makes a CA rotation wait for the konnectivity agents.
  */
 export function blockedBy(webhook: Webhook, kubeSystem: Labels): Blocked[] {
   const { failurePolicy, rules = [], namespaceSelector, objectSelector, matchConditions = [] } = webhook;
-  if (failurePolicy === 'Ignore' || matchConditions.length > 0 || !selects(objectSelector, {})) {
+  if (failurePolicy === 'Ignore' || !selects(objectSelector, {})) {
     return [];
   }
   const intercepts = (requests: readonly Request[]): boolean =>
     requests.some((request) => rules.some((rule) => matches(rule, request)));
+  const certificates = intercepts(OF_CERTIFICATE) ? (['certificate requests'] as const) : [];
+  if (matchConditions.length > 0) {
+    return [...certificates];
+  }
   const inSystem = selects(namespaceSelector, kubeSystem);
   return [
     ...(inSystem && intercepts(IN_KUBE_SYSTEM['system pods']) ? (['system pods'] as const) : []),
     ...(inSystem && intercepts(IN_KUBE_SYSTEM.leases) ? (['leases'] as const) : []),
     ...(intercepts(OF_DRAIN) ? (['drains'] as const) : []),
+    ...certificates,
   ];
 }
 

@@ -1,6 +1,7 @@
 /** The whole life of a managed cluster, in stages. Each ends with the figures of the writer pods. */
 import { checkCluster } from '../managed-stages';
 import { MissedTarget, type Stage } from '../run-stages';
+import { installAddOns, waitForAddOns } from './add-ons';
 import type { AgentRun } from './agent-run';
 import * as changes from './change-stages';
 import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './failure-stages';
@@ -19,6 +20,7 @@ const check: Action = ({ cluster }) => checkCluster(cluster);
 const ACTIONS: Readonly<Record<StageName, Action>> = {
   create: changes.create,
   'add-workers': changes.addWorkers,
+  'add-ons': installAddOns,
   'replace-pool': replacePool,
   'start-writers': ({ writers, options }) => writers.start(options.writerImage),
   check,
@@ -47,6 +49,9 @@ async function runStage(name: StageName, run: AgentRun): Promise<string | undefi
   const { cluster, writers } = run;
   cluster.startStage();
   const polls = await ACTIONS[name](run);
+  if (cluster.desired.hasAddOns === true && name !== 'delete') {
+    await waitForAddOns(cluster);
+  }
   const figures = writers.areStarted && name !== 'delete' ? await writers.measure() : undefined;
   const lost = figures?.firstLost;
   const problems = [

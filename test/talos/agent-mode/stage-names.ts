@@ -3,6 +3,7 @@
 export const STAGE_NAMES = [
   'create',
   'add-workers',
+  'add-ons',
   'replace-pool',
   'start-writers',
   'check',
@@ -23,6 +24,7 @@ export type StageName = (typeof STAGE_NAMES)[number];
 const ALWAYS: readonly StageName[] = ['create', 'delete'];
 
 const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
+  'add-ons': 'add-workers',
   'replace-pool': 'add-workers',
   'start-writers': 'add-workers',
   check: 'add-workers',

@@ -3,9 +3,8 @@
  * controller manager publishes the current one again, and the konnectivity agents cannot connect with it.
  */
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { AGENT_NOTICE_MS } from '../observe/await-agents';
 
-/** An agent that got the old CA last may count as connected for this long: it restarts, and then fails its probes. */
-export const AGENT_NOTICE_MS = 45_000;
 /** A broken worker or a disabled controller manager must not keep a restore from ending. */
 export const CURRENT_CA_LIMIT_MS = 10 * 60_000;
 

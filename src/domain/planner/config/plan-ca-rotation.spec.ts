@@ -171,3 +171,46 @@ describe.each([2, 1, 0])('with %i phases left, a worker', (turnsLeft) => {
     expect(configured(given)).toEqual(hostnames);
   });
 });
+
+describe('once the new CA signs, a worker behind konnectivity', () => {
+  const POLICY = 'validatingwebhookconfiguration/policy';
+  const intercepting = {
+    blockingWebhooks: [{ configuration: POLICY, blocks: ['certificate requests' as const] }],
+  };
+  const given = (facts: object, switchedAt = T0): SnapshotBuilder =>
+    ['a', 'b', 'c'].reduce(
+      (cluster, name) => cluster.seen(name, facts).marked(name, { factsAt: later(10 * MINUTE) }),
+      rotating()
+        .with({
+          konnectivity: true,
+          caRotation: {
+            ...asked,
+            turnsLeft: 1,
+            restart: { since: switchedAt, triedAt: switchedAt, done: true },
+          },
+        })
+        .marked('w', { desiredConfigHash: 'next' }),
+    );
+  const connected = { ...intercepting, konnectivityAgents: 1 };
+
+  it.each([
+    [
+      'gets its config at once without a webhook',
+      given({ blockingWebhooks: [], konnectivityAgents: 0 }),
+      true,
+    ],
+    ['gets its config when its agent is connected', given(connected), true],
+    ['waits for its agent', given({ ...intercepting, konnectivityAgents: 0 }), false],
+    ['waits while one server has no agent', given(connected).seen('b', { lacksAgents: true }), false],
+    ['waits while the count may be older than the CA', given(connected, later(9.5 * MINUTE)), false],
+    ['waits for its agent while the webhooks are unknown', given({ konnectivityAgents: 0 }), false],
+  ])('%s', (_what, cluster, isConfigured) => {
+    const { steps } = planCluster(cluster.build());
+    expect(steps.some(({ type, target }) => type === 'ApplyConfig' && target === 'w')).toBe(isConfigured);
+  });
+
+  it('names the webhook while it waits', () => {
+    const { explain } = planCluster(given({ ...intercepting, konnectivityAgents: 0 }).build());
+    expect(JSON.stringify(explain)).toContain(`because ${POLICY} intercepts certificate requests`);
+  });
+});

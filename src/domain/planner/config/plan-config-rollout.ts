@@ -30,6 +30,7 @@ import {
   needsLiveConfig,
   workersAwaitIssuers,
 } from '../observe/config-status';
+import { whyWorkersAwaitAgents } from '../observe/await-agents';
 import { talosVersionState } from '../observe/observe-talos-versions';
 import { awaitedWindow, describeWindow } from '../observe/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
@@ -180,13 +181,17 @@ function planWorkers(
   const changing = activeMachines(snapshot).filter((m) => m.setId === set.id && m.configChange !== undefined);
   // During a machine replacement no healthy machine gets a new config: one that cuts it off cannot be rolled back.
   const isRepairing = snapshot.remediations.some((r) => r.setId === set.id && r.endedAt === undefined);
-  const fresh = able.filter((m) => m.configChange === undefined && !(isRepairing && isMachineReady(m)));
+  const agents = whyWorkersAwaitAgents(snapshot);
+  const isHeld = (m: MachineView): boolean => (isRepairing || agents !== undefined) && isMachineReady(m);
+  const fresh = able.filter((m) => m.configChange === undefined && !isHeld(m));
+  const wait = (m: MachineView): Contribution =>
+    agents !== undefined && able.includes(m) ? waitingFor(m.hostname, agents) : describeWait(snapshot, m);
   const next = new Set([
     ...able.filter((m) => m.configChange !== undefined),
     ...fresh.slice(0, Math.max(0, set.updateParallelism - changing.length)),
   ]);
   return joinContributions(
-    outdated.map((m) => (next.has(m) ? { steps: [applyStep(m)], waiting: [] } : describeWait(snapshot, m))),
+    outdated.map((m) => (next.has(m) ? { steps: [applyStep(m)], waiting: [] } : wait(m))),
   );
 }
 

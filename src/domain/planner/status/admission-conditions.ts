@@ -33,7 +33,14 @@ function leadersCondition(snapshot: ClusterSnapshot): ConditionDraft[] {
 }
 
 function webhooksCondition(webhooks: readonly BlockingWebhook[]): ConditionDraft[] {
-  const described = [...new Set(webhooks.map(describe))];
+  // Certificate requests need no fix from the tenant, because a CA rotation waits for the konnectivity agents.
+  const unsafe = webhooks
+    .map(({ configuration, blocks }) => ({
+      configuration,
+      blocks: blocks.filter((one) => one !== 'certificate requests'),
+    }))
+    .filter(({ blocks }) => blocks.length > 0);
+  const described = [...new Set(unsafe.map(describe))];
   const more = described.length > MOST_NAMED ? `; and ${described.length - MOST_NAMED} more` : '';
   const message = `${described.slice(0, MOST_NAMED).join('; ')}${more}`;
   return described.length === 0
