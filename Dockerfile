@@ -17,6 +17,7 @@ COPY . .
 RUN node_modules/.bin/prisma generate \
  && node_modules/.bin/buf generate \
  && node_modules/.bin/swc src -d dist --strip-leading-paths --quiet --ignore '**/*.spec.ts' \
+ && node tools/bundle-cli.mjs dist \
  && node_modules/.bin/openapi-typescript docs/reference/openapi.json --output=console/src/generated/api.d.ts --default-non-nullable=false \
  && node_modules/.bin/vite build console --logLevel=warn
 
@@ -31,7 +32,7 @@ RUN apt-get update \
  && apt-get install -y --no-install-recommends iproute2 nftables wireguard-go wireguard-tools \
  && rm -rf /var/lib/apt/lists/*
 WORKDIR /app
-ENV NODE_ENV=production NODE_OPTIONS=--enable-source-maps LISTEN_HOST=0.0.0.0
+ENV NODE_ENV=production LISTEN_HOST=0.0.0.0
 # For restore drills, which choose an etcd on PATH by the snapshot's version.
 COPY --from=etcd-3.6 /usr/local/bin/etcd /usr/local/bin/etcdutl /usr/local/bin/
 COPY --from=etcd-3.7 /usr/local/bin/etcd /usr/local/bin/etcdutl /opt/etcd-3.7/
@@ -42,11 +43,13 @@ COPY --from=build /app/dist-console dist-console
 COPY package.json LICENSE ./
 COPY bin bin
 COPY prisma prisma
+COPY templates templates
 COPY tools/db.mjs tools/load.mjs tools/node-version.mjs tools/
 RUN install -d -o node -g node /var/lib/quorate \
  && ln -s /app/bin/quorate-admin.mjs /usr/local/bin/quorate-admin
 USER node
 EXPOSE 8080 8081 8443
-HEALTHCHECK --interval=10s --timeout=3s --start-period=20s \
-  CMD ["node", "-e", "fetch(`http://127.0.0.1:${process.env.HTTP_PORT ?? 8080}/healthz`).then((r) => process.exit(r.ok ? 0 : 1), () => process.exit(1))"]
+# In bash, because starting Node takes seconds on a busy host.
+HEALTHCHECK --interval=10s --timeout=10s --start-period=2m \
+  CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/${HTTP_PORT:-8080} && printf 'GET /healthz HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ status _ <&3 && [ \"$status\" = 200 ]"]
 CMD ["node", "dist/main.js"]

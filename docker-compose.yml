@@ -1,8 +1,12 @@
-# Single-host deployment: sh tools/generate-secrets.sh (creates .env), then docker compose up.
-# The lab profile adds simulated machines: docker compose --profile lab up
-# With LINK_URL set, the link profile lets machines join from anywhere.
-# The omni profile creates machines with one of Omni's providers: docs/tutorial-proxmox.md.
+# Single-host deployment: sh tools/init.sh ADDRESS (creates .env), then docker compose up -d. See docs/how-to/deploy.md.
+# To try it with simulated machines: sh tools/generate-secrets.sh, then docker compose --profile lab up
+# The profiles https, link and discovery serve other hosts. tools/init.sh turns them on in .env.
+# The omni profile creates machines with one of Omni's providers: docs/how-to/omni-providers.md.
 name: quorate
+
+x-logging: &logging
+  driver: json-file
+  options: { max-size: 10m, max-file: '3' }
 
 x-server: &server # Built once, by the migrate service.
   image: quorate:local
@@ -11,6 +15,7 @@ x-server: &server # Built once, by the migrate service.
   # A server can take 15 seconds to drain and stop.
   stop_grace_period: 30s
   networks: [quorate]
+  logging: *logging
   depends_on:
     migrate: { condition: service_completed_successfully }
     redis: { condition: service_healthy }
@@ -34,6 +39,7 @@ x-server: &server # Built once, by the migrate service.
     LINK_REPLICA_HOST: ${LINK_REPLICA_HOST:-}
     LINK_POD_SELECTOR: ''
     PUBLIC_URL: ${PUBLIC_URL:-http://127.0.0.1:8080}
+    TLS_ROOT_CERT: ${TLS_ROOT_CERT:-}
     # Requests from this host arrive from the Docker bridge address.
     TRUSTED_PROXIES: ${TRUSTED_PROXIES:-172.30.80.1/32}
     SIGN_IN_LINKS: ${SIGN_IN_LINKS:-false}
@@ -74,7 +80,7 @@ x-server: &server # Built once, by the migrate service.
     MANAGED_CONFIG_PATCH: ${MANAGED_CONFIG_PATCH:-}
     TENANT_PROVIDERS: ${TENANT_PROVIDERS:-false}
     # The server's default, plus the simulator of the lab profile.
-    TENANT_MACHINE_NETWORKS: ${TENANT_MACHINE_NETWORKS:-public,172.30.80.10/32}
+    TENANT_MACHINE_NETWORKS: ${TENANT_MACHINE_NETWORKS:-public,172.30.80.250/32}
     PLATFORM_NETWORKS: ${PLATFORM_NETWORKS:-}
     TENANT_BUCKET_NETWORKS: ${TENANT_BUCKET_NETWORKS:-}
     ALLOW_PRERELEASES: ${ALLOW_PRERELEASES:-false}
@@ -94,20 +100,32 @@ x-server: &server # Built once, by the migrate service.
 
 x-agent: &agent
   image: quorate:local
+  pull_policy: never
   restart: unless-stopped
   profiles: [lab]
   networks: [quorate]
+  logging: *logging
   command: [node, dist/agent/main.js]
   healthcheck: { disable: true }
   depends_on:
+    api: { condition: service_healthy }
     providers: { condition: service_healthy }
     simulator: { condition: service_started }
+    seed-lab: { condition: service_completed_successfully }
+  environment: &agent-environment
+    AGENT_ENDPOINT: providers:8081
+    # The CA is trusted on first use. Outside this private network, use https:// or AGENT_CA_FILE.
+    AGENT_CA_URL: http://api:8080/api/v1/provider-ca
+    AGENT_STATE_DIR: /var/lib/quorate
+    SIMULATOR_URL: http://172.30.80.250:8083
+    SIMULATOR_TOKEN: ${SIMULATOR_TOKEN:-}
 
 services:
   postgres:
     image: postgres:18
     restart: unless-stopped
     networks: [quorate]
+    logging: *logging
     # The servers can open 144 connections: docs/how-to/sizing.md.
     command: [postgres, -c, max_connections=200]
     environment:
@@ -121,6 +139,7 @@ services:
     image: redis:7
     restart: unless-stopped
     networks: [quorate]
+    logging: *logging
     command: [redis-server, --appendonly, 'yes', --maxmemory-policy, noeviction]
     volumes: ['redis:/data']
     healthcheck: { test: [CMD, redis-cli, ping], interval: 2s, retries: 30 }
@@ -142,9 +161,7 @@ services:
       QUORATE_SYSTEM_PASSWORD: ${QUORATE_SYSTEM_PASSWORD:?}
       # Only a new database records it.
       INSTALLATION_PROFILE: ${INSTALLATION_PROFILE:-production}
-      SEED_JSON: >-
-        {"operatorToken":"${OPERATOR_TOKEN:?}","demoToken":"${DEMO_TOKEN:?}",
-        "hiddenProviderJoinToken":"${HIDDEN_PROVIDER_JOIN_TOKEN:?}","demoProviderJoinToken":"${DEMO_PROVIDER_JOIN_TOKEN:?}"}
+      SEED_JSON: '{"operatorToken":"${OPERATOR_TOKEN:?}","hiddenProviderJoinToken":"${HIDDEN_PROVIDER_JOIN_TOKEN:?}"}'
     command:
       - sh
       - -ec
@@ -173,11 +190,30 @@ services:
       - sh
     command: []
 
+  # Terminates TLS for the API, the console, the link and discovery. See docs/how-to/https.md.
+  https:
+    image: caddy:2.11
+    restart: unless-stopped
+    profiles: [https]
+    networks:
+      quorate: { ipv4_address: 172.30.80.251 }
+    logging: *logging
+    environment:
+      PUBLIC_ADDRESS: ${PUBLIC_ADDRESS:-}
+      TLS_MODE: ${TLS_MODE:-}
+      TLS_ROOT_CERT: ${TLS_ROOT_CERT:-}
+      TLS_ROOT_KEY: ${TLS_ROOT_KEY:-}
+      ACME_DIRECTORY: ${ACME_DIRECTORY:-}
+    command: [sh, /etc/quorate/start.sh]
+    tmpfs: [/run/root]
+    volumes: ['./deploy/https:/etc/quorate:ro', '${TLS_DIR:-./tls}:/tls:ro', 'https:/data']
+    ports: ['${PUBLISH_ON:-127.0.0.1}:80:80', '${PUBLISH_ON:-127.0.0.1}:443:443']
+
   api:
     <<: *server
     environment: { <<: *server-environment, ROLES: api }
     volumes: ['backups:/var/lib/quorate']
-    # Plain HTTP: terminate TLS in a proxy on this host. See docs/how-to/deploy.md.
+    # Plain HTTP, for this host only.
     ports: ['127.0.0.1:8080:8080']
 
   providers:
@@ -195,7 +231,7 @@ services:
     environment: { <<: *server-environment, ROLES: kube-gateway }
     ports:
       - '${PUBLISH_ON:-127.0.0.1}:8443:8443'
-      - '${PUBLISH_ON:-127.0.0.1}:${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}:${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}'
+      - '${PUBLISH_ON:-127.0.0.1}:${GATEWAY_PUBLISHED_PORTS:-${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}}:${GATEWAY_PUBLISHED_PORTS:-${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}}'
 
   talos-proxy:
     <<: *server
@@ -217,7 +253,8 @@ services:
     cap_add: [NET_ADMIN]
     devices: [/dev/net/tun]
     sysctls: { net.ipv6.conf.all.disable_ipv6: 0, net.ipv6.conf.default.disable_ipv6: 0 }
-    ports: ['${PUBLISH_ON:-127.0.0.1}:8090:8090', '${PUBLISH_ON:-127.0.0.1}:50180:50180/udp']
+    ports:
+      ['${GRPC_PUBLISH_ON:-${PUBLISH_ON:-127.0.0.1}}:8090:8090', '${PUBLISH_ON:-127.0.0.1}:50180:50180/udp']
 
   # Needs EMBEDDED_DISCOVERY_URL; for simulated machines, http://discovery:8093/.
   discovery:
@@ -229,49 +266,64 @@ services:
       DISCOVERY_TLS_CERT_FILE: ${DISCOVERY_TLS_CERT_FILE:-}
       DISCOVERY_TLS_KEY_FILE: ${DISCOVERY_TLS_KEY_FILE:-}
     volumes: ['${TLS_DIR:-./tls}:/tls:ro']
-    ports: ['${PUBLISH_ON:-127.0.0.1}:8093:8093']
+    ports: ['${GRPC_PUBLISH_ON:-${PUBLISH_ON:-127.0.0.1}}:8093:8093']
+
+  # Adds the demo tenant, and a provider whose machines are offered as the class small.
+  seed-lab:
+    <<: *server
+    profiles: [lab]
+    restart: 'no'
+    healthcheck: { disable: true }
+    environment:
+      <<: *server-environment
+      SEED_JSON: >-
+        {"operatorToken":"${OPERATOR_TOKEN:?}","hiddenProviderJoinToken":"${HIDDEN_PROVIDER_JOIN_TOKEN:?}",
+        "demoToken":"${DEMO_TOKEN:-}","demoProviderJoinToken":"${DEMO_PROVIDER_JOIN_TOKEN:-}",
+        "workerProvider":{"joinToken":"${HIDDEN_PROVIDER_JOIN_TOKEN:?}-workers","isSimulated":true}}
+    command: [node, dist/app/seed.js]
 
   # Simulated machines listen on this address, so the other containers must be able to reach it.
   simulator:
     image: quorate:local
+    pull_policy: never
+    logging: *logging
     restart: unless-stopped
     profiles: [lab]
     networks:
-      quorate: { ipv4_address: 172.30.80.10 }
+      quorate: { ipv4_address: 172.30.80.250 }
     command: [node, dist/simulator/main.js]
     healthcheck: { disable: true }
     environment:
-      SIMULATOR_HOST: 172.30.80.10
+      SIMULATOR_HOST: 172.30.80.250
       SIMULATOR_PORT: '8083'
       SIMULATOR_DISCOVERY_URL: ${EMBEDDED_DISCOVERY_URL:-}
-      SIMULATOR_TOKEN: ${SIMULATOR_TOKEN:?}
+      SIMULATOR_TOKEN: ${SIMULATOR_TOKEN:-}
       SIMULATOR_STATE_DIR: /var/lib/quorate
     volumes: ['simulator:/var/lib/quorate']
 
   agent-platform:
     <<: *agent
     environment:
+      <<: *agent-environment
       AGENT_NAME: platform-1
-      AGENT_ENDPOINT: providers:8081
       AGENT_JOIN_TOKEN: ${HIDDEN_PROVIDER_JOIN_TOKEN:?}
-      # The CA is trusted on first use. Outside this private network, use https:// or AGENT_CA_FILE.
-      AGENT_CA_URL: http://api:8080/api/v1/provider-ca
       AGENT_SITE: platform
-      AGENT_STATE_DIR: /var/lib/quorate
-      SIMULATOR_URL: http://172.30.80.10:8083
-      SIMULATOR_TOKEN: ${SIMULATOR_TOKEN:?}
+
+  agent-workers:
+    <<: *agent
+    environment:
+      <<: *agent-environment
+      AGENT_NAME: workers-1
+      AGENT_JOIN_TOKEN: ${HIDDEN_PROVIDER_JOIN_TOKEN:?}-workers
+      AGENT_SITE: workers
 
   agent-demo-lab:
     <<: *agent
     environment:
+      <<: *agent-environment
       AGENT_NAME: demo-lab-1
-      AGENT_ENDPOINT: providers:8081
-      AGENT_JOIN_TOKEN: ${DEMO_PROVIDER_JOIN_TOKEN:?}
-      AGENT_CA_URL: http://api:8080/api/v1/provider-ca
+      AGENT_JOIN_TOKEN: ${DEMO_PROVIDER_JOIN_TOKEN:-}
       AGENT_SITE: demo-lab
-      AGENT_STATE_DIR: /var/lib/quorate
-      SIMULATOR_URL: http://172.30.80.10:8083
-      SIMULATOR_TOKEN: ${SIMULATOR_TOKEN:?}
 
   # Build the migrate service first: this image adds the provider to Quorate's.
   bridge: &bridge
@@ -312,10 +364,12 @@ services:
 
 networks:
   quorate:
+    # Docker assigns the lowest free address, so the fixed ones are at the top.
     ipam: { config: [{ subnet: 172.30.80.0/24 }] }
 
 volumes:
   postgres:
   redis:
   backups:
+  https:
   simulator:

@@ -40,10 +40,11 @@ const projects = {
   services: database,
   e2e: {},
   browser: {},
-  // These three run only through their npm scripts, which create their namespaces.
+  // These run only through their npm scripts, which create their namespaces.
   network: {},
   omni: {},
   install: {},
+  compose: {},
   terraform: { globals: { TERRAFORM_PROGRAM: 'tofu' } },
   ...(isOnPath('terraform') && { 'hashicorp-terraform': { globals: { TERRAFORM_PROGRAM: 'terraform' } } }),
 };

@@ -5,6 +5,7 @@ on:
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -64,7 +65,7 @@ jobs:
     container:
       image: node:22-bookworm
       options: --privileged --init --sysctl net.ipv6.conf.all.disable_ipv6=0
-      # The install stage keeps image layers there, and overlayfs cannot use the container's own overlay.
+      # The install and compose stages keep image layers there, and overlayfs cannot use the container's own overlay.
       volumes:
         - /mnt/cache:/github/home/.cache
     steps:

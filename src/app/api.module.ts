@@ -26,6 +26,7 @@ import { MonitoringModule } from '../modules/monitoring/monitoring.module';
 import { NotificationsModule } from '../modules/notifications/notifications.module';
 import { OfferedClassesModule } from '../modules/offered-classes/offered-classes.module';
 import { OperationsModule } from '../modules/operations/operations.module';
+import { ClientSetupModule } from '../modules/client-setup/client-setup.module';
 import { OptionsModule } from '../modules/options/options.module';
 import { ProvidersModule } from '../modules/providers/providers.module';
 import { QuotaModule } from '../modules/quota/quota.module';
@@ -84,6 +85,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     JoinTokensModule,
     ProvidersModule,
     OptionsModule,
+    ClientSetupModule,
     ReleasesModule,
     SizesModule,
     StandbysModule,

@@ -1,33 +1,38 @@
 /** The composition root: starts the configured roles on the shared platform module. */
 import { Module, type DynamicModule, type Type } from '@nestjs/common';
-import type { Config } from '../platform/config/config';
+import type { Config, Role } from '../platform/config/config';
 import type { Metrics } from '../platform/metrics/metrics';
-import { ApiModule } from './api.module';
-import { FleetUpgradeWorkerModule } from './fleet-upgrade-worker.module';
-import { KubeGatewayModule } from './kube-gateway.module';
+import type * as api from './api.module';
+import type * as discovery from './discovery.module';
+import type * as fleetUpgrades from './fleet-upgrade-worker.module';
+import type * as kubeGateway from './kube-gateway.module';
+import type * as link from './link.module';
 import { PlatformModule } from './platform.module';
-import { ProvidersRoleModule } from './providers.module';
-import { TalosProxyModule } from './talos-proxy.module';
-import { WorkerModule } from './worker.module';
-import { LinkModule } from './link.module';
-import { DiscoveryModule } from './discovery.module';
-import { StandbyWorkerModule } from './standby-worker.module';
+import type * as providers from './providers.module';
+import type * as standbys from './standby-worker.module';
+import type * as talosProxy from './talos-proxy.module';
+import type * as worker from './worker.module';
 
-const ROLE_MODULES = {
-  api: ApiModule,
-  providers: ProvidersRoleModule,
-  worker: [WorkerModule, FleetUpgradeWorkerModule, StandbyWorkerModule],
-  'kube-gateway': KubeGatewayModule,
-  'talos-proxy': TalosProxyModule,
-  link: LinkModule,
-  discovery: DiscoveryModule,
-} as const;
+/** A process loads only the code of its own roles, to save memory. */
+const ROLE_MODULES: Readonly<Record<Role, () => Type[]>> = {
+  api: () => [(require('./api.module') as typeof api).ApiModule],
+  providers: () => [(require('./providers.module') as typeof providers).ProvidersRoleModule],
+  worker: () => [
+    (require('./worker.module') as typeof worker).WorkerModule,
+    (require('./fleet-upgrade-worker.module') as typeof fleetUpgrades).FleetUpgradeWorkerModule,
+    (require('./standby-worker.module') as typeof standbys).StandbyWorkerModule,
+  ],
+  'kube-gateway': () => [(require('./kube-gateway.module') as typeof kubeGateway).KubeGatewayModule],
+  'talos-proxy': () => [(require('./talos-proxy.module') as typeof talosProxy).TalosProxyModule],
+  link: () => [(require('./link.module') as typeof link).LinkModule],
+  discovery: () => [(require('./discovery.module') as typeof discovery).DiscoveryModule],
+};
 
 @Module({})
 export class AppModule {
   static forRoles(config: Config, metrics: Metrics): DynamicModule {
-    const roles = config.values.ROLES.filter((role) => config.has(role)).flatMap(
-      (role): Type | readonly Type[] => ROLE_MODULES[role],
+    const roles = config.values.ROLES.filter((role) => config.has(role)).flatMap((role) =>
+      ROLE_MODULES[role](),
     );
     return { module: AppModule, imports: [PlatformModule.withConfig(config, metrics), ...roles] };
   }

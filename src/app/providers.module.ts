@@ -81,7 +81,13 @@ export class ProvidersRoleModule implements OnModuleInit {
 
   onModuleInit(): void {
     const { ca, directory, signal, registration, agentWork, reports, power, state } = this;
-    const { LISTEN_HOST: host, PROVIDER_PORT: port, PROVIDER_NAMES, LINK_URL } = this.config.values;
+    const {
+      LISTEN_HOST: host,
+      PROVIDER_PORT: port,
+      PROVIDER_NAMES,
+      LINK_URL,
+      TLS_ROOT_CERT: rootCert,
+    } = this.config.values;
     const settings = reconcileSettings(this.config.values);
     const names = [...new Set([...PROVIDER_NAMES, splitEndpoint(settings.providerAddress).host])];
     const pools = new AutoscaledPools(new PoolRepository(this.prisma, settings));
@@ -95,13 +101,18 @@ export class ProvidersRoleModule implements OnModuleInit {
       power,
       state,
       ...(LINK_URL !== undefined && {
-        joinFor: async (id) => joinConfiguration(LINK_URL, (await this.linkKeys.load()).token('request', id)),
-        signingFor: async (providerId, revision) => ({
-          linkUrl: LINK_URL,
-          providerId,
-          secret: (await this.linkKeys.load()).signingSecret(providerId, revision),
-        }),
+        joinFor: async (id) =>
+          joinConfiguration(LINK_URL, (await this.linkKeys.load()).token('request', id), { rootCert }),
       }),
+      // A provider that signs its own tokens also writes its own join configuration, which would lack the root.
+      ...(LINK_URL !== undefined &&
+        rootCert === undefined && {
+          signingFor: async (providerId, revision) => ({
+            linkUrl: LINK_URL,
+            providerId,
+            secret: (await this.linkKeys.load()).signingSecret(providerId, revision),
+          }),
+        }),
       caPem: () => ca.caPem(),
       certificate: () => ca.issueServerCertificate(names),
       authenticate: async (call) => authenticateAgent(call, await ca.caPem(), directory, new Date()),

@@ -1,13 +1,7 @@
-/** The entry point of `quorate`. It loads no other module for `--version`, to keep that fast. */
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
+/** The entry point of `quorate`. It loads no command for `--version`, to keep that fast. */
+import { clientVersion } from './package-files';
 import type * as runner from './run-cli';
 import type * as terminal from './terminal/process-terminal';
-
-function clientVersion(): string {
-  const manifest = readFileSync(path.resolve(__dirname, '../../package.json'), 'utf8');
-  return (JSON.parse(manifest) as { version: string }).version;
-}
 
 async function main(): Promise<void> {
   const args = process.argv.slice(2);

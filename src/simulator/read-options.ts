@@ -67,6 +67,7 @@ export function readOptions(env: Environment): DataCenterOptions {
     latencyMs,
     kubernetes,
     ...(env['SIMULATOR_LINK'] === 'true' && { link: true }),
+    ...(env['SIMULATOR_LINK'] === 'shared' && { link: 'shared' as const }),
     binaries: readBinarySettings(env),
     ...(memoryMb ? { memoryBytes: Number(memoryMb) * 1e6 } : {}),
   };

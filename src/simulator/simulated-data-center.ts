@@ -29,6 +29,7 @@ import { SimulatedMachine } from './machine/simulated-machine';
 import { switchPower } from './machine/lifecycle/switch-power';
 import { bootsLinked } from './link/link-settings';
 import { UnsupportedMachineError } from './control-api/data-center';
+import { PublishedPorts } from './published-ports';
 import { GIB } from './units';
 
 const REPEAT_WARNING_MS = 10 * 60_000;
@@ -70,6 +71,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   readonly discovery: DiscoveryClients;
   readonly notifier = new Notifier();
   readonly imageFactory: ImageFactory;
+  private readonly published: PublishedPorts;
   readonly sharesLink: boolean;
   readonly latencyMs: number;
   podSyncMs: number;
@@ -104,6 +106,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
     this.kubernetes = options.kubernetes ?? 'simulated';
     this.backendFor = options.backendFor;
     this.memory = new MemoryBudget(options.memoryBytes);
+    this.published = new PublishedPorts(options.host);
     this.sharesLink = options.link === 'shared';
     this.latencyMs = options.latencyMs ?? 300;
     this.podSyncMs = options.podSyncMs ?? 5 * this.latencyMs;
@@ -115,7 +118,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   /** Restarts saved machines before the control API starts. */
   async start(): Promise<void> {
     for (const record of this.files.loadAll()) {
-      this.adopt(record);
+      await this.adopt(record);
     }
     this.controlApi = await startControlApi(
       this,
@@ -130,6 +133,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
     const machines = [...this.machines.values()];
     for (const machine of machines) {
       machine.disposed = true;
+      this.published.withdraw(machine.record.ref);
     }
     await Promise.all(machines.map((machine) => machine.dispose()));
     // Close after etcd has stopped, so that a cancelled download is not recorded as a cluster's backend choice.
@@ -156,12 +160,12 @@ export class SimulatedDataCenter implements MachineEnvironment {
   list(site?: string): MachineView[] {
     return [...this.machines.values()]
       .filter((machine) => site === undefined || machine.record.site === site)
-      .map(viewOf);
+      .map((machine) => viewOf(machine, this.published.host));
   }
 
   find(ref: string): MachineView | undefined {
     const machine = this.machines.get(ref);
-    return machine && viewOf(machine);
+    return machine && viewOf(machine, this.published.host);
   }
 
   memberOf(ref: string): RunningEtcdMember {
@@ -176,7 +180,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
     return this.inTurn(ref, async () => {
       const existing = this.machines.get(ref);
       if (existing !== undefined) {
-        return { created: false, machine: viewOf(existing) };
+        return { created: false, machine: viewOf(existing, this.published.host) };
       }
       const own = body.schematic === undefined ? undefined : identifySchematic(body.schematic);
       const record: MachineRecord = {
@@ -210,7 +214,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
         );
       }
       this.files.save(record);
-      return { created: true, machine: viewOf(this.adopt(record)) };
+      return { created: true, machine: viewOf(await this.adopt(record), this.published.host) };
     });
   }
 
@@ -233,6 +237,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
       }
       machine.disposed = true;
       this.machines.delete(ref);
+      this.published.withdraw(ref);
       await machine.dispose('kill');
       this.memory.release(ref);
       if (keepDiskSeconds > 0) {
@@ -303,11 +308,12 @@ export class SimulatedDataCenter implements MachineEnvironment {
     }
   }
 
-  private adopt(record: MachineRecord): SimulatedMachine {
+  private async adopt(record: MachineRecord): Promise<SimulatedMachine> {
     const machine = new SimulatedMachine(this, record);
     this.ports.reserve(record.ports);
     this.machines.set(record.ref, machine);
     machine.powerOn();
+    await this.published.publish(record);
     return machine;
   }
 
@@ -325,7 +331,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   }
 }
 
-function viewOf(machine: SimulatedMachine): MachineView {
+function viewOf(machine: SimulatedMachine, host: string): MachineView {
   const { record } = machine;
   return {
     ref: record.ref,
@@ -340,9 +346,9 @@ function viewOf(machine: SimulatedMachine): MachineView {
     diskBytes: record.diskBytes,
     talosVersion: machine.talosVersion,
     schematicId: machine.schematicId,
-    addresses: ['127.0.0.1'],
-    talosEndpoint: `127.0.0.1:${record.ports.talos}`,
-    kubernetesEndpoint: `127.0.0.1:${record.ports.kubernetes}`,
+    addresses: [host],
+    talosEndpoint: `${host}:${record.ports.talos}`,
+    kubernetesEndpoint: `${host}:${record.ports.kubernetes}`,
     ...(machine.kube?.backend && { kubernetes: machine.kube.backend.choice }),
     ...(bootsLinked(record) && { linked: true }),
     fault: machine.fault,

@@ -96,7 +96,7 @@ describe('the table of suites', () => {
 describe('the runs', () => {
   test('the full run has every released stage, and the benchmarks', () => {
     expect(stagesOf(suitesOfRun('full')).join(' ')).toBe(
-      'check test scenarios world e2e kills upgrade long services network omni install terraform cases bench',
+      'check test scenarios world e2e kills upgrade long services network omni install compose terraform cases bench',
     );
   });
 

@@ -34,7 +34,7 @@ const filledIn = (text: string): string =>
     (_all, key: string, otherwise = '') => shown.get(key) || otherwise,
   );
 
-const { services } = parse(read('docker-compose.yml'), { merge: true }) as {
+const { services } = parse(read('docker-compose.yml'), { merge: true, maxAliasCount: -1 }) as {
   services: Record<string, Service>;
 };
 const environmentOf = ({ environment = {} }: Service): Environment =>
@@ -44,6 +44,7 @@ const PROGRAMS: Readonly<Record<string, (env: Environment) => unknown>> = {
   'dist/main.js': loadConfig,
   'dist/agent/main.js': readMainOptions,
   'dist/simulator/main.js': readOptions,
+  'dist/app/seed.js': (env) => [loadSeed(env), loadConfig(env)],
 };
 
 /** Starts as the program would, and tells the variables that it looks at. */
@@ -72,8 +73,8 @@ describe('docker-compose.yml', () => {
   it('allows tenant machines at public addresses and in the simulator, but not in other containers', () => {
     const { values } = loadConfig(environmentOf(services['providers'] as Service));
     const networks = new OpenNetworks(values.TENANT_MACHINE_NETWORKS);
-    const addresses = ['203.0.113.7', '172.30.80.10', '172.30.80.2', '127.0.0.1'];
-    expect(addresses.filter((address) => networks.holds(address))).toEqual(['203.0.113.7', '172.30.80.10']);
+    const addresses = ['203.0.113.7', '172.30.80.250', '172.30.80.2', '127.0.0.1'];
+    expect(addresses.filter((address) => networks.holds(address))).toEqual(['203.0.113.7', '172.30.80.250']);
   });
 
   it.each(Object.entries(others))(

@@ -31,6 +31,10 @@ const DEBIAN = {
   buildah: 'buildah',
   conntrack: 'conntrack',
   debootstrap: 'debootstrap',
+  iptables: 'iptables',
+  jq: 'jq',
+  pebble: 'pebble',
+  certutil: 'libnss3-tools',
 };
 
 /**

@@ -392,6 +392,38 @@ const SUITES = [
     soak: true,
   },
   {
+    // docker-compose.yml and the image on a real Docker engine.
+    name: 'compose',
+    stage: 'compose',
+    tier: 'nightly',
+    files: ['test/compose/'],
+    projects: ['compose'],
+    commands: ['npm run test:compose'],
+    needs: [...SANDBOX, 'debootstrap', 'iptables', 'jq', 'pebble', 'certutil', 'chromium-headless-shell'],
+    covers: [
+      ...[
+        'test/compose/',
+        'Dockerfile',
+        '.dockerignore',
+        'docker-compose.yml',
+        '.env.example',
+        'deploy/https/',
+      ],
+      ...[
+        'tools/init.sh',
+        'tools/generate-secrets.sh',
+        'tools/bundle-cli.mjs',
+        'src/modules/client-setup/',
+        'README.md',
+      ],
+      ...['deploy', 'https', 'restore-the-platform', 'upgrade-quorate'].map(
+        (page) => `docs/how-to/${page}.md`,
+      ),
+    ],
+    seconds: 1200,
+    load: 'alone',
+  },
+  {
     // The Terraform provider under OpenTofu, and under HashiCorp Terraform if that is installed.
     name: 'terraform',
     stage: 'terraform',

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { INSTALL_CLI, manualUrlFor, TOPICS } from './topics';
+import { manualUrlFor, PRIVATE_CA, TOPICS } from './topics';
 
 test('each page that the console links to is in the manual', () => {
-  const files = [INSTALL_CLI.replace('/manual/', ''), ...TOPICS.map(([, page]) => `docs/how-to/${page}.md`)];
+  const files = [PRIVATE_CA.replace('/manual/', ''), ...TOPICS.map(([, page]) => `docs/how-to/${page}.md`)];
   expect(files.filter((file) => !existsSync(join(__dirname, '../../..', file)))).toEqual([]);
 });
 

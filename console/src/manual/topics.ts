@@ -23,7 +23,7 @@ export const TOPICS: readonly (readonly [pattern: RegExp, page: string])[] = [
 
 const urlOf = (page: string): string => `/manual/docs/how-to/${page}.md`;
 
-export const INSTALL_CLI = urlOf('install');
+export const PRIVATE_CA = urlOf('https');
 
 export const manualUrlFor = (path: string): string =>
   urlOf(TOPICS.find(([pattern]) => pattern.test(path))?.[1] ?? '');

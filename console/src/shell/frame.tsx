@@ -4,10 +4,11 @@ import { IconMenu2, IconSearch, IconX } from '@tabler/icons-react';
 import { Suspense, useEffect, useRef, useState, type ReactNode } from 'react';
 import { NavLink, Outlet, useLocation } from 'react-router';
 import { useOffered } from '../api/permissions';
-import { manualUrlFor, INSTALL_CLI } from '../manual/topics';
+import { manualUrlFor } from '../manual/topics';
 import { Loading } from '../ui/page';
 import { AccountMenu } from './account-menu';
 import { FreezeNotice } from './freeze-notice';
+import { GetTheCli } from './get-the-cli';
 import { LiveNotice } from './live-notice';
 import { Mark } from './mark';
 import type { Destinations } from './navigation';
@@ -87,9 +88,7 @@ export function Frame({ account, destinations: all, banner }: FrameProps) {
             <a href={manualUrlFor(pathname)} target="_blank">
               Help for this page
             </a>
-            <a href={INSTALL_CLI} target="_blank">
-              Get the CLI
-            </a>
+            <GetTheCli>Get the CLI</GetTheCli>
           </p>
           <AccountMenu />
         </div>

@@ -1,7 +1,8 @@
-/** `quorate-admin ca`: replaces a CA of the installation that expires or has leaked. */
+/** `quorate-admin ca`: creates a local CA for HTTPS, and replaces a CA of the installation that expires or has leaked. */
 import { X509Certificate } from 'node:crypto';
 import { Argument, type Command } from 'commander';
 import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
+import { createLocalCa } from '../../infrastructure/pki/local-ca';
 import { newId } from '../../platform/ids';
 import { INSTALLATION_CAS } from './installation-cas';
 import { openPlatform, type OpenPlatform } from './open-platform';
@@ -9,9 +10,17 @@ import { openPlatform, type OpenPlatform } from './open-platform';
 type CaName = keyof typeof INSTALLATION_CAS;
 
 export function declareCa(program: Command, env: NodeJS.ProcessEnv, say: (line: string) => void): void {
-  program
-    .command('ca')
-    .description("Manage the installation's CAs")
+  const group = program.command('ca').description("Manage the installation's CAs");
+  group
+    .command('create-local')
+    .description('print a new root CA for HTTPS as lines of .env; it needs no settings and stores nothing')
+    .argument('<address>', 'the only DNS name or IPv4 address that the CA can sign for')
+    .action(async (address: string) => {
+      const { crt, key } = await createLocalCa(address, new Date());
+      say(`TLS_ROOT_CERT=${JSON.stringify(crt)}`);
+      say(`TLS_ROOT_KEY=${JSON.stringify(key)}`);
+    });
+  group
     .command('replace')
     .description('replace a CA; its certificates stop working when Quorate is restarted')
     .addArgument(new Argument('<ca>', 'the CA').choices(Object.keys(INSTALLATION_CAS)))

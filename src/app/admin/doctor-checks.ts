@@ -14,6 +14,7 @@ import {
   loadConfig,
   type ConfigValues,
 } from '../../platform/config/config';
+import { unusableAddresses } from '../../platform/config/public-addresses';
 import { isLoopback } from '../../platform/config/safe-url';
 import { newId } from '../../platform/ids';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
@@ -112,6 +113,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     warns: true,
     run: () => checkStore(values),
   },
+  { name: 'addresses', fix: 'Check the environment.', run: async () => checkAddresses(values) },
   ...namesOf(values).map(([setting, host]) => ({
     name: `DNS ${host}`,
     fix: `Create a DNS record for ${host}, or correct ${setting}.`,
@@ -229,17 +231,28 @@ async function checkStore(values: ConfigValues): Promise<string | undefined> {
   return undefined;
 }
 
+function checkAddresses(values: ConfigValues): void {
+  const settings = unusableAddresses(values);
+  if (settings.length > 0) {
+    throw new ConfigError(
+      `Users or machines on other hosts would be given a loopback address. Set ${settings.join(', ')} to an address that they reach.`,
+    );
+  }
+}
+
 function namesOf(values: ConfigValues): [setting: string, host: string][] {
   const hostOf = (url: string | undefined): string[] => (url === undefined ? [] : [new URL(url).hostname]);
   const gateway = splitEndpoint(values.KUBE_GATEWAY_ADDRESS).host;
-  // A local installation needs no DNS record: its kubeconfigs name the gateway, and only its VMs resolve this domain.
-  const isLocal = isLoopback(gateway) && values.CLUSTER_DOMAIN === DEFAULT_CLUSTER_DOMAIN;
+  // Kubeconfigs name the gateway, and linked machines use the tunnel. A local installation resolves this domain for its VMs.
+  const needsNoRecord =
+    (isLoopback(gateway) || values.LINK_URL !== undefined) &&
+    values.CLUSTER_DOMAIN === DEFAULT_CLUSTER_DOMAIN;
   const all = Object.entries({
     PUBLIC_URL: hostOf(values.PUBLIC_URL),
     KUBE_GATEWAY_ADDRESS: [gateway],
     TALOS_PROXY_ADDRESS: [splitEndpoint(values.TALOS_PROXY_ADDRESS).host],
     PROVIDER_NAMES: values.PROVIDER_NAMES,
-    CLUSTER_DOMAIN: isLocal ? [] : [`*.${values.CLUSTER_DOMAIN}`],
+    CLUSTER_DOMAIN: needsNoRecord ? [] : [`*.${values.CLUSTER_DOMAIN}`],
     LINK_URL: hostOf(values.LINK_URL),
     EMBEDDED_DISCOVERY_URL: hostOf(values.EMBEDDED_DISCOVERY_URL),
   }).flatMap(([setting, hosts]) => hosts.map((host): [string, string] => [setting, host]));

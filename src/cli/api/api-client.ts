@@ -14,7 +14,7 @@ import type {
   Result,
   Route,
 } from './routes';
-import { isOk, sendRequest, textOf } from './send-request';
+import { isOk, sendRequest, textOf, type Server } from './send-request';
 
 const REQUEST_TIMEOUT_MS = 30_000;
 /** The largest templates take a while to upload and check. */
@@ -28,6 +28,11 @@ interface AnyInput extends CallOptions {
   readonly limit?: number;
 }
 
+const TRUST_THE_CA =
+  'if it has a private CA, add --ca-fingerprint to quorate login, or set NODE_EXTRA_CA_CERTS';
+const isUntrusted = (error: unknown): boolean =>
+  /^(UNABLE_TO_(GET_ISSUER|VERIFY)|SELF_SIGNED)/.test(String((error as { code?: unknown }).code));
+
 /** The server did not respond. Waiting commands may retry. */
 export class UnreachableError extends CliError {
   /** @param waitedMs is set if the request timed out. */
@@ -36,7 +41,10 @@ export class UnreachableError extends CliError {
       waitedMs === undefined
         ? [
             'cannot be reached',
-            { why: [reasonOf(error)], next: 'check the endpoint and that the server is running' },
+            {
+              why: [reasonOf(error)],
+              next: isUntrusted(error) ? TRUST_THE_CA : 'check the endpoint and that the server is running',
+            },
           ]
         : [
             `did not respond within ${waitedMs / 1000} s`,
@@ -81,8 +89,8 @@ export class ApiClient {
   constructor(private readonly resolve: () => Promise<Target>) {}
 
   /** A client for a server that has no saved context yet. */
-  static at(endpoint: string, token = ''): ApiClient {
-    return new ApiClient(async () => ({ endpoint, token, tenant: '', source: 'login' }));
+  static at(server: Server, token = ''): ApiClient {
+    return new ApiClient(async () => ({ ...server, token, tenant: '', source: 'login' }));
   }
 
   /** Resolved on first use, so that invalid usage is reported before a missing login. */
@@ -181,7 +189,7 @@ export class ApiClient {
     signal?: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
     try {
-      const response = await sendRequest(url, { headers, signal });
+      const response = await sendRequest(url, { headers, signal, tls: { ca: (await this.configured()).ca } });
       if (!isOk(response)) {
         throw refusal(response, await textOf(response));
       }
@@ -210,7 +218,7 @@ export class ApiClient {
   }
 
   private async send(url: URL, method: string, { body, ifMatch, timeoutMs, signal: stop }: AnyInput) {
-    const { endpoint, token } = await this.configured();
+    const { endpoint, token, ca } = await this.configured();
     const { randomUUID } = await import('node:crypto');
     const headers: Record<string, string> = {
       accept: 'application/json, application/problem+json',
@@ -226,7 +234,7 @@ export class ApiClient {
     const signal = stop === undefined ? late.signal : AbortSignal.any([stop, late.signal]);
     try {
       const text = body === undefined ? undefined : JSON.stringify(body);
-      const response = await sendRequest(url, { method, headers, signal, body: text });
+      const response = await sendRequest(url, { method, headers, signal, body: text, tls: { ca } });
       return { response, text: await textOf(response) };
     } catch (error) {
       throw new UnreachableError(endpoint, error, late.signal.aborted ? limitMs : undefined);

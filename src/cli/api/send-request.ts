@@ -1,22 +1,30 @@
 /** Uses node:http, because loading `fetch` takes longer than the rest of a command. */
 import type { IncomingMessage } from 'node:http';
+import type { RequestOptions } from 'node:https';
+
+export interface Server {
+  readonly endpoint: string;
+  /** The PEM of a private root CA, which is then the only one that is trusted. */
+  readonly ca?: string;
+}
 
 interface Request {
   readonly method?: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
   readonly signal?: AbortSignal | undefined;
+  readonly tls: Pick<RequestOptions, 'ca' | 'rejectUnauthorized'>;
 }
 
 /** Does not follow redirects, which could send the token to another server. */
 export async function sendRequest(
   url: URL,
-  { method = 'GET', headers, body, signal }: Request,
+  { method = 'GET', headers, body, signal, tls }: Request,
 ): Promise<IncomingMessage> {
   const { request } = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
   return new Promise((resolve, reject) => {
     // No keep-alive: the server could close a reused connection mid-request.
-    const sent = request(url, { method, headers, agent: false, ...(signal && { signal }) }, resolve);
+    const sent = request(url, { method, headers, agent: false, ...tls, ...(signal && { signal }) }, resolve);
     sent.on('error', reject);
     sent.end(body);
   });

@@ -1,12 +1,10 @@
 /** Shell completion scripts. They pass the typed words to the CLI and read one candidate per line. */
-import path from 'node:path';
+import { COMMAND_PATH } from '../package-files';
 import { FILES } from './complete';
 
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** Uses the CLI's path, because shell functions ignore aliases. */
-const COMMAND = path.resolve(__dirname, '../../../bin/quorate.mjs');
 const quoted = (text: string): string => `'${text.replace(/'/g, `'\\''`)}'`;
 
 const SCRIPTS: Readonly<Record<Shell, (ask: string) => string>> = {
@@ -47,5 +45,5 @@ complete -c quorate -f -a '(__quorate_complete)'
 `,
 };
 
-export const completionScript = (shell: Shell, command = COMMAND): string =>
+export const completionScript = (shell: Shell, command = COMMAND_PATH): string =>
   SCRIPTS[shell](`${quoted(command)} completion ${shell} --`);

@@ -12,6 +12,8 @@ export interface Context {
   readonly token: string;
   /** The token came from an identity provider's login, which can be repeated. */
   readonly renewable?: true;
+  /** The PEM of the server's private root CA. */
+  readonly ca?: string;
 }
 
 export interface ConfigFile {
@@ -28,7 +30,7 @@ export function configPath({ env }: Pick<Terminal, 'env'>): string {
 }
 
 function contextOf(value: unknown): Context | undefined {
-  const { name, endpoint, tenant, token, renewable } = (value ?? {}) as Record<string, unknown>;
+  const { name, endpoint, tenant, token, renewable, ca } = (value ?? {}) as Record<string, unknown>;
   return typeof name === 'string' && typeof endpoint === 'string' && typeof token === 'string'
     ? {
         name,
@@ -36,6 +38,7 @@ function contextOf(value: unknown): Context | undefined {
         tenant: typeof tenant === 'string' ? tenant : '',
         token,
         ...(renewable === true && { renewable }),
+        ...(typeof ca === 'string' && { ca }),
       }
     : undefined;
 }

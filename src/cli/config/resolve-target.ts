@@ -1,8 +1,9 @@
 /** Resolves the server, tenant and token. Precedence: flags, environment, context, quickstart. */
+import type { Server } from '../api/send-request';
 import { CliError, usageError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import type { Terminal } from '../terminal/terminal';
-import { readConfigFile, type Context } from './config-file';
+import { readConfigFile, type ConfigFile, type Context } from './config-file';
 import { quickstartPath, readQuickstart, type Quickstart } from './quickstart';
 
 export interface TargetFlags {
@@ -15,8 +16,7 @@ export interface TargetFlags {
   readonly isQuiet?: boolean;
 }
 
-export interface Target {
-  readonly endpoint: string;
+export interface Target extends Server {
   /** Empty if no tenant is configured. */
   readonly tenant: string;
   readonly token: string;
@@ -37,8 +37,16 @@ export function endpointOf(text: string): string {
   return url.href.replace(/\/+$/, '');
 }
 
-async function chosenContext(terminal: Terminal, name: string | undefined): Promise<Context | undefined> {
-  const { contexts, currentContext } = await readConfigFile(terminal);
+/** The private CA that the latest login to this server verified, whichever context or token is in use. */
+export function savedCaOf(contexts: readonly Context[], endpoint: string): Pick<Server, 'ca'> {
+  const ca = contexts.findLast((one) => one.endpoint === endpoint && one.ca !== undefined)?.ca;
+  return ca === undefined ? {} : { ca };
+}
+
+function chosenContext(
+  { contexts, currentContext }: ConfigFile,
+  name: string | undefined,
+): Context | undefined {
   const wanted = name ?? currentContext;
   const found = contexts.find((context) => context.name === wanted);
   if (name !== undefined && found === undefined) {
@@ -115,7 +123,8 @@ export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Pro
   // An explicit --context overrides the whole environment.
   const explicit = flags.context !== undefined;
   const read = (name: string): string | undefined => (explicit ? undefined : filled(env[name]));
-  const context = await chosenContext(terminal, flags.context ?? filled(env['QUORATE_CONTEXT']));
+  const file = await readConfigFile(terminal);
+  const context = chosenContext(file, flags.context ?? filled(env['QUORATE_CONTEXT']));
   const named = flags.endpoint ?? read('QUORATE_ENDPOINT') ?? context?.endpoint;
   const tenantWanted = flags.tenant ?? read('QUORATE_TENANT');
   if (named === undefined) {
@@ -129,7 +138,8 @@ export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Pro
     context,
     read('QUORATE_TOKEN'),
   );
+  const server = { endpoint, ...savedCaOf(file.contexts, endpoint) };
   return context?.token === token
-    ? { endpoint, tenant, token, source: `context ${context.name}`, context: context.name }
-    : { endpoint, tenant, token, source: 'the environment' };
+    ? { ...server, tenant, token, source: `context ${context.name}`, context: context.name }
+    : { ...server, tenant, token, source: 'the environment' };
 }

@@ -48,6 +48,7 @@ export function declareContextCommands(program: Command): void {
       option('--issuer <name>', 'identity provider, if there are several'),
       option('--tenant <name>', "tenant (default: the token's tenant)"),
       option('--cluster <name>', 'limit the login to your role on this cluster; needs --browser or --device'),
+      option('--ca-fingerprint <sha256>', "trust the server's private CA, if it has this fingerprint"),
       option('--context <name>', 'context name (default: the tenant name)'),
     ],
     run: () => load().login,

@@ -42,6 +42,9 @@ export function declareInvitationCommands(program: Command): void {
     about: 'Accept an invitation and log in; asks for its link, or reads it from standard input',
     examples: ['quorate invitation accept', 'quorate invitation accept < link.txt'],
     local: 'no-output',
+    options: [
+      option('--ca-fingerprint <sha256>', "trust the server's private CA, if it has this fingerprint"),
+    ],
     run: () => load().accept,
   });
 }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type * as embedded from '../../embedded/start';
+import { usageError } from '../cli-error';
+import { loadEmbedded } from '../package-files';
 import { leaf } from './declare-leaf';
 
 const ENVIRONMENT = `
@@ -21,7 +22,14 @@ export function declareStartCommand(program: Command): void {
       ({ terminal }) => {
         // The data directory lock identifies its holder by this title.
         process.title = 'quorate start';
-        return (require('../../embedded/start') as typeof embedded).start(terminal.cwd);
+        const embedded = loadEmbedded();
+        if (embedded === undefined) {
+          throw usageError(
+            'this copy of the CLI contains no server',
+            'run npm start in a checkout of Quorate',
+          );
+        }
+        return embedded.start(terminal.cwd);
       },
   }).addHelpText('after', ENVIRONMENT);
 }

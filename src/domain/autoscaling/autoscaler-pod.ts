@@ -22,6 +22,10 @@ export const OLDEST_MINOR = '1.30';
 /** One release for each Kubernetes minor version, oldest first. Changing one rolls it out to the clusters that use it. */
 const RELEASES = ['1.30.7', '1.31.5', '1.32.7', '1.33.6', '1.34.3', '1.35.2', '1.36.1'] as const;
 
+const imageOf = (release: string | undefined): string => `${AUTOSCALER_REPOSITORY}:v${release}`;
+/** @public tools/list-images.mjs prints them. */
+export const AUTOSCALER_IMAGES = RELEASES.map(imageOf);
+
 export const isTooOldForAutoscaler = (kubernetesVersion: string): boolean =>
   readVersion(kubernetesVersion) !== undefined &&
   compareVersions(`${minorOf(kubernetesVersion)}.0`, `${OLDEST_MINOR}.0`) < 0;
@@ -30,7 +34,7 @@ export const isTooOldForAutoscaler = (kubernetesVersion: string): boolean =>
 function imageFor(kubernetesVersion: string): string {
   const minor = `${minorOf(kubernetesVersion)}.0`;
   const release = RELEASES.find((one) => compareVersions(one, minor) >= 0) ?? RELEASES.at(-1);
-  return `${AUTOSCALER_REPOSITORY}:v${release}`;
+  return imageOf(release);
 }
 
 const FLAGS = toFlags({

@@ -4,6 +4,7 @@ import type { Schematic } from '../schematic/schematic';
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { MANAGED_PATCH_WEIGHT } from '../patch/managed-patches';
 import { serverEndpoint } from './link-addresses';
+import { trustedRootArgument, trustedRootDocument } from './trusted-root';
 
 export interface JoinConfiguration {
   readonly kernelArgs: string[];
@@ -14,10 +15,11 @@ const EVENTS = serverEndpoint('events');
 const KERNEL_LOG = `tcp://${serverEndpoint('kernelLog')}`;
 
 /** A machine that has joined needs no token in `apiUrl`: its identity is in its META partition. */
-export const linkKernelArgs = (apiUrl: string): string[] => [
+export const linkKernelArgs = (apiUrl: string, rootCert?: string): string[] => [
   `siderolink.api=${apiUrl}`,
   `talos.events.sink=${EVENTS}`,
   `talos.logging.kernel=${KERNEL_LOG}`,
+  ...(rootCert === undefined ? [] : [trustedRootArgument(rootCert)]),
 ];
 
 const linkDocuments = (apiUrl: string): string => `apiVersion: v1alpha1
@@ -34,9 +36,23 @@ name: quorate
 url: ${KERNEL_LOG}
 `;
 
-export function joinConfiguration(linkUrl: string, token: string, grpcTunnel = false): JoinConfiguration {
+interface JoinOptions {
+  readonly grpcTunnel?: boolean | undefined;
+  /** The root CA of `linkUrl`, if it is not a public one. */
+  readonly rootCert?: string | undefined;
+}
+
+export function joinConfiguration(
+  linkUrl: string,
+  token: string,
+  { grpcTunnel = false, rootCert }: JoinOptions = {},
+): JoinConfiguration {
   const apiUrl = `${linkUrl}/?jointoken=${token}${grpcTunnel ? '&grpc_tunnel=true' : ''}`;
-  return { kernelArgs: linkKernelArgs(apiUrl), configDocuments: linkDocuments(apiUrl) };
+  const documents = [
+    linkDocuments(apiUrl),
+    ...(rootCert === undefined ? [] : [trustedRootDocument(rootCert)]),
+  ];
+  return { kernelArgs: linkKernelArgs(apiUrl, rootCert), configDocuments: documents.join('---\n') };
 }
 
 /**

@@ -5,6 +5,7 @@ import { AUDIT_ROOTS_PATCH, auditPatch } from '../logs/audit-patch';
 import { usesKonnectivity } from '../konnectivity/konnectivity';
 import { API_REVIEW_KONNECTIVITY_PATCH, KONNECTIVITY_PATCH } from '../konnectivity/server-patch';
 import { linkPatches } from '../link/join-configuration';
+import { trustedRootPatch } from '../link/trusted-root';
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { SERVING_CERTIFICATE_PATCH } from '../metrics-server/serving-certificates';
 import { etcdQuotaOf } from '../sizes/size-tiers';
@@ -24,6 +25,8 @@ export interface PlatformPatchesInput {
   readonly configRevision?: number | undefined;
   /** Set for a machine that connects through the link. A template alone does not say which machines do. */
   readonly linkUrl?: string | undefined;
+  /** The private root CA of the link, the built-in discovery service and the audit receiver. */
+  readonly rootCert?: string | undefined;
   /** Checked when the server starts, and not with templates, because an error could quote it to a tenant. */
   readonly operatorPatch?: WeightedPatch | undefined;
   readonly images?: PlatformImages | undefined;
@@ -57,6 +60,7 @@ export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
     ...(!isControlPlane && metricsServer ? [{ ...SERVING_CERTIFICATE_PATCH, visible: true as const }] : []),
     ...(input.autoscaler ? [withImageOverrides(autoscalerPatch(input.autoscaler), input.images)] : []),
     ...(linkUrl === undefined ? [] : linkPatches(linkUrl, role, spec.features.diskEncryption)),
+    ...(input.rootCert === undefined ? [] : [trustedRootPatch(input.rootCert)]),
   ].sort(inPatchOrder);
 }
 

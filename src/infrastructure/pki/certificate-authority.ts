@@ -14,6 +14,7 @@ export interface CaRequest {
   /** If absent, the subject is empty, as for the aggregator CA. */
   readonly organization?: string;
   readonly now: Date;
+  readonly extensions?: readonly InstanceType<typeof x509.Extension>[];
 }
 
 export interface LeafRequest {
@@ -40,7 +41,7 @@ export class CertificateAuthority {
     private readonly privateKey: CryptoKey,
   ) {}
 
-  static async create({ kind, organization, now }: CaRequest): Promise<CertificateAndKey> {
+  static async create({ kind, organization, now, extensions = [] }: CaRequest): Promise<CertificateAndKey> {
     const keys = await generateKeyPair(kind);
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
       serialNumber: randomSerial(),
@@ -60,6 +61,7 @@ export class CertificateAuthority {
           x509.ExtendedKeyUsage.clientAuth,
         ]),
         await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
+        ...extensions,
       ],
     });
     return { crt: pemOf(certificate), key: await exportKeyPem(keys) };

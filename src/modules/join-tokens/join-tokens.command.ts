@@ -41,14 +41,14 @@ export class CreateMachineJoinTokenHandler implements ICommandHandler<CreateMach
   ) {}
 
   async execute(command: CreateMachineJoinToken): Promise<MachineJoin> {
-    const { LINK_URL } = this.config.values;
+    const { LINK_URL, TLS_ROOT_CERT: rootCert } = this.config.values;
     if (LINK_URL === undefined) {
       throw new DomainError('refused', 'LINK_DISABLED', 'this installation has no SideroLink endpoint');
     }
     const keys = await this.keys.load();
     const row = await this.store(command);
     const token = keys.token('join', row.id);
-    const join = joinConfiguration(LINK_URL, token, command.options.grpcTunnel);
+    const join = joinConfiguration(LINK_URL, token, { grpcTunnel: command.options.grpcTunnel, rootCert });
     return { ...presentJoinToken(row), token, ...join, ...(await this.imagesFor(command, join.kernelArgs)) };
   }
 

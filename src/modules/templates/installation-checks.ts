@@ -1,10 +1,12 @@
 import { Injectable } from '@nestjs/common';
+import { checkEndpoints } from '../../domain/clusters/check-endpoints';
 import { checkUnavailableFields, type FieldVerdict } from '../../domain/clusters/check-unavailable-fields';
 import { isManaged, type ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { checkImageFields, listImageFields } from '../../domain/schematic/check-image-fields';
 import type { Violation } from '../../domain/shared/errors';
 import { readVersion } from '../../domain/version/parse-version';
 import { Config } from '../../platform/config/config';
+import { unusableAddresses } from '../../platform/config/public-addresses';
 import { ManagedCatalogue } from './managed-catalogue.repository';
 import { ExtensionCatalogue } from './ports/extension-catalogue';
 
@@ -26,15 +28,24 @@ export class InstallationChecks {
 
   /** It may call the Image Factory, so call it outside a transaction. */
   async check(spec: ClusterSpec): Promise<FieldVerdict> {
-    const { LINK_URL, IMAGE_FACTORY_URL } = this.config.values;
+    const { LINK_URL, IMAGE_FACTORY_URL, TLS_ROOT_CERT } = this.config.values;
     const fields = checkUnavailableFields(spec, LINK_URL !== undefined && IMAGE_FACTORY_URL !== undefined);
+    const endpoints = checkEndpoints(spec, {
+      unusable: unusableAddresses(this.config.values),
+      hasPrivateCa: TLS_ROOT_CERT !== undefined,
+    });
     const hasImages = listImageFields(spec).length > 0 && readVersion(spec.talosVersion) !== undefined;
     const images = hasImages
       ? checkImageFields(spec, await this.extensions.list(spec.talosVersion))
       : undefined;
     return {
-      violations: [...fields.violations, ...(images?.violations ?? []), ...(await this.checkManaged(spec))],
-      warnings: [...fields.warnings, ...(images?.warnings ?? [])],
+      violations: [
+        ...fields.violations,
+        ...endpoints.violations,
+        ...(images?.violations ?? []),
+        ...(await this.checkManaged(spec)),
+      ],
+      warnings: [...fields.warnings, ...endpoints.warnings, ...(images?.warnings ?? [])],
     };
   }
 

@@ -2,6 +2,7 @@
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { NodeConfig } from '../config/node-config';
+import { givenRoots } from '../config/trusted-roots';
 import { extraArgs } from './extra-args';
 
 const Webhook = z.object({
@@ -13,9 +14,14 @@ const Webhook = z.object({
   'current-context': z.string(),
 });
 
-export function auditWebhook({ cluster, files }: NodeConfig): object | undefined {
+export function auditWebhook(config: NodeConfig): object | undefined {
+  const { cluster, files } = config;
   const [named] = extraArgs(cluster, 'kube-apiserver')['audit-webhook-config-file'] ?? [];
   const content = files.find(({ path }) => path === named)?.content;
   const webhook = content === undefined ? undefined : Webhook.safeParse(parse(content)).data;
-  return webhook && { apiVersion: 'v1', kind: 'Config', ...webhook };
+  // On Talos, the API server finds the given roots in the machine's certificate directory.
+  const roots = givenRoots(config).join('\n');
+  const trust = roots === '' ? {} : { 'certificate-authority-data': btoa(roots) };
+  const clusters = webhook?.clusters.map((one) => ({ ...one, cluster: { ...one.cluster, ...trust } }));
+  return webhook && { apiVersion: 'v1', kind: 'Config', ...webhook, clusters };
 }

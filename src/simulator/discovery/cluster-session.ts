@@ -1,6 +1,7 @@
 /** A client of the discovery service that the machines of one cluster share: Hello, Watch, then updates, as in Talos. */
 import { credentials } from '@grpc/grpc-js';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { trusting } from '../config/trusted-roots';
 import { ClusterClient, type WatchResponse } from '../../generated/proto/talos/discovery/discovery';
 
 const TTL_SECONDS = 30 * 60;
@@ -19,11 +20,12 @@ export class ClusterSession {
     { protocol, hostname, port }: URL,
     private readonly clusterId: string,
     private readonly onChange: () => void,
+    roots: readonly string[] = [],
   ) {
     const isPlain = protocol === 'http:';
     this.client = new ClusterClient(
       `${hostname}:${port || (isPlain ? 80 : 443)}`,
-      isPlain ? credentials.createInsecure() : credentials.createSsl(),
+      isPlain ? credentials.createInsecure() : trusting(roots),
       {
         'grpc.use_local_subchannel_pool': 1,
         'grpc.enable_http_proxy': 0,

@@ -3,6 +3,7 @@
  * They have no Internet access, so those that name the public service see the running machines of their cluster instead.
  */
 import { PUBLIC_DISCOVERY, type NodeConfig } from '../config/node-config';
+import { givenRoots } from '../config/trusted-roots';
 import { seal, unseal, type Affiliate } from './affiliate-codec';
 import { ClusterSession } from './cluster-session';
 
@@ -25,7 +26,12 @@ export class DiscoveryClients {
     if (this.usesService(config)) {
       const session =
         this.sessions.get(clusterId) ??
-        new ClusterSession(new URL(this.endpoint), clusterId, () => this.onChange(clusterId));
+        new ClusterSession(
+          new URL(this.endpoint),
+          clusterId,
+          () => this.onChange(clusterId),
+          givenRoots(config),
+        );
       this.sessions.set(clusterId, session);
       session.publish(affiliate.nodeId, seal(affiliate, config.clusterSecret));
     } else {

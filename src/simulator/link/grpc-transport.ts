@@ -1,17 +1,16 @@
 /** WireGuard over gRPC: a loopback UDP socket that stands for the server, and a stream that reconnects. */
-import { Metadata } from '@grpc/grpc-js';
+import { Metadata, type Client } from '@grpc/grpc-js';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { finished } from 'node:stream/promises';
 import { WireGuardOverGRPCServiceService, type PeerPacket } from '../../generated/proto/talos/link/link';
 import { pause } from '../machine/notifier';
-import { dial } from './link-calls';
 
 const RECONNECT_MS = 2_000;
 
 /** Returns the endpoint to give to WireGuard. It works until `signal` aborts. */
 export async function startGrpcTransport(
-  api: URL,
+  dialApi: () => Client,
   peerAddress: string,
   wireGuardPort: number,
   signal: AbortSignal,
@@ -23,7 +22,7 @@ export async function startGrpcTransport(
   const { path, requestSerialize, responseDeserialize } = WireGuardOverGRPCServiceService.createStream;
   const relay = async (): Promise<void> => {
     for (;;) {
-      const client = dial(api);
+      const client = dialApi();
       const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata);
       const send = (data: Buffer): boolean => stream.write({ data });
       socket.on('message', send);

@@ -1,7 +1,9 @@
 /** A machine's SideroLink tunnel for one boot. It takes over the network namespace, unless the simulator shares it. */
+import type { Client } from '@grpc/grpc-js';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { ProvisionServiceService, type ProvisionResponse } from '../../generated/proto/talos/link/link';
+import { givenRoots, trusting } from '../config/trusted-roots';
 import type { Machine } from '../machine/machine-environment';
 import { pause } from '../machine/notifier';
 import { forwardPort } from './forward-port';
@@ -97,7 +99,7 @@ export class MachineLink {
     const inputs = this.inputs();
     const { api, ...identity } = inputs;
     const url = endpointUrl(api);
-    const response = await callOnce(dial(url), ProvisionServiceService.provision, {
+    const response = await callOnce(this.dialApi(url), ProvisionServiceService.provision, {
       ...identity,
       nodePublicKey: this.publicKey,
       joinToken: url.searchParams.get('jointoken') ?? undefined,
@@ -110,6 +112,10 @@ export class MachineLink {
     this.provisionedWith = JSON.stringify(inputs);
   }
 
+  private dialApi(api: URL): Client {
+    return dial(api, trusting(givenRoots(this.machine.config, this.machine.record.kernelArgs)));
+  }
+
   /** Uses the transport that the server chose, whatever the machine requested. */
   private async openTransport(
     api: URL,
@@ -119,7 +125,12 @@ export class MachineLink {
     this.transport = new AbortController();
     return grpcPeerAddrPort === ''
       ? (serverEndpoint[0] ?? '')
-      : startGrpcTransport(api, grpcPeerAddrPort, await this.device.listenPort(), this.transport.signal);
+      : startGrpcTransport(
+          () => this.dialApi(api),
+          grpcPeerAddrPort,
+          await this.device.listenPort(),
+          this.transport.signal,
+        );
   }
 
   /** Forwards the tunnel address's ports to the simulator's random loopback ports. */

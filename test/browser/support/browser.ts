@@ -8,9 +8,10 @@ const CHROMIUM =
 const WAIT_MS = 20_000;
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 
-export const launch = (): Promise<Browser> =>
-  // Chromium's sandbox needs a user namespace, which containers often lack.
-  chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox', '--disable-gpu'] });
+// Chromium's sandbox needs a user namespace, which containers often lack.
+export const CHROMIUM_OPTIONS = { executablePath: CHROMIUM, args: ['--no-sandbox', '--disable-gpu'] };
+
+export const launch = (): Promise<Browser> => chromium.launch(CHROMIUM_OPTIONS);
 
 export interface Visitor {
   readonly page: Page;

@@ -3,7 +3,7 @@ import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { unwrap, api } from '../../api/client';
 import { SHOWS_ERROR } from '../../api/mutation';
-import { INSTALL_CLI } from '../../manual/topics';
+import { GetTheCli } from '../../shell/get-the-cli';
 import { Command } from '../../ui/copy';
 import { ActionButton, refusalOf } from '../../ui/forms/action-button';
 import { Notice } from '../../ui/notice';
@@ -46,11 +46,7 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
         <div className={classes.form}>
           <p>
             On your workstation, use a kubeconfig that contains no secrets and renews its certificate
-            automatically. It needs{' '}
-            <a href={INSTALL_CLI} target="_blank">
-              the CLI
-            </a>
-            .
+            automatically. It needs <GetTheCli>the CLI</GetTheCli>.
           </p>
           <Command>{`quorate cluster kubeconfig ${cluster} --merge`}</Command>
           <p>

@@ -45,7 +45,7 @@ export class OmniBridge implements BaseProvider {
 
   get problem(): string | undefined {
     if (this.lacksLink) {
-      return "the server has no LINK_URL, but the machines of Omni's providers can join only by SideroLink";
+      return "the server has no LINK_URL, or has a private CA in TLS_ROOT_CERT, but the machines of Omni's providers can join only by SideroLink with a public CA";
     }
     const problem = this.session?.problem ?? [...this.failures.values()].at(-1);
     return problem && redact(problem);

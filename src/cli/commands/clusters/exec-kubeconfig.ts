@@ -1,12 +1,10 @@
 /** Builds a kubeconfig that holds no secret and fetches its credentials through an exec plugin. */
-import path from 'node:path';
 import type { Target } from '../../config/resolve-target';
+import { COMMAND_PATH } from '../../package-files';
 
 interface Kubeconfig {
   readonly users: readonly { readonly name: string }[];
 }
-
-const COMMAND = path.resolve(__dirname, '../../../../bin/quorate.mjs');
 
 export interface ExecKubeconfigOptions {
   readonly cluster: string;
@@ -28,7 +26,7 @@ export async function execKubeconfig(
     interactiveMode: 'Never',
     command: process.execPath,
     args: [
-      COMMAND,
+      COMMAND_PATH,
       ...['credential', 'kubernetes', '--cluster', cluster, '--endpoint', endpoint, '--tenant', tenant],
       ...(context === undefined ? [] : ['--context', context]),
       // The token is looked up on each use, and may belong to someone else by then.

@@ -1,5 +1,6 @@
 /** Browser login: a loopback port receives the authorization code (RFC 8252), and a secret ties it to this process. */
 import { ApiClient } from '../../api/api-client';
+import type { Server } from '../../api/send-request';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import type { Terminal } from '../../terminal/terminal';
@@ -14,14 +15,14 @@ const TIMEOUT_MS = 10 * 60_000;
 
 export async function logInByBrowser(
   terminal: Terminal,
-  endpoint: string,
+  server: Server,
   { issuer, tenant, cluster }: BrowserLogin,
 ): Promise<string> {
   const { createHash, randomBytes } = await import('node:crypto');
   const [verifier, state] = [randomBytes(32).toString('base64url'), randomBytes(16).toString('base64url')];
   const answer = await openPort();
   try {
-    const asked = new URL(`${endpoint}/api/v1/auth/login`);
+    const asked = new URL(`${server.endpoint}/api/v1/auth/login`);
     const challenge = createHash('sha256').update(verifier).digest('base64url');
     const query = { redirect: answer.address, state, challenge, issuer, tenant, cluster };
     for (const [name, value] of Object.entries(query)) {
@@ -39,7 +40,7 @@ export async function logInByBrowser(
         next: 'check --issuer and --tenant, or ask an admin to grant you a role with quorate member add',
       });
     }
-    const api = ApiClient.at(endpoint);
+    const api = ApiClient.at(server);
     return (await api.post('/auth/token', { body: { code, verifier } })).token;
   } finally {
     answer.close();

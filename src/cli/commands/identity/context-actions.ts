@@ -1,6 +1,7 @@
 import { ApiClient } from '../../api/api-client';
 import { ApiError } from '../../api/read-problem';
 import type { Caller } from '../../api/api-types';
+import type { Server } from '../../api/send-request';
 import { CliError, usageError } from '../../cli-error';
 import { readConfigFile, writeConfigFile, type Context } from '../../config/config-file';
 import { endpointOf } from '../../config/resolve-target';
@@ -9,6 +10,7 @@ import { printList, printOne } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
 import { logInByBrowser } from './browser-login';
 import { logInByDevice } from './device-login';
+import { verifyServer } from './verify-server';
 import type { Session } from '../session';
 
 interface LoginFlags {
@@ -19,6 +21,7 @@ interface LoginFlags {
   readonly tenant?: string;
   readonly cluster?: string;
   readonly context?: string;
+  readonly caFingerprint?: string;
 }
 
 async function readToken(terminal: Terminal, fromStdin: boolean): Promise<string> {
@@ -32,18 +35,18 @@ async function readToken(terminal: Terminal, fromStdin: boolean): Promise<string
   return token;
 }
 
-function tokenFor(terminal: Terminal, endpoint: string, flags: LoginFlags): Promise<string> {
+function tokenFor(terminal: Terminal, server: Server, flags: LoginFlags): Promise<string> {
   if (flags.device === true) {
-    return logInByDevice(terminal, endpoint, flags);
+    return logInByDevice(terminal, server, flags);
   }
   return flags.browser === true
-    ? logInByBrowser(terminal, endpoint, flags)
+    ? logInByBrowser(terminal, server, flags)
     : readToken(terminal, flags.tokenStdin === true);
 }
 
 /** A tenant's token reaches one tenant. An operator's token reaches several, so the operator must name one. */
-async function checkedTenant(endpoint: string, token: string, wanted: string | undefined): Promise<string> {
-  const api = ApiClient.at(endpoint, token);
+async function checkedTenant(server: Server, token: string, wanted: string | undefined): Promise<string> {
+  const api = ApiClient.at(server, token);
   if (wanted !== undefined) {
     return (await api.get('/tenants/{tenant}', { tenant: wanted })).name;
   }
@@ -52,11 +55,11 @@ async function checkedTenant(endpoint: string, token: string, wanted: string | u
 }
 
 export async function login({ terminal }: Session, url: string, flags: LoginFlags): Promise<void> {
-  const endpoint = endpointOf(url);
-  const token = await tokenFor(terminal, endpoint, flags);
-  const tenant = await checkedTenant(endpoint, token, flags.tenant);
+  const server = await verifyServer(terminal, endpointOf(url), flags.caFingerprint);
+  const token = await tokenFor(terminal, server, flags);
+  const tenant = await checkedTenant(server, token, flags.tenant);
   const renewable = flags.browser === true || flags.device === true;
-  await saveContext(terminal, { endpoint, tenant, token, ...(renewable && { renewable }) }, flags.context);
+  await saveContext(terminal, { ...server, tenant, token, ...(renewable && { renewable }) }, flags.context);
 }
 
 export async function saveContext(

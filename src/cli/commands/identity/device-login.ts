@@ -1,6 +1,7 @@
 /** Device login (RFC 8628): polls while the user confirms a code in a browser elsewhere. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiClient } from '../../api/api-client';
+import type { Server } from '../../api/send-request';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import type { Terminal } from '../../terminal/terminal';
@@ -8,10 +9,10 @@ import type { BrowserLogin } from './browser-login';
 
 export async function logInByDevice(
   terminal: Terminal,
-  endpoint: string,
+  server: Server,
   { issuer, tenant, cluster }: BrowserLogin,
 ): Promise<string> {
-  const api = ApiClient.at(endpoint);
+  const api = ApiClient.at(server);
   const begun = await api.post('/auth/device', { body: { issuer, tenant, cluster } });
   terminal.err(`Open this address in any browser, and enter ${begun.userCode}:\n\n  ${begun.url}\n\n`);
   const end = performance.now() + begun.expiresInSeconds * 1000;

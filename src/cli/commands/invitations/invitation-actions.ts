@@ -5,6 +5,7 @@ import { configPath, readConfigFile } from '../../config/config-file';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { secondsFlag, type Session } from '../session';
 import { saveContext } from '../identity/context-actions';
+import { verifyServer } from '../identity/verify-server';
 
 const SHAPE: ListShape<Invitation> = {
   noun: 'invitation',
@@ -55,7 +56,10 @@ export async function revoke({ terminal, api }: Session, id: string): Promise<vo
 }
 
 /** The link is not an argument, so that it stays out of the shell's history and the process list. */
-export async function accept({ terminal }: Session): Promise<void> {
+export async function accept(
+  { terminal }: Session,
+  flags: { readonly caFingerprint?: string },
+): Promise<void> {
   const link = terminal.stdinIsTty
     ? await terminal.ask('Invitation link: ', true)
     : String(await terminal.readStdin());
@@ -65,9 +69,10 @@ export async function accept({ terminal }: Session): Promise<void> {
   }
   // The link works once, so find an unreadable config file before using it.
   await readConfigFile(terminal);
-  const api = ApiClient.at(endpoint);
+  const server = await verifyServer(terminal, endpoint, flags.caFingerprint);
+  const api = ApiClient.at(server);
   const { tenant, token } = await api.post('/invitations:accept', { body: { code } });
-  await saveContext(terminal, { endpoint, tenant, token }, undefined);
+  await saveContext(terminal, { ...server, tenant, token }, undefined);
   terminal.err(
     `Your token is stored only in ${configPath(terminal)}. It also signs you in to the console.\n`,
   );

@@ -1,10 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import path from 'node:path';
 import { stringify } from 'yaml';
 import { usageError } from '../../cli-error';
+import { readStarters } from '../../package-files';
 import type { Session } from '../session';
-
-const STARTERS_DIR = path.resolve(__dirname, '../../../../templates');
 
 export interface InitFlags {
   readonly name?: string;
@@ -12,15 +9,16 @@ export interface InitFlags {
 }
 
 export function init({ terminal }: Session, starter: string = 'managed-xs', { name, list }: InitFlags): void {
-  const starters = readdirSync(STARTERS_DIR).map((file) => path.basename(file, '.yaml'));
+  const templates = new Map(Object.entries(readStarters()));
+  const starters = [...templates.keys()];
   if (list === true) {
     terminal.out(`${starters.join('\n')}\n`);
     return;
   }
-  if (!starters.includes(starter)) {
+  const template = templates.get(starter);
+  if (template === undefined) {
     throw usageError(`unknown starter template ${starter}`, `use one of ${starters.join(', ')}`);
   }
-  const template = readFileSync(path.join(STARTERS_DIR, `${starter}.yaml`), 'utf8');
   terminal.out(name === undefined ? template : rename(template, name));
 }
 

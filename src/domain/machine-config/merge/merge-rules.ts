@@ -21,6 +21,7 @@ const RULES: Readonly<Record<string, MergeRule>> = {
   ':machine.network.interfaces.[].vlans': { how: 'by-key', keys: ['vlanId'] },
   'NetworkRuleConfig:ingress': replace,
   'NetworkRuleConfig:portSelector.ports': replace,
+  'ResolverConfig:searchDomains.domains': replace,
   'ExtensionServiceConfig:configFiles': { how: 'by-key', keys: ['mountPath'] },
   'ImageVerificationConfig:rules': { how: 'replace-by-key', keys: ['image'] },
   'KubeNetworkConfig:podSubnets': replace,

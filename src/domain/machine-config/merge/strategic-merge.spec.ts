@@ -127,6 +127,12 @@ describe('applyPatch', () => {
       'apiVersion: v1alpha1\nkind: NetworkRuleConfig\nname: a\ningress: [{subnet: 11.0.0.0/8}]',
     ],
     [
+      'search domains are replaced',
+      'apiVersion: v1alpha1\nkind: ResolverConfig\nsearchDomains: {domains: [a.test]}',
+      'apiVersion: v1alpha1\nkind: ResolverConfig\nsearchDomains: {domains: [b.test]}',
+      'apiVersion: v1alpha1\nkind: ResolverConfig\nsearchDomains: {domains: [b.test]}',
+    ],
+    [
       'an interface with another name is appended even if its selector matches',
       'machine: {network: {interfaces: [{deviceSelector: {driver: virtio}, mtu: 9000}]}}',
       'machine: {network: {interfaces: [{interface: eth0, deviceSelector: {driver: virtio}}]}}',

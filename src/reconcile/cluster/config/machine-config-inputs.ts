@@ -36,6 +36,8 @@ export interface ConfigSettings {
   readonly providerAddress: string;
   readonly embeddedDiscoveryUrl?: string | undefined;
   readonly linkUrl?: string | undefined;
+  /** The root CA of the installation's HTTPS endpoints; absent if it is a public one. */
+  readonly rootCert?: string | undefined;
   /** The CIDRs in which no worker of a managed cluster may have an address. */
   readonly platformNetworks?: readonly string[];
   /** SideroLink kernel arguments for machine images. Absent without an Image Factory. */
@@ -179,6 +181,7 @@ function patchesFor(
     role: set.role,
     contractVersion: cluster.createdWithTalos,
     linkUrl: machine.linked ? linkUrl : undefined,
+    rootCert: settings.rootCert,
     operatorPatch: cluster.platformConfig?.operatorPatch,
     images: cluster.platformConfig?.images,
     apiServerReviewsAgents: !hasFix('reviewsAgentsLocally', cluster),

@@ -51,11 +51,11 @@ export async function renderForMachine(
   const input = machineConfigInput(rows, set, machine, tools.settings);
   const own = rows.cluster.spec.machines.find((m) => m.machineId === machine.id);
   const keepsHostname = mode !== 'maintenance' && reportedHostname(machine) === machine.hostname;
-  const { linkUrl } = tools.settings;
+  const { linkUrl, rootCert } = tools.settings;
   const complete = {
     ...input,
     ...(await readInstallerVariant(tools.talos, target, machine, mode)),
-    ...(machine.linked && linkUrl !== undefined && { linkArgs: linkKernelArgs(linkUrl) }),
+    ...(machine.linked && linkUrl !== undefined && { linkArgs: linkKernelArgs(linkUrl, rootCert) }),
     ...unhashedInput(rows, set, machine),
     keepsHostname,
     secrets: target.secrets,

@@ -1,0 +1,63 @@
+/** An installation that was made with the files of release 0.4.0. */
+import { until } from '../e2e/support/installation';
+import { Checkout, SETTLE_MS } from './support/checkout';
+import { commandsOf, HOST, ROOT, WAIT_MS } from './support/shell';
+import { Site } from './support/site';
+
+jest.setTimeout(2 * WAIT_MS);
+
+const DISCOVERY_URL = `http://${HOST}:8093/`;
+const SETTINGS = `COMPOSE_PROFILES=link,discovery
+PUBLISH_ON=0.0.0.0
+PUBLIC_URL=https://${HOST}
+KUBE_GATEWAY_ADDRESS=${HOST}:8443
+TALOS_PROXY_ADDRESS=${HOST}:50000
+PROVIDER_NAMES=${HOST}
+LINK_URL=grpc://${HOST}:8090
+EMBEDDED_DISCOVERY_URL=${DISCOVERY_URL}`;
+
+const host = new Checkout('upgrade');
+const site = new Site(DISCOVERY_URL);
+
+afterAll(() => Promise.all([site.stop(), host.removeAll()]));
+
+const quorate = (args: string): Promise<string> =>
+  host.run(`node ${ROOT}/bin/quorate.mjs ${args}`, {
+    QUORATE_ENDPOINT: 'http://127.0.0.1:8080',
+    QUORATE_TOKEN: host.setting('DEMO_TOKEN'),
+  });
+
+const ports = (): Promise<string> =>
+  host.run(
+    "docker compose config --format json | jq -c '.services | map_values(.ports) | with_entries(select(.value))'",
+  );
+
+/** The machine's boot ID, from a probe after this call. */
+async function bootId(): Promise<string> {
+  const query = `SELECT facts->>'bootId' FROM machines WHERE facts_at > '${new Date().toISOString()}'`;
+  return until('the machine is probed', SETTLE_MS, async () => (await host.sql(query)) || undefined);
+}
+
+test('upgrades in place with the same ports, and its cluster keeps its config and boot ID', async () => {
+  await host.check('0e3a82c');
+  await host.run(`sh tools/generate-secrets.sh; echo '${SETTINGS}' >> .env; docker compose up -d`);
+  await until('the API answers', SETTLE_MS, () =>
+    host.run(`curl -sSf -o ${site.dir}/ca.pem http://127.0.0.1:8080/api/v1/provider-ca`),
+  );
+  site.startAgent('platform', host.setting('HIDDEN_PROVIDER_JOIN_TOKEN'), {
+    AGENT_CA_FILE: `${site.dir}/ca.pem`,
+  });
+  await quorate('cluster create old --wait --timeout 5m');
+  const before = { ports: await ports(), bootId: await bootId(), configs: site.configs() };
+  process.stdout.write(`release 0.4.0: ${await host.memoryMiB()} MiB PSS without the databases\n`);
+
+  await host.check();
+  await host.run(commandsOf('docs/how-to/upgrade-quorate.md', 'With Compose')[0] ?? '');
+  await host.waitForDoctor();
+  await quorate('cluster kubeconfig old --file kubeconfig');
+  await until('kubectl works', SETTLE_MS, () =>
+    host.run('kubectl --kubeconfig kubeconfig --request-timeout 10s get namespaces'),
+  );
+  expect({ ports: await ports(), bootId: await bootId(), configs: site.configs() }).toEqual(before);
+  expect(before.configs).toHaveLength(1);
+});
