@@ -4,6 +4,7 @@ import { TalosImages } from './providers/libvirt/talos-images';
 import { VirshCommand } from './providers/libvirt/virsh';
 import { MachineTemplate } from './providers/omni/machine-template';
 import { OmniBridge } from './providers/omni/omni-bridge';
+import { ProxmoxProvider } from './providers/proxmox/proxmox-provider';
 import { SimulatedProvider } from './providers/simulated/simulated-provider';
 import { readMainOptions, type MainOptions } from './read-main-options';
 import type { AgentLog } from './sdk/agent-log';
@@ -13,12 +14,15 @@ import { reportStartFailure, startAgent } from './sdk/run-agent';
 const SOFTWARE_VERSION = '0.5.0';
 /** Inventories are frequent, because listing one host is cheap and users wait for new machines. */
 const INVENTORY_MS = 10_000;
+/** A Proxmox inventory reads the config and the firewall of every machine. */
+const PROXMOX_INVENTORY_MS = 30_000;
+const FIRST_INVENTORY_MS = 30_000;
 
 const USAGE = `Usage: quorate-agent
 
 Runs a provider agent. It is configured by environment variables:
 
-  AGENT_PROVIDER    simulated (default), libvirt, kubevirt or omni
+  AGENT_PROVIDER    simulated (default), libvirt, kubevirt, proxmox or omni
   AGENT_ENDPOINT    host:port of the server's provider API
   AGENT_CA_FILE     the server's CA, or AGENT_CA_URL=https://SERVER/api/v1/provider-ca
   AGENT_JOIN_TOKEN  from: quorate provider token NAME
@@ -26,7 +30,7 @@ Runs a provider agent. It is configured by environment variables:
   AGENT_SITE        separates its machines from those of other agents
   AGENT_STATE_DIR   holds its certificate and key
 
-For each provider's settings, see libvirt.md, kubevirt.md and omni-providers.md in docs/how-to.
+For each provider's settings, see libvirt.md, kubevirt.md, proxmox.md and omni-providers.md in docs/how-to.
 `;
 
 async function main(): Promise<void> {
@@ -38,7 +42,7 @@ async function main(): Promise<void> {
   await startAgent(options, {
     kind: options.provider.kind,
     softwareVersion: SOFTWARE_VERSION,
-    inventoryMs: INVENTORY_MS,
+    inventoryMs: options.provider.kind === 'proxmox' ? PROXMOX_INVENTORY_MS : INVENTORY_MS,
     createProvider: (_, log) => providerOf(options, log),
   });
 }
@@ -51,6 +55,12 @@ async function providerOf({ provider, site, link }: MainOptions, log: AgentLog):
       // Import on demand, because the Kubernetes client is slow to load and only this provider needs it.
       const { KubeVirtProvider } = await import('./providers/kubevirt/kubevirt-provider.js');
       return new KubeVirtProvider({ ...provider, site, link });
+    }
+    case 'proxmox': {
+      const proxmox = new ProxmoxProvider({ ...provider, site });
+      // The first heartbeat then says whether clusters are isolated, or carries the failure as the agent's problem.
+      await proxmox.list(AbortSignal.timeout(FIRST_INVENTORY_MS)).catch(() => undefined);
+      return proxmox;
     }
     case 'omni': {
       const template = MachineTemplate.read(provider.templateFile);

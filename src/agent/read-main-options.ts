@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { readKubeVirtOptions, type KubeVirtOptions } from './providers/kubevirt/kubevirt-options';
 import { readOmniOptions, type OmniOptions } from './providers/omni/omni-options';
+import { readProxmoxOptions, type ProxmoxOptions } from './providers/proxmox/proxmox-options';
 import {
   HTTP_URL,
   isHttpUrl,
@@ -25,7 +26,7 @@ export interface LibvirtOptions {
 }
 
 export interface MainOptions extends AgentSettings {
-  readonly provider: SimulatedOptions | LibvirtOptions | KubeVirtOptions | OmniOptions;
+  readonly provider: SimulatedOptions | LibvirtOptions | KubeVirtOptions | ProxmoxOptions | OmniOptions;
 }
 
 /** @throws SettingsError naming each missing or invalid variable, without values. */
@@ -47,17 +48,24 @@ function readProvider(reader: Reader): MainOptions['provider'] {
       return readLibvirt(reader);
     case 'kubevirt':
       return readKubeVirtOptions(reader, readImageFactory(reader));
+    case 'proxmox':
+      requireLabelAsSite(reader);
+      return readProxmoxOptions(reader, readImageFactory(reader));
     case 'omni':
       return readOmniOptions(reader, readImageFactory(reader));
     default:
-      reader.problems.push('AGENT_PROVIDER must be simulated, libvirt, kubevirt or omni');
+      reader.problems.push('AGENT_PROVIDER must be simulated, libvirt, kubevirt, proxmox or omni');
       return { kind: 'simulated', url: '', token: '' };
   }
 }
 
-function readLibvirt(reader: Reader): LibvirtOptions {
-  // The site must be a DNS label, because it is part of each domain name.
+/** The site is part of the names of libvirt's domains and Proxmox's ISOs. */
+function requireLabelAsSite(reader: Reader): void {
   reader.optional('AGENT_SITE', '', isLabel, 'lower-case letters, digits and hyphens');
+}
+
+function readLibvirt(reader: Reader): LibvirtOptions {
+  requireLabelAsSite(reader);
   const directory = [
     '/var/lib/libvirt/images',
     (value: string) => path.isAbsolute(value),

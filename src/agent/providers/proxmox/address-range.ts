@@ -1,0 +1,40 @@
+/** The IPv4 addresses that machines get. */
+import { isIPv4 } from 'node:net';
+
+export const MAX_ADDRESSES = 1024;
+
+export interface AddressRange {
+  readonly addresses: readonly string[];
+  readonly prefixLength: number;
+}
+
+const toNumber = (address: string): number =>
+  address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+
+const toAddress = (value: number): string => [24, 16, 8, 0].map((shift) => (value >>> shift) & 255).join('.');
+
+/** Parses `FIRST-LAST/PREFIX`. Returns undefined unless all addresses are host addresses of one subnet. */
+export function parseAddressRange(text: string): AddressRange | undefined {
+  const [, from = '', to = '', bits] = /^([\d.]+)-([\d.]+)\/(\d{1,2})$/.exec(text) ?? [];
+  const prefixLength = Number(bits);
+  if (!isIPv4(from) || !isIPv4(to) || prefixLength < 8 || prefixLength > 30) {
+    return undefined;
+  }
+  const [first, last, size] = [toNumber(from), toNumber(to), 2 ** (32 - prefixLength)];
+  const network = first - (first % size);
+  if (first === network || last < first || last >= network + size - 1 || last - first >= MAX_ADDRESSES) {
+    return undefined;
+  }
+  return {
+    addresses: Array.from({ length: last - first + 1 }, (_, n) => toAddress(first + n)),
+    prefixLength,
+  };
+}
+
+/** A gateway is in the range's subnet, but not in the range. */
+export function isGatewayOf({ addresses, prefixLength }: AddressRange, gateway: string): boolean {
+  const subnetOf = (address: string): number => toNumber(address) >>> (32 - prefixLength);
+  return (
+    isIPv4(gateway) && subnetOf(gateway) === subnetOf(addresses[0] ?? '') && !addresses.includes(gateway)
+  );
+}

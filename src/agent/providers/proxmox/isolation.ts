@@ -1,0 +1,117 @@
+/** Keeps the machines' firewalls up to date, and finds out whether Proxmox enforces them. */
+import { isIPv4 } from 'node:net';
+import { ProviderError } from '../../sdk/infra-provider';
+import { CLUSTER_SET, firewallRules, HOSTS_SET, OWN_SET } from './firewall-rules';
+import { OwnedVm, pathOf } from './owned-vm';
+import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
+import { hostOf } from './proxmox-connection';
+import type { ProxmoxOptions } from './proxmox-options';
+import { readAddresses } from './read-host';
+import { syncFirewall, type SetEntry, type WantedSet } from './sync-firewall';
+import { addressOf, propertyOf } from './vm-config';
+import type { Host, Machine, Survey } from './vm-finder';
+
+/** Returns why Proxmox does not enforce VM firewalls, or undefined if it does. */
+export async function findFirewallGap(api: ProxmoxApi, hosts: readonly Host[]): Promise<string | undefined> {
+  const { enable = 0, ebtables } = await api.get<{ enable?: number; ebtables?: number }>(
+    '/cluster/firewall/options',
+  );
+  if (enable === 0) {
+    return "the data center's firewall is off";
+  }
+  if (ebtables === 0) {
+    return "the data center's firewall has ebtables off, which allows ARP spoofing";
+  }
+  const gaps = await inBatches(
+    hosts.filter(({ isOnline }) => isOnline),
+    async ({ name }) => {
+      const { nftables } = await api.get<{ nftables?: number }>(`/nodes/${name}/firewall/options`);
+      const service = nftables === 1 ? 'proxmox-firewall' : 'pve-firewall';
+      const { state } = await api.get<{ state: string }>(`/nodes/${name}/services/${service}/state`);
+      return state === 'running' ? [] : [`the service ${service} is not running on ${name}`];
+    },
+  );
+  return gaps.flat()[0];
+}
+
+/** The gateway is included because it is often a host, under an address that the API does not list. */
+export async function readHostsSet(
+  api: ProxmoxApi,
+  hosts: readonly Host[],
+  { gateway, urls }: ProxmoxOptions,
+): Promise<WantedSet> {
+  const online = hosts.filter(({ isOnline }) => isOnline);
+  const listed = await inBatches(online, ({ name }) => readAddresses(api, name));
+  const all = [gateway, ...urls.map(hostOf), ...hosts.map(({ ip = '' }) => ip), ...listed.flat()];
+  return {
+    name: HOSTS_SET,
+    addresses: all.filter((one) => isIPv4(one)),
+    isPartial: online.length < hosts.length,
+  };
+}
+
+export interface Fleet {
+  readonly survey: Survey;
+  /** The site's machines, without kept disks. */
+  readonly machines: readonly Machine[];
+  readonly hostsSet: WantedSet;
+}
+
+/** @throws unless the machine's firewall is as wanted afterwards. */
+export async function protect(
+  api: ProxmoxApi,
+  machine: Machine,
+  { survey, machines, hostsSet }: Fleet,
+  options: ProxmoxOptions,
+): Promise<void> {
+  const { config, identity, vmid } = machine;
+  const address = addressOf(config);
+  const unfiltered = Object.entries(config).find(
+    ([key]) => /^net\d+$/.test(key) && (key !== 'net0' || propertyOf(config.net0, 'firewall') !== '1'),
+  );
+  if (!machine.isInPool) {
+    throw new ProviderError('DEPENDENCY', `VM ${vmid} is not in the pool ${options.pool}`);
+  }
+  if (address === undefined || !isIPv4(address) || unfiltered !== undefined) {
+    const message = `VM ${vmid} must have only the network device net0, with its firewall on and its static address`;
+    throw new ProviderError('DEPENDENCY', message);
+  }
+  const members = machines
+    .filter((other) => other.identity.clusterId === identity.clusterId)
+    .flatMap((other) => addressOf(other.config) ?? [])
+    .filter((one) => isIPv4(one));
+  const sets = [
+    { name: OWN_SET, addresses: [address], isPartial: false },
+    // A member on an offline host may still be running.
+    { name: CLUSTER_SET, addresses: members, isPartial: survey.unread.length > 0 },
+    hostsSet,
+  ];
+  const rules = firewallRules(address, identity.isControlPlane, options);
+  await syncFirewall(new OwnedVm(api, machine, identity), sets, rules);
+}
+
+/**
+ * The addresses that some cluster still trusts. A new machine must not get one, even if its former VM is gone. The sets
+ * are in the cluster's file system, so those of VMs on offline hosts can be read too.
+ */
+export async function readTrustedAddresses(
+  api: ProxmoxApi,
+  { guests, vms }: Survey,
+  pool: string,
+): Promise<Set<string>> {
+  const trusting = guests.filter(({ type, vmid, pool: its }) => {
+    const identity = vms.find((vm) => vm.vmid === vmid)?.identity;
+    return identity === undefined ? type === 'qemu' && its === pool : identity.keptUntil === undefined;
+  });
+  const sets = await inBatches(trusting, async ({ vmid, node }) => {
+    try {
+      return await api.get<SetEntry[]>(`${pathOf({ vmid, host: node })}/firewall/ipset/${CLUSTER_SET}`);
+    } catch (error) {
+      if (error instanceof ProxmoxError && error.message.includes('no such IPSet')) {
+        return [];
+      }
+      throw error;
+    }
+  });
+  return new Set(sets.flat().map(({ cidr }) => cidr));
+}

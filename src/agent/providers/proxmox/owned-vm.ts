@@ -1,0 +1,115 @@
+/** One VM of this provider. Proxmox reuses IDs, so its UUID is read again before every change. */
+import { ProviderError, type PowerState } from '../../sdk/infra-provider';
+import type { Method, Parameters, ProxmoxApi } from './proxmox-api';
+import { uuidOf, type VmConfig, type VmIdentity } from './vm-config';
+
+/** Shorter than a power operation's minute. */
+const WAIT_MS = 45_000;
+
+export interface VmPlace {
+  readonly vmid: number;
+  readonly host: string;
+}
+
+interface VmStatus {
+  readonly status: string;
+  readonly lock?: string;
+  readonly uptime?: number;
+}
+
+export const pathOf = ({ host, vmid }: VmPlace): string => `/nodes/${host}/qemu/${vmid}`;
+
+/** Without `current`, Proxmox returns pending changes as if they were in force. */
+export const readConfig = (api: ProxmoxApi, place: VmPlace): Promise<VmConfig> =>
+  api.get(`${pathOf(place)}/config`, { current: 1 });
+
+export class OwnedVm {
+  constructor(
+    private readonly api: ProxmoxApi,
+    readonly place: VmPlace,
+    readonly identity: VmIdentity,
+  ) {}
+
+  get label(): string {
+    return `VM ${this.place.vmid} on ${this.place.host}`;
+  }
+
+  async config(): Promise<VmConfig> {
+    const config = await readConfig(this.api, this.place);
+    if (uuidOf(config) !== this.identity.uuid) {
+      throw new ProviderError('DEPENDENCY', `${this.label} is now another machine, and was left alone`);
+    }
+    return config;
+  }
+
+  get<T>(path: string): Promise<T> {
+    return this.api.get(`${pathOf(this.place)}${path}`);
+  }
+
+  /** The UUID is checked after the status is read, so the status is not that of a VM that took over the ID. */
+  async status(): Promise<VmStatus> {
+    const status = await this.get<VmStatus>('/status/current');
+    await this.config();
+    return status;
+  }
+
+  /** A locked VM that does not run may be hibernated, or about to resume after a backup or migration. */
+  async powerState(): Promise<PowerState> {
+    const { status, lock } = await this.status();
+    if (status === 'running') {
+      return 'running';
+    }
+    return status === 'stopped' && lock === undefined ? 'stopped' : 'unknown';
+  }
+
+  /** VM locks do not cover the firewall. */
+  async changeFirewall(method: Method, path: string, parameters?: Parameters): Promise<void> {
+    await this.config();
+    await this.api.change(method, `${pathOf(this.place)}/firewall${path}`, parameters);
+  }
+
+  /** The digest makes Proxmox refuse the change if the VM has changed since its UUID was read. */
+  async configure(parameters: Parameters): Promise<void> {
+    const { digest } = await this.unlocked();
+    await this.api.change('POST', `${pathOf(this.place)}/config`, { ...parameters, digest });
+  }
+
+  start(): Promise<void> {
+    return this.switchTo('running', 'start');
+  }
+
+  stop(): Promise<void> {
+    return this.switchTo('stopped', 'stop');
+  }
+
+  /** Proxmox refuses to destroy a running VM. */
+  async destroy(): Promise<void> {
+    await this.unlocked();
+    await this.api.change('DELETE', pathOf(this.place), { purge: 1 });
+  }
+
+  private async switchTo(wanted: string, action: 'start' | 'stop'): Promise<void> {
+    const isThere = async (): Promise<boolean> => (await this.status()).status === wanted;
+    if (await isThere()) {
+      return;
+    }
+    await this.unlocked();
+    await this.api.change('POST', `${pathOf(this.place)}/status/${action}`);
+    // For a VM under high availability, the task only passes the request on.
+    if (!(await this.api.until(WAIT_MS, isThere))) {
+      throw new ProviderError('DEPENDENCY', `${this.label} did not ${action} in time`);
+    }
+  }
+
+  /** A lock fails the attempt, which the server repeats. The VM may be on another host by then. */
+  private async unlocked(): Promise<VmConfig> {
+    const config = await this.config();
+    if (config.lock !== undefined) {
+      throw new ProviderError(
+        'DEPENDENCY',
+        `${this.label} is locked (${config.lock}); if no task is running for it, run \`qm unlock ${this.place.vmid}\` there`,
+      );
+    }
+    return config;
+  }
+}

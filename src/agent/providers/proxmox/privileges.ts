@@ -1,0 +1,25 @@
+/** The privileges that the API token needs, as one role for each path. */
+import type { ProxmoxOptions } from './proxmox-options';
+
+export interface Grant {
+  readonly role: string;
+  readonly path: string;
+  readonly privileges: readonly string[];
+}
+
+const CONFIG = ['CDROM', 'CPU', 'Cloudinit', 'Disk', 'HWType', 'Memory', 'Network', 'Options'];
+
+/** A role on a path replaces the roles above it, so some privileges are repeated. */
+export function requiredGrants({ pool, storage, isoStorage, sdnZone, bridge }: ProxmoxOptions): Grant[] {
+  const vms = ['VM.Allocate', 'VM.Audit', 'VM.PowerMgmt', ...CONFIG.map((part) => `VM.Config.${part}`)];
+  const isos = ['Datastore.Allocate', 'Datastore.AllocateTemplate', 'Datastore.Audit'];
+  return [
+    { role: 'QuorateCluster', path: '/', privileges: ['Sys.Audit', 'SDN.Audit'] },
+    { role: 'QuorateHosts', path: '/nodes', privileges: ['Sys.Audit', 'Sys.AccessNetwork'] },
+    { role: 'QuorateAudit', path: '/vms', privileges: ['VM.Audit'] },
+    { role: 'QuoratePool', path: `/pool/${pool}`, privileges: ['Pool.Audit', ...vms] },
+    { role: 'QuorateDisks', path: `/storage/${storage}`, privileges: ['Datastore.AllocateSpace'] },
+    { role: 'QuorateIsos', path: `/storage/${isoStorage}`, privileges: isos },
+    { role: 'QuorateNetwork', path: `/sdn/zones/${sdnZone}/${bridge}`, privileges: ['SDN.Use'] },
+  ];
+}

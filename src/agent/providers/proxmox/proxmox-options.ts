@@ -1,0 +1,121 @@
+import { isIPv4 } from 'node:net';
+import { isHttpUrl, type Reader } from '../../sdk/agent-settings';
+import { isGatewayOf, MAX_ADDRESSES, parseAddressRange, type AddressRange } from './address-range';
+
+export interface ProxmoxAccess {
+  /** Hosts of one Proxmox cluster. The first one that accepts a connection is used. */
+  readonly urls: readonly string[];
+  /** `USER@REALM!NAME=SECRET` */
+  readonly token: string;
+  /** SHA-256 fingerprints of the hosts' certificates. If there are none, the certificate chain is verified. */
+  readonly fingerprints: readonly string[];
+  /** Empty means the public CAs. */
+  readonly caFile: string;
+}
+
+export interface ProxmoxOptions extends ProxmoxAccess {
+  readonly kind: 'proxmox';
+  readonly pool: string;
+  readonly storage: string;
+  readonly isoStorage: string;
+  readonly bridge: string;
+  readonly sdnZone: string;
+  /** Empty means untagged. */
+  readonly vlan: string;
+  readonly range: AddressRange;
+  /** The VM with this ID gets the range's first address, the next ID the second, and so on. */
+  readonly firstVmId: number;
+  readonly gateway: string;
+  readonly nameservers: readonly string[];
+  /** Networks that may reach workers' Services. */
+  readonly serviceCidrs: readonly string[];
+  readonly imageFactory: string;
+}
+
+/** The options of one agent. */
+export interface SiteOptions extends ProxmoxOptions {
+  readonly site: string;
+}
+
+type Check = (value: string) => boolean;
+
+const split = (value: string): string[] => value.split(/[\s,]+/).filter(Boolean);
+const each =
+  (is: Check): Check =>
+  (value) =>
+    split(value).length > 0 && split(value).every(is);
+const between =
+  (least: number, most: number): Check =>
+  (value) =>
+    /^[1-9]\d*$/.test(value) && Number(value) >= least && Number(value) <= most;
+
+const isName: Check = (value) => /^[A-Za-z][-\w.]*$/.test(value);
+const isPool: Check = (value) => /^[-\w.]+(\/[-\w.]+){0,2}$/.test(value);
+const isHostUrl: Check = (value) => isHttpUrl(value) && /^https:\/\/[^/?#]+\/?$/.test(value);
+const isToken: Check = (value) => /^[^\s:/!='"$]+@[-\w.]+![-\w.]+=[-\w]+$/.test(value);
+const isFingerprint: Check = (value) => /^[0-9a-f]{2}(:[0-9a-f]{2}){31}$/i.test(value);
+
+function isCidr(value: string): boolean {
+  const [, address = '', bits] = /^(.+)\/(\d{1,2})$/.exec(value) ?? [];
+  return isIPv4(address) && Number(bits) <= 32;
+}
+
+export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOptions {
+  const name = (key: string, otherwise: string, what: string): string =>
+    env.optional(key, otherwise, isName, `the name of ${what}`);
+  return {
+    kind: 'proxmox',
+    ...readAccess(env),
+    pool: env.optional('PROXMOX_POOL', 'quorate', isPool, 'the name of a resource pool'),
+    storage: name('PROXMOX_STORAGE', 'local-lvm', 'a storage'),
+    isoStorage: name('PROXMOX_ISO_STORAGE', 'quorate-iso', 'a storage'),
+    bridge: name('PROXMOX_BRIDGE', 'vmbr0', 'a bridge or VNet'),
+    sdnZone: name('PROXMOX_SDN_ZONE', 'localnetwork', 'an SDN zone'),
+    vlan: env.optional('PROXMOX_VLAN', '', between(1, 4094), 'a VLAN tag from 1 to 4094'),
+    firstVmId: Number(
+      env.optional('PROXMOX_FIRST_VM_ID', '8000', between(100, 999_000_000), 'from 100 to 999000000'),
+    ),
+    ...readAddresses(env),
+    serviceCidrs: split(
+      env.optional('PROXMOX_SERVICE_CIDRS', '', each(isCidr), 'comma-separated IPv4 CIDRs'),
+    ),
+    imageFactory: imageFactory.replace(/\/+$/, ''),
+  };
+}
+
+function readAccess(env: Reader): ProxmoxAccess {
+  const urls = env.required('PROXMOX_URL', each(isHostUrl), 'https://HOST:8006, or several with commas');
+  const token = env.required('PROXMOX_TOKEN', isToken, 'an API token as USER@REALM!NAME=SECRET');
+  const fingerprints = env.optional(
+    'PROXMOX_FINGERPRINT',
+    '',
+    each(isFingerprint),
+    'comma-separated SHA-256 fingerprints, as `pvenode cert info` prints them',
+  );
+  const caFile = env.optional('PROXMOX_CA_FILE');
+  if (fingerprints !== '' && caFile !== '') {
+    env.problems.push('set PROXMOX_FINGERPRINT or PROXMOX_CA_FILE, not both');
+  }
+  return { urls: split(urls), token, fingerprints: split(fingerprints.toUpperCase()), caFile };
+}
+
+function readAddresses(env: Reader): Pick<ProxmoxOptions, 'range' | 'gateway' | 'nameservers'> {
+  const range = parseAddressRange(
+    env.required(
+      'PROXMOX_ADDRESSES',
+      (value) => parseAddressRange(value) !== undefined,
+      `up to ${MAX_ADDRESSES} host addresses of one IPv4 subnet, such as 192.168.1.200-192.168.1.249/24`,
+    ),
+  );
+  const gateway = env.required(
+    'PROXMOX_GATEWAY',
+    (value) => range === undefined || isGatewayOf(range, value),
+    "an address in the machines' subnet, outside their range",
+  );
+  const nameservers = env.optional('PROXMOX_NAMESERVERS', '', each(isIPv4), 'comma-separated IPv4 addresses');
+  return {
+    range: range ?? { addresses: [], prefixLength: 0 },
+    gateway,
+    nameservers: split(nameservers || gateway),
+  };
+}

@@ -1,0 +1,292 @@
+/** Linked machines in one resource pool of a Proxmox VE cluster. All state is in the VMs. */
+import { isIPv4 } from 'node:net';
+import {
+  ProviderError,
+  type BaseProvider,
+  type InventoryMachine,
+  type LeasedWork,
+  type PowerControl,
+  type PowerTarget,
+  type Work,
+  type WorkRequest,
+} from '../../sdk/infra-provider';
+import { messageOf } from '../../sdk/provider-connection';
+import { notStopped } from '../../sdk/require-stopped';
+import { chooseHost, quorumWarnings } from './choose-host';
+import { createVm } from './create-vm';
+import { bootAndJoin, hasJoined, type BootOptions } from './first-boot';
+import { IsoStorage } from './iso-storage';
+import { findFirewallGap, protect, readHostsSet, type Fleet } from './isolation';
+import type { OwnedVm, VmPlace } from './owned-vm';
+import { inBatches, ProxmoxApi } from './proxmox-api';
+import { ProxmoxConnections } from './proxmox-connection';
+import type { SiteOptions } from './proxmox-options';
+import { addressOf, keptVmConfig, type VmConfig } from './vm-config';
+import { readHosts, VmFinder, type Machine, type Survey } from './vm-finder';
+
+const STEPS = 3;
+
+export interface ProxmoxProviderOptions extends SiteOptions, BootOptions {
+  readonly pollMs?: number;
+}
+
+export class ProxmoxProvider implements BaseProvider {
+  readonly powerControl: PowerControl = {
+    state: async (target, signal) => (await this.findLive(target, signal))?.powerState() ?? 'absent',
+    on: async (target, signal) => (await this.findLive(target, signal))?.start(),
+    cycle: async (target, signal) => {
+      const vm = await this.findLive(target, signal);
+      await vm?.stop();
+      await vm?.start();
+    },
+  };
+  /** Both are the result of the last inventory. */
+  isolatesClusters = false;
+  problem: string | undefined;
+  private readonly connections: ProxmoxConnections;
+  private readonly finder: VmFinder;
+  private readonly isos: IsoStorage;
+  private changing: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly options: ProxmoxProviderOptions) {
+    this.connections = new ProxmoxConnections(options);
+    this.finder = new VmFinder(options);
+    this.isos = new IsoStorage(options);
+  }
+
+  async provision(work: LeasedWork): Promise<InventoryMachine> {
+    const { request, signal, progress } = work;
+    const api = this.apiFor(signal);
+    if (request.join === undefined) {
+      throw new ProviderError(
+        'INVALID_CONFIG',
+        'Proxmox machines are linked, but the server has no LINK_URL',
+      );
+    }
+    const vm = (await this.findFor(api, request)) ?? (await this.create(api, work));
+    if (vm.identity.keptUntil !== undefined) {
+      throw new ProviderError('INVALID_CONFIG', `${vm.label} only holds a kept disk`, { retryable: false });
+    }
+    await progress('boot', 3, STEPS, 'Waiting for the machine to boot and join', this.refOf(request.id));
+    await this.inTurn(() => this.protectCluster(api, vm));
+    if (hasJoined(await vm.config())) {
+      await vm.start();
+    } else {
+      await bootAndJoin(api, vm, this.isos, work, this.options);
+    }
+    await this.isos.removeJoin(api, vm.place.host, request.id);
+    return this.describe(request.id, vm.place, await vm.config());
+  }
+
+  async deprovision({ request, signal }: Work): Promise<void> {
+    const api = this.apiFor(signal);
+    const vm = await this.findFor(api, request);
+    if (vm !== undefined && vm.identity.keptUntil === undefined) {
+      await this.remove(vm, request);
+    }
+    for (const { name, isOnline } of await readHosts(api)) {
+      if (isOnline) {
+        await this.isos.removeJoin(api, name, request.id);
+      }
+    }
+  }
+
+  /** Also repairs the firewalls, and updates `isolatesClusters` and `problem`. */
+  async list(signal: AbortSignal): Promise<readonly InventoryMachine[]> {
+    const api = this.apiFor(signal);
+    try {
+      const survey = await this.inTurn(() => this.audit(api));
+      const unread = survey.unread.find(({ cause }) => cause !== 'creating');
+      if (unread !== undefined) {
+        throw new ProviderError('DEPENDENCY', `the inventory is paused: ${unread.reason}`);
+      }
+      return this.liveMachines(survey).map((vm) => this.describe(vm.identity.uuid, vm, vm.config));
+    } catch (error) {
+      this.problem =
+        error instanceof ProviderError ? error.message : 'the inventory failed; see the agent log';
+      throw error;
+    }
+  }
+
+  /** Also removes the join ISOs that no machine needs, such as one on a host that was offline. */
+  async removeExpiredDisks(signal: AbortSignal): Promise<void> {
+    const api = this.apiFor(signal);
+    const hosts = (await readHosts(api)).filter(({ isOnline }) => isOnline);
+    // Listed first: a VM is created before its ISO, so the survey has the VM of every ISO that is in use.
+    const joins = await inBatches(hosts, async ({ name }) =>
+      (await this.isos.listJoins(api, name)).map((uuid) => ({ host: name, uuid })),
+    );
+    const survey = await this.finder.settledSurvey(api);
+    const booting = this.liveMachines(survey).filter(({ config }) => !hasJoined(config));
+    for (const { host, uuid } of joins.flat()) {
+      if (booting.every(({ identity }) => identity.uuid !== uuid)) {
+        await this.isos.removeJoin(api, host, uuid);
+      }
+    }
+    for (const { identity, isInPool } of this.finder.machinesOf(survey)) {
+      if (isInPool && Date.parse(identity.keptUntil ?? '') <= Date.now()) {
+        const vm = await this.finder.find(api, identity.uuid);
+        if (vm?.identity.keptUntil !== undefined && (await vm.powerState()) === 'stopped') {
+          await vm.destroy();
+        }
+      }
+    }
+  }
+
+  private async create(api: ProxmoxApi, { request, progress }: Work): Promise<OwnedVm> {
+    await progress('fetch-image', 1, STEPS, `Downloading the Talos ${request.talosVersion} image`);
+    // No VM is created for an image that does not exist. The host is chosen again after the download.
+    const host = await chooseHost(api, await this.finder.survey(api), request, this.options);
+    await this.isos.fetchTalos(api, host, request);
+    // From here on, the reference tells later attempts that a VM may exist.
+    await progress('create-machine', 2, STEPS, 'Creating the machine', this.refOf(request.id));
+    await this.inTurn(() => createVm(api, this.finder, request, this.options));
+    const vm = await this.finder.find(api, request.id);
+    if (vm === undefined) {
+      throw new ProviderError('DEPENDENCY', 'the new VM was deleted before it booted');
+    }
+    return vm;
+  }
+
+  private async remove(vm: OwnedVm, { onlyIfStopped, keepDiskSeconds }: WorkRequest): Promise<void> {
+    if (onlyIfStopped !== true) {
+      await vm.stop();
+    }
+    const state = await vm.powerState();
+    if (state !== 'stopped' && onlyIfStopped === true) {
+      throw notStopped(state);
+    }
+    if (keepDiskSeconds === undefined) {
+      await vm.destroy();
+      return;
+    }
+    await vm.configure(
+      keptVmConfig(vm.identity, new Date(Date.now() + keepDiskSeconds * 1000).toISOString()),
+    );
+    // If the VM was started meanwhile, the change is only pending.
+    const after = await vm.powerState();
+    if (after !== 'stopped') {
+      throw notStopped(after);
+    }
+  }
+
+  /** Gives the VM its firewall, and admits it to those of its cluster's other machines. */
+  private async protectCluster(api: ProxmoxApi, { identity, label }: OwnedVm): Promise<void> {
+    const fleet = await this.fleetOf(api, await this.finder.survey(api));
+    const gap = this.isolatesClusters ? await findFirewallGap(api, fleet.survey.hosts) : undefined;
+    if (gap !== undefined) {
+      // The server assigned this request while it believed that clusters are isolated.
+      this.isolatesClusters = false;
+      throw new ProviderError('DEPENDENCY', `clusters are no longer isolated: ${gap}`, {
+        retryAfterSeconds: 60,
+      });
+    }
+    const cluster = fleet.machines.filter((one) => one.identity.clusterId === identity.clusterId);
+    const own = cluster.find((one) => one.identity.uuid === identity.uuid && one.isInPool);
+    if (own === undefined) {
+      throw new ProviderError('DEPENDENCY', `cannot read ${label} to set up its firewall`);
+    }
+    await protect(api, own, fleet, this.options);
+    // The next inventory repeats and reports what fails for the others.
+    await this.protectAll(
+      api,
+      cluster.filter((one) => one !== own),
+      fleet,
+    );
+  }
+
+  private async audit(api: ProxmoxApi): Promise<Survey> {
+    let survey: Survey | undefined;
+    try {
+      survey = await this.finder.settledSurvey(api);
+      const fleet = await this.fleetOf(api, survey);
+      const gap = await findFirewallGap(api, survey.hosts);
+      // A VM without a Talos image has never booted. Its request is writing its firewall.
+      const booted = fleet.machines.filter(
+        ({ config }) => hasJoined(config) || config.ide0?.includes('.iso'),
+      );
+      const failures = await this.protectAll(api, booted, fleet);
+      const gaps = [...(gap === undefined ? [] : [gap]), ...failures];
+      this.isolatesClusters = gaps.length === 0;
+      const notIsolated = gaps.slice(0, 1).map((reason) => `clusters are not isolated: ${reason}`);
+      this.problem =
+        [...quorumWarnings(fleet.machines, survey.hosts.length), ...notIsolated].join('; ') || undefined;
+    } catch (error) {
+      this.isolatesClusters = false;
+      if (survey === undefined || !(error instanceof ProviderError)) {
+        throw error;
+      }
+      this.problem = `cannot check the firewall: ${error.message}`;
+    }
+    return survey;
+  }
+
+  /** Returns the failures. A VM that was deleted or migrated meanwhile is none. */
+  private async protectAll(api: ProxmoxApi, machines: readonly Machine[], fleet: Fleet): Promise<string[]> {
+    const failures = await inBatches(machines, (machine) =>
+      protect(api, machine, fleet, this.options).then(
+        () => [],
+        (error: unknown) => [{ machine, reason: messageOf(error) }],
+      ),
+    ).then((all) => all.flat());
+    const now = failures.length === 0 ? [] : this.liveMachines(await this.finder.settledSurvey(api));
+    return failures
+      .filter(({ machine }) => now.some(({ vmid, host }) => vmid === machine.vmid && host === machine.host))
+      .map(({ reason }) => reason);
+  }
+
+  private async fleetOf(api: ProxmoxApi, survey: Survey): Promise<Fleet> {
+    const hostsSet = await readHostsSet(api, survey.hosts, this.options);
+    return { survey, machines: this.liveMachines(survey), hostsSet };
+  }
+
+  private liveMachines(survey: Survey): Machine[] {
+    return this.finder.machinesOf(survey).filter(({ identity }) => identity.keptUntil === undefined);
+  }
+
+  private findFor(api: ProxmoxApi, { id, machineRef }: WorkRequest): Promise<OwnedVm | undefined> {
+    this.refuseOtherSite(id, machineRef);
+    return this.finder.find(api, id, machineRef !== undefined);
+  }
+
+  /** A VM that only holds a kept disk is not a machine. */
+  private async findLive(target: PowerTarget, signal: AbortSignal): Promise<OwnedVm | undefined> {
+    this.refuseOtherSite(target.requestId, target.machineRef);
+    const vm = await this.finder.find(this.apiFor(signal), target.requestId);
+    return vm?.identity.keptUntil === undefined ? vm : undefined;
+  }
+
+  /** A machine that is missing here may exist on another agent's infrastructure. */
+  private refuseOtherSite(requestId: string, machineRef: string | undefined): void {
+    if (machineRef !== undefined && machineRef !== this.refOf(requestId)) {
+      const message = `${machineRef} was created by another type of provider, or with a different AGENT_SITE`;
+      throw new ProviderError('DEPENDENCY', message);
+    }
+  }
+
+  /** One change at a time, so that each placement and each firewall counts the machines before it. */
+  private inTurn<T>(change: () => Promise<T>): Promise<T> {
+    const done = this.changing.then(change);
+    this.changing = done.catch(() => undefined);
+    return done;
+  }
+
+  private describe(uuid: string, { host }: VmPlace, config: VmConfig): InventoryMachine {
+    return {
+      machineRef: this.refOf(uuid),
+      machineId: uuid,
+      requestId: uuid,
+      addresses: [addressOf(config) ?? ''].filter((address) => isIPv4(address)),
+      failureDomain: host,
+      linked: true,
+    };
+  }
+
+  private refOf(uuid: string): string {
+    return `proxmox.${this.options.site}.${uuid}`;
+  }
+
+  private apiFor(signal: AbortSignal): ProxmoxApi {
+    return new ProxmoxApi(this.options, this.connections, signal, this.options.pollMs);
+  }
+}

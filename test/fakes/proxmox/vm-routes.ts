@@ -1,0 +1,153 @@
+/** VMs: creation, configuration, power and destruction. */
+import { ApiError, digestOf, GIB, type FakeVm, type Fields } from './cluster';
+import {
+  reachHost,
+  reachVm,
+  requireDigest,
+  requireQuorum,
+  withNumbers,
+  without,
+  type Call,
+  type Routes,
+} from './route';
+
+const VM = '/nodes/{node}/qemu/{vmid}';
+const OPTIONS_BY_PRIVILEGE = Object.entries({
+  'VM.Config.CPU': /^(cpu|cores)$/,
+  'VM.Config.Memory': /^(memory|balloon)$/,
+  'VM.Config.HWType': /^(scsihw|smbios1|serial\d)$/,
+  'VM.Config.Options': /^(name|description|onboot|ostype)$/,
+  'VM.Config.Disk': /^(boot|scsi\d)$/,
+  'VM.Config.CDROM': /^ide\d$/,
+  'VM.Config.Network': /^(net\d|ipconfig\d|nameserver)$/,
+});
+
+/** @param path the VM's, or its pool's while it does not exist. */
+function checkOptions({ cluster }: Call, path: string, options: Fields): void {
+  for (const [key, value] of Object.entries(options)) {
+    const privilege = OPTIONS_BY_PRIVILEGE.find(([, keys]) => keys.test(key))?.[0];
+    if (privilege === undefined) {
+      throw new ApiError(500, `the option ${key} needs root`);
+    }
+    cluster.require(path, privilege);
+    const [, storage, volume = ''] = (/^(ide|scsi)\d$/.test(key) && /^([^:,]+):([^,]+)/.exec(value)) || [];
+    if (storage !== undefined) {
+      const forIsos = volume.startsWith('iso/') ? ['Datastore.Audit', 'Datastore.Allocate'] : [];
+      cluster.require(`/storage/${storage}`, 'Datastore.AllocateSpace', ...forIsos);
+    }
+    if (volume === 'cloudinit') {
+      cluster.require(path, 'VM.Config.Cloudinit');
+    }
+    const bridge = /bridge=([^,]+)/.exec(value)?.[1];
+    if (bridge !== undefined) {
+      cluster.require(`/sdn/zones/localnetwork/${bridge}`, 'SDN.Use');
+    }
+  }
+}
+
+/** Turns `STORAGE:SIZE` and `STORAGE:cloudinit` into volumes. */
+function allocate({ cluster }: Call, vm: FakeVm, options: Fields): Fields {
+  const size = Number(/^[^:]+:(\d+)(,|$)/.exec(options['scsi0'] ?? '')?.[1] ?? 0);
+  if (size * GIB > cluster.host(vm.host).freeDiskBytes) {
+    throw new Error('No space left on device');
+  }
+  const volumes = Object.entries(options)
+    .filter(([key]) => /^(ide|scsi)\d$/.test(key))
+    .map(([key, value]): [string, string] => [
+      key,
+      value
+        .replace(/:\d+(?=,|$)/, `:vm-${vm.vmid}-disk-0,size=${size}G`)
+        .replace(/:cloudinit$/, `:vm-${vm.vmid}-cloudinit,media=cdrom`),
+    ]);
+  return { ...options, ...Object.fromEntries(volumes) };
+}
+
+/** Locks are checked in the task, so the call itself succeeds. */
+function startVmTask(call: Call, vm: FakeVm, type: string, work: () => Promise<void> | void): string {
+  requireQuorum(call);
+  return call.cluster.startTask(vm.host, type, String(vm.vmid), () => {
+    if (vm.config['lock'] !== undefined) {
+      throw new Error(`the VM has the lock ${vm.config['lock']}`);
+    }
+    return work();
+  });
+}
+
+function requireStopped({ vmid, isRunning }: FakeVm): void {
+  if (isRunning) {
+    throw new ApiError(500, `VM ${vmid} is running`);
+  }
+}
+
+export const VM_ROUTES: Routes = {
+  // The ID is taken at once. The config and then the pool follow in the task.
+  'POST /nodes/{node}/qemu': (call) => {
+    const { cluster, given } = call;
+    const { name } = reachHost(call);
+    const { vmid = '', pool = '' } = given;
+    const options = without(given, 'node', 'vmid', 'pool');
+    requireQuorum(call);
+    if (!cluster.pools.has(pool)) {
+      throw new ApiError(403, `there is no pool ${pool}`);
+    }
+    cluster.require(`/pool/${pool}`, 'VM.Allocate');
+    checkOptions(call, `/pool/${pool}`, options);
+    if (cluster.vms.has(Number(vmid))) {
+      throw new ApiError(500, `VM ${vmid} already exists`);
+    }
+    const vm = cluster.addVm(Number(vmid), name, { lock: 'create' });
+    const create = (): void => void Object.assign(vm, { config: allocate(call, vm, options), pool });
+    return cluster.startTask(name, 'qmcreate', vmid, create, () => cluster.vms.delete(vm.vmid));
+  },
+  [`GET ${VM}/config`]: (call) => {
+    const { config } = reachVm(call, 'VM.Audit');
+    return { ...withNumbers(config, 'cores', 'balloon', 'onboot'), digest: digestOf(config) };
+  },
+  [`POST ${VM}/config`]: (call) => {
+    const vm = reachVm(call, ...OPTIONS_BY_PRIVILEGE.map(([privilege]) => privilege));
+    const options = without(call.given, 'node', 'vmid', 'digest', 'delete');
+    const deleted = call.given['delete']?.split(',') ?? [];
+    checkOptions(call, `/vms/${vm.vmid}`, {
+      ...options,
+      ...Object.fromEntries(deleted.map((key) => [key, ''])),
+    });
+    return startVmTask(call, vm, 'qmconfig', () => {
+      requireDigest(call, digestOf(vm.config));
+      const unused0 = deleted.includes('scsi0') ? vm.config['scsi0']?.split(',')[0] : undefined;
+      vm.config = {
+        ...without(vm.config, ...deleted),
+        ...allocate(call, vm, options),
+        ...(unused0 !== undefined && { unused0 }),
+      };
+    });
+  },
+  [`GET ${VM}/status/current`]: (call) => {
+    const { vmid, isRunning, config, uptimeSeconds: uptime } = reachVm(call, 'VM.Audit');
+    return {
+      vmid,
+      status: isRunning ? 'running' : 'stopped',
+      uptime,
+      lock: config['lock'],
+      ha: { managed: 0 },
+    };
+  },
+  [`POST ${VM}/status/start`]: (call) => {
+    const vm = reachVm(call, 'VM.PowerMgmt');
+    return startVmTask(call, vm, 'qmstart', () => {
+      requireStopped(vm);
+      return call.cluster.start(vm);
+    });
+  },
+  [`POST ${VM}/status/stop`]: (call) => {
+    const vm = reachVm(call, 'VM.PowerMgmt');
+    return startVmTask(call, vm, 'qmstop', () => call.cluster.stop(vm));
+  },
+  [`DELETE ${VM}`]: (call) => {
+    const vm = reachVm(call, 'VM.Allocate');
+    requireStopped(vm);
+    return startVmTask(call, vm, 'qmdestroy', () => {
+      requireStopped(vm);
+      return call.cluster.destroy(vm);
+    });
+  },
+};
