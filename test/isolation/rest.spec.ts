@@ -93,6 +93,7 @@ const BODIES: Readonly<Record<string, object>> = {
   '{machine}:restart-kubelet': { reason: 'made-by-the-walk' },
   '{machine}:reboot': { reason: 'made-by-the-walk' },
   '{machine}:power-cycle': { reason: 'made-by-the-walk' },
+  '{cluster}:move': { to: 'made-by-the-walk', reason: 'made-by-the-walk' },
   '{cluster}:defragment': { reason: 'made-by-the-walk' },
   'standby-pools:force-end': { standby: 'none', machine: 'none', reason: 'made-by-the-walk' },
   'standby-pools:set': { size: 'xs', count: 1 },

@@ -11,6 +11,7 @@ import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
 import type { LivingCluster, IncidentTarget } from './incident-target';
 import { joinerReturnsLate } from './late-joiner';
 import { MISLEADING_FAULTS } from './misleading-faults';
+import { moveControlPlane } from './move-control-plane';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { blockUpgrade, platformMaintenance } from './platform-maintenance';
 import { restoreOldThenLose } from './restore-history';
@@ -120,6 +121,7 @@ export const INCIDENTS = {
   overridePowerCycle: toCluster(overridePowerCycle),
   autoscale: toCluster(autoscale),
   rollPool: toCluster(rollPool),
+  move: toCluster(moveControlPlane),
   badConfig: toCluster(({ orders }, { tenant, name }) =>
     orders.change(tenant, name, (spec) => ({
       ...spec,
@@ -251,6 +253,7 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'platformMaintenance',
       'autoscale',
       'rollPool',
+      'move',
       'blockDiscovery',
       'rebootWithoutDiscovery',
       ...RACES,

@@ -9,7 +9,7 @@ import { Report } from './report';
 import { drawScenarios, Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -18,6 +18,7 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --course     replay a printed scenario
   --all        do not shrink the first failure
   --autoscaled  add an autoscaled pool to each drawn run
+  --moved      add moves between providers to each drawn run
   --json       print one line of JSON for each scenario and mutant, and nothing else
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 
@@ -35,6 +36,7 @@ export async function main(words: readonly string[]): Promise<number> {
       'fleet-outage': { type: 'boolean' },
       all: { type: 'boolean' },
       autoscaled: { type: 'boolean' },
+      moved: { type: 'boolean' },
       mutants: { type: 'boolean' },
       json: { type: 'boolean' },
     },
@@ -57,7 +59,7 @@ export async function main(words: readonly string[]): Promise<number> {
   const regressions = values.seed === undefined ? REGRESSION_SCENARIOS : [];
   const scenarios =
     values.course === undefined
-      ? [...regressions, ...drawScenarios(seed, histories, values.autoscaled)]
+      ? [...regressions, ...drawScenarios(seed, histories, values)]
       : [{ name: 'the replayed scenario', scenario: JSON.parse(values.course) as Scenario }];
   const report = new Report(values.json === true);
   const shrinks = values.all !== true && values.json !== true;

@@ -1,5 +1,6 @@
 /** One simulation run: create clusters, inject incidents, stop the faults, wait for convergence, and delete everything. */
 import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
+import type { StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Condition } from '../../src/domain/shared/condition';
 import { unsettledPools } from './autoscaling';
 import type { Row } from './database/match-row';
@@ -44,7 +45,7 @@ export interface NamedScenario {
 const MINUTE = 60_000;
 const FIRST_SIZES = ['xs', 'm', 'm', 'xl'] as const;
 const TROUBLED_MS = [5 * MINUTE, 15 * MINUTE, 25 * MINUTE] as const;
-const BACKED_UP: readonly IncidentKind[] = ['platformMaintenance', 'blockUpgrade', 'staffRestore'];
+const BACKED_UP: readonly IncidentKind[] = ['platformMaintenance', 'blockUpgrade', 'staffRestore', 'move'];
 /** Wake-up delays. Most are long, which keeps runs short. */
 const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
@@ -110,12 +111,28 @@ function withAutoscaler(scenario: Scenario): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, start, ...others].sort((a, b) => a.at - b.at) };
 }
 
+/** Adds moves between providers to a scenario. A cluster's second move takes it back. */
+function withMoves(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 3_000_003);
+  const moves = Array.from({ length: random.between(1, 3) }, () => ({
+    at: random.between(MINUTE, 15 * MINUTE),
+    kind: 'move' as const,
+    luck: random.roll(),
+  }));
+  return { ...scenario, incidents: [...scenario.incidents, ...moves].sort((a, b) => a.at - b.at) };
+}
+
 /** The random scenarios of `count` seeds, from `first` on. */
-export function drawScenarios(first: number, count: number, isAutoscaled = false): NamedScenario[] {
+export function drawScenarios(
+  first: number,
+  count: number,
+  { autoscaled = false, moved = false } = {},
+): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
     const seed = first + index;
-    const scenario = withOperatorRequests(drawScenario(seed));
-    return { name: `seed ${seed}`, scenario: isAutoscaled ? withAutoscaler(scenario) : scenario };
+    const drawn = withOperatorRequests(drawScenario(seed));
+    const scenario = moved ? withMoves(drawn) : drawn;
+    return { name: `seed ${seed}`, scenario: autoscaled ? withAutoscaler(scenario) : scenario };
   });
 }
 
@@ -303,7 +320,9 @@ export class Simulation {
     const isHalted = (row: Row): boolean =>
       this.scenario.forbidsHalt === true &&
       (row['conditions'] as readonly Condition[]).some(({ reason }) => reason === 'ConfigRolledBack');
-    const restless = database.table('cluster').rows.filter((r) => r['state'] !== 'Ready' || isHalted(r));
+    const restless = database
+      .table('cluster')
+      .rows.filter((r) => r['state'] !== 'Ready' || isHalted(r) || this.isMoving(r));
     return [...open, ...restless, ...this.mistaken]
       .map((r) =>
         JSON.stringify([
@@ -314,6 +333,17 @@ export class Simulation {
       )
       .concat(unsettledPools(this.world))
       .join('; ');
+  }
+
+  /** A move that is done has left no machine at the other provider. */
+  private isMoving(row: Row): boolean {
+    const move = row['move'] as StoredMove | null;
+    const requests = this.world.database
+      .table('machineRequest')
+      .find({ where: { clusterId: row['id'], tenantId: this.world.platformId } });
+    return move?.state === 'done'
+      ? requests.some((r) => r['providerId'] !== move.providerId)
+      : move !== null && move.state !== 'halted';
   }
 
   /** Clusters whose recorded bootstrap manifests differ from the actual ones. */

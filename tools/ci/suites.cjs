@@ -159,7 +159,12 @@ const SUITES = [
     name: 'world',
     stage: 'world',
     tier: 'push',
-    commands: [simulate(1000, 100), simulate(1100, 100), simulate(1200, 30, '--autoscaled')],
+    commands: [
+      simulate(1000, 100),
+      simulate(1100, 100),
+      simulate(1200, 30, '--autoscaled'),
+      simulate(1300, 60, '--moved'),
+    ],
     covers: ['src/domain/planner/', 'src/reconcile/cluster/', 'test/world/'],
     seconds: 110,
     load: 'background',

@@ -1,9 +1,23 @@
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import type * as planeActions from '../commands/clusters/control-plane-actions';
+import type * as moveAction from '../commands/clusters/move-action';
 import type * as actions from '../commands/fleet/fleet-actions';
 import type * as upgrades from '../commands/fleet-upgrades/fleet-upgrade-actions';
 import { group, leaf, option, required } from './declare-leaf';
 import { declareFleetMetricsCommand, declareUsageCommand } from './monitoring-commands';
+import { WAIT } from './template-commands';
+
+const ROLLOUT = (): Option[] => [
+  option(
+    '--stages <shares>',
+    'cumulative cluster limit for each stage; the rest follow the last stage',
+    '1,10%',
+  ),
+  option('--soak <duration>', 'wait between stages, to catch delayed failures', '1h'),
+  option('--at-once <count>', 'number of clusters to change concurrently', '5'),
+  option('--stop-after <count>', 'number of failures that halts the rollout', '1'),
+  required('--reason <text>', 'reason, recorded in the audit log'),
+];
 
 export function declareFleetCommands(program: Command): void {
   const load = (): typeof actions => require('../commands/fleet/fleet-actions') as typeof actions;
@@ -69,6 +83,7 @@ export function declareFleetCommands(program: Command): void {
     asOperator: true,
     run: () => load().agents,
   });
+  declareMoveCommand(fleet);
   declareFleetMetricsCommand(fleet);
   declareUsageCommand(fleet, 'fleet');
   declareFleetUpgradeCommands(fleet);
@@ -91,15 +106,7 @@ function declareFleetUpgradeCommands(fleet: Command): void {
       option('--talos <version>', 'target Talos version'),
       option('--kubernetes <version>', 'target Kubernetes version'),
       option('--only <tenants>', 'only clusters of these tenants (comma-separated)'),
-      option(
-        '--stages <shares>',
-        'cumulative cluster limit for each stage; the rest follow the last stage',
-        '1,10%',
-      ),
-      option('--soak <duration>', 'wait between stages, to catch delayed failures', '1h'),
-      option('--at-once <count>', 'number of clusters to upgrade concurrently', '5'),
-      option('--stop-after <count>', 'number of failures that halts the upgrade', '1'),
-      required('--reason <text>', 'reason, recorded in the audit log'),
+      ...ROLLOUT(),
       option(
         '--override-windows',
         'for a security fix: ignore maintenance windows, and show tenants the reason',
@@ -144,4 +151,38 @@ function declareFleetUpgradeCommands(fleet: Command): void {
       run: () => load().turn(verb),
     });
   }
+}
+
+function declareMoveCommand(fleet: Command): void {
+  leaf(fleet, {
+    usage: 'move <cluster>',
+    about: 'Move a managed control plane to another provider while it serves',
+    examples: ['quorate fleet move shop --tenant acme --to rack-2 --reason "rack 1 is retired" --wait'],
+    options: [
+      required('--to <provider>', 'a provider of the platform without offered classes'),
+      required('--reason <text>', 'reason, audited and not shown to the tenant'),
+      option('--override-window', 'do not wait for the maintenance window'),
+      option('--dry-run', 'show what would happen, and change nothing'),
+      option('-y, --yes', 'do not ask for confirmation'),
+      ...WAIT(),
+    ],
+    asOperator: true,
+    run: () => (require('../commands/clusters/move-action') as typeof moveAction).move,
+  });
+}
+
+export function declareDrainCommand(provider: Command): void {
+  leaf(provider, {
+    usage: 'drain <name>',
+    about: 'Operators only: move all control planes of a provider to another, in stages',
+    examples: ['quorate provider drain rack-1 --to rack-2 --reason "rack 1 is retired"'],
+    options: [
+      required('--to <provider>', 'a provider of the platform without offered classes'),
+      ...ROLLOUT(),
+      option('--override-windows', 'do not wait for maintenance windows'),
+      option('--dry-run', 'only show which clusters would move, and in which order'),
+    ],
+    asOperator: true,
+    run: () => (require('../commands/fleet-upgrades/fleet-upgrade-actions') as typeof upgrades).drain,
+  });
 }

@@ -3,6 +3,7 @@ import type * as actions from '../commands/machines/machine-actions';
 import type * as providers from '../commands/providers/provider-actions';
 import type * as joins from '../commands/join-tokens/join-actions';
 import { group, leaf, option, WATCH } from './declare-leaf';
+import { declareDrainCommand } from './fleet-commands';
 
 const load = (): typeof actions => require('../commands/machines/machine-actions') as typeof actions;
 
@@ -77,6 +78,21 @@ function declareProviders(program: Command): void {
     examples: ['quorate provider create rack-1'],
     options: [option('--alias <name>', 'operators only: the name tenants use to select this provider')],
     run: () => load().createProvider,
+  });
+  leaf(provider, {
+    usage: 'alias <alias> <name>',
+    about: 'Operators only: make an alias name this provider, for new control planes',
+    examples: ['quorate provider alias default rack-2'],
+    asOperator: true,
+    run: () => load().pointAlias,
+  });
+  declareDrainCommand(provider);
+  leaf(provider, {
+    usage: 'delete <name>',
+    about: 'Operators only: delete an empty provider of the platform, and revoke its agents',
+    examples: ['quorate provider delete rack-1'],
+    asOperator: true,
+    run: () => load().deleteProvider,
   });
   leaf(provider, {
     usage: 'agents <name>',

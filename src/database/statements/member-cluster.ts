@@ -27,7 +27,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
       AND c.observed_platform_config_id IS NOT DISTINCT FROM c.platform_config_id,
     'begunAt', m.begun_at, 'isStartedByTenant', m.begun_at IS NULL,
     'hasChanged', coalesce(c.generation > m.begun_generation, false),
-    'isRestoring', c.restore IS NOT NULL, 'isRotating', c.ca_rotation IS NOT NULL,
+    'move', c.move, 'isRestoring', c.restore IS NOT NULL, 'isRotating', c.ca_rotation IS NOT NULL,
     'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,
     'failsHealthCheck', coalesce(c.explain @> '{"refused": [{"reason": "HealthCheckNotPassed"}]}'
       AND c.health_checks @> '{"results": [{"state": "failed"}]}', false),

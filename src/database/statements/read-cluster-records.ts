@@ -22,7 +22,7 @@ export interface ClusterRecords {
   /** The providers that the cluster's machine sets name by alias or get machines from. */
   readonly providers: readonly Pick<
     Prisma.ProviderGetPayload<object>,
-    'id' | 'alias' | 'lastHeartbeatAt' | 'supportsPower'
+    'id' | 'alias' | 'moreAliases' | 'lastHeartbeatAt' | 'supportsPower'
   >[];
   /** The classes that its sets name. The tenant's own class hides an offered one of the same name. */
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
@@ -102,9 +102,10 @@ export async function readClusterRecords(
         ) r
       ),
       'providers', (
-        SELECT json_agg(json_build_object('id', id, 'alias', alias, 'last_heartbeat_at', last_heartbeat_at, 'supports_power', supports_power))
+        SELECT json_agg(json_build_object('id', id, 'alias', alias, 'more_aliases', more_aliases, 'last_heartbeat_at', last_heartbeat_at, 'supports_power', supports_power))
         FROM providers
         WHERE id IN (SELECT provider_id FROM request_sets UNION SELECT provider_id FROM requests) OR alias IN (SELECT source ->> 'provider' FROM sets)
+          OR more_aliases && ARRAY(SELECT source ->> 'provider' FROM sets)
       ),
       'classes', (
         SELECT json_agg(k) FROM (

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { AutoscaleRange, ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { MarkKind } from '../../domain/machines/machine-marks';
+import { aliasesOf } from '../../domain/providers/placement';
 import { evaluateHeartbeat, type ProviderHealth } from '../../domain/providers/evaluate-heartbeat';
 import { resourcesOf, type ChosenSize, type MachineShape } from '../../domain/sizes/size-tiers';
 import type {
@@ -45,6 +46,7 @@ import {
 import type { Turnover } from '../../domain/clusters/turnover';
 import { resolveSelectors } from './resolve-selectors';
 import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
+import type { StoredMove } from '../../domain/planner/model/move-view';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { GrowthLimit } from '../../domain/planner/model/autoscaling-view';
@@ -68,11 +70,13 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
   const marks = records.marks.map(markOf);
   const health = healthOf(records);
   const supplies = suppliesOf(records);
+  const move = (record.move ?? undefined) as StoredMove | undefined;
   const setOfRequestSet = new Map(requestSets.map((rs) => [rs.id, rs.machineSetId]));
   return {
     cluster: {
       ...clusterOf(record, records.secretsRevision),
       ...backupOf(records),
+      ...(move && { move: { ...move, at: new Date(move.at) } }),
       affiliatesCleaned: records.affiliatesCleaned,
       ...given('providerCaRevision', records.providerCaRevision || null),
       ...(records.secretsPending === true && { secretsPending: true }),
@@ -90,16 +94,12 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
     requests: requests.map((r) => {
       const setId = setOfRequestSet.get(r.requestSetId) ?? '';
       const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
+      const set = sets.find(({ id }) => id === setId);
+      const isElsewhere =
+        set?.sourceKind === 'managed' && move !== undefined && move.providerId !== r.providerId;
       return {
-        ...requestOf(
-          r,
-          setId,
-          isOutdated(
-            sets.find((set) => set.id === setId),
-            supplies,
-            r,
-          ),
-        ),
+        ...requestOf(r, setId, (isElsewhere && move.state === 'running') || isOutdated(set, supplies, r)),
+        ...(isElsewhere && { isElsewhere }),
         providerHealth: health.get(r.providerId) ?? 'NeverSeen',
         ...endDecisionOf(r, end, record.tenantId),
       };
@@ -228,16 +228,18 @@ function healthOf({ providers }: ClusterRecords): ReadonlyMap<string, ProviderHe
   return new Map(providers.map((p) => [p.id, evaluateHeartbeat(p.lastHeartbeatAt, now)]));
 }
 
-/** Finds each set's provider: the hidden one behind its alias for a managed set, or else that of its machine class. */
-function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, SetSupply> {
+/** Finds each set's provider. A managed set keeps the one that its alias named at first, until it is moved. */
+function suppliesOf({ sets, requestSets, providers, classes }: ClusterRecords): Map<string, SetSupply> {
   const supplies = new Map<string, SetSupply>();
   for (const set of sets) {
     const source = set.source as { provider?: string; className?: string };
     if (set.sourceKind === 'managed' && source.provider !== undefined) {
-      const provider = providers.find((p) => p.alias === source.provider);
+      const providerId =
+        requestSets.find(({ machineSetId }) => machineSetId === set.id)?.providerId ??
+        providers.find((p) => aliasesOf(p).includes(source.provider ?? ''))?.id;
       const tier = resourcesOf(set.source as unknown as ChosenSize);
-      if (provider !== undefined && tier !== undefined) {
-        supplies.set(set.id, { providerId: provider.id, shape: tier.shape });
+      if (providerId !== undefined && tier !== undefined) {
+        supplies.set(set.id, { providerId, shape: tier.shape });
       }
     }
     if (set.sourceKind === 'class' && source.className !== undefined) {

@@ -127,6 +127,7 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster-machine', verb: 'remediate', reach: handlers, managed: managedAdmins },
   { resource: 'cluster-machine', verb: 'repair', reach: {}, managed: managedAdmins },
   { resource: 'control-plane', verb: 'get', reach: {}, managed: platformRoles },
+  { resource: 'control-plane', verb: 'move', reach: {}, managed: managedAdmins },
   { resource: 'control-plane', verb: 'defragment', reach: {}, managed: managedAdmins },
   { resource: 'control-plane', verb: 'override-window', reach: {}, managed: managedAdmins },
   { resource: 'kubeconfig', verb: 'create', reach: clusterReaders },
@@ -194,6 +195,8 @@ export const ACCESS_MATRIX = [
 
   { resource: 'provider', verb: 'list', reach: { ...everyone, ...operatorsOwn } },
   { resource: 'provider', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'placement', verb: 'update', reach: { 'platform-admin': 'own' } },
+  { resource: 'placement', verb: 'delete', reach: { 'platform-admin': 'own' } },
   { resource: 'provider-agent', verb: 'list', reach: { ...admins, ...operatorsOwn } },
   { resource: 'provider-agent', verb: 'revoke', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'join-token', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },

@@ -1,5 +1,6 @@
 /** A cluster in a fleet upgrade, and its health. */
 import type { UpgradeTiming } from '../maintenance/upgrade-start';
+import type { StoredMove } from '../planner/model/move-view';
 import { UPGRADES } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 
@@ -42,6 +43,7 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly begunAt?: string | null;
   /** Its spec has changed since then. */
   readonly hasChanged?: boolean;
+  readonly move?: StoredMove | null;
   readonly isRestoring?: boolean;
   readonly isRotating?: boolean;
   /** The cluster got the target versions in another way than from this fleet upgrade. */

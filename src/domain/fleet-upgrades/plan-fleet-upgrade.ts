@@ -8,6 +8,7 @@ import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import { compareVersions } from '../version/parse-version';
 import { evaluateConfigMember, isConfigParked, isFree, mayBlameConfig } from './evaluate-config-member';
+import { evaluateMoveMember, isMoveParked, type Drain } from './evaluate-move-member';
 import {
   countTenants,
   hasTenantCause,
@@ -50,6 +51,8 @@ export interface FleetUpgradeTerms extends PlannedUpgrade {
   readonly stopAfter: number;
   /** Set if it rolls out a platform config instead of versions (ADR 36). */
   readonly platformConfigId?: string;
+  /** Set if it moves control planes to another provider instead. */
+  readonly drain?: Drain;
 }
 
 export interface FleetUpgradeView extends FleetUpgradeTerms {
@@ -106,7 +109,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     }));
   const of = (state: MemberState): readonly FleetMember[] => members.filter((m) => m.state === state);
   const [waiting, upgrading, failed] = [of('Waiting'), of('Upgrading'), of('Failed')];
-  const progress = `${of('Done').length} of ${counted(members.length - of('Skipped').length, 'cluster')} upgraded`;
+  const progress = `${of('Done').length} of ${counted(members.length - of('Skipped').length, 'cluster')} ${run.drain === undefined ? 'upgraded' : 'moved'}`;
   const isOver = waiting.length + upgrading.length === 0;
   const stands = { state: run.state, isOver: false, isStalled: false, message: progress, changes, begin: [] };
 
@@ -125,13 +128,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     return { ...stands, state: 'Succeeded', isOver };
   }
   const { number, limit, until } = stageOf(run, members, now);
-  const active = upgrading.filter(
-    (member) =>
-      member.cluster === undefined ||
-      !(run.platformConfigId === undefined
-        ? isParked(run, member, member.cluster, now)
-        : isConfigParked(member.cluster, now)),
-  );
+  const active = upgrading.filter((member) => !makesRoom(run, member, now));
   const parked = upgrading.length - active.length;
   const begun = members.length - of('Skipped').length - waiting.length;
   const room = Math.max(0, Math.min(run.atOnce, limit - members.filter(hasEnded).length) - active.length);
@@ -156,6 +153,19 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
       .slice(0, run.isFrozen === true ? 0 : room)
       .map(({ clusterId }) => clusterId),
   };
+}
+
+function makesRoom(run: FleetUpgradeView, member: FleetMember, now: Date): boolean {
+  const { cluster } = member;
+  if (cluster === undefined) {
+    return false;
+  }
+  if (run.drain !== undefined) {
+    return isMoveParked(cluster, now);
+  }
+  return run.platformConfigId === undefined
+    ? isParked(run, member, cluster, now)
+    : isConfigParked(cluster, now);
 }
 
 /** Counts the failures since the last resume. Those of tenants count once for each tenant, and never for one alone. */
@@ -233,6 +243,9 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
   if (run.platformConfigId !== undefined) {
     return evaluateConfigMember(run, state, cluster, now);
   }
+  if (run.drain !== undefined) {
+    return evaluateMove({ ...run, drain: run.drain }, state, cluster, now);
+  }
   const awaitsOverride = state === 'Waiting' && run.overridesWindow === true && isOutsideWindow(cluster);
   if (hasVersions(run, cluster) && !awaitsOverride) {
     // The tenant started this upgrade on a degraded cluster, so it does not count as a failure.
@@ -256,6 +269,21 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
   return run.state === 'Aborted'
     ? { state: 'Skipped', message: 'the upgrade had not started' }
     : { state, message: whyNotNow(run, cluster, now) ?? '' };
+}
+
+function evaluateMove(
+  run: FleetUpgradeView & { readonly drain: Drain },
+  state: MemberState,
+  cluster: MemberCluster,
+  now: Date,
+): Outcome {
+  const begun = evaluateMoveMember(run.drain, state, cluster);
+  if (run.state !== 'Aborted') {
+    return begun ?? { state: 'Waiting', message: whyNotNow(run, cluster, now) ?? '' };
+  }
+  return begun?.state === 'Upgrading' && isMoveParked(cluster, now)
+    ? { state: 'Skipped', message: 'the control plane keeps its move, and finishes by itself' }
+    : (begun ?? { state: 'Skipped', message: 'the move had not started' });
 }
 
 const isBlamed = ({ automatic }: FleetUpgradeView, { endedAt }: FleetMember, now: Date): boolean =>

@@ -8,6 +8,8 @@ export interface PlannedUpgrade extends Partial<VersionPair> {
   /** The platform planned it by itself, for the clusters that follow the minor version. */
   readonly automatic?: boolean;
   readonly overridesWindow?: boolean;
+  /** Set if the control plane moves to another provider, which its tenant is not told. */
+  readonly drain?: object;
 }
 
 /** Times are ISO 8601. */
@@ -34,5 +36,7 @@ export function describePlan(plan: PlannedUpgrade, start: Date, now: Date): stri
     plan[part] === undefined ? [] : `${PART_NAMES[part]} ${plan[part]}`,
   );
   const when = start > now ? `at ${formatTime(start)} at the earliest` : 'when its turn comes';
-  return `the platform will upgrade the cluster to ${targets.join(' and ')} ${when}`;
+  return plan.drain !== undefined
+    ? `planned maintenance: the platform will replace the control plane's machines one at a time, ${when}`
+    : `the platform will upgrade the cluster to ${targets.join(' and ')} ${when}`;
 }

@@ -21,6 +21,7 @@ import { planNodeCleanup } from './disruption/plan-node-cleanup';
 import { planBlockEnd, planUncordon } from './disruption/plan-drain';
 import { configsAfterGatewayPort, planGatewayPort } from './provision/plan-gateway-port';
 import { planMachineConfigs } from './config/plan-machine-configs';
+import { planMove } from './membership/plan-move';
 import { planMachineSupply } from './provision/plan-machine-supply';
 import { planManifests } from './manifests/plan-manifests';
 import { planNodeReturn } from './remediation/plan-node-return';
@@ -69,6 +70,7 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
   const parts = [
     planPowerChecks(snapshot),
     planSchematics(snapshot),
+    planMove(snapshot),
     planMachineSupply(snapshot),
     planGatewayPort(snapshot),
     planSecrets(snapshot),

@@ -1,5 +1,6 @@
 /** The rules for offering a provider's machines to tenants as workers. */
 import { DomainError } from '../shared/errors';
+import type { ProviderUse } from './placement';
 
 /** What the provider's active agents report about isolating clusters from each other. Unknown until one connects. */
 export const ISOLATIONS = ['isolated', 'shared', 'unknown'] as const;
@@ -7,14 +8,16 @@ export type Isolation = (typeof ISOLATIONS)[number];
 
 export interface OfferedProvider {
   readonly name: string;
-  /** Templates select a provider for managed control planes by its alias. */
-  readonly alias: string | null;
   readonly isolation: Isolation;
 }
 
 /** Throws PROVIDER_HOSTS_CONTROL_PLANES or PROVIDER_NOT_ISOLATED. */
-export function admitOffer({ name, alias, isolation }: OfferedProvider, acceptsSharedNetwork: boolean): void {
-  if (alias !== null) {
+export function admitOffer(
+  { name, isolation }: OfferedProvider,
+  { aliases, controlPlanes }: Pick<ProviderUse, 'aliases' | 'controlPlanes'>,
+  acceptsSharedNetwork: boolean,
+): void {
+  if (aliases.length + controlPlanes > 0) {
     const message = `provider ${name} hosts managed control planes, so it cannot run tenants' workers`;
     throw new DomainError('refused', 'PROVIDER_HOSTS_CONTROL_PLANES', message);
   }

@@ -26,6 +26,8 @@ export interface Standby extends Omit<CreationSettings, 'clusterDomain'> {
   readonly configRevision: number;
   readonly hasOpenOperation: boolean;
   readonly isDeleting: boolean;
+  /** Its alias has been pointed at another provider. */
+  readonly isMisplaced?: boolean;
   /** It is on hold after a platform restore. */
   readonly isHeld: boolean;
   /** The journal timeline in which it joined its pool. If that is an `earlier` one, the database may have lost its claim. */
@@ -42,7 +44,7 @@ export function phaseOf(standby: Standby, settings: CreationSettings, now: Date)
   if (standby.isDeleting) {
     return 'Deleting';
   }
-  if (timeline === null || !hasSettings(standby, settings)) {
+  if (timeline === null || standby.isMisplaced === true || !hasSettings(standby, settings)) {
     return 'Unusable';
   }
   if (standby.hasOpenOperation || ['Pending', 'Provisioning'].includes(state)) {

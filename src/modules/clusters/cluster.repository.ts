@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { StoredMove } from '../../domain/planner/model/move-view';
 import type { ClusterSpec, ManifestSpec } from '../../domain/clusters/cluster-spec';
 import type { MachineSetDraft } from '../../domain/clusters/list-machine-sets';
 import type { TenantPatchDraft } from '../../domain/clusters/list-tenant-patches';
@@ -316,6 +317,10 @@ export class ClusterRepository {
 
   requestDefragmentation(tx: TenantTx, id: string, request: StoredHold): Promise<ClusterRow> {
     return change(tx, id, { defragmentRequest: stored(request) });
+  }
+
+  setMove(tx: TenantTx, id: string, move: StoredMove): Promise<ClusterRow> {
+    return change(tx, id, { move: stored(move) });
   }
 
   setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow> {

@@ -1,8 +1,9 @@
 /** The operator's view of a managed control plane. Unlike the tenant's, it says where the machines run. */
 import { z } from 'zod';
+import { MOVE_STATES } from '../../domain/planner/model/move-view';
 import { REQUESTED_REPAIRS } from '../../domain/machines/repair';
 import { WAYS_OUT } from '../../domain/planner/status/ways-out';
-import { Count, Time } from '../../platform/http/names';
+import { Count, Name, Time } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { BackupView } from '../backups/backups.schemas';
 import { OperationView } from '../operations/operations.schemas';
@@ -70,6 +71,17 @@ export const ControlPlaneView = z
     cluster: ClusterView,
     machines: z.array(PlaneMachine),
     etcd: Etcd.nullable().describe('Null if no member responds, or the members disagree.'),
+    move: z
+      .strictObject({
+        to: z.string(),
+        state: z.enum(MOVE_STATES),
+        message: z.string().nullable().describe('Why it halted.'),
+        by: z.string(),
+        reason: z.string(),
+        at: Time,
+      })
+      .nullable()
+      .describe('The latest move to another provider.'),
     explain: Explain,
     operations: z
       .array(OperationView)
@@ -109,4 +121,23 @@ export const defragmentEtcd = declareRoute({
   status: 202,
   response: OperationView,
   alternatives: { 200: DryRunView },
+});
+
+export const moveControlPlane = declareRoute({
+  id: 'moveControlPlane',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}:move',
+  tag: 'Fleet',
+  summary: 'Operators only: moves a managed control plane to another provider while it serves',
+  description:
+    "It replaces an earlier move, and returns what will happen. The control plane's `move` shows the progress. The tenant sees neither the provider nor the reason.",
+  access: { resource: 'control-plane', verb: 'move' },
+  params: ClusterParams,
+  query: DryRun,
+  body: WithReason.extend({
+    to: Name.describe('A provider of the platform without offered classes.'),
+    overrideWindow: z.boolean().default(false).describe('Do not wait for the maintenance window.'),
+  }),
+  status: 200,
+  response: DryRunView,
 });

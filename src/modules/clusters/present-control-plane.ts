@@ -57,6 +57,7 @@ export function presentControlPlane(state: ControlPlaneState, viewer: Viewer): C
     cluster: presentCluster(row, viewer),
     machines: machines.map((machine) => presentMachine(state, machine, viewer)),
     etcd: presentEtcd(snapshot),
+    move: presentMove(snapshot),
     explain: presentExplain(state, viewer),
     operations: operations.filter(isVisibleToStaff).map(presentOperation),
     backups: backups.map(presentBackup),
@@ -66,6 +67,14 @@ export function presentControlPlane(state: ControlPlaneState, viewer: Viewer): C
       (action) => refuseRole(viewer, viewer.principal.role, ACCESS[action]) ?? refuseNow(action),
     ),
   };
+}
+
+function presentMove({ cluster: { move } }: ClusterSnapshot): ControlPlaneView['move'] {
+  if (move === undefined) {
+    return null;
+  }
+  const { to, state, message = null, by, reason, at } = move;
+  return { to, state, message, by, reason, at: at.toISOString() };
 }
 
 const mayRepair = (viewer: Viewer): boolean =>

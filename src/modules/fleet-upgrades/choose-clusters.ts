@@ -1,10 +1,14 @@
 import { Injectable } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import type { Drain } from '../../domain/fleet-upgrades/evaluate-move-member';
 import { hasVersions, isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
+import { admitDrain } from '../../domain/providers/placement';
 import { DomainError } from '../../domain/shared/errors';
+import { PlacementRepository } from '../providers/placement.repository';
 import { PlanUpgrade } from '../upgrades/plan-upgrade.query';
-import { FleetUpgradeRunRepository, type Candidate } from './fleet-upgrade-run.repository';
-import type { FleetUpgradeRequest } from './fleet-upgrade.repository';
+import { FleetUpgradeRunRepository } from './fleet-upgrade-run.repository';
+import type { FleetUpgradeRequest, NewMember } from './fleet-upgrade.repository';
 
 /** The platform never accepts risks on a tenant's behalf. */
 export const NO_TERMS = { allowDowngrade: false, allowUnprotected: false } as const;
@@ -31,10 +35,34 @@ export class ClusterChoice {
   constructor(
     private readonly repository: FleetUpgradeRunRepository,
     private readonly queries: QueryBus,
+    private readonly work: TenantUnitOfWork,
+    private readonly placements: PlacementRepository,
   ) {}
 
-  /** Selects the clusters to upgrade. Throws FLEET_UPGRADE_EMPTY, or the refusal of the first clusters tried. */
-  async choose(input: FleetUpgradeRequest): Promise<Candidate[]> {
+  /** Selects the clusters in rollout order. Throws FLEET_UPGRADE_EMPTY if there are none. */
+  choose(platformId: string, input: FleetUpgradeRequest): Promise<NewMember[]> {
+    return input.drain === null ? this.toUpgrade(input) : this.toMove(platformId, input.drain);
+  }
+
+  private async toMove(platformId: string, { from, to }: Drain): Promise<NewMember[]> {
+    const [source, target] = await this.work.run(
+      platformId,
+      async (tx) => [await this.placements.use(tx, from), await this.placements.use(tx, to)] as const,
+    );
+    admitDrain(source, target);
+    const chosen = await this.repository.placedAt(source.id);
+    if (chosen.length === 0) {
+      throw new DomainError(
+        'refused',
+        'FLEET_UPGRADE_EMPTY',
+        `provider ${from} has no control plane to move`,
+      );
+    }
+    return chosen;
+  }
+
+  /** Throws the refusal of the first clusters tried, if all of them refuse the versions. */
+  private async toUpgrade(input: FleetUpgradeRequest): Promise<NewMember[]> {
     const versions = versionsOf(input);
     const chosen = (await this.repository.candidates(input.tenants)).filter(
       (one) =>

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { Drain } from '../../domain/fleet-upgrades/evaluate-move-member';
 import type { AskedVersions, FleetMember, MemberCluster } from '../../domain/fleet-upgrades/fleet-member';
 import type {
   FleetUpgradePlan,
@@ -8,6 +9,8 @@ import type {
 import { describeHold } from '../../domain/planner/observe/upgrade-hold';
 import { holdFrom, upgradeHoldFrom } from '../../database/statements/json-columns';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clustersPlacedAt } from '../../database/statements/placed-clusters';
+import { Prisma } from '../../generated/prisma/client';
 import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
 import { moveClusters } from '../../database/statements/move-clusters';
 import type { NewMember } from './fleet-upgrade.repository';
@@ -22,6 +25,8 @@ export interface Candidate extends NewMember, Required<AskedVersions> {
 
 export interface ClaimedFleetUpgrade extends FleetUpgradeView {
   readonly id: string;
+  /** The platform tenant. */
+  readonly tenantId: string;
   readonly by: string;
   readonly reason: string;
   /** The clusters whose tenants have not been told of the upgrade. */
@@ -69,6 +74,15 @@ export class FleetUpgradeRunRepository {
       ORDER BY md5(c.id::text)`;
   }
 
+  /** Lists the tenants' control planes that have machines at a provider, or get their next ones there. */
+  placedAt(providerId: string): Promise<NewMember[]> {
+    return this.prisma.$queryRaw<NewMember[]>`
+      SELECT c.id::text AS "clusterId", t.name || '/' || c.name AS name
+      FROM clusters c JOIN tenants t ON t.id = c.tenant_id
+      WHERE t.kind <> 'standby' AND c.delete_requested_at IS NULL AND c.id IN (${clustersPlacedAt(Prisma.sql`${providerId}::uuid`)})
+      ORDER BY md5(c.id::text)`;
+  }
+
   /** Claims an open fleet upgrade, other than those in `except`, until `until`. Only one of several replicas succeeds. */
   async claim(
     now: Date,
@@ -92,12 +106,13 @@ export class FleetUpgradeRunRepository {
     if (run === undefined) {
       return undefined;
     }
-    const { talosVersion, kubernetesVersion, platformConfigId, soakSeconds, state, ...rest } = run;
+    const { talosVersion, kubernetesVersion, platformConfigId, drain, soakSeconds, state, ...rest } = run;
     return {
       ...rest,
       ...(talosVersion !== null && { talosVersion }),
       ...(kubernetesVersion !== null && { kubernetesVersion }),
       ...(platformConfigId !== null && { platformConfigId }),
+      ...(drain !== null && { drain: drain as unknown as Drain }),
       soakMs: soakSeconds * 1000,
       state: state as FleetUpgradeState,
       ...(await this.members(run.id)),

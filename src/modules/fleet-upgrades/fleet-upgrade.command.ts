@@ -30,16 +30,17 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
   ) {}
 
   async execute({ invocation, input }: StartFleetUpgrade): Promise<FleetUpgradeRow> {
-    const members = await this.choice.choose(input);
+    const members = await this.choice.choose(invocation.tenantId, input);
     return this.work.run(invocation.tenantId, async (tx) => {
       const run = { ...input, by: invocation.actor, startedAt: new Date() };
       const id = await this.upgrades.create(tx, run, members);
-      const { reason, talosVersion, kubernetesVersion, overridesWindow } = input;
+      const { reason, talosVersion, kubernetesVersion, overridesWindow, drain } = input;
       await this.audit.allowed(tx, invocation, 'fleet-upgrade.start', `fleet-upgrade/${id}`, {
         reason,
         talosVersion,
         kubernetesVersion,
         clusters: members.length,
+        ...drain,
         ...(overridesWindow && { overridesWindow }),
       });
       return this.upgrades.get(tx, id);

@@ -15,7 +15,10 @@ import {
 } from './fleet-upgrade.repository';
 
 export class PreviewFleetUpgrade extends Query<Consequence[]> {
-  constructor(readonly input: FleetUpgradeRequest) {
+  constructor(
+    readonly tenantId: string,
+    readonly input: FleetUpgradeRequest,
+  ) {
     super();
   }
 }
@@ -24,8 +27,8 @@ export class PreviewFleetUpgrade extends Query<Consequence[]> {
 export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpgrade> {
   constructor(private readonly choice: ClusterChoice) {}
 
-  async execute({ input }: PreviewFleetUpgrade): Promise<Consequence[]> {
-    const members = await this.choice.choose(input);
+  async execute({ tenantId, input }: PreviewFleetUpgrade): Promise<Consequence[]> {
+    const members = await this.choice.choose(tenantId, input);
     const total = members.length;
     const limits = [...input.stages.map((share) => Math.min(total, limitOf(share, total))), total];
     return limits.flatMap((limit, index) => {

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { Drain } from '../../domain/fleet-upgrades/evaluate-move-member';
 import { countTenants, type MemberState } from '../../domain/fleet-upgrades/fleet-member';
 import type { FleetUpgradeState } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { DomainError } from '../../domain/shared/errors';
@@ -22,6 +23,8 @@ export interface FleetUpgradeRequest {
   readonly stopAfter: number;
   readonly reason: string;
   readonly overridesWindow: boolean;
+  /** Set if it moves control planes, and changes no version. */
+  readonly drain: Drain | null;
 }
 
 export interface FleetUpgradeRow extends FleetUpgradeRequest {
@@ -55,6 +58,7 @@ const SHOWN = {
   ...{ soakSeconds: true, atOnce: true, stopAfter: true, reason: true, by: true },
   ...{ state: true, message: true, startedAt: true, endedAt: true, automatic: true, overridesWindow: true },
   platformConfigId: true,
+  drain: true,
 } as const satisfies Prisma.FleetUpgradeSelect;
 
 @Injectable()
@@ -109,15 +113,33 @@ export class FleetUpgradeRepository {
   /** Throws FLEET_UPGRADE_OPEN if another fleet upgrade that an operator started is in progress. */
   async create(
     tx: TenantTx,
-    { tenants, stages, ...input }: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
+    {
+      tenants,
+      stages,
+      drain,
+      ...input
+    }: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
     members: readonly NewMember[],
   ): Promise<string> {
     const { tenantId } = tx;
     const id = newId();
-    const data = { ...input, id, tenantId, tenants: [...tenants], stages: [...stages] };
+    const data = {
+      ...input,
+      id,
+      tenantId,
+      tenants: [...tenants],
+      stages: [...stages],
+      ...(drain && { drain: { ...drain } }),
+    };
     await translateUnique(clientOf(tx).fleetUpgrade.create({ data, select: { id: true } }), {
       fleet_upgrades_one_open_key: () =>
-        new DomainError('refused', 'FLEET_UPGRADE_OPEN', 'another fleet upgrade is in progress'),
+        new DomainError(
+          'refused',
+          'FLEET_UPGRADE_OPEN',
+          drain === null
+            ? 'another fleet upgrade is in progress'
+            : `provider ${drain.from} is already being drained`,
+        ),
     });
     await clientOf(tx).fleetUpgradeCluster.createMany({
       data: members.map(({ clusterId, name }, position) => ({
@@ -172,6 +194,7 @@ async function withCounts(
   return rows.map(({ platformConfigId, ...row }) => ({
     ...row,
     platformConfig: platformConfigId !== null,
+    drain: row.drain as Drain | null,
     state: row.state as FleetUpgradeState,
     clusters: Object.fromEntries(
       groups

@@ -12,8 +12,10 @@ import {
   ListFleetUpgrades,
   PreviewFleetUpgrade,
 } from './fleet-upgrade.query';
+import type { FleetUpgradeRequest } from './fleet-upgrade.repository';
 import {
   abortFleetUpgrade,
+  drainProvider,
   getFleetUpgrade,
   listFleetUpgradeClusters,
   listFleetUpgrades,
@@ -22,10 +24,12 @@ import {
   presentFleetUpgradeCluster,
   resumeFleetUpgrade,
   startFleetUpgrade,
+  toDrainRequest,
   toRequest,
 } from './fleet-upgrades.schemas';
 
 type Upgrade = ResponseOf<typeof getFleetUpgrade>;
+type Started = HttpResponse<ResponseOf<typeof startFleetUpgrade>>;
 
 @Controller()
 export class FleetUpgradesController {
@@ -44,12 +48,21 @@ export class FleetUpgradesController {
   }
 
   @Route(startFleetUpgrade)
-  async start(
-    @Checked() call: Call<typeof startFleetUpgrade>,
-  ): Promise<HttpResponse<ResponseOf<typeof startFleetUpgrade>>> {
-    const input = toRequest(call.body);
+  start(@Checked() call: Call<typeof startFleetUpgrade>): Promise<Started> {
+    return this.startOrPreview(call, toRequest(call.body));
+  }
+
+  @Route(drainProvider)
+  drain(@Checked() call: Call<typeof drainProvider>): Promise<Started> {
+    return this.startOrPreview(call, toDrainRequest(call.params.name, call.body));
+  }
+
+  private async startOrPreview(
+    call: Call<typeof startFleetUpgrade> | Call<typeof drainProvider>,
+    input: FleetUpgradeRequest,
+  ): Promise<Started> {
     if (call.query.dryRun === 'true') {
-      const foreseen = await this.queries.execute(new PreviewFleetUpgrade(input));
+      const foreseen = await this.queries.execute(new PreviewFleetUpgrade(call.tenant.id, input));
       return new HttpResponse(presentDryRun(foreseen), { status: 200 });
     }
     const started = await this.commands.execute(new StartFleetUpgrade(invocationOf(call), input));

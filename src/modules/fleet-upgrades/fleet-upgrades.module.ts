@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { FreezeModule } from '../freeze/freeze.module';
 import { MaintenanceModule } from '../maintenance/maintenance.module';
+import { PlacementRepository } from '../providers/placement.repository';
 import { ClusterChoice } from './choose-clusters';
 import { ConfigUpgradeRepository } from './config-upgrade.repository';
 import { ConfigUpgrades } from './config-upgrades';
@@ -26,6 +27,7 @@ import { FleetUpgradeRunner } from './run-fleet-upgrades';
     FleetUpgradeRunner,
     ConfigUpgrades,
     ClusterChoice,
+    PlacementRepository,
     StartFleetUpgradeHandler,
     PreviewFleetUpgradeHandler,
     ControlFleetUpgradeHandler,

@@ -19,6 +19,25 @@ const Version = z
   .pipe(VersionText);
 const MOST_SOAK_SECONDS = 30 * 86_400;
 
+const TERMS = {
+  stages: z
+    .array(
+      z.string().regex(/^([1-9]\d{0,5}|[1-9]\d?%)$/, 'must be a number of clusters, or a share such as 10%'),
+    )
+    .max(10)
+    .default(['1', '10%'])
+    .describe('Cumulative cluster limit for each stage; the rest follow the last stage.'),
+  soakSeconds: z
+    .int()
+    .min(0)
+    .max(MOST_SOAK_SECONDS)
+    .default(3600)
+    .describe('Wait between stages, to catch delayed failures.'),
+  atOnce: z.int().min(1).max(1000).default(5).describe('Number of clusters to upgrade concurrently.'),
+  stopAfter: z.int().min(1).max(1000).default(1).describe('Number of failures that halts the upgrade.'),
+  reason: z.string().trim().min(1).max(300).describe('Recorded in the platform audit log.'),
+};
+
 const StartBody = z
   .strictObject({
     talosVersion: Version.optional().describe('Omit to keep the current version.'),
@@ -28,24 +47,7 @@ const StartBody = z
       .max(1000)
       .default([])
       .describe('Only clusters of these tenants. Empty means all tenants.'),
-    stages: z
-      .array(
-        z
-          .string()
-          .regex(/^([1-9]\d{0,5}|[1-9]\d?%)$/, 'must be a number of clusters, or a share such as 10%'),
-      )
-      .max(10)
-      .default(['1', '10%'])
-      .describe('Cumulative cluster limit for each stage; the rest follow the last stage.'),
-    soakSeconds: z
-      .int()
-      .min(0)
-      .max(MOST_SOAK_SECONDS)
-      .default(3600)
-      .describe('Wait between stages, to catch delayed failures.'),
-    atOnce: z.int().min(1).max(1000).default(5).describe('Number of clusters to upgrade concurrently.'),
-    stopAfter: z.int().min(1).max(1000).default(1).describe('Number of failures that halts the upgrade.'),
-    reason: z.string().trim().min(1).max(300).describe('Recorded in the platform audit log.'),
+    ...TERMS,
     overridesWindow: z
       .boolean()
       .default(false)
@@ -62,6 +64,24 @@ export const toRequest = (body: z.output<typeof StartBody>): FleetUpgradeRequest
   ...body,
   talosVersion: body.talosVersion ?? null,
   kubernetesVersion: body.kubernetesVersion ?? null,
+  drain: null,
+});
+
+const DrainBody = z.strictObject({
+  to: Name.describe('A provider of the platform without offered classes.'),
+  ...TERMS,
+  overridesWindow: z.boolean().default(false).describe('Ignores maintenance windows.'),
+});
+
+export const toDrainRequest = (
+  from: string,
+  { to, ...terms }: z.output<typeof DrainBody>,
+): FleetUpgradeRequest => ({
+  ...terms,
+  talosVersion: null,
+  kubernetesVersion: null,
+  tenants: [],
+  drain: { from, to },
 });
 
 export const FleetUpgradeModel = z
@@ -86,6 +106,10 @@ export const FleetUpgradeModel = z
       .describe(
         "It rolls out a change of the platform's machine config, such as MANAGED_CONFIG_PATCH, and no versions.",
       ),
+    drain: z
+      .strictObject({ from: z.string(), to: z.string() })
+      .nullable()
+      .describe('It moves the control planes of one provider to another, and rolls out no versions.'),
     overridesWindow: z.boolean(),
     state: z
       .enum(FLEET_UPGRADE_STATES)
@@ -157,6 +181,19 @@ export const startFleetUpgrade = declareRoute({
   access: { resource: 'fleet-upgrade', verb: 'start' },
   query: DryRun,
   body: StartBody,
+  status: 201,
+  response: z.union([FleetUpgradeModel, DryRunView]),
+});
+
+export const drainProvider = declareRoute({
+  ...{ id: 'drainProvider', method: 'POST', path: 'fleet/providers/{name}:drain', tag },
+  summary: 'Moves all control planes of a provider to another, in stages',
+  description:
+    'No alias may name the provider. The drain is listed, paused, resumed and aborted as a fleet upgrade. Use dryRun to preview the clusters and their order.',
+  access: { resource: 'placement', verb: 'update' },
+  params: z.strictObject({ name: PathName }),
+  query: DryRun,
+  body: DrainBody,
   status: 201,
   response: z.union([FleetUpgradeModel, DryRunView]),
 });

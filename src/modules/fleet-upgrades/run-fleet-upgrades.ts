@@ -1,7 +1,7 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
 import { asStaff } from '../../domain/access/staff-actor';
-import type { MemberChange } from '../../domain/fleet-upgrades/fleet-member';
+import type { MemberChange, MemberCluster } from '../../domain/fleet-upgrades/fleet-member';
 import {
   hasVersions,
   planFleetUpgrade,
@@ -9,10 +9,12 @@ import {
 } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { describePlan, earliestStart } from '../../domain/maintenance/upgrade-start';
 import { DomainError } from '../../domain/shared/errors';
+import { MoveControlPlane } from '../clusters/commands/move.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
 import { MaintenanceNotices } from '../maintenance/maintenance-notices';
 import { PatchUpgrades } from '../maintenance/patch-upgrades';
 import { WaitingWork } from '../maintenance/waiting-work';
+import type { Invocation } from '../tenancy/invocation';
 import { StartUpgrade } from '../upgrades/start-upgrade.command';
 import { NO_TERMS, whyRefused } from './choose-clusters';
 import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
@@ -26,6 +28,8 @@ const REST_MS = 15_000;
 const ANNOUNCED_AT_ONCE = 200;
 
 const TRANSIENT: readonly string[] = ['stale', 'limited', 'unavailable'];
+/** The route that starts a drain admits only this role. */
+const OPERATOR = { role: 'platform-admin', ownTenant: false } as const;
 const FAULT = 'could not start the upgrade; see the worker log';
 
 /**
@@ -114,21 +118,20 @@ export class FleetUpgradeRunner {
       // The tenant's audit log shows the operator.
       const invocation = { tenantId, actor: asStaff(run.by), requestId: run.id };
       try {
-        const isImmediate = run.overridesWindow === true;
-        const overrideReason = isImmediate ? run.reason : undefined;
-        const platform = { isPatch: run.automatic === true, isImmediate, overrideReason };
         const current = run.members.find((member) => member.clusterId === clusterId)?.cluster;
         await this.repository.markBegun(run.id, clusterId, now);
-        await (current !== undefined && hasVersions(run, current)
-          ? this.waitingWork.overrideWindow(invocation, cluster, run.reason)
-          : this.commands.execute(new StartUpgrade(invocation, cluster, run, { ...NO_TERMS, platform })));
+        await this.start(run, invocation, cluster, current);
         changes.push({ clusterId, state: 'Upgrading', message: '' });
       } catch (error) {
         if (error instanceof DomainError) {
           const state = TRANSIENT.includes(error.kind) ? 'Waiting' : 'Skipped';
           changes.push({ clusterId, state, message: whyRefused(error) });
           if (state === 'Skipped') {
-            const message = `the planned upgrade did not start: ${whyRefused(error)}`;
+            // The refusal of a move can name a provider.
+            const message =
+              run.drain === undefined
+                ? `the planned upgrade did not start: ${whyRefused(error)}`
+                : 'the planned maintenance does not take place';
             await this.notices.post(tenantId, clusterId, 'UpgradeSkipped', message);
           }
         } else {
@@ -139,5 +142,24 @@ export class FleetUpgradeRunner {
       }
     }
     return changes;
+  }
+
+  private start(
+    run: ClaimedFleetUpgrade,
+    invocation: Invocation,
+    cluster: string,
+    current: MemberCluster | undefined,
+  ): Promise<unknown> {
+    const { drain, reason } = run;
+    const isImmediate = run.overridesWindow === true;
+    if (drain !== undefined) {
+      const request = { cluster, to: drain.to, reason, overrideWindow: isImmediate, isDryRun: false };
+      return this.commands.execute(new MoveControlPlane(invocation, OPERATOR, run.tenantId, request));
+    }
+    const overrideReason = isImmediate ? reason : undefined;
+    const platform = { isPatch: run.automatic === true, isImmediate, overrideReason };
+    return current !== undefined && hasVersions(run, current)
+      ? this.waitingWork.overrideWindow(invocation, cluster, reason)
+      : this.commands.execute(new StartUpgrade(invocation, cluster, run, { ...NO_TERMS, platform }));
   }
 }

@@ -65,7 +65,7 @@ export class MaintenanceRepository {
                'overridesWindow', u.overrides_window, 'onHold', u.state <> 'Running', 'noticeUntil', m.notice_until)) AS upgrade
       FROM fleet_upgrades u JOIN fleet_upgrade_clusters m ON m.fleet_upgrade_id = u.id
       WHERE u.ended_at IS NULL AND u.state <> 'Aborted' AND m.cluster_id = ${clusterId}::uuid AND m.state = 'Waiting'
-        AND u.platform_config_id IS NULL
+        AND u.platform_config_id IS NULL AND u.drain IS NULL
       ORDER BY u.started_at`;
     return rows.map(({ upgrade }) => upgrade);
   }

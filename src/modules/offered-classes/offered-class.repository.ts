@@ -74,7 +74,7 @@ export class OfferedClassRepository {
   /** The methods below take a transaction of the platform tenant. This one throws PROVIDER_NOT_FOUND. */
   async provider(tx: TenantTx, name: string): Promise<OfferedProvider> {
     const [found] = await clientOf(tx).$queryRaw<OfferedProvider[]>`
-      SELECT p.name, p.alias, ${ISOLATION} AS isolation FROM providers p WHERE p.name = ${name}`;
+      SELECT p.name, ${ISOLATION} AS isolation FROM providers p WHERE p.name = ${name}`;
     if (found === undefined) {
       throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${name}`);
     }

@@ -1,6 +1,7 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { admitOffer } from '../../domain/providers/check-offer';
 import { AuditLog } from '../../database/audit-log';
+import { PlacementRepository } from '../providers/placement.repository';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { OfferedClassRepository, type NewOfferedClass } from './offered-class.repository';
@@ -19,13 +20,15 @@ export class CreateOfferedClassHandler implements ICommandHandler<CreateOfferedC
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly classes: OfferedClassRepository,
+    private readonly placements: PlacementRepository,
     private readonly audit: AuditLog,
   ) {}
 
   execute({ invocation, offered }: CreateOfferedClass): Promise<void> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const { name, shape, ...terms } = offered;
-      admitOffer(await this.classes.provider(tx, offered.provider), offered.sharedNetwork);
+      const use = await this.placements.use(tx, offered.provider);
+      admitOffer(await this.classes.provider(tx, offered.provider), use, offered.sharedNetwork);
       await this.classes.create(tx, offered);
       await this.audit.allowed(tx, invocation, 'offered-class.create', `offered-class/${name}`, {
         ...terms,

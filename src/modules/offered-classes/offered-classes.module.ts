@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { PlacementRepository } from '../providers/placement.repository';
 import { OfferedClassRepository } from './offered-class.repository';
 import {
   CreateOfferedClassHandler,
@@ -11,6 +12,7 @@ import { ListOfferedClassesHandler } from './offered-classes.query';
 @Module({
   controllers: [OfferedClassesController],
   providers: [
+    PlacementRepository,
     OfferedClassRepository,
     CreateOfferedClassHandler,
     SetOfferedClassQuotaHandler,

@@ -5,6 +5,7 @@ import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { PlacementRepository } from './placement.repository';
 import { TenantProviderRepository, type ProviderRow } from './tenant-provider.repository';
 
 export class CreateProvider extends Command<ProviderRow> {
@@ -25,6 +26,7 @@ export class CreateProviderHandler implements ICommandHandler<CreateProvider> {
     private readonly config: Config,
     private readonly work: TenantUnitOfWork,
     private readonly providers: TenantProviderRepository,
+    private readonly placements: PlacementRepository,
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
   ) {}
@@ -42,6 +44,12 @@ export class CreateProviderHandler implements ICommandHandler<CreateProvider> {
       );
     }
     return this.work.run(invocation.tenantId, async (tx) => {
+      if (alias !== null) {
+        await this.placements.lock(tx);
+        if ((await this.placements.holderOf(tx, alias)) !== undefined) {
+          throw new DomainError('already-exists', 'PROVIDER_ALIAS_TAKEN', `the alias ${alias} is taken`);
+        }
+      }
       const created = await this.providers.create(tx, { name, alias, hidden: inPlatform });
       await this.outbox.append(tx, { kind: 'Provider', objectId: created.id, change: 'created' });
       await this.audit.allowed(tx, invocation, 'provider.create', `provider/${name}`, { alias });

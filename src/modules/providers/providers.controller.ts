@@ -11,6 +11,8 @@ import { ListProviders } from './list-providers.query';
 import {
   createJoinToken,
   createProvider,
+  deleteProvider,
+  pointAlias,
   listAgents,
   listJoinTokens,
   listProviders,
@@ -20,6 +22,7 @@ import {
   revokeAgent,
   revokeJoinToken,
 } from './providers.schemas';
+import { DeleteProvider, PointAlias } from './placement.command';
 import { RevokeAgent } from './revoke-agent.command';
 import { RevokeJoinToken } from './revoke-join-token.command';
 
@@ -45,6 +48,16 @@ export class ProvidersController {
     const inPlatform = call.principal.isPlatform && call.tenant.id === call.principal.tenantId;
     const command = new CreateProvider(invocationOf(call), inPlatform, call.body.name, call.body.alias);
     return presentProvider(await this.commands.execute(command));
+  }
+
+  @Route(pointAlias)
+  async pointAlias(@Checked() call: Call<typeof pointAlias>): Promise<void> {
+    await this.commands.execute(new PointAlias(invocationOf(call), call.params.name, call.body.provider));
+  }
+
+  @Route(deleteProvider)
+  async delete(@Checked() call: Call<typeof deleteProvider>): Promise<void> {
+    await this.commands.execute(new DeleteProvider(invocationOf(call), call.params.name));
   }
 
   @Route(listAgents)

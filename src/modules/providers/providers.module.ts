@@ -4,6 +4,8 @@ import { CreateProviderHandler } from './create-provider.command';
 import { ListAgentsHandler } from './list-agents.query';
 import { ListJoinTokensHandler } from './list-join-tokens.query';
 import { ListProvidersHandler } from './list-providers.query';
+import { DeleteProviderHandler, PointAliasHandler } from './placement.command';
+import { PlacementRepository } from './placement.repository';
 import { ProviderCaController } from './provider-ca.controller';
 import { ProvidersController } from './providers.controller';
 import { RevokeAgentHandler } from './revoke-agent.command';
@@ -14,6 +16,9 @@ import { TenantProviderRepository } from './tenant-provider.repository';
   controllers: [ProviderCaController, ProvidersController],
   providers: [
     TenantProviderRepository,
+    PlacementRepository,
+    PointAliasHandler,
+    DeleteProviderHandler,
     CreateProviderHandler,
     CreateJoinTokenHandler,
     RevokeJoinTokenHandler,

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { PROVIDER_HEALTH, evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
+import { aliasesOf } from '../../domain/providers/placement';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -12,6 +13,7 @@ export const ProviderView = z
       .string()
       .nullable()
       .describe('The name tenants use to select this provider; platform providers only.'),
+    aliases: z.array(z.string()).describe('All such names, of which `alias` is the first.'),
     hidden: z.boolean(),
     health: z.enum(PROVIDER_HEALTH),
     lastHeartbeatAt: Time.nullable(),
@@ -25,6 +27,7 @@ export function presentProvider(row: ProviderRow): z.output<typeof ProviderView>
   return {
     name,
     alias,
+    aliases: aliasesOf(row),
     hidden,
     health,
     lastHeartbeatAt: optionalTimeOf(lastHeartbeatAt),
@@ -61,6 +64,31 @@ export const createProvider = declareRoute({
   }),
   status: 201,
   response: ProviderView,
+});
+
+export const pointAlias = declareRoute({
+  id: 'pointProviderAlias',
+  method: 'PUT',
+  path: 'fleet/provider-aliases/{name}',
+  tag: 'Providers',
+  summary: 'Operators only: creates an alias, or points it at another provider of the platform',
+  description: 'It affects new clusters and standbys. Existing control planes stay until they are moved.',
+  access: { resource: 'placement', verb: 'update' },
+  params: z.strictObject({ name: Name }),
+  body: z.strictObject({ provider: Name }),
+  status: 204,
+});
+
+export const deleteProvider = declareRoute({
+  id: 'deleteProvider',
+  method: 'DELETE',
+  path: 'fleet/providers/{name}',
+  tag: 'Providers',
+  summary: 'Operators only: deletes a provider of the platform, and revokes its agents',
+  description: 'It must have no alias, offered class, control plane or machine.',
+  access: { resource: 'placement', verb: 'delete' },
+  params: z.strictObject({ name: PathName }),
+  status: 204,
 });
 
 export const AgentView = z

@@ -11,6 +11,7 @@ export interface ProviderRow {
   readonly id: string;
   readonly name: string;
   readonly alias: string | null;
+  readonly moreAliases: readonly string[];
   readonly hidden: boolean;
   readonly createdAt: Date;
   readonly lastHeartbeatAt: Date | null;
@@ -61,18 +62,12 @@ export class TenantProviderRepository {
     return (await clientOf(tx).provider.findUnique({ where: { id } })) ?? undefined;
   }
 
-  /** Throws PROVIDER_NAME_TAKEN or PROVIDER_ALIAS_TAKEN. */
+  /** Throws PROVIDER_NAME_TAKEN. */
   async create(tx: TenantTx, provider: NewProvider): Promise<ProviderRow> {
     const write = clientOf(tx).provider.create({ data: { id: newId(), tenantId: tx.tenantId, ...provider } });
     return translateUnique(write, {
       providers_tenant_id_name_key: () =>
         new DomainError('already-exists', 'PROVIDER_NAME_TAKEN', `provider ${provider.name} already exists`),
-      providers_alias_key: () =>
-        new DomainError(
-          'already-exists',
-          'PROVIDER_ALIAS_TAKEN',
-          `the alias ${provider.alias ?? ''} is taken`,
-        ),
     });
   }
 

@@ -88,13 +88,16 @@ export class StandbyRepository {
              CASE standby_timeline = (SELECT timeline FROM journal_state)
                WHEN true THEN 'current' WHEN false THEN 'earlier' END AS timeline,
              EXISTS (SELECT FROM operations o WHERE o.tenant_id = c.tenant_id AND o.cluster_id = c.id
-                     AND o.state IN ('Pending', 'Running')) AS "hasOpenOperation"
+                     AND o.state IN ('Pending', 'Running')) AS "hasOpenOperation",
+             EXISTS (SELECT FROM machine_sets s JOIN machine_request_sets rs ON rs.machine_set_id = s.id
+                     JOIN providers p ON p.id = rs.provider_id WHERE s.cluster_id = c.id AND s.source_kind = 'managed'
+                     AND array_position(p.alias || p.more_aliases, s.source ->> 'provider') IS NULL) AS "isMisplaced"
       FROM clusters c WHERE tenant_id = standby_tenant_id() ORDER BY id`;
   }
 
   listLoads(): Promise<readonly ProviderLoad[]> {
     return this.prisma.$queryRaw<ProviderLoad[]>`
-      SELECT p.alias AS provider, bool_or(of_tenant OR phase = 'Failed') AS "isBusy",
+      SELECT unnest(p.alias || p.more_aliases) AS provider, bool_or(of_tenant OR phase = 'Failed') AS "isBusy",
              bool_or(of_tenant AND failure IS NOT DISTINCT FROM 'CAPACITY_DEPLETED') AS "isFull"
       FROM (
         SELECT provider_id, phase, last_error ->> 'code' AS failure,
@@ -103,7 +106,7 @@ export class StandbyRepository {
         WHERE ${OPEN} AND deprovision_requested_at IS NULL
           AND (phase = 'Pending' OR phase = 'Failed' AND next_attempt_at IS NOT NULL)
       ) waiting JOIN providers p ON p.id = provider_id
-      WHERE p.alias IS NOT NULL GROUP BY 1`;
+      WHERE p.alias IS NOT NULL GROUP BY p.id`;
   }
 
   /** Lets a new standby be claimed for as long as the journal's timeline lasts. */

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { aliasesOf } from '../../domain/providers/placement';
 
 /** The public aliases of the platform's providers, which is all that tenants may know about them. */
 @Injectable()
@@ -10,9 +11,8 @@ export class ManagedCatalogue {
   async aliases(): Promise<readonly string[]> {
     const rows = await this.prisma.provider.findMany({
       where: { hidden: true, alias: { not: null } },
-      orderBy: { alias: 'asc' },
-      select: { alias: true },
+      select: { alias: true, moreAliases: true },
     });
-    return rows.flatMap((row) => row.alias ?? []);
+    return rows.flatMap(aliasesOf).sort();
   }
 }

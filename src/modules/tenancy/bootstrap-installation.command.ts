@@ -49,20 +49,14 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
       },
       seed.profile === 'production' ? FIRST_PRODUCTION_POLICY : undefined,
     );
-    const hidden = await this.store.ensureProvider(platform, {
-      name: 'embedded',
-      alias: 'default',
-      hidden: true,
-    });
     const active = {
       OPERATOR_TOKEN: await this.store.ensureToken(platform, {
         name: 'operator',
         role: 'platform-admin',
         hash: hashToken(seed.operatorToken),
       }),
-      HIDDEN_PROVIDER_JOIN_TOKEN: await this.store.ensureJoinToken(
+      HIDDEN_PROVIDER_JOIN_TOKEN: await this.seedControlPlanes(
         platform,
-        hidden,
         hashToken(seed.hiddenProviderJoinToken),
       ),
       ...(await this.seedDemo(seed)),
@@ -71,16 +65,25 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
     return Object.entries(active).flatMap(([setting, isActive]) => (isActive ? [] : [setting]));
   }
 
+  /** Returns whether the join token needs no warning. */
+  private async seedControlPlanes(platform: string, hash: Uint8Array<ArrayBuffer>): Promise<boolean> {
+    const provider = { name: 'embedded', alias: 'default', hidden: true };
+    return (
+      (await this.store.wasDeleted(platform, provider, hash)) ||
+      this.store.ensureJoinToken(platform, await this.store.ensureProvider(platform, provider), hash)
+    );
+  }
+
   /** Real machines of a local installation share a network, and only the operator may accept that risk. */
   private async seedWorkers(platform: string, { workerProvider }: InstallationSeed): Promise<void> {
-    if (workerProvider === undefined) {
+    const workers = { name: 'workers', alias: null, hidden: true };
+    if (
+      workerProvider === undefined ||
+      (await this.store.wasDeleted(platform, workers, hashToken(workerProvider.joinToken)))
+    ) {
       return;
     }
-    const provider = await this.store.ensureProvider(platform, {
-      name: 'workers',
-      alias: null,
-      hidden: true,
-    });
+    const provider = await this.store.ensureProvider(platform, workers);
     if (workerProvider.isSimulated) {
       await this.store.ensureOfferedClass(platform, provider, SMALL);
     }

@@ -1,3 +1,4 @@
+import { aliasesOf } from '../../domain/providers/placement';
 import { Injectable } from '@nestjs/common';
 import type { AccessRole } from '../../domain/access/roles';
 import type { InstallationProfile } from '../../domain/clusters/installation-profile';
@@ -76,6 +77,19 @@ export class InstallationRepository {
       select: { id: true },
     });
     return row.id;
+  }
+
+  /** Whether an operator has deleted this seeded provider: another one has its alias, or its join token has no provider. */
+  async wasDeleted(
+    tenantId: string,
+    { name, alias }: ProviderSeed,
+    hash: Uint8Array<ArrayBuffer>,
+  ): Promise<boolean> {
+    const providers = await this.prisma.provider.findMany({ where: { tenantId } });
+    const token = await this.prisma.providerJoinToken.findUnique({ where: { hash } });
+    const isOrphan = token?.tenantId === tenantId && !providers.some(({ id }) => id === token.providerId);
+    const isReplaced = alias !== null && providers.flatMap(aliasesOf).includes(alias);
+    return !providers.some((one) => one.name === name) && (isOrphan || isReplaced);
   }
 
   /** Creates the class only before the provider has a join token, so that a class that the operator deleted stays deleted. */

@@ -33,6 +33,7 @@ import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition } from '../../domain/shared/condition';
+import type { MoveView } from '../../domain/planner/model/move-view';
 import type { Hold } from '../../domain/shared/hold';
 import type { YamlVersion } from '../../domain/manifest/manifest-json';
 import type { ObjectRef } from '../../domain/manifest/read-manifest';
@@ -110,6 +111,7 @@ export interface ClusterRow {
   readonly restore?: RestoreView;
   readonly etcdUpkeep?: EtcdUpkeep;
   readonly defragmentRequest?: Hold;
+  readonly move?: MoveView;
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;

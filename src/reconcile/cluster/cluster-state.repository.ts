@@ -1,4 +1,5 @@
 /** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
+import type { ClusterStep } from '../../domain/planner/model/cluster-step';
 import type { ServingApproval } from '../../domain/metrics-server/serving-certificates';
 import type { PortRange } from '../../domain/clusters/gateway-ports';
 import type { ConfigChange } from '../../domain/machines/config-change';
@@ -146,6 +147,12 @@ export abstract class ClusterStateRepository {
   abstract assignGatewayPort(lease: Lease, request: GatewayPortRequest): Promise<void>;
   /** Creates a machine set's request set and its first machine requests, in one transaction. */
   abstract createRequestSet(lease: Lease, cluster: ClusterRow, set: MachineSetView): Promise<void>;
+  /** Does nothing if an operator has replaced the cluster's move since it was read. */
+  abstract advanceMove(
+    lease: Lease,
+    cluster: ClusterRow,
+    step: Extract<ClusterStep, { type: 'AdvanceMove' }>,
+  ): Promise<void>;
   abstract resizeRequestSet(
     lease: Lease,
     requestSetId: string,

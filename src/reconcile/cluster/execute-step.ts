@@ -88,6 +88,8 @@ export async function executeStep(
       return store.createRequestSet(lease, cluster, findSet(rows, step.setId));
     case 'ResizeRequestSet':
       return store.resizeRequestSet(lease, step.requestSetId, step.replicas, step.shape);
+    case 'AdvanceMove':
+      return store.advanceMove(lease, cluster, step);
     case 'CreateRequests':
       return store.createRequests(lease, cluster, findSet(rows, step.setId), step.alive);
     case 'AllocateMachine':

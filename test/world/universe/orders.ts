@@ -197,6 +197,24 @@ export class Orders {
     });
   }
 
+  move(tenant: Tenant, name: string, providerId: string): Promise<void> {
+    return this.on(tenant, name, async (tx, cluster) => {
+      const request = {
+        by: 'operator',
+        at: new Date().toISOString(),
+        reason: 'asked',
+        overridesWindow: false,
+      };
+      await this.clusters.setMove(tx, cluster.id, {
+        ...request,
+        providerId,
+        to: providerId,
+        state: 'waiting',
+      });
+      await this.operations.announce(tx, cluster.id);
+    });
+  }
+
   defragment(tenant: Tenant, name: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       if ((await this.running.findUnfinished(tx, cluster.id, 'defragment')) === undefined) {

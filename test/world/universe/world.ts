@@ -134,6 +134,14 @@ export class World implements Surroundings {
     return faults;
   }
 
+  /** The IDs of the platform's two providers. The second starts when it is first needed. */
+  sites(): readonly [string, string] {
+    const idOf = (name: string): string =>
+      (this.database.table('provider').find({ where: { name } })[0]?.['id'] as string | undefined) ??
+      this.provide(this.platformId, { name, hidden: true });
+    return [idOf('metal'), idOf('elsewhere')];
+  }
+
   private found(): void {
     const tenants = this.database.table('tenant');
     tenants.insert({ id: this.platformId, name: 'platform', displayName: '', kind: 'platform' });

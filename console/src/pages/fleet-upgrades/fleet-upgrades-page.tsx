@@ -9,11 +9,17 @@ import { Age } from '../../ui/time';
 import { NewFleetUpgrade } from './new-fleet-upgrade';
 
 /** Formats the targets, such as `Talos 1.13.9, Kubernetes 1.36.4`. */
-export const versionsOf = ({ talosVersion, kubernetesVersion, platformConfig }: FleetUpgrade): string =>
+export const versionsOf = ({
+  talosVersion,
+  kubernetesVersion,
+  platformConfig,
+  drain,
+}: FleetUpgrade): string =>
   [
     talosVersion && `Talos ${talosVersion}`,
     kubernetesVersion && `Kubernetes ${kubernetesVersion}`,
     platformConfig && 'Platform config',
+    drain && `Drain of ${drain.from} to ${drain.to}`,
   ]
     .filter(Boolean)
     .join(', ');

@@ -16,6 +16,7 @@ import { ProviderHealth, Tag } from '../../ui/state';
 import { LastTime, Moment } from '../../ui/time';
 import { OfferedClasses } from '../offered-classes/offered-classes';
 import { JoinTokens } from './join-tokens';
+import { PlacementButtons } from './placement-buttons';
 import { ProviderAgents } from './provider-agents';
 
 export function ProvidersPage() {
@@ -45,24 +46,31 @@ export function ProvidersPage() {
             Name: ({ name }) => name,
             Health: ({ health }) => <ProviderHealth health={health} />,
             'Last heartbeat': ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
-            Runs: ({ alias }) =>
-              alias === null ? (
-                'Workers'
+            Runs: ({ aliases }) =>
+              aliases.length === 0 ? (
+                'Workers, or moved control planes'
               ) : (
                 <>
-                  Control planes, as <Tag>{alias}</Tag>
+                  Control planes, as{' '}
+                  {aliases.map((alias) => (
+                    <Tag key={alias}>{alias}</Tag>
+                  ))}
                 </>
               ),
           }}
           actions={({ name }) => (
-            <ActionButton
-              look="section"
-              refused={refused('join-token', 'create')}
-              loading={join.isPending && join.variables === name}
-              onClick={() => join.mutate(name)}
-            >
-              Add agent
-            </ActionButton>
+            <>
+              {' '}
+              <ActionButton
+                look="section"
+                refused={refused('join-token', 'create')}
+                loading={join.isPending && join.variables === name}
+                onClick={() => join.mutate(name)}
+              >
+                Add agent
+              </ActionButton>
+              <PlacementButtons provider={name} />
+            </>
           )}
         />
       </Section>

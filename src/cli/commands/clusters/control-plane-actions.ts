@@ -41,10 +41,13 @@ function etcdLines({ etcd }: ControlPlane): string[] {
 function controlPlaneText(plane: ControlPlane, now: number): string {
   const { tenant, cluster, machines, operations, explain } = plane;
   // An older server sends no advice.
-  const { waysOut = [] } = plane as Partial<ControlPlane>;
+  const { waysOut = [], move = null } = plane as Partial<ControlPlane>;
   const lines = [
     `${tenant}/${cluster.name}: size ${cluster.size ?? ''}, Talos ${cluster.talosVersion}, Kubernetes ${cluster.kubernetesVersion}`,
     ...(cluster.pause === null ? [] : [`Paused ${holdText(cluster.pause, now)}`]),
+    ...(move === null
+      ? []
+      : [`Move to ${move.to}: ${move.state}${move.message === null ? '' : `; ${move.message}`}`]),
     ...backupLines(cluster, now),
     ...section(
       'What you can do',

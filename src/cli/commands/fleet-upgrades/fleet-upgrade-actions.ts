@@ -17,17 +17,15 @@ const shape = (now: number): ListShape<FleetUpgrade> => ({
     { title: 'STARTED', cell: ({ startedAt }) => relativeAge(startedAt, now) },
     {
       title: 'MESSAGE',
-      cell: ({ message, platformConfig }) => (platformConfig ? `platform config: ${message}` : message),
+      cell: ({ message, platformConfig, drain }) =>
+        `${platformConfig ? 'platform config: ' : ''}${drain ? `drain of ${drain.from} to ${drain.to}: ` : ''}${message}`,
     },
     { title: 'REASON', cell: ({ reason }) => reason, wide: true },
     { title: 'BY', cell: ({ by }) => by, wide: true },
   ],
 });
 
-export interface StartFlags extends DryRunFlags {
-  readonly talos?: string;
-  readonly kubernetes?: string;
-  readonly only?: string;
+interface RolloutFlags extends DryRunFlags {
   readonly stages: string;
   readonly soak: string;
   readonly atOnce: string;
@@ -36,9 +34,48 @@ export interface StartFlags extends DryRunFlags {
   readonly reason: string;
 }
 
+export interface StartFlags extends RolloutFlags {
+  readonly talos?: string;
+  readonly kubernetes?: string;
+  readonly only?: string;
+}
+
+interface RolloutTerms
+  extends Pick<FleetUpgrade, 'stages' | 'soakSeconds' | 'atOnce' | 'stopAfter' | 'reason'> {
+  readonly overridesWindow?: boolean;
+}
+
+const termsOf = ({
+  stages,
+  soak,
+  atOnce,
+  stopAfter,
+  reason,
+  overrideWindows,
+}: RolloutFlags): RolloutTerms => ({
+  stages: namesFlag(stages),
+  soakSeconds: secondsFlag('--soak', soak, '30d'),
+  atOnce: countFlag('--at-once', atOnce, 1),
+  stopAfter: countFlag('--stop-after', stopAfter, 1),
+  reason,
+  ...(overrideWindows === true && { overridesWindow: true }),
+});
+
+export async function drain(
+  session: Session,
+  name: string,
+  flags: RolloutFlags & { readonly to: string },
+): Promise<void> {
+  const input = { name, body: { to: flags.to, ...termsOf(flags) } };
+  if (flags.dryRun === true) {
+    return printForeseen(session, await session.api.dryRun('/fleet/providers/{name}:drain', input));
+  }
+  await printOne(session, await session.api.post('/fleet/providers/{name}:drain', input), shape(session.now));
+}
+
 export async function start(
   session: Session,
-  { talos, kubernetes, only, stages, soak, atOnce, stopAfter, reason, dryRun, ...flags }: StartFlags,
+  { talos, kubernetes, only, dryRun, ...flags }: StartFlags,
 ): Promise<void> {
   if (talos === undefined && kubernetes === undefined) {
     throw usageError('no version specified', 'add --talos VERSION, --kubernetes VERSION or both');
@@ -51,12 +88,7 @@ export async function start(
     ...(talos !== undefined && { talosVersion: talos }),
     ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
     ...(only !== undefined && { tenants: namesFlag(only) }),
-    stages: namesFlag(stages),
-    soakSeconds: secondsFlag('--soak', soak, '30d'),
-    atOnce: countFlag('--at-once', atOnce, 1),
-    stopAfter: countFlag('--stop-after', stopAfter, 1),
-    reason,
-    ...(flags.overrideWindows === true && { overridesWindow: true }),
+    ...termsOf(flags),
   };
   if (dryRun === true) {
     return printForeseen(session, await session.api.dryRun('/fleet/upgrades', { body }));

@@ -28,6 +28,18 @@ export async function createProvider(
   session.terminal.err(`Next: quorate provider token ${name}\n`);
 }
 
+export async function pointAlias({ terminal, api }: Session, alias: string, provider: string): Promise<void> {
+  await api.put('/fleet/provider-aliases/{name}', { name: alias, body: { provider } });
+  terminal.err(
+    `New control planes with the alias ${alias} now go to ${provider}. Existing ones stay until they are moved.\n`,
+  );
+}
+
+export async function deleteProvider({ terminal, api }: Session, name: string): Promise<void> {
+  await api.delete('/fleet/providers/{name}', { name });
+  terminal.err(`Deleted the provider ${name}\n`);
+}
+
 export async function listAgents(session: Session, name: string): Promise<void> {
   const { items } = await session.api.get('providers/{name}/agents', { name });
   await printList(session, items, providerAgentShape(session.now));

@@ -3,6 +3,7 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../mode
 import { step, type ClusterStep } from '../model/cluster-step';
 import { whyNotJoin } from '../../machines/evaluate-join';
 import { findAddressClash } from '../../network/address-clash';
+import { clashingAddress } from '../observe/observe-move';
 import { platformAddresses } from '../observe/platform-addresses';
 
 /** Talos reboots into maintenance mode when its installer fails before partitioning, and reports nothing. */
@@ -33,6 +34,9 @@ export function whyNotInstall(snapshot: ClusterSnapshot, machine: MachineView): 
   }
   if (facts?.contact === 'maintenance' && linked !== true && spec.features.diskEncryption) {
     return 'disk encryption needs a machine that connects by SideroLink';
+  }
+  if (clashingAddress(snapshot, machine) !== undefined) {
+    return 'the machine cannot be used';
   }
   return whyNotJoin(facts, spec.talosVersion) ?? whyWrongImage(machine) ?? checkAddresses(snapshot, machine);
 }

@@ -15,9 +15,10 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { hasConfig } from '../observe/machine-health';
+import { hasConfig, isLeader } from '../observe/machine-health';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { isVoter, memberOf } from '../observe/leaving-machines';
+import { isMoving } from '../observe/observe-move';
 import { aliveRequests } from '../observe/observe-requests';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
@@ -48,7 +49,14 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
     outdated.length > 0
       ? "the machine no longer matches its set's machine spec"
       : `the control plane has ${counted(count, 'machine')} more than the desired ${set.replicas}`;
-  const pool = [...(outdated.length > 0 ? outdated : alive)].sort(scaleDownOrder(snapshot)).map(
+  // Around a move, a machine that did not join goes first, and the leader last, so that leadership changes once.
+  const turnOf = (machine: MachineView | undefined): number =>
+    machine === undefined || !isVoter(membership, machine.id) ? 0 : isLeader(machine) ? 2 : 1;
+  const ordered = [...(outdated.length > 0 ? outdated : alive)].sort(scaleDownOrder(snapshot));
+  if (snapshot.cluster.move !== undefined && snapshot.cluster.move.state !== 'done') {
+    ordered.sort((a, b) => turnOf(machines.get(a.id)) - turnOf(machines.get(b.id)));
+  }
+  const pool = ordered.map(
     (r): Surplus => ({
       machine: machines.get(r.id),
       name: r.name,
@@ -65,9 +73,17 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
   );
 
   function isIn(machine: MachineView | undefined): boolean {
-    return machine !== undefined && isVoter(membership, machine.id);
+    return (
+      machine !== undefined &&
+      isVoter(membership, machine.id) &&
+      (!isMoving(snapshot) || servesWorkers(machine))
+    );
   }
 }
+
+/** At another site, being a voter does not show that workers reach the machine. */
+const servesWorkers = ({ facts }: MachineView): boolean =>
+  facts?.kubernetesReady === true && facts.lacksAgents !== true;
 
 function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
   const wanted = new Set(set.wantedMachineIds);

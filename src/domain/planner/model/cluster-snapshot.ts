@@ -12,6 +12,7 @@ import type { Presence } from '../../machines/machine-presence';
 import type { Repair, RepairRequest } from '../../machines/repair';
 import type { ServingApproval } from '../../metrics-server/serving-certificates';
 import type { ProviderHealth } from '../../providers/evaluate-heartbeat';
+import type { MoveView } from './move-view';
 import type { Hold } from '../../shared/hold';
 import type { MachineShape } from '../../sizes/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
@@ -80,6 +81,7 @@ export interface ClusterView {
   readonly restore?: RestoreView;
   readonly etcdUpkeep?: EtcdUpkeep;
   readonly defragmentRequest?: Hold;
+  readonly move?: MoveView;
   /** Set after a platform restore. No steps run on the cluster until an operator releases it. */
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
@@ -222,6 +224,8 @@ export interface MachineRequestView {
   readonly givenUp: boolean;
   /** The machine was requested with another size, class or settings than its set now asks for. */
   readonly outdated: boolean;
+  /** The cluster has a move, and this control-plane machine is not at its provider. */
+  readonly isElsewhere?: true;
 }
 
 export interface MachineView extends Presence {

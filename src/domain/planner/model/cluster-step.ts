@@ -1,4 +1,5 @@
 /** The steps that a reconcile can run on a cluster. Each is idempotent and planned from observation, so a crash is safe. */
+import type { MoveState } from './move-view';
 import type { KubernetesComponent } from '../../kubernetes/components';
 import type { Repair } from '../../machines/repair';
 import type { MachineShape } from '../../sizes/size-tiers';
@@ -35,6 +36,16 @@ export type ClusterStep =
         readonly replicas: number;
         /** The size and settings for the set's new machine requests. Existing requests keep theirs. */
         readonly shape: MachineShape;
+      }
+    >
+  | Of<
+      'AdvanceMove',
+      {
+        readonly state: MoveState;
+        /** For operators only. */
+        readonly message?: string;
+        /** Where new control-plane machines come from: the move's provider, or that of this machine request. */
+        readonly placeWith?: 'target' | { readonly requestId: string };
       }
     >
   /** Creates machine requests until the set has the given number of active ones. */
@@ -278,6 +289,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   AssignGatewayPort: 30 * SECOND_MS,
   RegisterSchematic: 30 * SECOND_MS,
   CreateRequestSet: 10 * SECOND_MS,
+  AdvanceMove: 10 * SECOND_MS,
   ResizeRequestSet: 10 * SECOND_MS,
   CreateRequests: 10 * SECOND_MS,
   AllocateMachine: 10 * SECOND_MS,

@@ -11,6 +11,7 @@ import {
   type MachineRequestView,
   type MachineSetView,
 } from '../model/cluster-snapshot';
+import { mustSuspendMove } from '../observe/observe-move';
 import { aliveRequests, wantedRequests } from '../observe/observe-requests';
 import { chooseUnnamed, planRequestRemoval, wantedWorkers } from './plan-worker-removal';
 
@@ -99,7 +100,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
   const requestSetId = set.requestSet.id;
   const alive = aliveRequests(snapshot, set.id);
   const steps = resize(set, set.requestSet);
-  const wanted = set.role === 'worker' ? wantedWorkers(snapshot, set) : wantedRequests(set, alive);
+  const wanted = set.role === 'worker' ? wantedWorkers(snapshot, set) : wantedMembers(snapshot, set);
   const removal = planRequestRemoval(snapshot, set);
   if (alive.length < wanted) {
     const because =
@@ -113,6 +114,10 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
     waiting: [...waitingForProvider(alive), ...removal.waiting],
   };
 }
+
+/** A move that is about to be suspended adds no further member. */
+const wantedMembers = (snapshot: ClusterSnapshot, set: MachineSetView): number =>
+  mustSuspendMove(snapshot) ? set.replicas : wantedRequests(set, aliveRequests(snapshot, set.id));
 
 /** Updates the number and size of the machines requested for a set, unless its machine class was deleted. */
 function resize(

@@ -36,6 +36,7 @@ import type { ImageReplacement } from '../../../domain/planner/model/image-repla
 import type { Lease } from '../../../reconcile/runtime/lease';
 import { allocateMachine, pinBootstrap, recordMembershipChange, resizeRequestSet } from './write-membership';
 import { addRequests, addRequestSet } from '../provision/add-machine-requests';
+import { advanceMove } from '../provision/advance-move';
 import { assignGatewayPort } from '../provision/assign-gateway-port';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
 import {
@@ -109,6 +110,10 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
 
   resizeRequestSet(lease: Lease, requestSetId: string, replicas: number, shape: MachineShape): Promise<void> {
     return this.write(lease, (tx) => resizeRequestSet(tx, requestSetId, replicas, shape));
+  }
+
+  advanceMove(lease: Lease, cluster: ClusterRow, step: Parameters<typeof advanceMove>[2]): Promise<void> {
+    return this.write(lease, (tx) => advanceMove(tx, cluster, step));
   }
 
   createRequests(lease: Lease, cluster: ClusterRow, set: MachineSetView, alive: number): Promise<void> {

@@ -28,6 +28,16 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The provider hosts managed control planes',
     help: 'Create a separate provider without an alias: quorate provider create NAME --tenant platform.',
   },
+  PROVIDER_OFFERS_WORKERS: {
+    status: 409,
+    title: "The provider runs tenants' workers",
+    help: 'Create a separate provider for control planes: quorate provider create NAME --tenant platform.',
+  },
+  PROVIDER_IN_USE: {
+    status: 409,
+    title: 'The provider is in use',
+    help: 'Point its aliases elsewhere with quorate provider alias, move its control planes with quorate fleet move, and delete its offered classes.',
+  },
   PROVIDER_NOT_ISOLATED: {
     status: 409,
     title: 'The provider does not isolate clusters',

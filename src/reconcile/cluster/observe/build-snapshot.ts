@@ -67,6 +67,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       ...(cluster.backup && { backup: cluster.backup }),
       ...(cluster.restore && { restore: cluster.restore }),
       ...(cluster.etcdUpkeep && { etcdUpkeep: cluster.etcdUpkeep }),
+      ...(cluster.move && { move: cluster.move }),
       ...(cluster.defragmentRequest && { defragmentRequest: cluster.defragmentRequest }),
       ...(cluster.recovery && { recovery: cluster.recovery }),
       ...(cluster.caRotation && { caRotation: cluster.caRotation }),

@@ -10,6 +10,7 @@ import { Marks } from '../machines/machine-marks';
 import { toneOfMachine } from '../machines/machine-tone';
 import { usePlane } from './control-plane-frame';
 import classes from './control-plane.module.css';
+import { MoveButton, MoveNotice } from './move';
 import { MACHINE_ACTIONS, MachineButton, OverrideButton, PlaneButton } from './plane-actions';
 
 const ACTIONS = Object.keys(MACHINE_ACTIONS) as (keyof typeof MACHINE_ACTIONS)[];
@@ -20,12 +21,16 @@ export function PlaneOverviewPage() {
   const { machines, operations, explain } = plane;
   return (
     <>
+      <MoveNotice move={plane.move} />
       <Section
         title="Machines"
         aside={
-          <span className="q-dim">
-            {machines.filter(({ ready }) => ready).length} of {machines.length} ready
-          </span>
+          <>
+            <span className="q-dim">
+              {machines.filter(({ ready }) => ready).length} of {machines.length} ready
+            </span>
+            <MoveButton plane={plane} />
+          </>
         }
       >
         {machines.length === 0 && (

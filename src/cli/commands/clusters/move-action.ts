@@ -1,0 +1,75 @@
+/** `quorate fleet move`. A move is no operation of the tenant, so waiting polls the control plane. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UnreachableError } from '../../api/api-client';
+import { CliError } from '../../cli-error';
+import { EXIT } from '../../exit-codes';
+import { confirmYes, shouldAsk } from '../../terminal/confirm';
+import { durationFlag, type Session } from '../session';
+import { printForeseen } from '../templates/run-change';
+
+const POLL_MS = 2_000;
+
+interface MoveFlags {
+  readonly to: string;
+  readonly reason: string;
+  readonly overrideWindow?: boolean;
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+  readonly wait?: boolean;
+  readonly timeout: string;
+}
+
+export async function move(session: Session, cluster: string, flags: MoveFlags): Promise<void> {
+  const { api, terminal } = session;
+  const { to, reason, overrideWindow = false } = flags;
+  const timeoutMs = durationFlag('--timeout', flags.timeout);
+  const input = { cluster, body: { to, reason, overrideWindow } };
+  await printForeseen(
+    session,
+    await api.post('clusters/{cluster}:move', { ...input, query: { dryRun: 'true' } }),
+  );
+  if (flags.dryRun === true) {
+    return;
+  }
+  if (shouldAsk(terminal, flags)) {
+    await confirmYes(terminal);
+  }
+  await api.post('clusters/{cluster}:move', input);
+  const next = `quorate fleet control-plane ${cluster} --tenant ${(await api.target()).tenant}`;
+  if (flags.wait !== true) {
+    terminal.err(`Requested the move of ${cluster} to ${to}\nNext: ${next}\n`);
+    return;
+  }
+  const deadline = performance.now() + timeoutMs;
+  while (!(await hasMoved(session, cluster, to))) {
+    if (performance.now() >= deadline) {
+      throw new CliError(`the move did not end within ${flags.timeout}, and continues`, {
+        exitCode: EXIT.timedOut,
+        next,
+      });
+    }
+    await sleep(POLL_MS);
+  }
+  terminal.err(`Moved ${cluster} to ${to}\n`);
+}
+
+/** @throws CliError if the move has halted, or another has replaced it. A server that restarts does not end the wait. */
+async function hasMoved({ api }: Session, cluster: string, to: string): Promise<boolean> {
+  const plane = await api.get('clusters/{cluster}/control-plane', { cluster }).catch((error: unknown) => {
+    if (!(error instanceof UnreachableError)) {
+      throw error;
+    }
+  });
+  const move = plane?.move ?? undefined;
+  if (move !== undefined && move.to !== to) {
+    throw new CliError(`${move.by} replaced the move with one to ${move.to}`);
+  }
+  if (move?.state === 'halted') {
+    throw new CliError('the move halted, and the cluster keeps serving', {
+      exitCode: EXIT.operationFailed,
+      why: [move.message ?? ''],
+      next: 'remove the cause and repeat this command, or move the cluster back',
+    });
+  }
+  return move?.state === 'done';
+}

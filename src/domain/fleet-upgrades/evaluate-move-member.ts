@@ -1,0 +1,41 @@
+/** The state of a cluster in the drain of a provider. It follows from the cluster's latest move, whoever asked for that. */
+import { MINUTE_MS } from '../shared/units';
+import type { MemberCluster, MemberState, Outcome } from './fleet-member';
+
+/** The names of two providers of the platform. */
+export interface Drain {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** A move that waits this long is held up by its cluster: a closed window, another change or a lost member. */
+const WAITING_LIMIT_MS = 30 * MINUTE_MS;
+
+/** Undefined if the cluster still waits for its turn. */
+export function evaluateMoveMember(
+  { from, to }: Drain,
+  state: MemberState,
+  { move, held }: MemberCluster,
+): Outcome | undefined {
+  const isOfThePast = move?.state === 'halted' || (move?.state === 'done' && move.to === from);
+  if (move == null || (state === 'Waiting' && isOfThePast)) {
+    return undefined;
+  }
+  if (move.to !== to) {
+    return { state: 'Skipped', message: `an operator has since moved the control plane to ${move.to}` };
+  }
+  switch (move.state) {
+    case 'halted':
+      return { state: 'Failed', message: move.message ?? '' };
+    case 'done':
+      return { state: 'Done', message: '' };
+    case 'running':
+    case 'waiting':
+      return { state: 'Upgrading', message: held ?? `the move is ${move.state}` };
+  }
+}
+
+/** Whether a begun move must not keep others waiting. */
+export const isMoveParked = ({ held, move, begunAt }: MemberCluster, now: Date): boolean =>
+  held !== undefined ||
+  (move?.state === 'waiting' && now.getTime() - Date.parse(begunAt ?? move.at) >= WAITING_LIMIT_MS);

@@ -1,0 +1,38 @@
+import type { ClusterSpec } from '../clusters/cluster-spec';
+import { firstOpen } from '../maintenance/maintenance-window';
+import type { MoveView } from '../planner/model/move-view';
+import { DomainError } from '../shared/errors';
+import { formatTime } from '../shared/format-time';
+import { resourcesOf } from '../sizes/size-tiers';
+import type { Consequence } from './list-consequences';
+
+/** What a move does, in order. Throws ACTION_REFUSED if a failure could lose the cluster. */
+export function previewMove(
+  { controlPlane: { source }, features, maintenanceWindow }: ClusterSpec,
+  { to, overridesWindow }: Pick<MoveView, 'to' | 'overridesWindow'>,
+  now: Date,
+): Consequence[] {
+  const isSingle = source.kind === 'managed' && resourcesOf(source)?.machines === 1;
+  const hasBackups = features.backupIntervalSeconds !== 0;
+  if (isSingle && !hasBackups) {
+    throw new DomainError(
+      'refused',
+      'ACTION_REFUSED',
+      'a control plane of one machine moves only with a fresh backup, and its template turns backups off',
+    );
+  }
+  const opensAt = overridesWindow ? now : firstOpen(maintenanceWindow, now);
+  return [
+    ...(opensAt > now
+      ? [`the move waits for the maintenance window, which opens at ${formatTime(opensAt)}`]
+      : []),
+    ...(hasBackups ? ['etcd is backed up'] : []),
+    `a machine of ${to} joins etcd, and then one machine of another provider leaves and is deleted, until none is left`,
+    ...(isSingle
+      ? [
+          'meanwhile etcd has two voters, so a broken path between the sites stops writes until it is repaired',
+        ]
+      : []),
+    'the template, endpoint, kubeconfigs and workers stay as they are; the tenant sees only planned maintenance',
+  ].map((what) => ({ what, destructive: false }));
+}

@@ -1,0 +1,66 @@
+import { Injectable } from '@nestjs/common';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { clustersPlacedAt } from '../../database/statements/placed-clusters';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { aliasesOf, type ProviderUse } from '../../domain/providers/placement';
+import { DomainError } from '../../domain/shared/errors';
+import { Prisma } from '../../generated/prisma/client';
+
+/** What the platform's providers are used for. Reads cross tenants, because control planes belong to all of them. */
+@Injectable()
+export class PlacementRepository {
+  constructor(private readonly prisma: SystemPrisma) {}
+
+  /** Until the transaction ends, no other one changes an alias, starts a move, offers a class or deletes a provider. */
+  async lock(tx: TenantTx): Promise<void> {
+    await clientOf(tx).$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('placements', 0))`;
+  }
+
+  /** Takes the lock first, so that the answer holds for the transaction. Throws PROVIDER_NOT_FOUND. */
+  async use(tx: TenantTx, name: string): Promise<ProviderUse> {
+    await this.lock(tx);
+    const [found] = await this.prisma.$queryRaw<ProviderUse[]>`
+      SELECT p.id::text, p.name, array_remove(p.alias || p.more_aliases, NULL) AS aliases,
+        ARRAY(SELECT name FROM machine_classes WHERE provider_id = p.id ORDER BY name) AS "offeredClasses",
+        (SELECT count(*)::int FROM (
+          ${clustersPlacedAt(Prisma.sql`p.id`)}
+          UNION SELECT id FROM clusters WHERE move ->> 'providerId' = p.id::text AND move ->> 'state' IN ('waiting', 'running')
+        ) placed) AS "controlPlanes",
+        (SELECT count(*)::int FROM (
+          SELECT coalesce(request_id, id) FROM machines WHERE provider_id = p.id AND gone_at IS NULL
+          UNION SELECT id FROM machine_requests WHERE provider_id = p.id AND phase <> 'Deprovisioned'
+        ) own) AS machines
+      FROM providers p JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform' WHERE p.name = ${name}`;
+    if (found === undefined) {
+      throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${name}`);
+    }
+    return found;
+  }
+
+  /** The methods below take a transaction of the platform tenant, which must hold the lock. */
+  async holderOf(
+    tx: TenantTx,
+    alias: string,
+  ): Promise<{ id: string; name: string; aliases: string[] } | undefined> {
+    const found = await clientOf(tx).provider.findFirst({
+      where: { OR: [{ alias }, { moreAliases: { has: alias } }] },
+    });
+    return found === null ? undefined : { id: found.id, name: found.name, aliases: aliasesOf(found) };
+  }
+
+  async setAliases(tx: TenantTx, id: string, [alias, ...moreAliases]: readonly string[]): Promise<void> {
+    const data = { alias: alias ?? null, moreAliases, version: { increment: 1 } };
+    await clientOf(tx).provider.update({ where: { id }, data });
+  }
+
+  /** Its agents and join tokens stay as revoked records, which keeps the seed from creating it again. */
+  async remove(tx: TenantTx, providerId: string): Promise<void> {
+    const { provider, providerAgent, providerJoinToken, providerStateEntry } = clientOf(tx);
+    const revocation = { where: { providerId, revokedAt: null }, data: { revokedAt: new Date() } };
+    await providerAgent.updateMany(revocation);
+    await providerJoinToken.updateMany(revocation);
+    await providerStateEntry.deleteMany({ where: { providerId } });
+    await provider.delete({ where: { id: providerId } });
+  }
+}
