@@ -137,8 +137,8 @@ export default tseslint.config(
     rules: { 'no-restricted-syntax': restrict(...everywhere) },
   },
   {
-    // Commands are loaded on use with `require`, because `import()` needs a file suffix.
-    files: ['src/cli/main.ts', 'src/cli/program/**'],
+    // Commands and roles are loaded on use with `require`, because `import()` needs a file suffix.
+    files: ['src/cli/{main,package-files}.ts', 'src/cli/program/**', 'src/app/app.module.ts'],
     rules: { '@typescript-eslint/no-require-imports': 'off' },
   },
   {

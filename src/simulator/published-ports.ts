@@ -1,9 +1,9 @@
 /** Machines listen on loopback. A simulator on another address, as in a container, forwards their ports from there. */
-import { isLoopback } from '../platform/config/safe-url';
 import { forwardPort } from './link/forward-port';
 import type { MachineRecord } from './machine/machine-record';
 
 const LOOPBACK = '127.0.0.1';
+const NOT_PUBLISHED = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
 
 export class PublishedPorts {
   /** The address at which other programs reach the machines. */
@@ -12,7 +12,7 @@ export class PublishedPorts {
 
   /** @param host the simulator's own address. One that stands for all addresses names no place to connect to. */
   constructor(host: string = LOOPBACK) {
-    this.host = isLoopback(host) || ['0.0.0.0', '::'].includes(host) ? LOOPBACK : host;
+    this.host = NOT_PUBLISHED.test(host) ? LOOPBACK : host;
   }
 
   async publish({ ref, ports }: MachineRecord): Promise<void> {

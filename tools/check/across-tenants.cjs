@@ -81,6 +81,7 @@ module.exports = [
   'modules/monitoring/metrics.repository.ts',
   'modules/notifications/notification.repository.ts',
   'modules/offered-classes/offered-class.repository.ts',
+  'modules/providers/placement.repository.ts',
   'modules/providers/provider.repository.ts',
   'modules/releases/release-catalog.repository.ts',
   'modules/remediation/breaker.repository.ts',

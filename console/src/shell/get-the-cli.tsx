@@ -21,13 +21,8 @@ export function GetTheCli({ children }: { children: ReactNode }) {
         {children}
       </Anchor>
       <Modal opened={isOpen} onClose={() => setOpen(false)} title="Get the CLI" size="xl">
-        {error !== null ? (
-          <ProblemNotice error={error} />
-        ) : data === undefined ? (
-          <Loading />
-        ) : (
-          <Steps setup={data} />
-        )}
+        {error !== null && <ProblemNotice error={error} />}
+        {error === null && (data === undefined ? <Loading /> : <Steps setup={data} />)}
       </Modal>
     </>
   );

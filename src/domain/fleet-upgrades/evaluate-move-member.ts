@@ -18,7 +18,7 @@ export function evaluateMoveMember(
   { move, held }: MemberCluster,
 ): Outcome | undefined {
   const isOfThePast = move?.state === 'halted' || (move?.state === 'done' && move.to === from);
-  if (move == null || (state === 'Waiting' && isOfThePast)) {
+  if (move === undefined || move === null || (state === 'Waiting' && isOfThePast)) {
     return undefined;
   }
   if (move.to !== to) {

@@ -19,19 +19,20 @@ export const INLINE_CONFIG_ARGUMENT = 'talos.config.inline';
 
 /** Talos reads this argument whenever it has no config on its disk, so the root is known again after a reset. */
 export const trustedRootArgument = (rootCert: string): string =>
-  `${INLINE_CONFIG_ARGUMENT}=${storedFrame(Buffer.from(trustedRootDocument(rootCert))).toString('base64')}`;
+  `${INLINE_CONFIG_ARGUMENT}=${btoa(String.fromCharCode(...storedFrame(trustedRootDocument(rootCert))))}`;
 
 /** The magic number of Zstandard (RFC 8878), no optional fields, and a window of 128 KiB. */
-export const FRAME_HEADER = Buffer.from('28b52ffd0038', 'hex');
-export const BLOCK_HEADER_BYTES = 3;
+const FRAME_HEADER = [0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x38];
+const BLOCK_HEADER_BYTES = 3;
 
 /**
  * Talos expects Zstandard. The frame is not compressed, because the argument is part of each image's ID: a compressor
  * whose output changed with its version would upgrade, and so reboot, every linked machine.
  */
-function storedFrame(content: Buffer): Buffer {
-  const block = Buffer.alloc(BLOCK_HEADER_BYTES);
+function storedFrame(text: string): number[] {
+  const content = new TextEncoder().encode(text);
   const IS_LAST = 1;
-  block.writeUIntLE((content.length << 3) | IS_LAST, 0, BLOCK_HEADER_BYTES);
-  return Buffer.concat([FRAME_HEADER, block, content]);
+  const header = (content.length << 3) | IS_LAST;
+  const block = Array.from({ length: BLOCK_HEADER_BYTES }, (_, index) => (header >> (8 * index)) & 0xff);
+  return [...FRAME_HEADER, ...block, ...content];
 }

@@ -45,7 +45,7 @@ export interface PlatformPatch extends WeightedPatch {
 
 /** Lists the patches in the order in which they are applied. */
 export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
-  const { spec, role, managed, contractVersion, linkUrl, operatorPatch, urls = EXAMPLE_URLS } = input;
+  const { spec, role, managed, contractVersion, operatorPatch, urls = EXAMPLE_URLS } = input;
   const { auditLog, metricsServer } = spec.features;
   const isControlPlane = role === 'control-plane';
   const etcdQuotaBytes = etcdQuotaOf(spec.controlPlane.source);
@@ -59,10 +59,15 @@ export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
     ...(isControlPlane ? controlPlaneFixes(input).map((fix) => ({ ...fix, visible: true as const })) : []),
     ...(!isControlPlane && metricsServer ? [{ ...SERVING_CERTIFICATE_PATCH, visible: true as const }] : []),
     ...(input.autoscaler ? [withImageOverrides(autoscalerPatch(input.autoscaler), input.images)] : []),
-    ...(linkUrl === undefined ? [] : linkPatches(linkUrl, role, spec.features.diskEncryption)),
-    ...(input.rootCert === undefined ? [] : [trustedRootPatch(input.rootCert)]),
+    ...installationPatches(input),
   ].sort(inPatchOrder);
 }
+
+/** How a machine reaches this installation. */
+const installationPatches = ({ spec, role, linkUrl, rootCert }: PlatformPatchesInput): WeightedPatch[] => [
+  ...(linkUrl === undefined ? [] : linkPatches(linkUrl, role, spec.features.diskEncryption)),
+  ...(rootCert === undefined ? [] : [trustedRootPatch(rootCert)]),
+];
 
 const konnectivityPatch = ({ apiServerReviewsAgents }: PlatformPatchesInput): WeightedPatch =>
   apiServerReviewsAgents === true ? API_REVIEW_KONNECTIVITY_PATCH : KONNECTIVITY_PATCH;

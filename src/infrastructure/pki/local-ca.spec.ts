@@ -24,7 +24,7 @@ async function verdictOn(address: string, names: object): Promise<string> {
   return once(socket, 'secureConnect')
     .then(
       () => 'trusted',
-      (error: Error) => error.message,
+      (error: unknown) => (error as Error).message,
     )
     .finally(() => {
       socket.destroy();

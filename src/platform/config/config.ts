@@ -1,5 +1,4 @@
 /** Reads all settings from the environment, and reports all problems together at startup. */
-import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { z } from 'zod';
@@ -12,6 +11,7 @@ import { NO_PORTS } from '../../domain/clusters/gateway-ports';
 import { LINK_SETTINGS } from './link-settings';
 import { RELEASE_SETTINGS } from './release-settings';
 import { list, port, text } from './setting-types';
+import { TLS_SETTINGS } from './tls-settings';
 import { DISCOVERY_SETTINGS } from './discovery-settings';
 
 export const DEFAULT_CLUSTER_DOMAIN = 'clusters.quorate.internal';
@@ -50,17 +50,6 @@ function isNetwork(text: string): boolean {
   return /^\d{1,3}$/.test(bits) && Number(bits) <= ({ 4: 32, 6: 128 }[isIP(address)] ?? -1);
 }
 
-/** Machines get it as a kernel argument, and their whole command line is limited to 2,048 characters. */
-const MAX_ROOT_LENGTH = 850;
-
-function isOneCa(pem: string): boolean {
-  try {
-    return pem.split('-----BEGIN').length === 2 && new X509Certificate(pem).ca;
-  } catch {
-    return false;
-  }
-}
-
 const isKey = (base64: string): boolean => Buffer.from(base64, 'base64').length === 32;
 const KEY_HINT = 'must be 32 bytes in base64';
 
@@ -89,16 +78,7 @@ export const ConfigSchema = z.object({
   TALOS_PROXY_PORT: port.default(50000).describe('Port of the Talos API proxy.'),
   ...LINK_SETTINGS,
   PUBLIC_URL: z.url().default('http://127.0.0.1:8080').describe('External URL of the API and console.'),
-  TLS_ROOT_CERT: text
-    .transform((v) => v?.replaceAll('\r', '').trim())
-    .refine((v) => v === undefined || isOneCa(v), 'must be one CA certificate in PEM, without its key')
-    .refine(
-      (v) => v === undefined || v.length <= MAX_ROOT_LENGTH,
-      `must have at most ${MAX_ROOT_LENGTH} characters to fit the machines' kernel command line; use a CA with an ECDSA key`,
-    )
-    .describe(
-      'PEM certificate of the [private CA](../how-to/https.md#a-private-ca) behind `PUBLIC_URL`, `LINK_URL` and `EMBEDDED_DISCOVERY_URL`, the same for all roles. Every machine gets it. A change reboots linked machines.',
-    ),
+  ...TLS_SETTINGS,
   SIGN_IN_LINKS: flag
     .default(false)
     .describe(

@@ -2,8 +2,11 @@
 import { rootCertificates } from 'node:tls';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { parseAllDocuments } from 'yaml';
-import { BLOCK_HEADER_BYTES, FRAME_HEADER, INLINE_CONFIG_ARGUMENT } from '../../domain/link/trusted-root';
 import type { NodeConfig } from './node-config';
+
+/** The header of a Zstandard frame without optional fields (RFC 8878). */
+const FRAME_HEADER = Buffer.from('28b52ffd0038', 'hex');
+const BLOCK_HEADER_BYTES = 3;
 
 type Content = Readonly<Record<string, unknown>>;
 
@@ -17,7 +20,7 @@ export function givenRoots(config: NodeConfig | undefined, kernelArgs: readonly 
 
 /** Only an uncompressed Zstandard frame is understood. */
 function inlineDocuments(kernelArgs: readonly string[]): Content[] {
-  const prefix = `${INLINE_CONFIG_ARGUMENT}=`;
+  const prefix = 'talos.config.inline=';
   const frame = Buffer.from(
     kernelArgs.find((one) => one.startsWith(prefix))?.slice(prefix.length) ?? '',
     'base64',

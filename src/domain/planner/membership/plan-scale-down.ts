@@ -51,7 +51,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
       : `the control plane has ${counted(count, 'machine')} more than the desired ${set.replicas}`;
   // Around a move, a machine that did not join goes first, and the leader last, so that leadership changes once.
   const turnOf = (machine: MachineView | undefined): number =>
-    machine === undefined || !isVoter(membership, machine.id) ? 0 : isLeader(machine) ? 2 : 1;
+    machine === undefined || !isVoter(membership, machine.id) ? 0 : 1 + Number(isLeader(machine));
   const ordered = [...(outdated.length > 0 ? outdated : alive)].sort(scaleDownOrder(snapshot));
   if (snapshot.cluster.move !== undefined && snapshot.cluster.move.state !== 'done') {
     ordered.sort((a, b) => turnOf(machines.get(a.id)) - turnOf(machines.get(b.id)));

@@ -4,12 +4,12 @@ import type { KubernetesComponent } from '../../kubernetes/components';
 import type { Repair } from '../../machines/repair';
 import type { MachineShape } from '../../sizes/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
-import { MINUTE_MS, SECOND_MS } from '../../shared/units';
 import type { ComponentFailure } from './sent-component';
 import type { BlockedDrain } from './drain';
 import type { Step } from './plan';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
 import type { WantedNodes } from './autoscaling-view';
+import { DEADLINES, PARALLEL } from './step-limits';
 
 type Of<T extends string, Fields = unknown> = Step & { readonly type: T } & Fields;
 
@@ -282,116 +282,6 @@ export const GATE_REASONS = [
 export type GateReason = (typeof GATE_REASONS)[number];
 
 type Fields<T extends ClusterStepType> = Omit<Extract<ClusterStep, { type: T }>, keyof Step>;
-
-/** How long each step may run. Each limit exceeds the timeouts of the step's Talos calls, so none outlives the lease. */
-const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
-  CreateSecrets: 60 * SECOND_MS,
-  AssignGatewayPort: 30 * SECOND_MS,
-  RegisterSchematic: 30 * SECOND_MS,
-  CreateRequestSet: 10 * SECOND_MS,
-  AdvanceMove: 10 * SECOND_MS,
-  ResizeRequestSet: 10 * SECOND_MS,
-  CreateRequests: 10 * SECOND_MS,
-  AllocateMachine: 10 * SECOND_MS,
-  ApplyConfig: 5 * MINUTE_MS,
-  EndConfigChange: 10 * SECOND_MS,
-  RollBackConfig: 5 * MINUTE_MS,
-  RevertPatches: 10 * SECOND_MS,
-  RecordFailedInstall: 10 * SECOND_MS,
-  ReplaceImage: 15 * MINUTE_MS,
-  PinBootstrap: 10 * SECOND_MS,
-  Bootstrap: 4 * MINUTE_MS,
-  // Restoring etcd uploads a snapshot of up to several gigabytes.
-  Recover: 30 * MINUTE_MS,
-  RecordBootstrapped: 10 * SECOND_MS,
-  AskForBackup: 10 * SECOND_MS,
-  // Before a restore begins, the whole backup is read and verified.
-  BeginRestore: 30 * MINUTE_MS,
-  EndRestore: 60 * SECOND_MS,
-  AbandonRestore: 10 * SECOND_MS,
-  WithdrawRestore: 10 * SECOND_MS,
-  BeginCaRotation: 10 * SECOND_MS,
-  TurnAuthorities: 10 * SECOND_MS,
-  RestartSystemWorkloads: 60 * SECOND_MS,
-  EndCaRotation: 10 * SECOND_MS,
-  RequestDeprovision: 10 * SECOND_MS,
-  MarkRemoval: 10 * SECOND_MS,
-  MarkStrays: 10 * SECOND_MS,
-  // Leaving etcd includes a leadership transfer.
-  LeaveEtcd: 5 * MINUTE_MS,
-  RemoveMember: 2 * MINUTE_MS,
-  RecordLeft: 10 * SECOND_MS,
-  PromoteLearner: 30 * SECOND_MS,
-  BeginEtcdUpkeep: 10 * SECOND_MS,
-  CompactEtcd: 6 * MINUTE_MS,
-  DefragmentEtcd: 6 * MINUTE_MS,
-  DisarmEtcdAlarm: 60 * SECOND_MS,
-  EndEtcdUpkeep: 10 * SECOND_MS,
-  CheckPower: 10 * SECOND_MS,
-  RepairMachine: 4 * MINUTE_MS,
-  RenewPowerCycle: 10 * SECOND_MS,
-  WithdrawPowerCycle: 10 * SECOND_MS,
-  CancelRebuild: 10 * SECOND_MS,
-  Remediate: 10 * SECOND_MS,
-  RefuseReplacement: 10 * SECOND_MS,
-  EndRequest: 10 * SECOND_MS,
-  EndRemediation: 10 * SECOND_MS,
-  DrainNode: 30 * SECOND_MS,
-  GiveUpDrain: 10 * SECOND_MS,
-  DeferDrain: 10 * SECOND_MS,
-  EndBlockedDrain: 10 * SECOND_MS,
-  UncordonNode: 30 * SECOND_MS,
-  RestartKubelet: 4 * MINUTE_MS,
-  RemoveTraces: 30 * SECOND_MS,
-  CleanUpNode: 30 * SECOND_MS,
-  ResetMachine: 2 * MINUTE_MS,
-  // The machine pulls the installer image before it answers.
-  UpgradeTalos: 15 * MINUTE_MS,
-  RebootIntoConfig: 5 * MINUTE_MS,
-  EndUpgrade: 10 * SECOND_MS,
-  RunHealthChecks: 60 * SECOND_MS,
-  PullImages: 12 * MINUTE_MS,
-  UpgradeComponent: 3 * MINUTE_MS,
-  UpgradeKubeProxy: 10 * SECOND_MS,
-  EndComponent: 10 * SECOND_MS,
-  OpenGate: 10 * SECOND_MS,
-  ForgetRequest: 10 * SECOND_MS,
-  ReleaseMachine: 10 * SECOND_MS,
-  ForgetMachineSet: 10 * SECOND_MS,
-  // Applying a manifest needs one Kubernetes API call per object.
-  ApplyManifest: 60 * SECOND_MS,
-  RemoveManifest: 60 * SECOND_MS,
-  // The bootstrap manifests have about thirty objects, with a few API calls each.
-  SyncBootstrapManifests: 3 * MINUTE_MS,
-  RestoreNodeLocalDns: MINUTE_MS,
-  ApproveServingCertificates: 2 * MINUTE_MS,
-  SyncPoolNodes: 2 * MINUTE_MS,
-  LookAtAffiliates: 30 * SECOND_MS,
-  DeleteAffiliates: 30 * SECOND_MS,
-  BeginTeardown: 10 * SECOND_MS,
-  CleanAffiliates: 30 * SECOND_MS,
-  DeleteCluster: 20 * SECOND_MS,
-};
-
-/** Steps that act on one machine each and can run concurrently. */
-const PARALLEL: readonly ClusterStepType[] = [
-  'ApplyConfig',
-  'EndConfigChange',
-  'RollBackConfig',
-  'ReplaceImage',
-  'CheckPower',
-  'DrainNode',
-  'RestartKubelet',
-  'ResetMachine',
-  'EndUpgrade',
-  'PullImages',
-  'EndComponent',
-  'OpenGate',
-  'RequestDeprovision',
-  'ForgetRequest',
-  'ReleaseMachine',
-  'AllocateMachine',
-];
 
 /** Builds a step. Steps that create or delete a whole cluster are not disruptive, because no etcd quorum is at risk. */
 export function step<T extends ClusterStepType>(
