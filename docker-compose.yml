@@ -1,6 +1,7 @@
 # Single-host deployment: sh tools/init.sh ADDRESS (creates .env), then docker compose up -d. See docs/how-to/deploy.md.
 # To try it with simulated machines: sh tools/generate-secrets.sh, then docker compose --profile lab up
 # The profiles https, link and discovery serve other hosts. tools/init.sh turns them on in .env.
+# The proxmox profile creates machines on Proxmox VE. tools/add-proxmox.sh turns it on: docs/tutorial-proxmox.md.
 # The omni profile creates machines with one of Omni's providers: docs/how-to/omni-providers.md.
 name: quorate
 
@@ -325,6 +326,47 @@ services:
       AGENT_JOIN_TOKEN: ${DEMO_PROVIDER_JOIN_TOKEN:-}
       AGENT_SITE: demo-lab
 
+  # Control planes and offered workers need separate providers. Their agents share the pool and the addresses.
+  proxmox: &proxmox
+    <<: *agent
+    profiles: [proxmox]
+    stop_grace_period: 30s
+    depends_on:
+      api: { condition: service_healthy }
+      providers: { condition: service_healthy }
+    volumes: ['proxmox:/var/lib/quorate']
+    environment: &proxmox-environment
+      AGENT_PROVIDER: proxmox
+      AGENT_NAME: proxmox
+      AGENT_ENDPOINT: providers:8081
+      AGENT_JOIN_TOKEN: ${HIDDEN_PROVIDER_JOIN_TOKEN:?}
+      AGENT_CA_URL: http://api:8080/api/v1/provider-ca
+      AGENT_SITE: platform
+      AGENT_STATE_DIR: /var/lib/quorate
+      PROXMOX_URL: ${PROXMOX_URL:-}
+      PROXMOX_TOKEN: ${PROXMOX_TOKEN:-}
+      PROXMOX_FINGERPRINT: ${PROXMOX_FINGERPRINT:-}
+      PROXMOX_ADDRESSES: ${PROXMOX_ADDRESSES:-}
+      PROXMOX_GATEWAY: ${PROXMOX_GATEWAY:-}
+      PROXMOX_NAMESERVERS: ${PROXMOX_NAMESERVERS:-}
+      PROXMOX_STORAGE: ${PROXMOX_STORAGE:-}
+      PROXMOX_ISO_STORAGE: ${PROXMOX_ISO_STORAGE:-}
+      PROXMOX_POOL: ${PROXMOX_POOL:-}
+      PROXMOX_BRIDGE: ${PROXMOX_BRIDGE:-}
+      PROXMOX_VLAN: ${PROXMOX_VLAN:-}
+      PROXMOX_SDN_ZONE: ${PROXMOX_SDN_ZONE:-}
+      PROXMOX_FIRST_VM_ID: ${PROXMOX_FIRST_VM_ID:-}
+      PROXMOX_SERVICE_CIDRS: ${PROXMOX_SERVICE_CIDRS:-}
+      IMAGE_FACTORY_URL: ${IMAGE_FACTORY_URL:-}
+
+  proxmox-workers:
+    <<: *proxmox
+    volumes: ['proxmox-workers:/var/lib/quorate']
+    environment:
+      <<: *proxmox-environment
+      AGENT_JOIN_TOKEN: ${PROXMOX_WORKERS_JOIN_TOKEN:-}
+      AGENT_SITE: workers
+
   # Build the migrate service first: this image adds the provider to Quorate's.
   bridge: &bridge
     <<: *agent
@@ -373,3 +415,5 @@ volumes:
   backups:
   https:
   simulator:
+  proxmox:
+  proxmox-workers:

@@ -26,6 +26,10 @@ const shown = new Map(
 shown.set('EMBEDDED_DISCOVERY_URL', 'http://discovery:8093/');
 shown.set('LINK_URL', 'https://link.example.com');
 shown.set('WORKER_PROVIDER_JOIN_TOKEN', 'qj_workers');
+// tools/add-proxmox.sh writes these.
+shown.set('PROXMOX_URL', 'https://pve.example.com:8006').set('PROXMOX_TOKEN', 'quorate@pve!agent=secret');
+shown.set('PROXMOX_ADDRESSES', '192.0.2.200-192.0.2.249/24').set('PROXMOX_GATEWAY', '192.0.2.254');
+shown.set('PROXMOX_WORKERS_JOIN_TOKEN', 'qj_workers');
 
 /** As docker compose fills it in from a copy of .env.example. */
 const filledIn = (text: string): string =>

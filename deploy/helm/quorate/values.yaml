@@ -121,6 +121,20 @@ kubevirt:
   joinToken: { name: '', key: HIDDEN_PROVIDER_JOIN_TOKEN }
   settings: {}
 
+# Agents for Proxmox VE, by name: docs/how-to/proxmox.md. The name is the agent's site, so it must not change.
+proxmoxAgents: {}
+#  platform:
+#    # The API token, as USER@REALM!NAME=SECRET.
+#    apiToken: { name: proxmox, key: token }
+#    # Default: the token of the provider for managed control planes, from migration.existingSecret.
+#    joinToken: { name: workers, key: token }
+#    # The volume for the agent's identity. Default: the default StorageClass.
+#    storageClass: standard
+#    settings:
+#      PROXMOX_URL: https://pve1.example.com:8006
+#      PROXMOX_ADDRESSES: 192.168.1.200-192.168.1.249/24
+#      PROXMOX_GATEWAY: 192.168.1.1
+
 # Bridges to Omni's infrastructure providers, by name: docs/how-to/omni-providers.md.
 omniBridges: {}
 #  proxmox:

@@ -4,6 +4,7 @@ import { Command } from 'commander';
 import { declarePlatform } from './platform-commands';
 import { declareToken } from './token-commands';
 import { declareCa } from './ca-commands';
+import { declareProvider } from './provider-commands';
 import { declareDoctor } from './doctor-command';
 
 async function main(): Promise<void> {
@@ -15,6 +16,7 @@ async function main(): Promise<void> {
   declareDoctor(program, process.env, say);
   declareToken(program, process.env, say);
   declareCa(program, process.env, say);
+  declareProvider(program, process.env);
   await program.parseAsync();
 }
 

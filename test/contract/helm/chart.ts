@@ -172,6 +172,26 @@ export function describeValues(cluster: HostCluster): void {
     expect(template.render({ name: 'a', talosVersion: '1.13.9', shape }, '')).toMatchObject({ memory: 4096 });
   });
 
+  it('with the proxmoxAgents example from values.yaml render an agent with valid settings and a volume for its identity', async () => {
+    const example =
+      /^proxmoxAgents: \{\}\n((?:#.*\n)+)/m.exec(readFileSync(`${CHART}/values.yaml`, 'utf8'))?.[1] ?? '';
+    const file = path.join(cluster.files.dir, 'proxmox.yaml');
+    writeFileSync(file, `proxmoxAgents:\n${example.replace(/^#/gm, '')}`);
+    const objects = await render('--values', file, '-s', 'templates/proxmox-agents.yaml');
+    expect(objects).toMatchObject([
+      { kind: 'PersistentVolumeClaim', spec: { storageClassName: 'standard' } },
+      { kind: 'Deployment' },
+    ]);
+    const [container] = (objects[1] as unknown as Workload).spec.template.spec.containers;
+    const secrets = { workers: { token: 'qj_workers' }, proxmox: { token: 'quorate@pve!agent=secret' } };
+    expect(readMainOptions(environmentOf(container, secrets))).toMatchObject({
+      joinToken: 'qj_workers',
+      site: 'platform',
+      stateDir: '/var/lib/quorate/agent',
+      provider: { kind: 'proxmox', token: 'quorate@pve!agent=secret', gateway: '192.168.1.1' },
+    });
+  });
+
   it('with LISTEN_HOST=:: make every role listen on IPv6', async () => {
     const { stdout } = await cluster.helm(
       'template',

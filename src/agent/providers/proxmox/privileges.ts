@@ -5,6 +5,8 @@ export interface Grant {
   readonly role: string;
   readonly path: string;
   readonly privileges: readonly string[];
+  /** The paths below must inherit them. */
+  readonly isInherited?: boolean;
 }
 
 const CONFIG = ['CDROM', 'CPU', 'Cloudinit', 'Disk', 'HWType', 'Memory', 'Network', 'Options'];
@@ -14,9 +16,14 @@ export function requiredGrants({ pool, storage, isoStorage, sdnZone, bridge }: P
   const vms = ['VM.Allocate', 'VM.Audit', 'VM.PowerMgmt', ...CONFIG.map((part) => `VM.Config.${part}`)];
   const isos = ['Datastore.Allocate', 'Datastore.AllocateTemplate', 'Datastore.Audit'];
   return [
-    { role: 'QuorateCluster', path: '/', privileges: ['Sys.Audit', 'SDN.Audit'] },
-    { role: 'QuorateHosts', path: '/nodes', privileges: ['Sys.Audit', 'Sys.AccessNetwork'] },
-    { role: 'QuorateAudit', path: '/vms', privileges: ['VM.Audit'] },
+    { role: 'QuorateCluster', path: '/', privileges: ['Sys.Audit', 'SDN.Audit'], isInherited: true },
+    {
+      role: 'QuorateHosts',
+      path: '/nodes',
+      privileges: ['Sys.Audit', 'Sys.AccessNetwork'],
+      isInherited: true,
+    },
+    { role: 'QuorateAudit', path: '/vms', privileges: ['VM.Audit'], isInherited: true },
     { role: 'QuoratePool', path: `/pool/${pool}`, privileges: ['Pool.Audit', ...vms] },
     { role: 'QuorateDisks', path: `/storage/${storage}`, privileges: ['Datastore.AllocateSpace'] },
     { role: 'QuorateIsos', path: `/storage/${isoStorage}`, privileges: isos },

@@ -66,6 +66,19 @@ export class ProxmoxConnections extends Agent {
   }
 }
 
+/** Sends nothing. `isPublic` means that a public CA vouches for the host. */
+export async function readCertificate(url: string): Promise<{ fingerprint: string; isPublic: boolean }> {
+  const socket = await handshake(url, {}).catch((error: unknown) => {
+    throw new ProviderError('DEPENDENCY', `cannot reach Proxmox at ${url}: ${messageOf(error)}`);
+  });
+  const certificate = {
+    fingerprint: socket.getPeerCertificate().fingerprint256,
+    isPublic: socket.authorized,
+  };
+  socket.destroy();
+  return certificate;
+}
+
 /** Connects without judging the certificate. The caller must check `authorized` or the fingerprint. */
 function handshake(url: string, options: ConnectionOptions): Promise<TLSSocket> {
   const host = hostOf(url);

@@ -1,0 +1,85 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { FakeProxmox } from '../../../test/fakes/proxmox/fake-proxmox';
+import { ProviderBench } from '../../../test/fakes/proxmox/provider-bench';
+import { addProxmox, type Settings } from './add-proxmox';
+
+const NETWORK = ['--addresses', '198.51.100.200-198.51.100.209/24', '--gateway', '198.51.100.1'];
+let fake: FakeProxmox;
+let said: string[];
+
+beforeEach(async () => {
+  ({ fake } = await ProviderBench.start());
+  said = [];
+});
+afterEach(() => fake.close());
+
+const run = (
+  argv: string[],
+  answer: string,
+  stored: Settings = { PROXMOX_TOKEN: fake.token },
+): Promise<Settings> =>
+  addProxmox(argv, stored, { say: (text) => void said.push(text), ask: async () => answer });
+const add = (...flags: string[]): Promise<Settings> => run([fake.url, ...NETWORK, ...flags], 'y');
+
+it('a confirmed fingerprint and a ready cluster give the settings, and change nothing', async () => {
+  const { AGENT_PROVIDER: _, ...settings } = fake.settings;
+  expect(await add('--nameservers', '192.0.2.53 192.0.2.54')).toEqual({
+    ...settings,
+    PROXMOX_NAMESERVERS: '192.0.2.53,192.0.2.54',
+    PROXMOX_WORKERS_JOIN_TOKEN: expect.stringMatching(/^qj_[0-9a-f]{64}$/),
+  });
+  expect(said).toEqual([expect.stringContaining(fake.fingerprint), 'Proxmox is ready.']);
+  expect(fake.calls.filter(({ route }) => !route.startsWith('GET'))).toEqual([]);
+});
+
+it('a second run asks nothing, and keeps all settings but the given one', async () => {
+  const first = await add();
+  expect(await run(['--vlan', '7'], '', first)).toEqual({ ...first, PROXMOX_VLAN: '7' });
+});
+
+it.each([
+  ['no answer', '', []],
+  ['another --fingerprint', 'y', ['--fingerprint', Array(32).fill('AB').join(':')]],
+])('with %s, the token is not sent', async (_, answer, flags) => {
+  await expect(run([fake.url, ...NETWORK, ...flags], answer)).rejects.toThrow('The token was not sent');
+  expect(fake.requests).toBe(0);
+});
+
+it.each([
+  [['--gateway', '192.0.2.1'], "--gateway must be an address in the machines' subnet"],
+  [['--brige', 'vmbr1'], "Unknown option '--brige'. See: sh tools/add-proxmox.sh --help"],
+  [['--addresses', '198.51.100.10-198.51.100.11/24'], '--addresses contains 198.51.100.11, which a host has'],
+])('the arguments %j fail with: %s', async (flags, text) => {
+  await expect(add(...flags)).rejects.toThrow(text);
+});
+
+it.each<[string, () => unknown]>([
+  [
+    "pveum acl modify /vms --roles QuorateAudit --users quorate@pve --tokens 'quorate@pve!agent'",
+    () => fake.acl.delete('/vms'),
+  ],
+  ['pveum pool add quorate', () => fake.pools.clear()],
+  ['pvesm add dir quorate-iso', () => fake.storages.delete('quorate-iso')],
+  ['Name one with --storage', () => fake.storages.set('local-lvm', 'rootdir')],
+  ['Name one with --bridge: vmbr2', () => fake.hosts.forEach((host) => (host.bridges = ['vmbr2']))],
+])('a lack names its fix: %s', async (fix, remove) => {
+  remove();
+  await expect(add()).rejects.toThrow(fix);
+});
+
+it('a firewall that is off needs --accept-shared-network, and stays off', async () => {
+  fake.firewallOptions = {};
+  await expect(add()).rejects.toThrow('--accept-shared-network');
+  await add('--accept-shared-network');
+  expect([said.at(-1), fake.firewallOptions]).toEqual([expect.stringContaining('not isolated'), {}]);
+});
+
+it("a token with the tutorial's roles and no others passes the checks", async () => {
+  const page = readFileSync(path.resolve(__dirname, '../../../docs/tutorial-proxmox.md'), 'utf8');
+  const documented = [...page.matchAll(/^grant \w+ (\S+) (\S+)$/gm)].map(
+    ([, at = '', list = '']) => [at, list.split(',')] as const,
+  );
+  expect(new Map(documented)).toEqual(fake.acl);
+  await expect(add()).resolves.toBeDefined();
+});

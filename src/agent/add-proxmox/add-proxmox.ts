@@ -1,0 +1,139 @@
+/** The checks of tools/add-proxmox.sh. They change nothing, and return the settings for `.env`. */
+import { randomBytes } from 'node:crypto';
+import { parseArgs } from 'node:util';
+import { findFirewallGap } from '../providers/proxmox/isolation';
+import { ProxmoxApi } from '../providers/proxmox/proxmox-api';
+import { ProxmoxConnections, readCertificate } from '../providers/proxmox/proxmox-connection';
+import { readProxmoxOptions, type ProxmoxOptions } from '../providers/proxmox/proxmox-options';
+import { readHosts } from '../providers/proxmox/vm-finder';
+import { Reader, SettingsError } from '../sdk/agent-settings';
+import { messageOf } from '../sdk/provider-connection';
+import { findLacks } from './find-lacks';
+
+const LIMIT_MS = 5 * 60_000;
+const FLAGS = [
+  'addresses',
+  'gateway',
+  'nameservers',
+  'storage',
+  'iso-storage',
+  'pool',
+  'bridge',
+  'vlan',
+  'sdn-zone',
+  'first-vm-id',
+  'service-cidrs',
+  'fingerprint',
+];
+
+export type Settings = Readonly<Record<string, string>>;
+
+export interface Operator {
+  readonly say: (text: string) => void;
+  /** Resolves to the answer, which is empty if there is no input. */
+  readonly ask: (question: string) => Promise<string>;
+}
+
+const variableOf = (flag: string): string => `PROXMOX_${flag.toUpperCase().replaceAll('-', '_')}`;
+
+/**
+ * @param stored the token, and the settings of an earlier run.
+ * @throws SettingsError or ProviderError with what the operator has to do.
+ */
+export async function addProxmox(
+  argv: readonly string[],
+  stored: Settings,
+  operator: Operator,
+): Promise<Settings> {
+  const { given, acceptsSharedNetwork } = readArguments(argv);
+  const wanted: Settings = { ...stored, ...given };
+  const isGiven = given['PROXMOX_FINGERPRINT'] !== undefined;
+  const fingerprints = await confirmCertificates(optionsOf(wanted), isGiven, operator);
+  const settings = {
+    PROXMOX_WORKERS_JOIN_TOKEN: `qj_${randomBytes(32).toString('hex')}`,
+    ...wanted,
+    PROXMOX_FINGERPRINT: fingerprints.join(','),
+  };
+  const options = optionsOf(settings);
+  const connections = new ProxmoxConnections(options);
+  try {
+    const api = new ProxmoxApi(options, connections, AbortSignal.timeout(LIMIT_MS));
+    const lacks = await findLacks(api, options);
+    if (lacks.length > 0) {
+      const lines = lacks.flatMap(({ problem, commands }) => [problem, ...commands.map((one) => `  ${one}`)]);
+      const head =
+        'Proxmox is not ready. Run the indented commands on one of its hosts, and then this one again.';
+      throw new SettingsError([head, ...lines].join('\n'));
+    }
+    const gap = await findFirewallGap(api, await readHosts(api));
+    if (gap !== undefined && !acceptsSharedNetwork) {
+      throw new SettingsError(
+        `Clusters would not be isolated: ${gap}. Fix that as docs/how-to/proxmox.md describes under "Switch on the firewall". If all tenants trust each other, add --accept-shared-network instead.`,
+      );
+    }
+    operator.say(
+      gap === undefined ? 'Proxmox is ready.' : `Proxmox is ready, but clusters are not isolated: ${gap}.`,
+    );
+    return settings;
+  } finally {
+    connections.destroy();
+  }
+}
+
+function readArguments(argv: readonly string[]): { given: Settings; acceptsSharedNetwork: boolean } {
+  try {
+    const { values, positionals } = parseArgs({
+      args: [...argv],
+      allowPositionals: true,
+      options: {
+        ...Object.fromEntries(FLAGS.map((flag) => [flag, { type: 'string' } as const])),
+        'accept-shared-network': { type: 'boolean' },
+      },
+    });
+    const { 'accept-shared-network': acceptsSharedNetwork = false, ...flags } = values;
+    const url = positionals.length === 0 ? {} : { url: positionals.join(',') };
+    const given = Object.entries({ ...url, ...flags }).map(([flag, value]): [string, string] => [
+      variableOf(flag),
+      value.trim().replace(/[\s,]+/g, ','),
+    ]);
+    return { given: Object.fromEntries(given), acceptsSharedNetwork };
+  } catch (error) {
+    throw new SettingsError(`${messageOf(error).split('. ')[0] ?? ''}. See: sh tools/add-proxmox.sh --help`);
+  }
+}
+
+function optionsOf(settings: Settings): ProxmoxOptions {
+  const reader = new Reader(settings);
+  const options = readProxmoxOptions(reader, '');
+  if (reader.problems.length > 0) {
+    const names = new Map(FLAGS.map((flag) => [variableOf(flag), `--${flag}`])).set('PROXMOX_URL', 'The URL');
+    const lines = reader.problems.map((one) => one.replace(/^\w+/, (key) => names.get(key) ?? key));
+    throw new SettingsError([...lines, 'See: sh tools/add-proxmox.sh --help'].join('\n'));
+  }
+  return options;
+}
+
+/** Returns the fingerprints to pin. Certificates from a public CA need none, and may then be renewed freely. */
+async function confirmCertificates(
+  { urls, fingerprints }: ProxmoxOptions,
+  isGiven: boolean,
+  { say, ask }: Operator,
+): Promise<readonly string[]> {
+  const certificates = await Promise.all(urls.map(async (url) => ({ url, ...(await readCertificate(url)) })));
+  if (!isGiven && certificates.every(({ isPublic }) => isPublic)) {
+    return [];
+  }
+  for (const { url, fingerprint } of certificates.filter((one) => !fingerprints.includes(one.fingerprint))) {
+    say(`The certificate of ${url} has this SHA-256 fingerprint:\n  ${fingerprint}`);
+    if (
+      isGiven ||
+      !/^y(es)?$/i.test(await ask('Does `pvenode cert info` on that host print the same? [y/N] '))
+    ) {
+      const reason = isGiven
+        ? 'is not the one in --fingerprint'
+        : 'was not confirmed by an answer or by --fingerprint';
+      throw new SettingsError(`The fingerprint ${reason}. The token was not sent.`);
+    }
+  }
+  return certificates.map(({ fingerprint }) => fingerprint);
+}

@@ -1,0 +1,32 @@
+/** Run by tools/add-proxmox.sh. It talks to the operator on the standard error, and prints lines for `.env`. */
+import { createInterface } from 'node:readline';
+import { reportStartFailure } from '../sdk/run-agent';
+import { addProxmox } from './add-proxmox';
+
+async function main(): Promise<void> {
+  const { STORED_SETTINGS = '', PROXMOX_TOKEN = '' } = process.env;
+  const stored = [...STORED_SETTINGS.matchAll(/^(PROXMOX_\w+)=(["']?)(.*)\2$/gm)].map(
+    ([, name = '', , value = '']): [string, string] => [name, value],
+  );
+  const input = createInterface({ input: process.stdin });
+  const answers: AsyncIterator<string, undefined> = input[Symbol.asyncIterator]();
+  try {
+    const settings = await addProxmox(
+      process.argv.slice(2),
+      { ...Object.fromEntries(stored), ...(PROXMOX_TOKEN !== '' && { PROXMOX_TOKEN }) },
+      {
+        say: (text) => void process.stderr.write(`${text}\n`),
+        ask: async (question) => {
+          process.stderr.write(question);
+          return (await answers.next()).value?.trim() ?? '';
+        },
+      },
+    );
+    Object.entries(settings).forEach(([name, value]) => process.stdout.write(`${name}=${value}\n`));
+  } finally {
+    input.close();
+    process.stdin.destroy();
+  }
+}
+
+main().catch(reportStartFailure);

@@ -1,0 +1,99 @@
+#!/bin/sh
+# Adds a Proxmox VE cluster to a running installation from tools/init.sh. See docs/tutorial-proxmox.md.
+set -eu
+umask 077
+
+usage() {
+  cat <<END
+Usage: sh tools/add-proxmox.sh URL... --addresses FIRST-LAST/PREFIX --gateway ADDRESS [OPTION...]
+
+  URL                      https://HOST:8006; name several hosts of a cluster, so that one may be down
+  --addresses              unused IPv4 addresses for the machines, such as 192.168.1.200-192.168.1.249/24
+  --gateway                their default gateway
+  --nameservers            their resolvers (default: the gateway)
+  --storage                for disks (default: local-lvm)
+  --iso-storage            for ISO images (default: quorate-iso)
+  --pool                   the resource pool (default: quorate)
+  --bridge                 the bridge or VNet (default: vmbr0)
+  --vlan                   the VLAN tag
+  --sdn-zone               the zone of a VNet
+  --first-vm-id            the VM ID for the first address (default: 8000)
+  --service-cidrs          networks that may reach workers' NodePorts and ports 80 and 443
+  --fingerprint            the certificates' SHA-256 fingerprints, instead of confirming them
+  --accept-shared-network  offer workers although Proxmox's firewall does not isolate clusters
+
+Separate the items of a list with commas. The API token is read from PROXMOX_TOKEN, or asked for.
+A later run keeps the settings that it is not given.
+END
+}
+fail() { printf 'add-proxmox: %s\n' "$*" >&2; exit 1; }
+value_of() { tr -d '\r' <.env | sed -n "s/^$1=//p" | tail -n 1 | sed 's/^"\(.*\)"$/\1/'; }
+# Secrets are passed in the environment, because other users can read a command line.
+quorate() {
+  docker compose exec -T -e QUORATE_TOKEN -e QUORATE_ENDPOINT=http://127.0.0.1:8080 api \
+    node bin/quorate.mjs "$@" --tenant platform </dev/null
+}
+is_serving() { docker compose ps api --format '{{.Health}}' | grep -qx healthy; }
+are_connected() { [ "$(quorate provider list | grep -Ec '^(embedded|workers) +Healthy')" = 2 ]; }
+wait_for() {
+  tries=0
+  until "$1"; do
+    [ "$((tries += 1))" -lt 90 ] || return 1
+    sleep 2
+  done
+}
+
+shared=''
+for argument in "$@"; do
+  case $argument in
+  -h | --help) usage; exit ;;
+  --accept-shared-network) shared=$argument ;;
+  esac
+done
+cd "$(dirname "$0")/.."
+[ -e .env ] && [ -n "$(value_of LINK_URL)" ] || fail 'it needs an installation with LINK_URL. Run sh tools/init.sh ADDRESS first.'
+[ "$#" -gt 0 ] || [ -n "$(value_of PROXMOX_URL)" ] || { usage >&2; exit 2; }
+
+QUORATE_TOKEN=${QUORATE_TOKEN:-$(value_of OPERATOR_TOKEN)}
+STORED_SETTINGS=$(tr -d '\r' <.env | sed -n '/^PROXMOX_/p')
+PROXMOX_TOKEN=${PROXMOX_TOKEN:-$(value_of PROXMOX_TOKEN)}
+export QUORATE_TOKEN STORED_SETTINGS PROXMOX_TOKEN
+[ -n "$(docker compose ps -q api)" ] || fail 'Quorate is not running. Start it: docker compose up -d'
+wait_for is_serving || fail 'the API does not answer. See: docker compose logs api'
+classes=$(quorate offered-class list 2>&1) ||
+  fail "$classes
+If OPERATOR_TOKEN was revoked, set QUORATE_TOKEN to the token of a platform admin."
+docker compose exec -T api quorate-admin provider check-type proxmox embedded workers </dev/null ||
+  fail 'nothing was changed. See "Run an agent yourself" in docs/how-to/proxmox.md.'
+
+if [ -z "$PROXMOX_TOKEN" ]; then
+  [ -t 0 ] || fail 'set PROXMOX_TOKEN to the API token, as USER@REALM!NAME=SECRET.'
+  printf 'API token (USER@REALM!NAME=SECRET): ' >&2
+  trap 'stty echo' EXIT
+  trap 'exit 130' INT TERM
+  stty -echo
+  read -r PROXMOX_TOKEN
+  stty echo
+  echo >&2
+fi
+settings=$(docker compose exec -T -e PROXMOX_TOKEN -e STORED_SETTINGS api node dist/agent/add-proxmox/main.js "$@") ||
+  fail 'nothing was changed.'
+
+profiles=$(value_of COMPOSE_PROFILES)
+case ,$profiles, in *,proxmox,*) ;; *) profiles=${profiles:+$profiles,}proxmox ;; esac
+{
+  awk '!/^(PROXMOX_|COMPOSE_PROFILES=)/' .env
+  printf 'COMPOSE_PROFILES=%s\n%s\n' "$profiles" "$settings"
+} >.env.proxmox
+mv .env.proxmox .env
+
+# The seed creates the provider workers, with a join token that does not expire.
+SEED_JSON="{\"operatorToken\":\"$(value_of OPERATOR_TOKEN)\",\"hiddenProviderJoinToken\":\"$(value_of HIDDEN_PROVIDER_JOIN_TOKEN)\",
+  \"workerProvider\":{\"joinToken\":\"$(value_of PROXMOX_WORKERS_JOIN_TOKEN)\",\"isSimulated\":false}}" \
+  docker compose exec -T -e SEED_JSON api node dist/app/seed.js </dev/null
+docker compose up -d --no-deps proxmox proxmox-workers
+
+wait_for are_connected || fail 'the agents did not connect. See: docker compose logs proxmox proxmox-workers'
+printf '%s\n' "$classes" | grep -Eq '^[^ ]+ +workers ' ||
+  quorate offered-class create small --provider workers --cpus 2 --memory-gib 4 --default-quota 10 $shared
+echo 'Proxmox now runs control planes (provider embedded) and workers (provider workers). Store the new .env off this host.'
