@@ -416,6 +416,9 @@ const SUITES = [
       ],
       ...[
         'tools/init.sh',
+        'tools/add-proxmox.sh',
+        'src/agent/add-proxmox/',
+        'docs/tutorial-proxmox.md',
         'tools/generate-secrets.sh',
         'tools/bundle-cli.mjs',
         'src/modules/client-setup/',
