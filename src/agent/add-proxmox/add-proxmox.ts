@@ -94,7 +94,9 @@ function readArguments(argv: readonly string[]): { given: Settings; acceptsShare
     const url = positionals.length === 0 ? {} : { url: positionals.join(',') };
     const given = Object.entries({ ...url, ...flags }).map(([flag, value]): [string, string] => [
       variableOf(flag),
-      value.trim().replace(/[\s,]+/g, ','),
+      String(value)
+        .trim()
+        .replace(/[\s,]+/g, ','),
     ]);
     return { given: Object.fromEntries(given), acceptsSharedNetwork };
   } catch (error) {
