@@ -238,3 +238,33 @@ describe('the drain of a provider', () => {
     expect(await moves()).toEqual([null, null]);
   });
 });
+
+test("a provider's page counts its machines and open requests and has the last error, for its owner alone", async () => {
+  await api.sql.query(`
+    INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, supports_power, provider_type, last_heartbeat_at)
+    SELECT gen_random_uuid(), tenant_id, id, 'one', '1', true, 'proxmox', now() FROM providers WHERE name = 'rack-two';
+    INSERT INTO machines (id, tenant_id, provider_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, failure_domain)
+    SELECT gen_random_uuid(), tenant_id, id, n::text, '', '', 'pve' || n % 2 FROM providers, generate_series(1, 3) n WHERE name = 'rack-two';
+    INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec, phase, last_error)
+    SELECT gen_random_uuid(), s.tenant_id, s.cluster_id, s.id, p.id, phase, '{}', phase, error::jsonb
+    FROM machine_request_sets s, providers p, (VALUES ('Provisioned', NULL), ('Pending', '{"message": "no room"}')) v (phase, error)
+    WHERE p.name = 'rack-two'`);
+  expect((await asOperator('GET', 'tenants/platform/providers/rack-two')).body).toMatchObject({
+    type: 'proxmox',
+    abilities: ['power', 'inventory'],
+    failureDomains: [
+      { name: 'pve0', machines: 1 },
+      { name: 'pve1', machines: 2 },
+    ],
+    openRequests: 1,
+    lastError: { source: 'Pending', message: 'no room' },
+    agentCommand: expect.stringMatching(
+      /^AGENT_PROVIDER=proxmox .*provider token rack-two --tenant platform/,
+    ),
+  });
+  for (const tenant of ['platform', 'acme']) {
+    expect((await api.send('GET', `tenants/${tenant}/providers/rack-two`, { token: admin })).status).toBe(
+      404,
+    );
+  }
+});

@@ -54,6 +54,19 @@ export const offeredClassesQuery = queryOptions({
   refetchInterval: POLL_MS,
 });
 
+export const providerQuery = (name: string) =>
+  queryOptions({
+    queryKey: [PLATFORM, 'Provider', 'details', name],
+    queryFn: ({ signal }) =>
+      unwrap(
+        api.GET('/api/v1/tenants/{tenant}/providers/{name}', {
+          params: { path: { tenant: PLATFORM, name } },
+          signal,
+        }),
+      ),
+    refetchInterval: POLL_MS,
+  });
+
 export const providerAgentsQuery = (name: string) =>
   queryOptions({
     queryKey: [PLATFORM, 'ProviderAgent', name],

@@ -225,6 +225,13 @@ const ofPlatform: RouteObject[] = [
     ),
   },
   {
+    path: 'providers/:provider',
+    lazy: page(
+      () => import('../pages/providers/provider-page').then((m) => m.ProviderPage),
+      ['provider-agent', 'list'],
+    ),
+  },
+  {
     path: 'sizes',
     lazy: page(() => import('../pages/sizes/sizes-page').then((m) => m.SizesPage), ['size', 'list']),
   },

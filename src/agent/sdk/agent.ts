@@ -41,6 +41,8 @@ export interface AgentOptions {
   readonly joinToken: string;
   readonly name: string;
   readonly softwareVersion: string;
+  /** The type of infrastructure, which the provider's page shows. */
+  readonly kind?: string;
   readonly stateDir: string;
   readonly maxInFlight?: number;
   readonly log: AgentLog;
@@ -255,6 +257,7 @@ export class Agent {
       isolatesClusters: provider.isolatesClusters,
       lacksInventory: provider.list === undefined,
       problem: provider.problem,
+      providerType: this.options.kind,
     };
     const answer = await this.session.call(ProviderServiceService.heartbeat, request, this.limits());
     const seconds = answer.nextHeartbeatSeconds > 0 ? answer.nextHeartbeatSeconds : HEARTBEAT_SECONDS;

@@ -42,6 +42,7 @@ export async function startAgent(
     provider: await createProvider(settings, log),
     inventoryMs,
     softwareVersion,
+    kind,
     log,
   });
   const stop = (): void => {

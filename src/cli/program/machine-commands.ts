@@ -73,6 +73,12 @@ function declareProviders(program: Command): void {
     run: () => load().listProviders,
   }).alias('ls');
   leaf(provider, {
+    usage: 'get <name>',
+    about: 'Show a provider: its type, abilities, machines, last error, and how to add an agent',
+    examples: ['quorate provider get rack-1'],
+    run: () => load().getProvider,
+  });
+  leaf(provider, {
     usage: 'create <name>',
     about: 'Create a provider; its agents join with a token',
     examples: ['quorate provider create rack-1'],

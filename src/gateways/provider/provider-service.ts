@@ -144,6 +144,8 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
           isolatesClusters: q.isolatesClusters === true,
           lacksInventory: q.lacksInventory === true,
           problem: readWords(q.problem ?? '', MAX_MESSAGE) || null,
+          // It becomes part of a shell command.
+          providerType: /^[a-z\d-]{1,40}$/.exec(q.providerType ?? '')?.[0] ?? null,
         },
       );
       return { serverTime: new Date(), nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS };

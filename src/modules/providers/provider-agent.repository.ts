@@ -16,6 +16,7 @@ export interface AgentReport {
   readonly isolatesClusters: boolean;
   readonly lacksInventory: boolean;
   readonly problem: string | null;
+  readonly providerType: string | null;
 }
 
 @Injectable()
@@ -44,7 +45,7 @@ export class ProviderAgentRepository {
     providerId: string,
     agentId: string,
     softwareVersion: string,
-    { supportsPower, isolatesClusters, lacksInventory, problem }: AgentReport,
+    { supportsPower, isolatesClusters, lacksInventory, problem, providerType }: AgentReport,
   ): Promise<Date | null> {
     const now = new Date();
     const recently = new Date(now.getTime() - POWER_SUPPORT_TTL_MS);
@@ -53,7 +54,7 @@ export class ProviderAgentRepository {
       WITH agent AS (
         UPDATE provider_agents SET last_heartbeat_at = ${now}, software_version = ${softwareVersion},
           supports_power = ${supportsPower}, isolates_clusters = ${isolatesClusters},
-          lacks_inventory = ${lacksInventory}, problem = ${problem}
+          lacks_inventory = ${lacksInventory}, problem = ${problem}, provider_type = ${providerType}
         WHERE id = ${agentId}::uuid RETURNING id, supports_power)
       UPDATE providers p SET last_heartbeat_at = ${now}, supports_power = agent.supports_power OR EXISTS (
         SELECT FROM provider_agents other

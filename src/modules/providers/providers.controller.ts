@@ -1,10 +1,12 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { Config } from '../../platform/config/config';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
 import { CreateJoinToken } from './create-join-token.command';
 import { CreateProvider } from './create-provider.command';
+import { GetProvider } from './get-provider.query';
 import { ListAgents } from './list-agents.query';
 import { ListJoinTokens } from './list-join-tokens.query';
 import { ListProviders } from './list-providers.query';
@@ -23,6 +25,7 @@ import {
   revokeJoinToken,
 } from './providers.schemas';
 import { DeleteProvider, PointAlias } from './placement.command';
+import { getProvider, presentProviderDetails } from './provider-details.schemas';
 import { RevokeAgent } from './revoke-agent.command';
 import { RevokeJoinToken } from './revoke-join-token.command';
 
@@ -32,6 +35,7 @@ export class ProvidersController {
     private readonly commands: CommandBus,
     private readonly queries: QueryBus,
     private readonly pages: PageTokens,
+    private readonly config: Config,
   ) {}
 
   @Route(listProviders)
@@ -41,6 +45,12 @@ export class ProvidersController {
       new ListProviders(call.tenant.id, this.pages.read(scope, call.query)),
     );
     return this.pages.write(scope, { ...page, items: page.items.map(presentProvider) });
+  }
+
+  @Route(getProvider)
+  async get(@Checked() call: Call<typeof getProvider>): Promise<ResponseOf<typeof getProvider>> {
+    const details = await this.queries.execute(new GetProvider(call.tenant.id, call.params.name));
+    return presentProviderDetails(details, call.tenant.name, this.config.values);
   }
 
   @Route(createProvider)

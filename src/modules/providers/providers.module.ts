@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { CreateJoinTokenHandler } from './create-join-token.command';
 import { CreateProviderHandler } from './create-provider.command';
+import { GetProviderHandler } from './get-provider.query';
 import { ListAgentsHandler } from './list-agents.query';
 import { ListJoinTokensHandler } from './list-join-tokens.query';
 import { ListProvidersHandler } from './list-providers.query';
@@ -20,6 +21,7 @@ import { TenantProviderRepository } from './tenant-provider.repository';
     PointAliasHandler,
     DeleteProviderHandler,
     CreateProviderHandler,
+    GetProviderHandler,
     CreateJoinTokenHandler,
     RevokeJoinTokenHandler,
     ListJoinTokensHandler,

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
+import { Prisma } from '../../generated/prisma/client';
 import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
@@ -23,10 +24,19 @@ export interface AgentRow {
   readonly softwareVersion: string;
   readonly supportsPower: boolean;
   readonly lacksInventory: boolean;
+  readonly isolatesClusters: boolean;
+  readonly providerType: string | null;
   readonly problem: string | null;
   readonly registeredAt: Date;
   readonly lastHeartbeatAt: Date | null;
   readonly revokedAt: Date | null;
+}
+
+export interface ProviderWork {
+  readonly failureDomains: readonly { readonly name: string | null; readonly machines: number }[];
+  readonly openRequests: number;
+  /** The newest failure of an open request. */
+  readonly failure: { readonly source: string; readonly message: string; readonly at: Date } | undefined;
 }
 
 export interface JoinTokenRow {
@@ -69,6 +79,37 @@ export class TenantProviderRepository {
       providers_tenant_id_name_key: () =>
         new DomainError('already-exists', 'PROVIDER_NAME_TAKEN', `provider ${provider.name} already exists`),
     });
+  }
+
+  async workOf(tx: TenantTx, providerId: string): Promise<ProviderWork> {
+    const { machine, machineRequest } = clientOf(tx);
+    const open = {
+      providerId,
+      phase: { not: 'Deprovisioned' },
+      OR: [{ phase: { not: 'Provisioned' } }, { gateOpenedAt: { not: null } }],
+    };
+    const domains = await machine.groupBy({
+      by: ['failureDomain'],
+      where: { providerId, goneAt: null },
+      orderBy: { failureDomain: 'asc' },
+      _count: true,
+    });
+    const failed = await machineRequest.findFirst({
+      where: { ...open, lastError: { not: Prisma.AnyNull } },
+      orderBy: { updatedAt: 'desc' },
+    });
+    return {
+      failureDomains: domains.map(({ failureDomain: name, _count: machines }) => ({ name, machines })),
+      openRequests: await machineRequest.count({ where: open }),
+      failure:
+        failed === null
+          ? undefined
+          : {
+              source: failed.name,
+              message: (failed.lastError as { message: string }).message,
+              at: failed.updatedAt,
+            },
+    };
   }
 
   /** Sorted by name and not paginated: a provider has few agents. */

@@ -151,7 +151,7 @@ describe('the platform in the console', () => {
     expect(await breakers()).toBe('No circuit breaker is open.\n');
   });
 
-  test('lists and revokes a join token', async () => {
+  test("a provider's page shows the command that adds an agent, and revokes a join token", async () => {
     const provider = async (...args: string[]): Promise<string> =>
       (await installation.cli('provider', ...args, '--tenant', 'platform')).stdout;
     const { id } = JSON.parse(await provider('token', 'embedded', '-o', 'json')) as { id: string };
@@ -160,6 +160,8 @@ describe('the platform in the console', () => {
       .getByRole('navigation', { name: 'Pages' })
       .getByRole('link', { name: 'Providers' })
       .click();
+    await operator.getByRole('link', { name: 'embedded' }).click();
+    await operator.getByText('AGENT_PROVIDER=simul').waitFor();
     const row = operator.getByRole('row').filter({ hasText: id });
     await row.waitFor();
     expect(await barriers(operator)).toEqual([]);

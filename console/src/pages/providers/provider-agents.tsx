@@ -18,7 +18,7 @@ export function ProviderAgents({ provider }: { provider: string }) {
     <Section title={`Agents of ${provider}`}>
       <ListTable
         query={useQuery(providerAgentsQuery(provider))}
-        empty={<Empty title="No agents">Select Add agent to get a join token for one.</Empty>}
+        empty={<Empty title="No agents" />}
         idOf={({ name }) => name}
         cells={{
           Name: ({ name }) => name,

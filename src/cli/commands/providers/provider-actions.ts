@@ -17,6 +17,26 @@ export async function listProviders(session: Session, flags: WatchFlags): Promis
   );
 }
 
+export async function getProvider(session: Session, name: string): Promise<void> {
+  const provider = await session.api.get('providers/{name}', { name });
+  const { health, type, aliases, abilities, failureDomains, openRequests, lastError, agentCommand } =
+    provider;
+  const machines = failureDomains.map(
+    (one) => `${one.machines}${one.name === null ? '' : ` in ${one.name}`}`,
+  );
+  const lines = [
+    `${name}: ${health}`,
+    `Type: ${type ?? 'not reported'}`,
+    ...(aliases.length === 0 ? [] : [`Aliases: ${aliases.join(', ')}`]),
+    `Abilities: ${abilities.join(', ') || 'none reported'}`,
+    `Machines: ${machines.join(', ') || '0'}`,
+    `Open requests: ${openRequests}`,
+    `Last error: ${lastError === null ? 'none' : `${lastError.source}: ${lastError.message}`}`,
+    `Add an agent, with the settings of its type:\n  ${agentCommand}`,
+  ];
+  await printOne(session, provider, providerShape(session.now), () => `${lines.join('\n')}\n`);
+}
+
 export async function createProvider(
   session: Session,
   name: string,
