@@ -32,7 +32,8 @@ RUN apt-get update \
  && apt-get install -y --no-install-recommends iproute2 nftables wireguard-go wireguard-tools \
  && rm -rf /var/lib/apt/lists/*
 WORKDIR /app
-ENV NODE_ENV=production LISTEN_HOST=0.0.0.0
+# glibc's arenas, one for each thread, keep about 70 MiB of each process that it never uses again.
+ENV NODE_ENV=production LISTEN_HOST=0.0.0.0 MALLOC_ARENA_MAX=1
 # For restore drills, which choose an etcd on PATH by the snapshot's version.
 COPY --from=etcd-3.6 /usr/local/bin/etcd /usr/local/bin/etcdutl /usr/local/bin/
 COPY --from=etcd-3.7 /usr/local/bin/etcd /usr/local/bin/etcdutl /opt/etcd-3.7/

@@ -110,7 +110,7 @@ write_settings() {
   if [ "$mode" = local ]; then
     echo 'Building the image, to create the local CA. This takes a few minutes.' >&2
     docker compose --env-file "$draft" build migrate >&2
-    ca=$(docker run --rm --network none quorate:local quorate-admin ca create-local "$address")
+    ca=$(docker run --rm --network none quorate:local node dist/app/admin/main.js ca create-local "$address")
     for name in TLS_ROOT_CERT TLS_ROOT_KEY; do set_value $name "$(printf '%s\n' "$ca" | sed -n "s/^$name=//p")"; done
   fi
   mv "$draft" .env

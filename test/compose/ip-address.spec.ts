@@ -43,7 +43,6 @@ test('init.sh and up give an installation that passes doctor, with the printed p
   expect(open.sort((a, b) => a - b)).toEqual([80, 443, 8081, 8443, 50000, 50180]);
   expect(output).toContain('TCP 80, 443, 8081, 8443 and 50000, and UDP 50180');
   expect(await host.sql('SELECT name FROM tenants')).toBe('platform');
-  process.stdout.write(`idle installation: ${await host.memoryMiB()} MiB PSS without the databases\n`);
 });
 
 test('the downloaded CLI has the published checksum, and logs in only with the right fingerprint', async () => {

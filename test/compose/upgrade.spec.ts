@@ -1,4 +1,5 @@
 /** An installation that was made with the files of release 0.4.0. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '../e2e/support/installation';
 import { Checkout, SETTLE_MS } from './support/checkout';
 import { commandsOf, HOST, ROOT, WAIT_MS } from './support/shell';
@@ -38,6 +39,12 @@ async function bootId(): Promise<string> {
   return until('the machine is probed', SETTLE_MS, async () => (await host.sql(query)) || undefined);
 }
 
+/** Node returns the memory of its start within a minute. */
+async function idleMemoryMiB(): Promise<number> {
+  await pause(60_000);
+  return host.memoryMiB();
+}
+
 test('upgrades in place with the same ports, and its cluster keeps its config and boot ID', async () => {
   await host.check('0e3a82c');
   await host.run(`sh tools/generate-secrets.sh; echo '${SETTINGS}' >> .env; docker compose up -d`);
@@ -49,7 +56,7 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
   });
   await quorate('cluster create old --wait --timeout 5m');
   const before = { ports: await ports(), bootId: await bootId(), configs: site.configs() };
-  process.stdout.write(`release 0.4.0: ${await host.memoryMiB()} MiB PSS without the databases\n`);
+  const releasedMiB = await idleMemoryMiB();
 
   await host.check();
   await host.run(commandsOf('docs/how-to/upgrade-quorate.md', 'With Compose')[0] ?? '');
@@ -60,4 +67,8 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
   );
   expect({ ports: await ports(), bootId: await bootId(), configs: site.configs() }).toEqual(before);
   expect(before.configs).toHaveLength(1);
+  const mib = await idleMemoryMiB();
+  process.stdout.write(
+    `PSS without the databases: ${mib} MiB, ${(mib / releasedMiB).toFixed(2)}x the ${releasedMiB} MiB of 0.4.0\n`,
+  );
 });

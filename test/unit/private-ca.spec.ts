@@ -7,6 +7,7 @@ import { joinConfiguration } from '../../src/domain/link/join-configuration';
 import { createLocalCa } from '../../src/infrastructure/pki/local-ca';
 import { loadConfig } from '../../src/platform/config/config';
 import { unusableAddresses } from '../../src/platform/config/public-addresses';
+import { parseConfig } from '../../src/simulator/config/parse-config';
 import { givenRoots } from '../../src/simulator/config/trusted-roots';
 
 const valuesOf = (env: object) =>
@@ -31,6 +32,7 @@ describe('TLS_ROOT_CERT', () => {
       rootCert,
     });
     expect(givenRoots(undefined, kernelArgs)).toEqual([ca.crt]);
+    expect(givenRoots(parseConfig(configDocuments, 14))).toEqual([ca.crt]);
     expect(parseAllDocuments(configDocuments).at(-1)?.toJS()).toMatchObject({
       kind: 'TrustedRootsConfig',
       certificates: ca.crt,

@@ -11,8 +11,13 @@ const BLOCK_HEADER_BYTES = 3;
 type Content = Readonly<Record<string, unknown>>;
 
 /** Talos reads the config of its kernel arguments only while it has none on its disk. */
-export function givenRoots(config: NodeConfig | undefined, kernelArgs: readonly string[] = []): string[] {
-  const documents = config?.documents.map(({ content }) => content) ?? inlineDocuments(kernelArgs);
+export function givenRoots(
+  config: Pick<NodeConfig, 'documents'> | undefined,
+  kernelArgs: readonly string[] = [],
+): string[] {
+  const documents =
+    config?.documents.map(({ kind, content }): Content => ({ kind, ...content })) ??
+    inlineDocuments(kernelArgs);
   return documents.flatMap(({ kind, certificates }) =>
     kind === 'TrustedRootsConfig' && typeof certificates === 'string' ? [certificates] : [],
   );
