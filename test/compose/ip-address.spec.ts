@@ -93,14 +93,13 @@ test('a cluster on linked machines becomes Ready, and kubectl works with a kubec
 });
 
 test("a guessed token is limited by the client's own address, whatever it claims", async () => {
-  const guess = (claimed: string): string =>
-    `curl -s -o /dev/null -w '%{http_code}\\n' --cacert ${user.dir}/quorate-ca.crt -H 'X-Forwarded-For: ${claimed}' -H 'Authorization: Bearer qt_wrong' https://${HOST}/api/v1/whoami`;
-  await user.run(`ip address add 192.0.2.3/24 dev lan`);
-  const answers = await user.run(
-    `for i in $(seq 200); do ${guess("10.0.0.'$i'")} --interface 192.0.2.3; done`,
-  );
+  const guesses = (from: string, claimed: string): string =>
+    `curl -s -o /dev/null -w '%{http_code}\\n' --interface ${from} --cacert quorate-ca.crt -H "X-Forwarded-For: ${claimed}" -H 'Authorization: Bearer qt_wrong' 'https://${HOST}/api/v1/whoami?[1-20]'`;
+  const answers = await user.run(`ip address add 192.0.2.3/24 dev lan
+    for i in $(seq 50); do ${guesses('192.0.2.3', '10.0.0.$i')} & done; wait
+    ${guesses(LAN, '192.0.2.3')}`);
   expect(answers.split('\n')).toContain('429');
-  expect(await user.run(`${guess('192.0.2.3')} --interface ${LAN}`)).toBe('401');
+  expect(new Set(answers.split('\n').slice(-20))).toEqual(new Set(['401']));
 });
 
 test('the cluster survives down and up, and a second init.sh changes nothing', async () => {

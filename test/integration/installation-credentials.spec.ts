@@ -195,7 +195,7 @@ test('generate-secrets.sh replaces only example values, and keeps existing datab
   const copy = path.join(dir, 'copy');
   copyFileSync(path.join(ROOT, '.env.example'), copy);
   const changed = Object.entries(generate(copy)).filter(([name, value]) => value !== example[name]);
-  expect(changed.map(([name]) => name)).toEqual([...SECRETS, 'SIMULATOR_TOKEN']);
+  expect(changed.map(([name]) => name).sort()).toEqual([...SECRETS, 'SIMULATOR_TOKEN'].sort());
   expect(statSync(copy).mode & 0o777).toBe(0o600);
 });
 
