@@ -71,7 +71,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   readonly discovery: DiscoveryClients;
   readonly notifier = new Notifier();
   readonly imageFactory: ImageFactory;
-  private readonly published: PublishedPorts;
+  readonly published: PublishedPorts;
   readonly sharesLink: boolean;
   readonly latencyMs: number;
   podSyncMs: number;

@@ -39,7 +39,9 @@ afterEach(() => host.removeAll());
 
 const endpointTrusting = (root: string): Promise<string> =>
   until(`a certificate of ${root} is served`, SETTLE_MS, () =>
-    lan.run(`curl -sSf --cacert ${root} https://${NAME}/api/v1/client-setup | jq -er .endpoint`),
+    lan.run(
+      `curl -sSf --cacert ${root} https://${NAME}/api/v1/client-setup -o setup.json; jq -r .endpoint setup.json`,
+    ),
   );
 
 test('with ACME there is no certificate while the server is down, and then one from Pebble', async () => {

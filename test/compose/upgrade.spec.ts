@@ -33,11 +33,9 @@ const ports = (): Promise<string> =>
     "docker compose config --format json | jq -c '.services | map_values(.ports) | with_entries(select(.value))'",
   );
 
-/** The machine's boot ID, from a probe after this call. */
-async function bootId(): Promise<string> {
-  const query = `SELECT facts->>'bootId' FROM machines WHERE facts_at > '${new Date().toISOString()}'`;
-  return until('the machine is probed', SETTLE_MS, async () => (await host.sql(query)) || undefined);
-}
+/** A machine publishes an event at each boot, whose ID begins with its boot ID. */
+const bootIds = (): Set<string> =>
+  new Set(site.read('simulator.log').match(/(?<=published event )\S+(?=-\d+$)/gm));
 
 /** Node returns the memory of its start within a minute. */
 async function idleMemoryMiB(): Promise<number> {
@@ -55,7 +53,7 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
     AGENT_CA_FILE: `${site.dir}/ca.pem`,
   });
   await quorate('cluster create old --wait --timeout 5m');
-  const before = { ports: await ports(), bootId: await bootId(), configs: site.configs() };
+  const before = { ports: await ports(), bootIds: bootIds(), configs: site.configs() };
   const releasedMiB = await idleMemoryMiB();
 
   await host.check();
@@ -65,9 +63,10 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
   await until('kubectl works', SETTLE_MS, () =>
     host.run('kubectl --kubeconfig kubeconfig --request-timeout 10s get namespaces'),
   );
-  expect({ ports: await ports(), bootId: await bootId(), configs: site.configs() }).toEqual(before);
-  expect(before.configs).toHaveLength(1);
   const mib = await idleMemoryMiB();
+  expect({ ports: await ports(), bootIds: bootIds(), configs: site.configs() }).toEqual(before);
+  expect(before.configs).toHaveLength(1);
+  expect(before.bootIds.size).toBeGreaterThan(0);
   process.stdout.write(
     `PSS without the databases: ${mib} MiB, ${(mib / releasedMiB).toFixed(2)}x the ${releasedMiB} MiB of 0.4.0\n`,
   );

@@ -19,6 +19,8 @@ export interface MachineEnvironment {
   readonly discovery: DiscoveryClients;
   readonly imageFactory: ImageFactory;
   readonly notifier: Notifier;
+  /** `host` is the address at which other programs reach the machines. */
+  readonly published: { readonly host: string };
   /** Several machines may join by SideroLink. */
   readonly sharesLink: boolean;
   /** How long one stage of a boot takes. 0: no waiting. */

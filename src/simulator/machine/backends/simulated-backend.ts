@@ -84,7 +84,7 @@ export class SimulatedBackend implements KubeBackend {
   }
 
   private startApi(config: NodeConfig): Promise<KubernetesApi> {
-    const { etcd, record, hostname } = this.machine;
+    const { etcd, record, hostname, world } = this.machine;
     if (etcd?.member === undefined || config.kubernetesCa === undefined) {
       throw new Error('etcd is not running');
     }
@@ -98,7 +98,7 @@ export class SimulatedBackend implements KubeBackend {
       caCertPem: config.kubernetesCa.crt,
       caKeyPem: config.kubernetesCa.key,
       acceptedCas: config.acceptedKubernetesCas,
-      certSans: [config.endpoint.hostname, hostname, ...config.apiServerSans],
+      certSans: [config.endpoint.hostname, hostname, world.published.host, ...config.apiServerSans],
       warning: `this cluster has a simulated Kubernetes API with few resource types and no controllers: ${this.choice.reason}`,
     });
   }

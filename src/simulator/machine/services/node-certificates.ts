@@ -14,8 +14,14 @@ export async function obtainProxyKeys(
   config: NodeConfig,
   signal: AbortSignal,
 ): Promise<ProxyKeys> {
-  const { link, hostname } = machine;
-  const names = ['127.0.0.1', 'localhost', hostname, ...config.certSans, ...(link?.addresses ?? [])];
+  const { link, hostname, world } = machine;
+  const names = [
+    ...new Set(['127.0.0.1', world.published.host]),
+    'localhost',
+    hostname,
+    ...config.certSans,
+    ...(link?.addresses ?? []),
+  ];
   if (link !== undefined && config.role === 'worker') {
     const { ca, ...pair } = await requestCertificate(machine, config, names);
     return { ...pair, clientCas: ca.split(/(?=-----BEGIN )/) };
