@@ -53,6 +53,9 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
     AGENT_CA_FILE: `${site.dir}/ca.pem`,
   });
   await quorate('cluster create old --wait --timeout 5m');
+  // A release's new platform config is rolled out in each cluster's maintenance window, which stays closed here.
+  const day = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'][(new Date().getUTCDay() + 3) % 7];
+  await quorate(`cluster window set old --days ${day} --start 02:00 --time-zone UTC --yes --wait`);
   const before = { ports: await ports(), bootIds: bootIds(), configs: site.configs() };
   const releasedMiB = await idleMemoryMiB();
 
