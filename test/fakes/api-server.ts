@@ -9,6 +9,7 @@ export interface Asked {
   readonly path: string;
   readonly token: string;
   readonly idempotencyKey: string | undefined;
+  readonly writer: string | undefined;
   readonly body: unknown;
 }
 
@@ -89,6 +90,7 @@ export class FakeApiServer {
       path: (request.url ?? '').replace('/api/v1/', ''),
       token: (request.headers.authorization ?? '').replace('Bearer ', ''),
       idempotencyKey: typeof key === 'string' ? key : undefined,
+      writer: request.headers['x-quorate-writer']?.toString(),
       body: text === '' ? undefined : (JSON.parse(text) as unknown),
     };
   }

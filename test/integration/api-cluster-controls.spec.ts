@@ -34,7 +34,10 @@ describe('actions on a cluster', () => {
     expect((await api.send('GET', 'tenants/acme/clusters/tuned/settings', { token })).body).toEqual({
       auditLog: 'changes',
       workloadIdentity: false,
+      issuer: null,
       authorizedNetworks: ['203.0.113.0/24'],
+      lastWriter: null,
+      syncedFrom: null,
     });
   });
 

@@ -98,6 +98,7 @@ describe("the guide's example", () => {
     expect(await shop.tofu('plan -detailed-exitcode')).toMatch(/^exit 2 .*general\S*\.size changed/);
     await shop.succeed(APPLY);
     expect(await get(SHOP)).toMatchObject({ pools: [{ size: 1 }] });
+    expect(await get(`${SHOP}/settings`)).toMatchObject({ lastWriter: { kind: 'terraform' } });
   });
 
   test('an update that times out fails, and the next apply waits for the same operation', async () => {

@@ -25,6 +25,7 @@ const conventions: Middleware = {
     }
     if (request.method !== 'GET') {
       request.headers.set('X-Quorate-CSRF', csrfToken);
+      request.headers.set('X-Quorate-Writer', 'console');
     }
   },
   async onResponse({ response, schemaPath }) {

@@ -217,7 +217,7 @@ export class ApiClient {
     }
   }
 
-  private async send(url: URL, method: string, { body, ifMatch, timeoutMs, signal: stop }: AnyInput) {
+  private async send(url: URL, method: string, { body, ifMatch, writer, timeoutMs, signal: stop }: AnyInput) {
     const { endpoint, token, ca } = await this.configured();
     const { randomUUID } = await import('node:crypto');
     const headers: Record<string, string> = {
@@ -225,7 +225,9 @@ export class ApiClient {
       authorization: `Bearer ${token}`,
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(ifMatch === undefined ? {} : { 'if-match': `"${ifMatch}"` }),
-      ...(method === 'POST' ? { 'idempotency-key': randomUUID() } : {}),
+      ...(method === 'POST'
+        ? { 'idempotency-key': randomUUID(), 'x-quorate-writer': writer ?? 'command' }
+        : {}),
     };
     const limitMs =
       timeoutMs ?? (url.pathname.includes('/templates:') ? TEMPLATE_TIMEOUT_MS : REQUEST_TIMEOUT_MS);

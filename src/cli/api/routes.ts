@@ -46,6 +46,8 @@ export interface CallOptions {
   readonly ifMatch?: number;
   /** The cluster that the call concerns, which errors then name. */
   readonly cluster?: string;
+  /** The request sends a template from a file. Any other request that changes a template counts as a command. */
+  readonly writer?: 'file';
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }

@@ -27,10 +27,10 @@ const CONVERSION = (): Option[] => [
     'keep the classes and machines that you lack, instead of using the offered class',
   ),
 ];
-export const CHANGE = (): Option[] => [
+export const CHANGE = (yes = 'do not ask before machines are wiped'): Option[] => [
   option('--dry-run', 'show the changes without applying them'),
   option('--preview-token <token>', 'apply only if the changes still match this preview'),
-  option('--yes', 'do not ask before machines are wiped'),
+  option('--yes', yes),
   option('--no-destroy', 'fail if the change would wipe machines or delete data'),
   ...WAIT(),
 ];
@@ -124,11 +124,13 @@ export function declareTemplateCommands(program: Command): void {
     examples: [
       'quorate template sync -f cluster.yaml --wait',
       'quorate template sync -f cluster.yaml --dry-run',
+      'quorate template sync -f cluster.yaml --no-destroy --no-revert',
       'quorate template sync --convert -f omni-cluster.yaml --wait',
     ],
     options: [
       FILE(),
-      ...CHANGE(),
+      ...CHANGE('do not ask before machines are wiped or changes are reverted'),
+      option('--no-revert', 'fail if the sync would revert what the console, a command or Terraform changed'),
       ...TERMS(),
       ...[option('--convert', 'convert the template first, as template convert does'), ...CONVERSION()].map(
         (one) => one.helpGroup('Conversion:'),

@@ -4,7 +4,7 @@ import type { SystemPrisma } from '../prisma/prisma-clients';
 import { HANDSHAKE_LIMIT_MS } from '../../domain/link/link-state';
 
 export interface ClusterRecords {
-  readonly cluster: Omit<Prisma.ClusterGetPayload<object>, 'templateText'>;
+  readonly cluster: Omit<Prisma.ClusterGetPayload<object>, 'templateText' | 'writers'>;
   readonly sets: readonly Prisma.MachineSetGetPayload<object>[];
   readonly requestSets: readonly Prisma.MachineRequestSetGetPayload<object>[];
   readonly requests: readonly Prisma.MachineRequestGetPayload<object>[];
@@ -61,7 +61,7 @@ export async function readClusterRecords(
       SELECT * FROM machine_request_sets WHERE machine_set_id IN (SELECT id FROM sets)
     )
     SELECT json_build_object(
-      'cluster', to_jsonb(c) - 'template_text',
+      'cluster', to_jsonb(c) - 'template_text' - 'writers',
       'sets', (SELECT json_agg(s ORDER BY role, name) FROM sets s),
       'requestSets', (SELECT json_agg(r) FROM request_sets r),
       'requests', (SELECT json_agg(r ORDER BY id) FROM requests r),

@@ -72,3 +72,32 @@ export function describeRunning(running: readonly string[], target: string): str
   const others = running.filter((version) => version !== target);
   return others.length === 0 ? target : `${others.join(', ')} → ${target}`;
 }
+
+const WRITERS = {
+  file: 'a file',
+  terraform: 'Terraform',
+  console: 'the console',
+  command: 'a command',
+} as const;
+
+interface NamedWriter {
+  readonly kind: keyof typeof WRITERS;
+  readonly fileName?: string | undefined;
+}
+
+/** A template's writer, such as `the file shop.yaml` or `the console`. */
+export const describeWriter = ({ kind, fileName }: NamedWriter): string =>
+  fileName === undefined ? WRITERS[kind] : `the file ${fileName}`;
+
+/** Tells someone who edits the stored template what will undo the edit, and how to keep it. */
+export function describeUndo(source: NamedWriter): { reason: string; remedy: string } {
+  return source.kind === 'terraform'
+    ? {
+        reason: 'Terraform manages this template, and its next apply undoes this change.',
+        remedy: 'Make the same change in the Terraform configuration.',
+      }
+    : {
+        reason: `This template is synced from ${describeWriter(source)}, and the next sync undoes this change.`,
+        remedy: 'Make the same change in the file.',
+      };
+}

@@ -19,6 +19,7 @@ import { assertNever } from '../shared/assert-never';
 import { namedVersion } from '../version/resolve-versions';
 import { namesBackupInterval } from './read/read-features';
 import { printInterval, printSeconds } from './read/read-seconds';
+import { printWithComments } from './carry-comments';
 import { ContentFiles } from './content-files';
 
 export interface PrintedTemplate {
@@ -29,15 +30,16 @@ export interface PrintedTemplate {
 
 type Fields = Record<string, unknown>;
 
-export function printTemplate(spec: ClusterSpec): PrintedTemplate {
+/** @param written is the text of the latest sync, whose comments are kept. */
+export function printTemplate(spec: ClusterSpec, written = ''): PrintedTemplate {
   const files = new ContentFiles(contentsOf(spec));
   const documents = [
     clusterDocument(spec, files),
     setDocument(spec.controlPlane, files),
     ...spec.workers.map((set) => setDocument(set, files)),
     ...spec.machines.map((machine) => machineDocument(machine, files)),
-  ];
-  return { template: documents.map(printDocument).join('---\n'), files: files.written };
+  ].map(toDocument);
+  return { template: printWithComments(documents, written).join('---\n'), files: files.written };
 }
 
 function contentsOf(spec: ClusterSpec): string[] {
@@ -48,13 +50,11 @@ function contentsOf(spec: ClusterSpec): string[] {
   ];
 }
 
-function printDocument(fields: Fields): string {
+function toDocument(fields: Fields): Document {
   return new Document(withoutAbsent(fields), {
     version: '1.2',
     compat: 'yaml-1.1',
     aliasDuplicateObjects: false,
-  }).toString({
-    lineWidth: 0,
   });
 }
 

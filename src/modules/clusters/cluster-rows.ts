@@ -1,5 +1,6 @@
 import type { BackupSpec } from '../../domain/backups/backup-interval';
 import type { ClusterSpec, MachineSetSpec } from '../../domain/clusters/cluster-spec';
+import type { WriterRecord } from '../../domain/templates/writers/writer-record';
 import type { VersionSpan } from '../../domain/kubernetes/components';
 import type { MachineMark } from '../../domain/machines/machine-marks';
 import type { MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
@@ -46,6 +47,7 @@ export interface ClusterOverview {
 export interface ClusterRow extends ClusterOverview {
   readonly spec: ClusterSpec;
   readonly templateText: string;
+  readonly writers?: WriterRecord | null;
   /** The reconciler's records, by manifest name. One with a hash has been applied. */
   readonly manifests: Readonly<Record<string, { readonly hash?: string }>>;
   readonly konnectivityDefault: boolean;

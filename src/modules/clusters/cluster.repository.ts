@@ -33,11 +33,13 @@ import type {
   StoredUpgradeHold,
 } from './cluster-rows';
 import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
+import type { WriterRecord } from '../../domain/templates/writers/writer-record';
 import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
 
 export interface SpecWrite {
   readonly spec: ClusterSpec;
   readonly templateText: string;
+  readonly writers?: WriterRecord;
   readonly sets: readonly MachineSetDraft[];
   /** The workers that the user chose for removal, by name. */
   readonly removeFirst?: readonly string[] | undefined;
@@ -65,7 +67,7 @@ export type SpecUpdate = SpecWrite & {
 const REPLACEMENTS_SHOWN = 20;
 
 const rowOf = (row: unknown): ClusterRow | undefined => (row as ClusterRow | null) ?? undefined;
-const json = (value: ClusterSpec | MaintenanceRecord): object => value;
+const json = (value: ClusterSpec | MaintenanceRecord | WriterRecord): object => value;
 
 @Injectable()
 export class ClusterRepository {
@@ -127,6 +129,7 @@ export class ClusterRepository {
       name: spec.name,
       spec: json(spec),
       templateText,
+      writers: json(write.writers ?? {}),
       managed,
       hiddenNodes,
       konnectivityDefault,
@@ -161,6 +164,7 @@ export class ClusterRepository {
       manifests: handOverManifests(before.manifests, [...before.spec.manifests, ...write.spec.manifests]),
       spec: json(write.spec),
       templateText: write.templateText,
+      writers: json(write.writers ?? {}),
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       ...(write.deletionProtection !== undefined && { deletionProtection: write.deletionProtection }),
       ...(write.configRevision !== undefined && { configRevision: write.configRevision }),
@@ -177,9 +181,9 @@ export class ClusterRepository {
     return readSetTargets(tx, id);
   }
 
-  /** Updates only a cluster's template text, which needs no reconcile. */
-  async updateText(tx: TenantTx, id: string, templateText: string): Promise<void> {
-    await clientOf(tx).cluster.update({ where: { id }, data: { templateText } });
+  /** Updates only a cluster's template text and its writers, which needs no reconcile. */
+  async updateText(tx: TenantTx, id: string, templateText: string, writers: WriterRecord): Promise<void> {
+    await clientOf(tx).cluster.update({ where: { id }, data: { templateText, writers: json(writers) } });
   }
 
   restore(tx: TenantTx, id: string, restore: StoredRestore): Promise<ClusterRow> {

@@ -1,5 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { Config } from '../../platform/config/config';
 import { etagOf, HttpResponse } from '../../platform/http/http-response';
 import { refuseOtherVersion } from '../../platform/http/if-match';
 import { PageTokens } from '../../platform/http/paging';
@@ -26,7 +27,7 @@ import {
   CountClusters,
   ExplainCluster,
   GetCluster,
-  GetClusterSpec,
+  GetStoredCluster,
   ListClusterMachines,
   ListClusters,
 } from './queries/clusters.query';
@@ -37,6 +38,7 @@ export class ClustersController {
     private readonly commands: CommandBus,
     private readonly queries: QueryBus,
     private readonly pages: PageTokens,
+    private readonly config: Config,
   ) {}
 
   @Route(listClusters)
@@ -69,7 +71,8 @@ export class ClustersController {
     @Checked() call: Call<typeof getClusterSettings>,
   ): Promise<ResponseOf<typeof getClusterSettings>> {
     return presentSettings(
-      await this.queries.execute(new GetClusterSpec(call.tenant.id, call.params.cluster)),
+      await this.queries.execute(new GetStoredCluster(call.tenant.id, call.params.cluster)),
+      this.config.values.PUBLIC_URL,
     );
   }
 

@@ -29,7 +29,7 @@ import {
   CountClustersHandler,
   ExplainClusterHandler,
   GetClusterHandler,
-  GetClusterSpecHandler,
+  GetStoredClusterHandler,
   ListClusterMachinesHandler,
   ListClustersHandler,
 } from './queries/clusters.query';
@@ -72,7 +72,7 @@ import { WindowOverrides } from './window-overrides';
     CountClustersHandler,
     ListClustersHandler,
     GetClusterHandler,
-    GetClusterSpecHandler,
+    GetStoredClusterHandler,
     ExplainClusterHandler,
     PreviewResumeHandler,
     PreviewMachineActionHandler,

@@ -68,7 +68,7 @@ export class ExportBackupHandler implements ICommandHandler<ExportBackup> {
   }
 
   private async templateFiles(tenantId: string, { spec }: ExportedCluster): Promise<Record<string, string>> {
-    const { template, files } = await this.runner.run(tenantId, 'print', spec);
+    const { template, files } = await this.runner.run(tenantId, 'print', { spec });
     const all = Object.entries({ 'cluster.yaml': template, ...files });
     return Object.fromEntries(all.map(([path, text]) => [`template/${path}`, text]));
   }

@@ -23,6 +23,7 @@ import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { namedMachines, warnOfAwaited } from './awaited-machines';
+import { checkWriters } from './check-writers';
 import { ClassAdmission } from './class-admission';
 import { GatewayPortCheck } from './gateway-port-check';
 import { InstallationChecks, MANAGED_DISABLED } from './installation-checks';
@@ -153,6 +154,7 @@ export class SyncPlanner {
     }
     const networks = [existing?.spec, spec].map((one) => one?.features.authorizedNetworks);
     const others = [
+      ...checkWriters({ spec, existing, action }, options),
       ...placed(compiled, warnOfOpening(networks[0], networks[1])),
       ...review.warnings,
       ...warnOfHolds(existing),

@@ -77,7 +77,10 @@ export class StoredTemplate {
       );
       requireRemovable(spec, items, removeFirst);
     }
-    const { template, files } = await this.runner.run(tenantId, 'print', spec);
+    const { template, files } = await this.runner.run(tenantId, 'print', {
+      spec,
+      written: cluster.templateText,
+    });
     const versions = { talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
     return {
       cluster,

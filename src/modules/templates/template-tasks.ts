@@ -26,7 +26,7 @@ import {
   type ParsedTemplate,
   type TemplateInput,
 } from '../../domain/templates/parse-template';
-import { printTemplate } from '../../domain/templates/print-template';
+import { printTemplate, type PrintedTemplate } from '../../domain/templates/print-template';
 import { warnOfAddOns } from '../../domain/templates/warn-of-add-ons';
 import { withInvisible } from '../../domain/yaml/find-invisible';
 import type { Place, StoredCluster, TemplateReview, TemplateSource } from './ports/template-compiler';
@@ -119,4 +119,8 @@ function convert({ template, provider, size, target, ...rest }: ConvertInput): C
   return convertToManaged({ ...rest, text: template }, { provider, size }, target);
 }
 
-export const TEMPLATE_TASKS = { compile, review, convert, render: renderResources, print: printTemplate };
+/** `written` is the text of the cluster's latest sync, whose comments are kept. */
+const print = ({ spec, written }: { spec: ClusterSpec; written?: string }): PrintedTemplate =>
+  printTemplate(spec, written);
+
+export const TEMPLATE_TASKS = { compile, review, convert, render: renderResources, print };

@@ -34,8 +34,10 @@ import {
 const termsOf = ({
   query,
   principal,
+  writer,
 }: Call<typeof previewTemplate> | Call<typeof syncTemplate>): ChangeTerms => ({
   role: principal.role,
+  writer,
   allowDowngrade: query.allowDowngrade === 'true',
   allowUnprotected: query.allowUnprotected === 'true',
 });
@@ -69,7 +71,7 @@ export class TemplatesController {
     @Checked() call: Call<typeof syncTemplate>,
     @Ip() caller: string,
   ): Promise<HttpResponse<ResponseOf<typeof syncTemplate> | ResponseOf<typeof previewTemplate>>> {
-    const terms = termsOf(call);
+    const terms = { ...termsOf(call), noRevert: call.query.noRevert === 'true' };
     if (call.query.dryRun !== 'false') {
       const preview = await this.queries.execute(
         new PreviewTemplate(call.tenant.id, call.body, terms, caller),

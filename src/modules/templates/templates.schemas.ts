@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
+import { LastWriter, presentWriter } from '../clusters/cluster-settings.schemas';
 import { ClusterView, presentCluster } from '../clusters/clusters.schemas';
 import { Consequences } from '../clusters/dry-run.schemas';
 import type { Viewer } from '../clusters/evaluate-cluster-actions';
@@ -132,6 +133,7 @@ const Status = z
     cluster: z.string(),
     exists: z.boolean(),
     inSync: z.boolean().describe("The template matches the cluster's last sync."),
+    lastWriter: LastWriter,
     status: ClusterView.nullable(),
     operation: OperationView.nullable().describe('The newest operation of the cluster.'),
   })
@@ -145,6 +147,7 @@ export function presentStatus(
     cluster: name,
     exists: cluster !== undefined,
     inSync,
+    lastWriter: presentWriter(cluster?.writers?.last),
     status: cluster === undefined ? null : presentCluster(cluster, viewer),
     operation: operation === undefined ? null : presentOperation(operation),
   };
@@ -209,6 +212,11 @@ const Terms = {
     .describe('Upgrade a single-machine control plane without a verified backup.'),
 };
 
+const WRITER_HEADER = {
+  'X-Quorate-Writer':
+    'The kind of client: file or terraform if it keeps its own copy of the template, console or command if it edits the stored one. It is also read when a cluster is created, scaled or upgraded.',
+};
+
 export const PreviewToken = z.string().max(100).optional().describe('Token of the approved preview.');
 
 export const previewTemplate = declareRoute({
@@ -219,6 +227,7 @@ export const previewTemplate = declareRoute({
   description:
     'Rejected changes are also shown, with their violations. A sync with the token applies exactly this preview, or fails with PREVIEW_STALE if the cluster or template has changed.',
   access: { resource: 'template', verb: 'preview' },
+  headers: WRITER_HEADER,
   query: z.strictObject(Terms),
   status: 200,
   response: PreviewView,
@@ -232,10 +241,15 @@ export const syncTemplate = declareRoute({
   description:
     "Returns an operation. An unchanged template starts none and returns the cluster's latest. Use dryRun to preview.",
   access: { resource: 'template', verb: 'sync' },
+  headers: WRITER_HEADER,
   query: z.strictObject({
     dryRun: z.enum(['true', 'false', 'all']).default('false'),
     ...Terms,
     previewToken: PreviewToken,
+    noRevert: z
+      .enum(['true', 'false'])
+      .default('false')
+      .describe('Fail with CHANGE_WOULD_REVERT if the sync reverts what another writer has changed.'),
     awaitAcknowledgement: z
       .enum(['true', 'false'])
       .default('false')

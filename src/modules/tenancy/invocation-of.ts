@@ -1,4 +1,5 @@
 import { asStaff } from '../../domain/access/staff-actor';
+import type { WriterKind } from '../../domain/templates/writers/writer';
 import { actorOf, type RequestContext } from '../../platform/http/request-context';
 import type { Invocation } from './invocation';
 
@@ -7,7 +8,16 @@ export function invocationOf({
   tenant,
   principal,
   requestId,
-}: Omit<RequestContext, 'tenant'> & { readonly tenant: { readonly id: string } }): Invocation {
+  writer,
+}: Omit<RequestContext, 'tenant'> & {
+  readonly tenant: { readonly id: string };
+  readonly writer?: WriterKind | undefined;
+}): Invocation {
   const actor = actorOf(principal);
-  return { tenantId: tenant.id, actor: tenant.id === principal.tenantId ? actor : asStaff(actor), requestId };
+  return {
+    tenantId: tenant.id,
+    actor: tenant.id === principal.tenantId ? actor : asStaff(actor),
+    requestId,
+    ...(writer && { writer }),
+  };
 }

@@ -12,6 +12,7 @@ import { RouteConfig } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import type { AccessKey } from '../../domain/access/access-matrix';
+import { WRITER_KINDS, type WriterKind } from '../../domain/templates/writers/writer';
 import { parsePart } from './parse-part';
 import { requestContext, type RequestContext } from './request-context';
 
@@ -64,6 +65,8 @@ export interface Call<D> extends RequestContext {
   readonly query: Part<D, 'query'>;
   readonly body: Part<D, 'body'>;
   readonly ifMatch: string | undefined;
+  /** The kind of client, if it names one that this release knows. */
+  readonly writer: WriterKind | undefined;
 }
 
 export type ResponseOf<D> = D extends { readonly response: z.ZodType } ? z.output<D['response']> : undefined;
@@ -108,6 +111,7 @@ export const Checked = createParamDecorator(
       query: parsePart('query', route.query ?? Nothing, request.query ?? {}),
       body: parsePart('body', route.body ?? Nothing, request.body ?? {}),
       ifMatch: request.headers['if-match'],
+      writer: WRITER_KINDS.find((kind) => kind === request.headers['x-quorate-writer']),
     } as Call<RouteDeclaration>;
   },
 );

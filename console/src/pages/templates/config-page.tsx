@@ -3,7 +3,9 @@ import { NativeSelect, Button } from '@mantine/core';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useNavigate } from 'react-router';
+import { describeWriter } from '../../../../src/domain/shared/display-labels';
 import type { Schemas } from '../../api/client';
+import { settingsQuery } from '../../api/cluster';
 import { useAction } from '../../api/mutation';
 import { useRefusals } from '../../api/permissions';
 import { exportTemplate, revisionsQuery, type Draft, templateQuery } from '../../api/templates';
@@ -11,13 +13,14 @@ import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
 import { Empty, Loading } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { useMoment } from '../../ui/time';
+import { Age, useMoment } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
 import { Outcome } from './effects';
 import { Missing } from './missing';
 import { useSync, SyncButton } from './sync-button';
 import { TemplateEditor } from './template-editor';
 import { MachineFields } from './template-form';
+import { UndoNotice } from './undo-notice';
 import { usePreview } from './use-preview';
 import { Workbench } from './workbench';
 
@@ -66,6 +69,16 @@ function Revision({ generation, until, changedBy }: Schemas['ClusterRevision']) 
   return <option value={generation}>{`Replaced ${useMoment(until)} by ${changedBy}`}</option>;
 }
 
+function LastWriter() {
+  const { data } = useQuery({ ...settingsQuery(useCluster()), staleTime: 0 });
+  const writer = data?.lastWriter;
+  return writer ? (
+    <p className="q-dim">
+      Last written with {describeWriter(writer)} by {writer.by}, <Age at={writer.at} ago />.
+    </p>
+  ) : null;
+}
+
 const isSame = (one: Draft, other: Draft): boolean => JSON.stringify(one) === JSON.stringify(other);
 
 function Editor({ synced }: { synced: Draft }) {
@@ -104,6 +117,7 @@ function Editor({ synced }: { synced: Draft }) {
             </Notice>
           )}
           {!isChanged && <p className="q-dim">Edit the template to preview the effect on each machine.</p>}
+          {isChanged ? <UndoNotice /> : <LastWriter />}
           <Missing tenant={tenant} draft={draft} write={write} validation={validation} />
           <Outcome validation={validation} failure={sync.error} />
           <Command>{`quorate template diff -f ${cluster}.yaml\nquorate template sync -f ${cluster}.yaml --wait`}</Command>

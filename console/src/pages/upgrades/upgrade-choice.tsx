@@ -12,6 +12,7 @@ import { ProblemNotice, Violations } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../clusters/cluster-context';
+import { UndoNotice } from '../templates/undo-notice';
 import { UpgradeWarning } from './upgrade-warning';
 import classes from '../clusters/cluster.module.css';
 import upgrade from './upgrade.module.css';
@@ -165,6 +166,7 @@ function Plan({ request, done }: { request: UpgradeTarget; done: () => void }) {
           act={start}
         >
           <UpgradeWarning managed={found.managed} consequences={consequences} />
+          <UndoNotice />
         </ConfirmButton>
       </div>
     </Section>

@@ -53,6 +53,7 @@ type transport struct {
 func (t transport) Do(request *http.Request) (*http.Response, error) {
 	request.Header.Set("Authorization", "Bearer "+t.token)
 	request.Header.Set("User-Agent", "terraform-provider-quorate")
+	request.Header.Set("X-Quorate-Writer", "terraform")
 	for attempt := 1; ; attempt++ {
 		response, err := t.send(request)
 		if err == nil || attempt == attempts || IsRefusal(err) || errors.Is(err, errNotTheAPI) {

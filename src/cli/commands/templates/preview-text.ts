@@ -40,6 +40,18 @@ export function previewText(
   return { verbatim: `${text}\n` };
 }
 
+/** The changed fields of a sync that is about to be sent, and their impact. */
+export function changesText(preview: SyncPreview, terminal: Terminal): Verbatim {
+  const colors = createColors(wantsColor(terminal, terminal.stderrIsTty));
+  const steps = consequenceLines(preview.consequences, colors);
+  const lines = [
+    `changes to ${plain(preview.cluster)}:`,
+    ...(preview.fields ?? preview.changes).map((change) => `  ${fieldLine(change, colors)}`),
+    ...(steps.length === 0 ? [] : ['impact:', ...steps]),
+  ];
+  return { verbatim: `${lines.join('\n')}\n` };
+}
+
 const consequenceLines = (consequences: SyncPreview['consequences'], colors: Colors): string[] =>
   consequences.map(({ what, destructive }, index) => {
     const line = `  ${index + 1}. ${plain(what)}`;

@@ -1,10 +1,10 @@
-/** Sends a cluster change: previews it with --dry-run, and asks for confirmation if it is destructive. */
+/** Sends a cluster change: previews it with --dry-run, and asks for confirmation if it destroys or reverts something. */
 import type { SyncPreview, Foreseen } from '../../api/api-types';
 import { CliError } from '../../cli-error';
 import { plain } from '../../output/plain-text';
-import { printOne } from '../../output/print-result';
+import { isTable, printOne } from '../../output/print-result';
 import { finishOperation, finishUnchanged, type WaitFlags } from '../operations/finish-operation';
-import { previewText, dryRunText } from './preview-text';
+import { changesText, previewText, dryRunText } from './preview-text';
 import { durationFlag, type Session } from '../session';
 import { PREVIEW, warn } from './template-views';
 import type { Input } from '../../api/routes';
@@ -47,38 +47,55 @@ export async function runChange<R extends ChangeRoute>(
     refuseDestruction(preview, flags);
     return;
   }
-  // A template's preview does not throw if the sync is refused: the sync itself reports that.
-  const preview = await (given === 'templates:sync'
+  // A template's preview does not throw if the sync is refused: the sync itself reports that. Only a dry run takes noRevert.
+  const preview = await (given === 'templates:sync' && input.query?.noRevert === undefined
     ? api.post('templates:preview', input)
     : api.dryRun(route, input));
-  const agreed = await confirmChange(session, preview, flags);
+  refuseDestruction(preview, flags);
+  if (given === 'templates:sync') {
+    printChanges(session, preview, flags);
+  }
+  const reverts = preview.warnings.filter(({ code }) => code === 'REVERTS_CHANGE');
+  warn(terminal, reverts);
+  const agreed = await confirmChange(session, preview, reverts.length > 0, flags);
   const query = { ...input.query, previewToken: flags.previewToken ?? agreed };
   const { warnings, ...operation } = await api.post(route, { ...input, query });
-  warn(terminal, warnings);
+  warn(
+    terminal,
+    warnings.filter(({ reason }) => !reverts.some((shown) => shown.reason === reason)),
+  );
   const finish = operation.unchanged ? finishUnchanged : finishOperation;
   return finish(session, operation, flags);
 }
 
+function printChanges({ terminal, format }: Session, preview: SyncPreview, flags: ChangeFlags): void {
+  const isChanged = preview.action === 'update' && preview.changes.length + (preview.fields?.length ?? 0) > 0;
+  if (isChanged && (isTable(format) || shouldAsk(terminal, flags))) {
+    terminal.err(changesText(preview, terminal));
+  }
+}
+
 /**
- * Shows a destructive change, and asks for confirmation on a terminal. The returned preview token limits the change
- * to what was shown.
+ * Asks on a terminal before a change destroys or reverts something. The returned preview token limits the change to
+ * what was shown.
  */
 async function confirmChange(
   { terminal }: Session,
   { consequences, token }: SyncPreview,
+  isRevert: boolean,
   flags: ChangeFlags,
 ): Promise<string | undefined> {
-  refuseDestruction({ consequences }, flags);
-  const lost = consequences.filter(({ destructive }) => destructive);
-  if (lost.length === 0 || token === null) {
-    // With `--no-destroy`, send the preview token, so that a sync that has since become destructive fails.
-    return flags.destroy === false ? (token ?? undefined) : undefined;
+  if (token === null) {
+    return undefined;
   }
+  const lost = consequences.filter(({ destructive }) => destructive);
   lost.forEach(({ what }) => terminal.err(`Destroys: ${plain(what)}\n`));
-  if (flags.previewToken === undefined && shouldAsk(terminal, flags)) {
+  const mayAsk = flags.previewToken === undefined && shouldAsk(terminal, flags);
+  if (mayAsk && (lost.length > 0 || isRevert)) {
     await confirmYes(terminal);
   }
-  return token;
+  // With the token, a change fails if another write has since made it one to ask about or to refuse.
+  return mayAsk || lost.length > 0 || flags.destroy === false ? token : undefined;
 }
 
 function refuseDestruction(

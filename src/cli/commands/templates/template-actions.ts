@@ -1,3 +1,4 @@
+import { describeWriter } from '../../../domain/shared/display-labels';
 import type { CheckedTemplate, ClusterMachine, TemplateStatus } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { waitForOperation } from '../../operation/wait-for-operation';
@@ -23,21 +24,33 @@ export async function validate(session: Session, flags: FileFlags): Promise<void
   await printOne(session, checked, CHECKED, () => text);
 }
 
-export async function sync(session: Session, flags: ConvertFlags & TermFlags & ChangeFlags): Promise<void> {
+type SyncFlags = ConvertFlags & TermFlags & ChangeFlags & { readonly revert?: boolean };
+
+export async function sync(session: Session, flags: SyncFlags): Promise<void> {
   const body = await readForSync(session, flags);
-  return runChange(session, 'templates:sync', { body, query: termsQuery(flags) }, flags);
+  const query = { ...termsQuery(flags), ...(flags.revert === false && { noRevert: true }) };
+  return runChange(session, 'templates:sync', { body, query, writer: 'file' }, flags);
 }
 
 type StatusTree = TemplateStatus & { readonly machines: readonly ClusterMachine[] };
 
 /** Formats the cluster, its problems, its machines by set, and the latest operation. */
-function statusText({ cluster, exists, inSync, status, operation, machines }: StatusTree): string {
+function statusText({
+  cluster,
+  exists,
+  inSync,
+  lastWriter,
+  status,
+  operation,
+  machines,
+}: StatusTree): string {
   if (!exists || status === null) {
     return `${cluster}: does not exist\n`;
   }
   const sets = [...new Set(machines.map(({ set }) => set))];
   const lines = [
     `${cluster}: ${status.state}, ${inSync ? 'in sync with the template' : 'out of sync with the template'}`,
+    ...(lastWriter ? [`  last written with ${describeWriter(lastWriter)} by ${lastWriter.by}`] : []),
     ...status.conditions
       .filter((c) => c.status !== 'True')
       .map((c) => `  ${c.type} ${c.status} ${c.reason}: ${c.message}`),

@@ -47,7 +47,11 @@ export async function diff(
   flags: FileFlags & TermFlags & { readonly exitCode?: boolean },
 ): Promise<void> {
   const body = await readTemplate(session.terminal, flags.file);
-  const preview = await session.api.post('templates:preview', { body, query: termsQuery(flags) });
+  const preview = await session.api.post('templates:preview', {
+    body,
+    query: termsQuery(flags),
+    writer: 'file',
+  });
   warn(session.terminal, preview.warnings);
   await printOne(session, preview, PREVIEW, (p) => previewText(p, session.terminal));
   if (preview.action === 'refused') {

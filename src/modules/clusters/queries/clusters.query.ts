@@ -1,5 +1,4 @@
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { Page, PageRequest } from '../../../platform/http/paging';
 import { GetMaintenance, type ClusterMaintenance } from '../../maintenance/get-maintenance.query';
 import { TenantUnitOfWork, type TenantReader } from '../../../database/tenant-unit-of-work';
@@ -42,7 +41,7 @@ export class ListClustersHandler implements IQueryHandler<ListClusters> {
   }
 }
 
-export class GetClusterSpec extends Query<ClusterSpec> {
+export class GetStoredCluster extends Query<ClusterRow> {
   constructor(
     readonly tenantId: string,
     readonly name: string,
@@ -51,15 +50,15 @@ export class GetClusterSpec extends Query<ClusterSpec> {
   }
 }
 
-@QueryHandler(GetClusterSpec)
-export class GetClusterSpecHandler implements IQueryHandler<GetClusterSpec> {
+@QueryHandler(GetStoredCluster)
+export class GetStoredClusterHandler implements IQueryHandler<GetStoredCluster> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
   ) {}
 
-  execute({ tenantId, name }: GetClusterSpec): Promise<ClusterSpec> {
-    return this.work.run(tenantId, async (tx) => existing(await this.clusters.find(tx, name), name).spec);
+  execute({ tenantId, name }: GetStoredCluster): Promise<ClusterRow> {
+    return this.work.run(tenantId, async (tx) => existing(await this.clusters.find(tx, name), name));
   }
 }
 

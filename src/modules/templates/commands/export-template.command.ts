@@ -42,7 +42,7 @@ export class ExportTemplateHandler implements ICommandHandler<ExportTemplate> {
         throw new DomainError('not-found', 'REVISION_NOT_FOUND', message);
       }
       await this.audit.allowed(tx, invocation, 'template.export', `cluster/${name}`, { generation: wanted });
-      return spec;
+      return { spec, written: wanted === cluster.generation ? cluster.templateText : '' };
     });
     return this.runner.run(invocation.tenantId, 'print', stored);
   }

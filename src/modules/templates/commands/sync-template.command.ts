@@ -11,6 +11,8 @@ import {
 } from '../../../domain/maintenance/maintenance-record';
 import { NEWEST_CONFIG_REVISION, takesConfigFixes } from '../../../domain/patch/config-revisions';
 import type { Violation } from '../../../domain/shared/errors';
+import type { Writer } from '../../../domain/templates/writers/writer';
+import { isTakeover, recordWrite, type WriterRecord } from '../../../domain/templates/writers/writer-record';
 import { Config } from '../../../platform/config/config';
 import type { BackupRow } from '../../backups/backup.repository';
 import { ClusterOperations } from '../../clusters/cluster-operations';
@@ -25,6 +27,7 @@ import { StandbyClaims } from '../../standbys/standby-claims';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
+import { changeOf } from '../check-writers';
 import { ClusterRevisionRepository } from '../cluster-revision.repository';
 import { CreationDefaults } from '../creation-defaults';
 import { newEndpointHost } from '../new-endpoint-host';
@@ -80,11 +83,12 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
   async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
     const compiled = await this.planner.review(invocation.tenantId, source);
     return this.work.run(invocation.tenantId, async (tx) => {
-      const plan = await this.planner.plan(tx, compiled, { lock: true, previewToken, ...terms });
+      const writer = terms.platform === undefined ? invocation.writer : undefined;
+      const plan = await this.planner.plan(tx, compiled, { lock: true, previewToken, ...terms, writer });
       await this.restores.admit(tx, plan, terms.role);
       const isKept = plan.action === 'none' && plan.existing !== undefined;
       const operation = isKept
-        ? await this.keep(tx, invocation, plan.existing, source.template)
+        ? await this.keep(tx, invocation, plan.existing, source)
         : await this.write(tx, invocation, plan, { compiled, terms });
       if (terms.platform?.overrideReason !== undefined) {
         await this.overrides.record(tx, invocation, plan.spec.name, terms.platform.overrideReason);
@@ -97,10 +101,15 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     tx: TenantTx,
     invocation: Invocation,
     cluster: ClusterRow,
-    templateText: string,
+    source: TemplateSource,
   ): Promise<OperationRow> {
-    if (cluster.templateText !== templateText) {
-      await this.clusters.updateText(tx, cluster.id, templateText);
+    const [record, writer] = [cluster.writers ?? {}, writerOf(invocation, source)];
+    const writers =
+      writer !== undefined && isTakeover(record, writer)
+        ? recordWrite(record, changeOf({ spec: cluster.spec, existing: cluster }), writer)
+        : record;
+    if (cluster.templateText !== source.template || writers !== record) {
+      await this.clusters.updateText(tx, cluster.id, source.template, writers);
     }
     return this.operations.latest(tx, cluster, invocation.actor);
   }
@@ -115,6 +124,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     const write = {
       spec,
       templateText: compiled.source.template,
+      writers: writersAfter(plan, terms, writerOf(invocation, compiled.source)),
       embeddedDiscovery,
       deletionProtection: protectionAfterSync(existing, spec),
       sets: listMachineSets(spec),
@@ -182,6 +192,14 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       : {};
   }
 }
+
+function writerOf({ writer: kind, actor }: Invocation, { fileName }: TemplateSource): Writer | undefined {
+  const isNamed = kind === 'file' && fileName !== '<stdin>';
+  return kind && { kind, by: actor, at: new Date().toISOString(), ...(isNamed && { fileName }) };
+}
+
+const writersAfter = (plan: SyncPlan, { platform }: SyncTerms, writer: Writer | undefined): WriterRecord =>
+  recordWrite(plan.existing?.writers ?? {}, changeOf(plan), platform === undefined ? writer : 'platform');
 
 /** Builds the restore record of a cluster created from a backup. It has nothing to wipe, so the restore begins at once. */
 function beginFrom(source: BackupRow, spec: ClusterSpec, invocation: Invocation): StoredRestore {

@@ -5,6 +5,7 @@ import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-
 import type { VersionPair } from '../../../domain/version/version-verdict';
 import type { Condition } from '../../../domain/shared/condition';
 import type { Violation } from '../../../domain/shared/errors';
+import type { WriterKind } from '../../../domain/templates/writers/writer';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
 
@@ -96,6 +97,10 @@ export interface ChangeTerms {
   readonly allowUnprotected: boolean;
   /** The caller's role. Without it, a sync that would be an export is refused. */
   readonly role?: AccessRole;
+  /** The kind of client, if it names itself. */
+  readonly writer?: WriterKind | undefined;
+  /** Refuses a sync that reverts another writer's changes. */
+  readonly noRevert?: boolean;
 }
 
 export interface SpecChangeRequest extends Pick<ChangeTerms, 'allowDowngrade'> {

@@ -6,6 +6,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The template is not valid',
     help: 'errors[] lists the file, line and fix for each error; nothing was changed.',
   },
+  CHANGE_WOULD_REVERT: {
+    status: 409,
+    title: "The sync would revert another writer's changes",
+    help: 'Copy those changes into your template, or sync without --no-revert (noRevert in the API).',
+  },
   CHANGE_REFUSED: {
     status: 409,
     title: 'The change is not possible',

@@ -11,11 +11,11 @@ import { ActionButton } from '../../../ui/forms/action-button';
 import { ConfirmDialog, ConfirmButton } from '../../../ui/forms/confirm-dialog';
 import { Empty, Loading } from '../../../ui/page';
 import { ClassSelect, useClassHint, defaultClassOf } from '../../machines/machine-classes';
+import { UndoNotice } from '../../templates/undo-notice';
 import { useCluster } from '../cluster-context';
 import { currentSize, initialSize, PoolSizeFields, type Pool, type PoolSize } from './pool-size';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}';
-const OWN_COPY = 'If you keep the template in a file, make the same change there.';
 
 function useScaleRefusal(): string | undefined {
   const { tenant, found } = useCluster();
@@ -73,7 +73,7 @@ function AddPoolDialog({ taken, close }: { taken: readonly string[]; close: () =
             <ClassSelect label="Machine class" classes={data.items} {...field('machineClass')} />
           )}
           <PoolSizeFields field={field} values={values} canAutoscale={found.managed} fewest={1} />
-          <p className="q-dim">{OWN_COPY}</p>
+          <UndoNotice />
         </>
       )}
     </ConfirmDialog>
@@ -113,7 +113,7 @@ export function PoolActions({ pool, running }: { pool: Pool; running: number }) 
               canAutoscale={found.managed && machineClass !== null}
             />
             {removed(values) > 0 && loss(removed(values))}
-            <p className="q-dim">{OWN_COPY}</p>
+            <UndoNotice />
           </>
         )}
       </ConfirmButton>
@@ -128,7 +128,7 @@ export function PoolActions({ pool, running }: { pool: Pool; running: number }) 
         act={() => api.POST(`${PATH}:remove-pool`, { params, body: { name } })}
       >
         {loss(machines)}
-        <p className="q-dim">{OWN_COPY}</p>
+        <UndoNotice />
       </ConfirmButton>
     </>
   );

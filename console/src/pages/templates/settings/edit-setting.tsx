@@ -11,6 +11,7 @@ import { Loading } from '../../../ui/page';
 import { ProblemNotice } from '../../../ui/problem-notice';
 import { useCluster } from '../../clusters/cluster-context';
 import { Outcome } from '../effects';
+import { UndoNotice } from '../undo-notice';
 import { usePreview, faultIn } from '../use-preview';
 import type { SettingProps } from './setting-fields';
 
@@ -72,6 +73,7 @@ function SettingDialog({
       close={close}
       instead={synced === undefined ? unloaded : undefined}
     >
+      <UndoNotice />
       <Form
         text={draft.template}
         setText={(template) => setEdited({ ...draft, template })}
@@ -84,7 +86,6 @@ function SettingDialog({
       )}
       {validation.isPending && <Loading rows={1} />}
       <Outcome validation={validation} failure={null} />
-      <p className="q-dim">This edits the template. If you keep it in a file, make the same change there.</p>
     </ConfirmDialog>
   );
 }
