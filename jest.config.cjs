@@ -15,6 +15,9 @@ const esm = [
   'openid-client',
   'oauth4webapi',
   'jose',
+  'marked',
+  'marked-gfm-heading-id',
+  'github-slugger',
 ];
 const base = {
   testEnvironment: 'node',

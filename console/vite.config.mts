@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { defineConfig, type Plugin } from 'vite';
+import { sectionsOf } from './src/manual/sections';
 
 /** Precompresses assets at build time. */
 const compress: Plugin = {
@@ -17,8 +18,26 @@ const compress: Plugin = {
   },
 };
 
+/** Imports a page of the manual as its headings (`?headings`), or as its sections with their text (`?sections`). */
+const manual: Plugin = {
+  name: 'manual',
+  enforce: 'pre',
+  load: {
+    filter: { id: /\.md\?.*\b(headings|sections)\b/ },
+    handler(id) {
+      const [file = '', query = ''] = id.split('?');
+      this.addWatchFile(file);
+      const sections = sectionsOf(readFileSync(file, 'utf8'));
+      const data = query.includes('sections')
+        ? sections
+        : sections.map(({ id, depth, title }) => ({ id, depth, title }));
+      return { code: `export default ${JSON.stringify(data)};`, moduleType: 'js' };
+    },
+  },
+};
+
 export default defineConfig({
-  plugins: [compress],
+  plugins: [manual, compress],
   build: {
     outDir: '../dist-console',
     // These support `light-dark()`. The fallback for older browsers ignores Mantine's color scheme.

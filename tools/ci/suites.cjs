@@ -214,6 +214,7 @@ const SUITES = [
     needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
     covers: [
       'console/',
+      'docs/README.md',
       'docs/reference/openapi.json',
       'src/modules/browser-sessions/',
       'src/platform/http/',

@@ -1,68 +1,82 @@
-/** Shows the manual of this release. A page's URL is its path in the repository, so relative links work as they are. */
+/** Shows the manual of this release. It calls no API, so it works without a sign-in and while the database is down. */
 import { Typography } from '@mantine/core';
-import { Marked } from 'marked';
-import { gfmHeadingId } from 'marked-gfm-heading-id';
-import { useParams } from 'react-router';
-import { useQuery } from '@tanstack/react-query';
-import { useEffect } from 'react';
-import { loadChunk } from '../ui/load-chunk';
-import { ProblemNotice } from '../ui/problem-notice';
+import { useEffect, useRef, useState, type MouseEvent } from 'react';
+import { Link, ScrollRestoration, useLoaderData, useNavigate } from 'react-router';
+import frame from '../shell/frame.module.css';
+import { Palette } from '../shell/palette';
+import { SearchButton, Sidebar } from '../shell/sidebar';
+import { ManualContents } from './manual-contents';
+import type { ManualData } from './pages';
+import { isManualUrl } from './paths';
 import classes from './manual.module.css';
 
-const ROOT = '../../../';
-const PAGES = import.meta.glob<string>(
-  ['../../../docs/**/*.md', '../../../{README,CHANGELOG,CONTRIBUTING,SECURITY}.md'],
-  { query: '?raw', import: 'default' },
-);
-const IMAGES = import.meta.glob<string>('../../../docs/images/*', {
-  query: '?url',
-  import: 'default',
-  eager: true,
-});
-const CONTENTS = '/manual/docs/README.md';
-
-/** The text is bundled with the console, so it is trusted. Returns null for an unknown page. */
-async function render(path: string): Promise<string | null> {
-  const load = PAGES[ROOT + path];
-  const fileOf = (href: string): string => ROOT + new URL(href, `file:///${path}`).pathname.slice(1);
-  const marked = new Marked(gfmHeadingId(), {
-    walkTokens(token) {
-      if (token.type === 'image') {
-        token.href = IMAGES[fileOf(String(token.href))] ?? '';
-      }
-    },
-    renderer: {
-      // Source files are not served, so a link to one becomes text.
-      link({ href, tokens }) {
-        return /^(https?:|#)/.test(href) || fileOf(href) in PAGES ? false : this.parser.parseInline(tokens);
-      },
-    },
-  });
-  // Wide tables and code scroll, which needs the keyboard's focus.
-  return load === undefined
-    ? null
-    : (await marked.parse(await loadChunk(load()))).replaceAll(/<(pre|table)>/g, '<$1 tabindex="0">');
-}
+export { loadManual } from './pages';
 
 export function ManualPage() {
-  const path = useParams()['*'] ?? '';
-  const { data: html, error } = useQuery({ queryKey: ['manual', path], queryFn: () => render(path) });
+  const { url, html, headings, guides } = useLoaderData<ManualData>();
+  const [isSearching, setSearching] = useState(false);
+  const [isOpen, setOpen] = useState(false);
+  const contents = useRef<HTMLElement>(null);
+  const navigate = useNavigate();
   useEffect(() => {
-    document.getElementById(location.hash.slice(1))?.scrollIntoView();
-  }, [html]);
+    contents.current?.querySelector('[open] [aria-current]')?.scrollIntoView({ block: 'nearest' });
+  }, [url, isOpen]);
+
+  /** Follows the links in the rendered text without a reload. */
+  const follow = (event: MouseEvent): void => {
+    const href = (event.target as Element).closest('a')?.getAttribute('href') ?? '';
+    const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey);
+    if (isPlain && isManualUrl(href)) {
+      event.preventDefault();
+      void navigate(href);
+    }
+  };
+  const closeSearch = (): void => {
+    setSearching(false);
+    setOpen(false);
+  };
+  const sections = headings.filter(({ depth }) => depth === 2);
   return (
-    <main className={classes.manual}>
-      <title>Manual · Quorate</title>
-      <nav aria-label="Manual">
-        <a href="/">Console</a> · <a href={CONTENTS}>Contents</a>
-      </nav>
-      {error !== null && <ProblemNotice error={error} retry={() => location.reload()} />}
-      {html === null && <h1>Page not found</h1>}
-      {typeof html === 'string' && (
-        <Typography>
-          <div dangerouslySetInnerHTML={{ __html: html }} />
+    <div className={`${frame.frame} ${classes.frame}`}>
+      <title>{`${headings[0]?.title ?? 'Page not found'} · Quorate`}</title>
+      <Sidebar title="Quorate manual" isOpen={isOpen} setOpen={setOpen}>
+        <SearchButton label="Search" onSearch={() => setSearching(true)} />
+        <nav ref={contents} aria-label="Manual" className={frame.nav}>
+          <ManualContents guides={guides} url={url} onChoose={() => setOpen(false)} />
+        </nav>
+        <p className={frame.help}>
+          <Link to="/manual" onClick={() => setOpen(false)}>
+            Index
+          </Link>
+          <a href="/">Open the console</a>
+        </p>
+      </Sidebar>
+      <main id="main" tabIndex={-1} className={`${frame.main} ${classes.main}`}>
+        <Typography className={classes.text}>
+          {html === undefined ? (
+            <>
+              <h1>Page not found</h1>
+              <p>
+                Search the manual, or go to its <Link to="/manual">index</Link>.
+              </p>
+            </>
+          ) : (
+            <div onClick={follow} dangerouslySetInnerHTML={{ __html: html }} />
+          )}
         </Typography>
-      )}
-    </main>
+        {sections.length > 1 && (
+          <nav aria-label="On this page" className={classes.outline}>
+            <p>On this page</p>
+            {sections.map(({ id, title }) => (
+              <Link key={id} to={`${url}#${id}`}>
+                {title}
+              </Link>
+            ))}
+          </nav>
+        )}
+      </main>
+      {isSearching && <Palette destinations={[]} isInManual close={closeSearch} />}
+      <ScrollRestoration getKey={({ key, pathname, hash }) => key + pathname + hash} />
+    </div>
   );
 }

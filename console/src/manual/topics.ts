@@ -1,29 +1,46 @@
-/** The page of the manual for each page of the console. The first pattern that matches the path decides. */
-export const TOPICS: readonly (readonly [pattern: RegExp, page: string])[] = [
-  [/^\/platform\/clusters\/./, 'repair-a-control-plane'],
-  [/^\/platform(\/(clusters|operations|stuck|upgrades|installation)\b.*)?$/, 'operate'],
-  [/^\/platform\/tenants/, 'tenants'],
-  [/^\/platform\/providers/, 'offer-workers'],
-  [/^\/platform\/sizes/, 'choose-a-size'],
-  [/^\/platform\/standbys/, 'standbys'],
-  [/^\/platform\/staff/, 'operator-tokens'],
-  [/^\/t\/[^/]+\/clusters\/[^/]+$/, 'credentials'],
-  [/\/(new-cluster|config)$/, 'templates'],
-  [/\/machines(\/[^/]+)?$/, 'machines'],
-  [/\/(monitoring|logs)$/, 'monitoring'],
-  [/\/(upgrades|versions)$/, 'versions'],
-  [/\/settings$/, 'maintenance'],
-  [/\/backups$/, 'backups'],
-  [/\/usage$/, 'usage'],
-  [/\/notifications$/, 'notifications'],
-  [/\/access$/, 'login'],
-  [/\/support$/, 'support'],
-  [/./, 'console'],
+import { urlOf } from './paths';
+
+/** The topic in docs/how-to for each page of the console. The first pattern that matches the path decides. */
+export const TOPICS: readonly (readonly [pattern: RegExp, topic: string])[] = [
+  // These end in a name, which could be that of a page.
+  [/^\/t\/[^/]+$/, 'console.md'],
+  [/^\/t\/[^/]+\/clusters\/[^/]+$/, 'monitoring.md#read-the-verdict'],
+  [/^\/t\/[^/]+\/clusters\/[^/]+\/machines\/./, 'operate.md#check-machine-health'],
+  [/^\/platform\/clusters\/[^/]+\/[^/]+(\/backups)?$/, 'repair-a-control-plane.md'],
+  [/^\/platform\/tenants/, 'tenants.md'],
+  [/^\/platform\/providers/, 'offer-workers.md'],
+  [/^\/platform\/audit|^\/t\/[^/]+\/audit$/, 'audit-log.md'],
+
+  [/^\/platform(\/(clusters|operations|monitoring))?$/, 'operate.md#check-fleet-health'],
+  [/^\/platform\/stuck/, 'operate.md#troubleshoot-stuck-clusters'],
+  [/^\/platform\/upgrades/, 'operate.md#upgrade-the-fleet'],
+  [/^\/platform\/installation/, 'operate.md#show-platform-settings'],
+  [/^\/platform\/sizes/, 'choose-a-size.md#manage-sizes-as-a-platform-operator'],
+  [/^\/platform\/standbys/, 'standbys.md'],
+  [/^\/platform\/staff/, 'tenants.md#platform-staff'],
+  [/^\/platform\/versions/, 'versions.md'],
+
+  [/^\/t\/[^/]+\/machines\/add$/, 'machines.md#join-a-machine'],
+  [/^\/t\/[^/]+\/machines/, 'machines.md'],
+  [/\/machines$/, 'pools.md'],
+  [/\/(new-cluster|config)$/, 'templates.md'],
+  [/\/monitoring$/, 'monitoring.md'],
+  [/\/logs$/, 'monitoring.md#read-logs'],
+  [/\/upgrades$/, 'operate.md#plan-and-start-an-upgrade'],
+  [/\/timeline$/, 'operate.md#view-the-timeline'],
+  [/\/settings$/, 'maintenance.md'],
+  [/\/backups$/, 'backups.md'],
+  [/\/usage$/, 'usage.md'],
+  [/\/notifications$/, 'notifications.md'],
+  [/\/access$/, 'credentials.md'],
+  [/\/support$/, 'support.md'],
+  [/./, 'console.md'],
 ];
 
-const urlOf = (page: string): string => `/manual/docs/how-to/${page}.md`;
+const topicUrl = (topic: string): string => urlOf(`docs/how-to/${topic}`);
 
-export const PRIVATE_CA = urlOf('https');
+export const PRIVATE_CA = topicUrl('https.md#a-private-ca');
+export const SIGN_IN_HELP = topicUrl('console.md#sign-in');
 
 export const manualUrlFor = (path: string): string =>
-  urlOf(TOPICS.find(([pattern]) => pattern.test(path))?.[1] ?? '');
+  topicUrl(TOPICS.find(([pattern]) => pattern.test(path))?.[1] ?? '');

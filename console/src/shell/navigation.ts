@@ -37,178 +37,205 @@ export interface Destination {
   /** The destination appears only in the command palette. */
   readonly isHidden?: boolean;
 }
-export type Destinations = readonly (readonly Destination[])[];
+interface DestinationGroup {
+  /** The first group has no title. */
+  readonly title?: string;
+  readonly entries: readonly Destination[];
+}
+export type Destinations = readonly DestinationGroup[];
 
 export const tenantDestinations = (tenant: string): Destinations => {
   const to = (path: string): string => `/t/${tenant}${path}`;
   return [
-    [
-      { label: 'Home', to: to(''), icon: IconHome, isHome: true },
-      { label: 'Clusters', to: to('/clusters'), icon: IconTopologyStar3, also: 'control planes' },
+    {
+      entries: [
+        { label: 'Home', to: to(''), icon: IconHome, isHome: true },
+        { label: 'Clusters', to: to('/clusters'), icon: IconTopologyStar3, also: 'control planes' },
+        {
+          label: 'New cluster',
+          to: to('/new-cluster'),
+          needs: ['cluster', 'create'],
+          icon: IconPlus,
+          also: 'create template',
+          isHidden: true,
+        },
+        {
+          label: 'Machines',
+          to: to('/machines'),
+          needs: ['machine', 'list'],
+          icon: IconServer,
+          also: 'workers classes providers',
+        },
+        {
+          label: 'Backups',
+          to: to('/backups'),
+          needs: ['backup', 'list'],
+          icon: IconArchive,
+          also: 'etcd restore',
+        },
+        {
+          label: 'Usage',
+          to: to('/usage'),
+          needs: ['usage', 'get'],
+          icon: IconClock,
+          also: 'hours billing csv',
+        },
+      ],
+    },
+    {
+      title: 'Administration',
+      entries: [
+        {
+          label: 'Access',
+          to: to('/access'),
+          needs: ['token', 'list'],
+          icon: IconKey,
+          also: 'members roles tokens invite',
+        },
+        {
+          label: 'Notifications',
+          to: to('/notifications'),
+          needs: ['webhook', 'list'],
+          icon: IconBell,
+          also: 'webhooks slack alerts',
+        },
+        {
+          label: 'Audit',
+          to: to('/audit'),
+          needs: ['audit', 'list'],
+          icon: IconListDetails,
+          also: 'log trail history',
+        },
+        {
+          label: 'Support access',
+          to: to('/support'),
+          needs: ['support-session', 'list'],
+          icon: IconLifebuoy,
+          also: 'consent staff',
+        },
+      ],
+    },
+  ];
+};
+
+export const platformDestinations: Destinations = [
+  {
+    entries: [
       {
-        label: 'New cluster',
-        to: to('/new-cluster'),
-        needs: ['cluster', 'create'],
-        icon: IconPlus,
-        also: 'create template',
-        isHidden: true,
+        label: 'Fleet',
+        to: '/platform',
+        needs: ['fleet', 'get'],
+        icon: IconHeartbeat,
+        isHome: true,
+        also: 'health queue agents lag',
       },
       {
-        label: 'Machines',
-        to: to('/machines'),
-        needs: ['machine', 'list'],
-        icon: IconServer,
-        also: 'workers classes providers',
+        label: 'Clusters',
+        to: '/platform/clusters',
+        needs: ['fleet', 'get'],
+        icon: IconTopologyStar3,
+        also: 'all tenants',
       },
       {
-        label: 'Backups',
-        to: to('/backups'),
-        needs: ['backup', 'list'],
-        icon: IconArchive,
-        also: 'etcd restore',
+        label: 'Monitoring',
+        to: '/platform/monitoring',
+        needs: ['fleet', 'get'],
+        icon: IconChartLine,
+        also: 'metrics availability',
       },
+      {
+        label: 'Stuck',
+        to: '/platform/stuck',
+        needs: ['stuck-object', 'list-all'],
+        icon: IconAlertTriangle,
+        also: 'orphans waiting',
+      },
+    ],
+  },
+  {
+    title: 'Accounts',
+    entries: [
+      { label: 'Tenants', to: '/platform/tenants', icon: IconBuilding, also: 'support sessions quota' },
       {
         label: 'Usage',
-        to: to('/usage'),
-        needs: ['usage', 'get'],
+        to: '/platform/usage',
+        needs: ['fleet', 'get'],
         icon: IconClock,
         also: 'hours billing csv',
       },
     ],
-    [
+  },
+  {
+    title: 'Infrastructure',
+    entries: [
       {
-        label: 'Access',
-        to: to('/access'),
+        label: 'Providers',
+        to: '/platform/providers',
+        needs: ['provider', 'list'],
+        icon: IconServer2,
+        also: 'agents machines offered classes',
+      },
+      {
+        label: 'Sizes',
+        to: '/platform/sizes',
+        needs: ['size', 'list'],
+        icon: IconRuler2,
+        also: 'tiers control planes etcd quota',
+      },
+      {
+        label: 'Standbys',
+        to: '/platform/standbys',
+        needs: ['standby-pool', 'list'],
+        icon: IconBolt,
+        also: 'pools warm control planes',
+      },
+      {
+        label: 'Versions',
+        to: '/platform/versions',
+        needs: ['release', 'list'],
+        icon: IconVersions,
+        also: 'releases policy talos',
+      },
+      {
+        label: 'Upgrades',
+        to: '/platform/upgrades',
+        needs: ['fleet', 'get'],
+        icon: IconStairsUp,
+        also: 'stages canary rollout',
+      },
+    ],
+  },
+  {
+    title: 'Administration',
+    entries: [
+      {
+        label: 'Staff',
+        to: '/platform/staff',
         needs: ['token', 'list'],
         icon: IconKey,
-        also: 'members roles tokens invite',
+        also: 'operators roles tokens invite',
       },
       {
         label: 'Notifications',
-        to: to('/notifications'),
+        to: '/platform/notifications',
         needs: ['webhook', 'list'],
         icon: IconBell,
         also: 'webhooks slack alerts',
       },
       {
+        label: 'Platform',
+        to: '/platform/installation',
+        needs: ['installation', 'get'],
+        icon: IconSettings,
+        also: 'freeze read-only',
+      },
+      {
         label: 'Audit',
-        to: to('/audit'),
+        to: '/platform/audit',
         needs: ['audit', 'list'],
         icon: IconListDetails,
         also: 'log trail history',
       },
-      {
-        label: 'Support access',
-        to: to('/support'),
-        needs: ['support-session', 'list'],
-        icon: IconLifebuoy,
-        also: 'consent staff',
-      },
     ],
-  ];
-};
-
-export const platformDestinations: Destinations = [
-  [
-    {
-      label: 'Fleet',
-      to: '/platform',
-      needs: ['fleet', 'get'],
-      icon: IconHeartbeat,
-      isHome: true,
-      also: 'health queue agents lag',
-    },
-    {
-      label: 'Clusters',
-      to: '/platform/clusters',
-      needs: ['fleet', 'get'],
-      icon: IconTopologyStar3,
-      also: 'all tenants',
-    },
-    {
-      label: 'Monitoring',
-      to: '/platform/monitoring',
-      needs: ['fleet', 'get'],
-      icon: IconChartLine,
-      also: 'metrics availability',
-    },
-    {
-      label: 'Stuck',
-      to: '/platform/stuck',
-      needs: ['stuck-object', 'list-all'],
-      icon: IconAlertTriangle,
-      also: 'orphans waiting',
-    },
-    { label: 'Tenants', to: '/platform/tenants', icon: IconBuilding, also: 'support sessions quota' },
-    {
-      label: 'Usage',
-      to: '/platform/usage',
-      needs: ['fleet', 'get'],
-      icon: IconClock,
-      also: 'hours billing csv',
-    },
-    {
-      label: 'Providers',
-      to: '/platform/providers',
-      needs: ['provider', 'list'],
-      icon: IconServer2,
-      also: 'agents machines offered classes',
-    },
-    {
-      label: 'Staff',
-      to: '/platform/staff',
-      needs: ['token', 'list'],
-      icon: IconKey,
-      also: 'operators roles tokens invite',
-    },
-    {
-      label: 'Upgrades',
-      to: '/platform/upgrades',
-      needs: ['fleet', 'get'],
-      icon: IconStairsUp,
-      also: 'stages canary rollout',
-    },
-    {
-      label: 'Sizes',
-      to: '/platform/sizes',
-      needs: ['size', 'list'],
-      icon: IconRuler2,
-      also: 'tiers control planes etcd quota',
-    },
-    {
-      label: 'Standbys',
-      to: '/platform/standbys',
-      needs: ['standby-pool', 'list'],
-      icon: IconBolt,
-      also: 'pools warm control planes',
-    },
-    {
-      label: 'Versions',
-      to: '/platform/versions',
-      needs: ['release', 'list'],
-      icon: IconVersions,
-      also: 'releases policy talos',
-    },
-    {
-      label: 'Notifications',
-      to: '/platform/notifications',
-      needs: ['webhook', 'list'],
-      icon: IconBell,
-      also: 'webhooks slack alerts',
-    },
-    {
-      label: 'Platform',
-      to: '/platform/installation',
-      needs: ['installation', 'get'],
-      icon: IconSettings,
-      also: 'freeze read-only',
-    },
-    {
-      label: 'Audit',
-      to: '/platform/audit',
-      needs: ['audit', 'list'],
-      icon: IconListDetails,
-      also: 'log trail history',
-    },
-  ],
+  },
 ];

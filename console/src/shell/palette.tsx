@@ -1,10 +1,13 @@
 import { Modal, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { IconSearch, IconTopologyStar3, type Icon } from '@tabler/icons-react';
+import { IconBook2, IconSearch, IconTopologyStar3, type Icon } from '@tabler/icons-react';
 import { useEffect, useId, useRef, useState, type KeyboardEvent } from 'react';
 import { useNavigate, useParams } from 'react-router';
 import { findClusters } from '../api/clusters';
+import { isManualUrl } from '../manual/paths';
+import type { Match } from '../manual/search-index';
+import { useManualSearch } from '../manual/use-manual-search';
 import type { Destinations } from './navigation';
 import classes from './palette.module.css';
 
@@ -13,15 +16,24 @@ interface Entry {
   readonly hint: string;
   readonly to: string;
   readonly icon: Icon;
+  readonly excerpt?: string;
 }
 
-export function Palette({ destinations, close }: { destinations: Destinations; close: () => void }) {
+interface PaletteProps {
+  readonly destinations: Destinations;
+  readonly isInManual?: boolean;
+  readonly close: () => void;
+}
+
+export function Palette({ destinations, isInManual = false, close }: PaletteProps) {
   const [text, setText] = useState('');
   const [chosen, setChosen] = useState(0);
   const id = useId();
   const list = useRef<HTMLUListElement>(null);
   const navigate = useNavigate();
-  const entries = [...pagesFor(destinations, text), ...useClusters(text)];
+  const manual = useManualSearch(text);
+  const entries = [...pagesFor(destinations, text), ...useClusters(text), ...manual.matches.map(manualEntry)];
+  const label = isInManual ? 'Search the manual' : 'Search pages, clusters and the manual';
   const at = Math.min(chosen, entries.length - 1);
   // Keep the braces: newer browsers return a promise from scrollIntoView, which React would call as cleanup.
   useEffect(() => {
@@ -29,8 +41,14 @@ export function Palette({ destinations, close }: { destinations: Destinations; c
   }, [at]);
 
   const go = (entry: Entry | undefined): void => {
-    if (entry !== undefined) {
-      close();
+    if (entry === undefined) {
+      return;
+    }
+    close();
+    if (isManualUrl(entry.to) && !isInManual) {
+      // Like the help links, this leaves the console's page as it is.
+      open(entry.to, '_blank');
+    } else {
       void navigate(entry.to);
     }
   };
@@ -45,60 +63,77 @@ export function Palette({ destinations, close }: { destinations: Destinations; c
     }
   };
   return (
-    <Modal
-      opened
-      onClose={close}
-      withCloseButton={false}
-      centered={false}
-      yOffset="14vh"
-      size={560}
-      padding={0}
-      aria-label="Go to"
-    >
-      <TextInput
-        data-autofocus
-        variant="unstyled"
-        size="md"
-        className={classes.input}
-        leftSection={<IconSearch size={17} aria-hidden />}
-        placeholder="Search pages and clusters"
-        aria-label="Search pages and clusters"
-        role="combobox"
-        aria-expanded={entries.length > 0}
-        aria-controls={id}
-        aria-activedescendant={entries.length > 0 ? `${id}-${at}` : undefined}
-        value={text}
-        onChange={(event) => {
-          setText(event.currentTarget.value);
-          setChosen(0);
-        }}
-        onKeyDown={onKeyDown}
-      />
-      <ul ref={list} id={id} role="listbox" aria-label="Results" className={classes.list}>
-        {entries.map((entry, index) => (
-          <li
-            key={entry.to}
-            id={`${id}-${index}`}
-            role="option"
-            aria-selected={index === at}
-            onMouseMove={() => setChosen(index)}
-            onClick={() => go(entry)}
-          >
-            <entry.icon size={16} stroke={1.7} aria-hidden />
-            {entry.label}
-            <span className="q-dim">{entry.hint}</span>
-          </li>
-        ))}
-      </ul>
-      {entries.length === 0 && <p className={classes.none}>No results for “{text}”</p>}
-    </Modal>
+    <Modal.Root opened onClose={close} centered={false} yOffset="14vh" size={640} padding={0}>
+      <Modal.Overlay backgroundOpacity={0.45} />
+      <Modal.Content aria-label="Search">
+        <TextInput
+          data-autofocus
+          variant="unstyled"
+          size="md"
+          className={classes.input}
+          leftSection={<IconSearch size={17} aria-hidden />}
+          placeholder={label}
+          aria-label={label}
+          role="combobox"
+          aria-expanded={entries.length > 0}
+          aria-controls={id}
+          aria-activedescendant={entries.length > 0 ? `${id}-${at}` : undefined}
+          value={text}
+          onChange={(event) => {
+            setText(event.currentTarget.value);
+            setChosen(0);
+          }}
+          onKeyDown={onKeyDown}
+        />
+        <ul ref={list} id={id} role="listbox" aria-label="Results" className={classes.list}>
+          {entries.map((entry, index) => (
+            <li
+              key={entry.to}
+              id={`${id}-${index}`}
+              role="option"
+              aria-selected={index === at}
+              onMouseMove={() => setChosen(index)}
+              onClick={() => go(entry)}
+            >
+              <entry.icon size={16} stroke={1.7} aria-hidden />
+              {entry.label}
+              <span className="q-dim">{entry.hint}</span>
+              {entry.excerpt !== undefined && <small className="q-dim">{entry.excerpt}</small>}
+            </li>
+          ))}
+        </ul>
+        {entries.length === 0 && (
+          <p role="status" className={classes.none}>
+            {emptyText(text, manual)}
+          </p>
+        )}
+      </Modal.Content>
+    </Modal.Root>
   );
 }
+
+function emptyText(text: string, { isPending, isFailed }: ReturnType<typeof useManualSearch>): string {
+  if (text.trim() === '') {
+    return 'Type a topic, a command or an error code.';
+  }
+  if (isFailed) {
+    return 'The manual could not be loaded. Reload the page to search it.';
+  }
+  return isPending ? 'Searching…' : `No results for “${text}”`;
+}
+
+const manualEntry = ({ url, title, page, excerpt }: Match): Entry => ({
+  label: title,
+  hint: title === page ? 'manual' : page,
+  to: url,
+  icon: IconBook2,
+  excerpt,
+});
 
 function pagesFor(destinations: Destinations, text: string): readonly Entry[] {
   const wanted = text.trim().toLowerCase();
   return destinations
-    .flat()
+    .flatMap(({ entries }) => entries)
     .filter(({ label, also = '' }) => `${label} ${also}`.toLowerCase().includes(wanted))
     .map(({ label, to, icon }) => ({ label, to, icon, hint: 'page' }));
 }

@@ -269,7 +269,6 @@ export const routes: RouteObject[] = [
     hydrateFallbackElement: <Loading />,
     children: [
       { path: '/', element: <Start /> },
-      { path: '/manual/*', lazy: page(() => import('../manual/manual-page').then((m) => m.ManualPage)) },
       {
         path: '/t/:tenant',
         element: <TenantFrame />,
@@ -289,6 +288,19 @@ export const routes: RouteObject[] = [
         ),
       },
     ],
+  },
+];
+
+/** The manual needs no session, so it has a router of its own. */
+export const manualRoutes: RouteObject[] = [
+  {
+    path: '/manual/*',
+    errorElement: <RouteError />,
+    hydrateFallbackElement: <Loading />,
+    lazy: async () => {
+      const { ManualPage, loadManual } = await loadChunk(import('../manual/manual-page'));
+      return { Component: ManualPage, loader: loadManual };
+    },
   },
 ];
 

@@ -5,6 +5,7 @@ import { beginLogin } from '../api/login';
 import { SHOWS_ERROR } from '../api/mutation';
 import { sessionQuery, signIn } from '../api/session';
 import { issuersQuery } from '../api/tenant';
+import { SIGN_IN_HELP } from '../manual/topics';
 import { Notice } from '../ui/notice';
 import { ProblemNotice } from '../ui/problem-notice';
 import { Mark } from './mark';
@@ -49,6 +50,10 @@ export function SignIn({ error, hasEnded }: { error: unknown; hasEnded: boolean 
         <Button type="submit" loading={enter.isPending}>
           Sign in
         </Button>
+        <p className={classes.help}>
+          <a href={SIGN_IN_HELP}>How to get access</a>
+          <a href="/manual">Manual</a>
+        </p>
       </form>
     </main>
   );

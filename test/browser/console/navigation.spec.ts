@@ -52,7 +52,7 @@ describe('navigation in the console', () => {
   test('navigates with the command palette, and carries no state between clusters', async () => {
     await Promise.all([order('first-one'), order('other-one')]);
     const page = await enter();
-    const palette = page.getByRole('combobox', { name: 'Search pages and clusters' });
+    const palette = page.getByRole('combobox', { name: 'Search pages, clusters and the manual' });
     const goToCluster = async (name: string): Promise<void> => {
       await page.keyboard.press('Control+k');
       await palette.fill(name);

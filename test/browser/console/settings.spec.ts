@@ -164,19 +164,4 @@ describe('cluster settings in the console', () => {
       await installation.api(`/tenants/demo/clusters/${cluster}`, { method: 'DELETE' });
     }
   });
-
-  test('a page links to its part of the manual, whose links and images work', async () => {
-    const page = await enter();
-    await page.getByRole('link', { name: 'Usage' }).click();
-    await page.getByRole('heading', { name: 'Usage' }).waitFor();
-    const url = await page.getByRole('link', { name: 'Help for this page' }).getAttribute('href');
-    expect(url).toBe('/manual/docs/how-to/usage.md');
-    await page.goto(`${installation.quickstart.url}${url}`);
-    await page.getByRole('link', { name: 'Contents' }).click();
-    await page.locator('a[href$="how-to/monitoring.md"]').first().click();
-    await page.getByRole('img').first().waitFor();
-    // Rejects if the image did not load.
-    await page.evaluate('document.querySelector("main img").decode()');
-    expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
-  });
 });

@@ -1,0 +1,16 @@
+/** A page's URL is `/manual/` and its path in the repository. */
+export const INDEX = 'docs/README.md';
+
+export const urlOf = (path: string): string => `/manual/${path}`;
+
+export const isManualUrl = (pathname: string): boolean => /^\/manual(\/|$)/.test(pathname);
+
+/** The target of a relative link on the page `from`. `hash` is empty or starts with `#`. */
+export function resolveLink(href: string, from: string): { path: string; hash: string } {
+  const { pathname, hash } = new URL(href, `file:///${from}`);
+  return { path: pathname.slice(1), hash };
+}
+
+/** Keys the result of `import.meta.glob` by path in the repository. */
+export const byPath = <T>(files: Record<string, T>): ReadonlyMap<string, T> =>
+  new Map(Object.entries(files).map(([file, value]) => [file.replace('../../../', ''), value]));
