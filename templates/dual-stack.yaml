@@ -1,5 +1,7 @@
 # Dual-stack IPv4 and IPv6. Order matters: Services use the first address family by default.
+# Each worker needs an address of both families.
 # First: a machine class (quorate machine-class list shows them; npm start offers small)
+# npm start downloads this Kubernetes on Linux. If it cannot, use v1.34.3 to get a real control plane.
 kind: Cluster
 name: demo-dual-stack
 kubernetes:
@@ -19,20 +21,12 @@ patches:
             - fd00:10:96::/112
 ---
 kind: ControlPlane
-machineClass:
-  name: small
-  size: 3
+managed:
+  enabled: true
+  size: xs
 ---
 kind: Workers
+name: general
 machineClass:
   name: small
   size: 2
-patches:
-  - name: node-addresses # a node needs an address of each family
-    inline:
-      machine:
-        kubelet:
-          nodeIP:
-            validSubnets:
-              - 192.168.0.0/16
-              - fd00:192:168::/48

@@ -1,6 +1,7 @@
 # A managed control plane with GPU workers. System extensions add the driver and container toolkit,
 # and a patch loads their kernel modules.
 # First: a machine class (quorate machine-class create gpu --provider <one of quorate provider list>)
+# npm start downloads this Kubernetes on Linux. If it cannot, use v1.34.3 to get a real control plane.
 kind: Cluster
 name: demo-gpu
 kubernetes:

@@ -1,4 +1,5 @@
 # A managed control plane of three machines: tolerates the failure of one.
+# npm start downloads this Kubernetes on Linux. If it cannot, use v1.34.3 to get a real control plane.
 kind: Cluster
 name: demo-ha
 kubernetes:

@@ -1,5 +1,6 @@
 # A managed control plane with workers: the workers are provisioned from a machine class.
 # First: a machine class (quorate machine-class list shows them; npm start offers small)
+# npm start downloads this Kubernetes on Linux. If it cannot, use v1.34.3 to get a real control plane.
 kind: Cluster
 name: demo-workers
 kubernetes:

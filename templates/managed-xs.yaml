@@ -1,4 +1,5 @@
 # The smallest managed cluster: one control-plane machine that the platform runs. Pods need workers.
+# npm start downloads this Kubernetes on Linux. If it cannot, use v1.34.3 to get a real control plane.
 kind: Cluster
 name: demo-xs
 kubernetes:

@@ -1,6 +1,7 @@
 # Every field of a cluster template. Comments mark required fields, defaults and mutually exclusive fields.
 # A template is one YAML file of several documents: one Cluster, one ControlPlane, any number of Workers and Machine.
 # First: two machines of your own (quorate machine list); without them the cluster comes up, and waits for its workers
+# npm start downloads this Kubernetes on Linux. If it cannot, use v1.34.3 to get a real control plane.
 kind: Cluster
 name: reference # required; letters, digits, - and _
 labels: # strings; keys with the prefix omni.sidero.dev/ are reserved

@@ -1,6 +1,7 @@
 # A new cluster that starts from the etcd backup of another one. The control plane comes up with its data; workers join
 # as new machines. bootstrapSpec applies only when the cluster is created, and cannot be changed afterwards.
 # First: a backup (quorate backup list -o yaml has its id, and that of its cluster)
+# npm start downloads this Kubernetes on Linux. If it cannot, use v1.34.3 to get a real control plane.
 kind: Cluster
 name: demo-restored
 kubernetes:

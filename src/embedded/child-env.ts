@@ -35,6 +35,10 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
         // The newest releases whose servers conda-forge has.
         PREFERRED_KUBERNETES_RELEASES:
           process.env.PREFERRED_KUBERNETES_RELEASES || '1.30.3,1.31.4,1.32.3,1.33.4,1.34.3',
+        // The start message says once that the default is out of support.
+        DEFAULT_KUBERNETES_WARNING: String(Boolean(process.env.PREFERRED_KUBERNETES_RELEASES)),
+        AUTOSCALING_NOTICE:
+          'Autoscaling cannot be tried here: simulated machines run no autoscaler, so the pool will not grow or shrink.',
         // Allow the demo tenant's simulated machines.
         TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
         // A restore drill needs a snapshot of a real etcd.

@@ -118,6 +118,7 @@ test('the admin autoscales the pool, and the overview says that the autoscaler i
   await goTo(admin, 'Home');
   await admin.getByRole('link', { name: 'Get a kubeconfig' }).click(LONG);
   await click(admin, 'Scale…');
+  await admin.getByText('Autoscaling cannot be tried here').waitFor();
   await admin.getByRole('checkbox', { name: 'Autoscale' }).check();
   await field(admin, 'Maximum').fill('3');
   await click(admin, 'Scale');

@@ -9,7 +9,7 @@ interface Versions {
 }
 
 /** The versions of the shipped templates. Talos 1.13 runs this Kubernetes too. */
-const STARTER_VERSIONS: Versions = { talosVersion: '1.14.2', kubernetesVersion: '1.36.8' };
+export const STARTER_VERSIONS: Versions = { talosVersion: '1.14.2', kubernetesVersion: '1.36.8' };
 
 /**
  * Fills in the versions of a new cluster: the newest allowed patch release of the starters' Talos, else the newest Talos.

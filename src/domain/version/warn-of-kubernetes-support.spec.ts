@@ -8,6 +8,7 @@ function warningsOf(
   kubernetesVersion: string,
   date: string,
   preferred: string[] = [],
+  warnsOfDefaultKubernetes = true,
 ): Violation[] {
   const { violations, warnings } = checkCreate(
     { talosVersion, kubernetesVersion },
@@ -16,6 +17,7 @@ function warningsOf(
       policy: DEFAULT_VERSION_POLICY,
       managed: true,
       now: new Date(date),
+      warnsOfDefaultKubernetes,
     },
   );
   expect(violations).toEqual([]);
@@ -29,7 +31,7 @@ test('Kubernetes 1.34 gets no warning on the day before its support ends', () =>
 });
 
 test.each([
-  ['1.14.0', 'Use v1.37.4.'],
+  ['1.14.0', 'Use v1.36.8.'],
   ['1.13.9', 'Use v1.36.8.'],
   ['1.11.6', 'Use a newer Talos, which runs a supported Kubernetes.'],
 ])('with Talos %s, an unsupported Kubernetes is allowed with the advice: %s', (talos, remedy) => {
@@ -38,7 +40,17 @@ test.each([
   ]);
 });
 
-test('with the preferred releases of npm start, only the warning for the default says why it is the default', () => {
+test("once the starter templates' Kubernetes is out of support too, the advice is the newest release", () => {
+  expect(warningsOf('1.14.2', '1.34.3', '2027-07-01')[0]?.remedy).toBe('Use v1.37.4.');
+});
+
+test('with the warning for the default turned off, other unsupported versions still get one', () => {
+  const countFor = (version: string): number =>
+    warningsOf('1.13.9', version, '2026-12-01', ['1.33.4', '1.34.3'], false).length;
+  expect(['1.34.3', '1.34.2', '1.33.4'].map(countFor)).toEqual([0, 1, 1]);
+});
+
+test('with preferred releases, only the warning for the default says why it is the default', () => {
   const reasonFor = (version: string): string | undefined =>
     warningsOf('1.13.9', version, '2026-12-01', ['1.33.4', '1.34.3'])[0]?.reason;
   expect(reasonFor('1.34.3')).toContain(`${ENDED} It is the default here because`);

@@ -4,7 +4,7 @@ import {
   kubernetesSupportEndsOn,
   latestKubernetes,
 } from '../releases/kubernetes-releases';
-import { chooseStarterVersions } from './choose-starter-versions';
+import { chooseStarterVersions, STARTER_VERSIONS } from './choose-starter-versions';
 import { isWithin, offeredRange } from './kubernetes-range';
 import { minorOf, sameVersion } from './parse-version';
 import {
@@ -15,8 +15,7 @@ import {
 } from './version-verdict';
 
 /** Tenants may read this, so it names no setting. */
-const WHY_DEFAULT =
-  'It is the default here because this installation has its images or binaries; under npm start, it is the newest release on conda-forge.';
+const WHY_DEFAULT = 'It is the default here because this installation has its images or binaries.';
 
 export function warnOfKubernetesSupport(
   pair: VersionPair,
@@ -27,8 +26,12 @@ export function warnOfKubernetesSupport(
   if (endedOn === undefined) {
     return;
   }
+  const isDefault = isPreferredDefault(pair, context);
+  if (isDefault && context.warnsOfDefaultKubernetes === false) {
+    return;
+  }
   const ended = `Community support of Kubernetes ${minorOf(pair.kubernetesVersion)} ended on ${endedOn}.`;
-  const reason = isPreferredDefault(pair, context) ? `${ended} ${WHY_DEFAULT}` : ended;
+  const reason = isDefault ? `${ended} ${WHY_DEFAULT}` : ended;
   findings.warn(KUBERNETES_PATH, 'KUBERNETES_END_OF_SUPPORT', reason, offerSupported(pair, context));
 }
 
@@ -48,14 +51,14 @@ function isPreferredDefault(
   );
 }
 
-/** Suggests the newest supported release that the cluster's Talos runs. */
+/** Suggests a supported release that the cluster's Talos runs: of the starter templates' minor version, else the newest. */
 function offerSupported({ talosVersion }: VersionPair, context: VersionContext): string {
   const range = offeredRange(talosVersion, context);
-  const [newest] = KUBERNETES_MINORS.toReversed()
+  const [release] = [minorOf(STARTER_VERSIONS.kubernetesVersion), ...KUBERNETES_MINORS.toReversed()]
     .filter(
       (minor) =>
         range !== undefined && isWithin(range, minor) && supportEndedOn(minor, context) === undefined,
     )
     .flatMap((minor) => latestKubernetes(minor, context.catalogue.kubernetes) ?? []);
-  return newest === undefined ? 'Use a newer Talos, which runs a supported Kubernetes.' : `Use v${newest}.`;
+  return release === undefined ? 'Use a newer Talos, which runs a supported Kubernetes.' : `Use v${release}.`;
 }

@@ -1,14 +1,21 @@
 import path from 'node:path';
+import { kubernetesSupportEndsOn } from '../../domain/releases/kubernetes-releases';
 import type { Installation } from '../child-env';
 import { writePrivateJson } from '../data-directory';
 import type { Network } from '../network';
 import { PACKAGE_ROOT } from '../paths';
 import { cliCommand, shellQuote } from './cli-command';
-import type { Binaries } from './find-binaries';
+import { DEFAULT_KUBERNETES, type Binaries } from './find-binaries';
 
 const CLI = path.join(PACKAGE_ROOT, 'bin/quorate.mjs');
 
 const SIMULATED = 'Machines are simulated: they serve the Talos API but run no containers.';
+
+/** The server leaves out its own warning about this default, unless the user has chosen other releases. */
+const describeDefault = (): string =>
+  process.env.PREFERRED_KUBERNETES_RELEASES
+    ? ''
+    : `\nKubernetes ${DEFAULT_KUBERNETES} is the default here because conda-forge has no newer one. Its community support ended on ${kubernetesSupportEndsOn(DEFAULT_KUBERNETES)}.`;
 
 async function signInLink(url: string, token: string): Promise<string> {
   const response = await fetch(`${url}/api/v1/sign-in-links`, {
@@ -64,7 +71,7 @@ Quorate is ready.
   API      ${url}/api/v1
            Tokens: ${path.join(dir, 'quickstart.json')}
 
-${binaries ? `${SIMULATED}\n${binaries.summary}` : 'Machines are VMs on this host. List them with `virsh list`.'}
+${binaries ? `${SIMULATED}\n${binaries.summary}${describeDefault()}` : 'Machines are VMs on this host. List them with `virsh list`.'}
 
 Create a cluster from another shell:
 

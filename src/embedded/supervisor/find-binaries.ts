@@ -5,8 +5,8 @@ import { findEtcd } from '../../simulator/etcd/real-etcd';
 import { readOptions } from '../../simulator/read-options';
 import { errorMessage, log, StartError } from '../messages';
 
-/** The Kubernetes version of the files in templates/. */
-const STARTER_VERSION = '1.34.3';
+/** The newest release whose servers conda-forge has. */
+export const DEFAULT_KUBERNETES = '1.34.3';
 
 export interface Binaries {
   readonly etcd?: string;
@@ -37,13 +37,15 @@ export async function findBinaries(env: NodeJS.ProcessEnv, signal: AbortSignal):
   const resolver = new BinaryResolver(readBinarySettings(env), log);
   signal.throwIfAborted();
   signal.addEventListener('abort', () => void resolver.close());
-  log(`looking for etcd and Kubernetes ${STARTER_VERSION} (SIMULATOR_KUBERNETES=simulated skips this) ...`);
+  log(
+    `looking for etcd and Kubernetes ${DEFAULT_KUBERNETES} (SIMULATOR_KUBERNETES=simulated skips this) ...`,
+  );
   try {
     etcd ||= await resolver.etcd();
-    await resolver.kubernetes(STARTER_VERSION);
+    await resolver.kubernetes(DEFAULT_KUBERNETES);
     return {
       etcd,
-      summary: `Control planes run real etcd and Kubernetes ${STARTER_VERSION}, about 0.5 GB per machine. Other versions are fetched on first use.`,
+      summary: `Control planes run real etcd and Kubernetes ${DEFAULT_KUBERNETES}, about 0.5 GB per machine. Other versions are fetched on first use.`,
     };
   } catch (error) {
     return { etcd, summary: simulated(errorMessage(error)) };

@@ -29,13 +29,14 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
   ) {}
 
   async execute({ tenantId }: GetOptions): Promise<Options> {
-    const { MANAGED_CONTROL_PLANES: isOffered } = this.config.values;
+    const { MANAGED_CONTROL_PLANES: isOffered, AUTOSCALING_NOTICE: autoscalingNotice } = this.config.values;
     const own = await this.rules.contextFor({ tenantId, managed: false });
     const managed = isOffered ? listOffers(undefined, { ...own, managed: true }) : [];
     return {
       managedControlPlanes: isOffered,
       machineJoining: this.config.values.LINK_URL !== undefined,
       tenantProviders: this.config.values.TENANT_PROVIDERS,
+      ...(autoscalingNotice !== undefined && { autoscalingNotice }),
       providers: isOffered ? [...(await this.catalogue.aliases())] : [],
       sizes: await Promise.all(
         offeredTiers(await this.sizes.list()).map((tier) => this.sizeOf(tenantId, tier)),

@@ -29,6 +29,7 @@ export const getOptions = declareRoute({
       managedControlPlanes: z.boolean(),
       machineJoining: z.boolean().describe('Tenants can join their own machines with a token.'),
       tenantProviders: z.boolean().describe('Tenants can create providers.'),
+      autoscalingNotice: z.string().optional().describe('What to tell a user who turns on autoscaling.'),
       providers: z.array(z.string()).describe('Aliases for ControlPlane.managed.provider.'),
       sizes: z.array(Size),
       talosVersions: z

@@ -27,7 +27,8 @@ export class VersionRules {
 
   async contextFor({ managed, ...subject }: RulesFor): Promise<VersionContext> {
     const [catalogue, policy] = await Promise.all([this.catalogue(), this.policyFor(subject)]);
-    return { catalogue, policy, managed, now: new Date() };
+    const warnsOfDefaultKubernetes = this.config.values.DEFAULT_KUBERNETES_WARNING;
+    return { catalogue, policy, managed, now: new Date(), warnsOfDefaultKubernetes };
   }
 
   contextForSpec(tenantId: string, spec: ClusterSpec): Promise<VersionContext> {

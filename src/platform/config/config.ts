@@ -10,7 +10,7 @@ import { isSafeUrl } from './safe-url';
 import { NO_PORTS } from '../../domain/clusters/gateway-ports';
 import { LINK_SETTINGS } from './link-settings';
 import { RELEASE_SETTINGS } from './release-settings';
-import { list, port, text } from './setting-types';
+import { flag, list, port, text } from './setting-types';
 import { TLS_SETTINGS } from './tls-settings';
 import { DISCOVERY_SETTINGS } from './discovery-settings';
 
@@ -32,7 +32,6 @@ const tenantNetworks = list.refine(
   (v) => v.every((entry) => entry === 'public' || isNetwork(entry)),
   'must be comma-separated CIDRs, such as 10.9.0.0/16, or the word public',
 );
-const flag = z.enum(['true', 'false']).transform((v) => v === 'true');
 
 const portRange = z
   .string()
@@ -84,6 +83,9 @@ export const ConfigSchema = z.object({
     .describe(
       'Lets token holders create links that sign in anyone who follows them. Unsafe with untrusted tenants.',
     ),
+  AUTOSCALING_NOTICE: text.describe(
+    'A sentence that the console shows wherever a user can turn on autoscaling, such as a limit of this installation.',
+  ),
   CLUSTER_EXPORT: flag
     .default(false)
     .describe(

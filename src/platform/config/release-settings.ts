@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isKubernetesRelease } from '../../domain/releases/kubernetes-releases';
 import { canonicalVersion } from '../../domain/version/parse-version';
 import { isSafeUrl } from './safe-url';
-import { list, text } from './setting-types';
+import { flag, list, text } from './setting-types';
 
 const seconds = z.coerce
   .number()
@@ -28,6 +28,11 @@ export const RELEASE_SETTINGS = {
     .transform((v) => v.filter(isKubernetesRelease).map(canonicalVersion))
     .describe(
       'Comma-separated releases whose images you have. A cluster that follows the minor version of one gets only these, and those that operators add. The newest is the default for new clusters.',
+    ),
+  DEFAULT_KUBERNETES_WARNING: flag
+    .default(true)
+    .describe(
+      'Whether a new cluster is warned if the default from `PREFERRED_KUBERNETES_RELEASES` is out of support. Other unsupported versions always get the warning.',
     ),
   PATCH_UPGRADE_NOTICE_SECONDS: seconds
     .default(86_400)

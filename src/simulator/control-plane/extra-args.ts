@@ -24,6 +24,15 @@ const ALLOWED: Readonly<Record<StaticPod, readonly string[]>> = {
   'kube-scheduler': ['feature-gates', 'authentication-tolerate-lookup-failure'],
 };
 
+/** Quorate itself sets these, and the simulator has its own values for them, so they deserve no warning. */
+const REPLACED: readonly string[] = [
+  'bind-address',
+  'master',
+  'audit-webhook-config-file',
+  'egress-selector-config-file',
+  'endpoint-reconciler-type',
+];
+
 const SECTIONS = {
   'kube-apiserver': 'apiServer',
   'kube-controller-manager': 'controllerManager',
@@ -48,7 +57,7 @@ export function filterExtraArgs(
   const entries = Object.entries(extraArgs(cluster, name));
   return {
     allowed: Object.fromEntries(entries.filter(([flag]) => ALLOWED[name].includes(flag))),
-    ignored: entries.map(([flag]) => flag).filter((flag) => !ALLOWED[name].includes(flag)),
+    ignored: entries.map(([flag]) => flag).filter((flag) => ![...ALLOWED[name], ...REPLACED].includes(flag)),
   };
 }
 

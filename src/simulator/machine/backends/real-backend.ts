@@ -49,10 +49,7 @@ export class RealBackend implements KubeBackend {
       world.warn(`cluster ${config.clusterName}: ${(error as Error).message}`);
       throw error;
     }
-    // Quorate itself sets these, and the simulator has its own values for them.
-    for (const flag of filterExtraArgs(config.cluster, name).ignored.filter(
-      (one) => one !== 'bind-address' && one !== 'audit-webhook-config-file',
-    )) {
+    for (const flag of filterExtraArgs(config.cluster, name).ignored) {
       world.warn(`cluster ${config.clusterName}: simulated machines do not pass --${flag} to ${name}`);
     }
     return name === 'kube-apiserver'

@@ -1,6 +1,8 @@
 /** The size of a worker pool: a fixed count, or the range of an autoscaled pool. */
 import { Checkbox } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
 import type { Cluster } from '../../../api/clusters';
+import { optionsQuery } from '../../../api/templates';
 import { CountInput } from '../../../ui/forms/fields';
 import type { Fields } from '../../../ui/forms/use-request-form';
 
@@ -32,12 +34,13 @@ export function PoolSizeFields({
   canAutoscale,
   fewest = 0,
 }: Fields<PoolSize> & { canAutoscale: boolean; fewest?: number }) {
+  const { data: options } = useQuery(optionsQuery);
   return (
     <>
       {canAutoscale && (
         <Checkbox
           label="Autoscale"
-          description="Add machines for pending pods, and remove unneeded ones."
+          description={`Add machines for pending pods, and remove unneeded ones. ${options?.autoscalingNotice ?? ''}`}
           {...field('isAutoscaled')}
         />
       )}
