@@ -24,19 +24,41 @@ const prints = (script: string, expected: string): Promise<boolean> =>
   });
 const WEB_PHASES = "kubectl get pods -l app=web -o 'jsonpath={.items[*].status.phase}'";
 
-test("the README's commands end with Running pods and no unexplained warning", async () => {
+test("the README's commands end with Running pods and no warning, and only the start message mentions the older Kubernetes", async () => {
   const blocks = shellBlocks(read('README.md')).filter((block) => /^kubectl /m.test(block));
   const output = await sh(`exec 2>&1\n${blocks.join('').replace(/^alias .*/m, '')}`);
   expect(output).toContain('STATUS: deployed');
   expect(output.match(/^web-\S+ +1\/1 +Running/gm)).toHaveLength(2);
-  // The README explains the warnings that the default versions can cause.
+  // Support for the default Talos ends some day, whatever this release does.
   expect(
-    output.split('\n').filter((line) => /warning/i.test(line) && !line.includes('Community support')),
+    output
+      .split('\n')
+      .filter((line) => /warning/i.test(line) && !line.includes('Community support of Talos')),
   ).toEqual([]);
+  expect(installation.output.match(/community support ended/gi)).toHaveLength(1);
+  expect(installation.output).not.toContain('do not pass --');
   const { gitVersion } = JSON.parse(await sh('kubectl get --raw /version')) as { gitVersion: string };
   expect(gitVersion).toBe('v1.34.3');
   expect(installation.output).toContain(`real etcd and Kubernetes ${gitVersion.slice(1)}`);
   await prints("kubectl get replicasets -l app=web -o 'jsonpath={.items[*].status.replicas}'", '2');
+});
+
+test.each([
+  ['shop', "the README's template", /```yaml\n(.*?)```/s.exec(read('README.md'))?.[1] ?? '', 'IPv4'],
+  ['demo-dual-stack', 'the dual-stack starter', readStarter('dual-stack.yaml'), 'IPv4 IPv6'],
+])('%s, from %s, has a real control plane that schedules a pod', async (name, _, template, families) => {
+  const output = await sh(
+    `quorate template sync -f template --wait >&2
+     export KUBECONFIG=$PWD/${name}.kubeconfig
+     quorate cluster kubeconfig ${name} > $KUBECONFIG
+     kubectl create deployment web --image nginx >&2
+     kubectl wait --for condition=Available deployment/web --timeout 4m >&2
+     kubectl expose deployment web --port 80 -o 'jsonpath={.spec.ipFamilies[*]}' \\
+       --overrides '{"spec": {"ipFamilyPolicy": "PreferDualStack"}}'
+     quorate cluster delete ${name} --confirm ${name} --wait >&2`,
+    { template },
+  );
+  expect(output).toBe(families);
 });
 
 test('a service-account token has the permissions of its role, and no others', async () => {

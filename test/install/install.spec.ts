@@ -23,6 +23,7 @@ import {
 jest.setTimeout(15 * 60_000);
 
 const TUTORIAL = 'docs/tutorial.md';
+const TESTED = 'docs/tested.md';
 const IMAGE = 'localhost/quorate';
 const UPGRADE = 'helm upgrade quorate deploy/helm/quorate -n quorate -f production.yaml --wait';
 const ADMIN = 'kubectl -n quorate exec deployment/quorate-worker -- quorate-admin';
@@ -114,6 +115,7 @@ step('an empty cluster has a ready node with the image', async () => {
 
 step('the chart installs, and no container restarts', async () => {
   await shell.run(`DOMAIN=${ZONE} IMAGE=${IMAGE} TAG=first DATABASE=${database.address} DATABASE_OWNER=${database.owner}
+    KUBERNETES_VERSION=v1.34.3
     BUCKET=${BUCKET.name} BUCKET_REGION=local BUCKET_ENDPOINT=${BUCKET.url} BUCKET_KEY_ID=${BUCKET.key} BUCKET_KEY=${BUCKET.key}`);
   await follow('Install Quorate');
   await expectPods('first');
@@ -226,9 +228,9 @@ step(
   },
 );
 
-step('the tutorial names the steps whose commands ran here', async () => {
+step('the manual names the tutorial steps whose commands ran here', async () => {
   const [, first, last] =
-    /\[install test\]\S+ runs steps (\d+) to (\d+)/.exec(readFileSync(TUTORIAL, 'utf8')) ?? [];
+    /\[install test\]\S+ runs steps (\d+) to (\d+)/.exec(readFileSync(TESTED, 'utf8')) ?? [];
   const isNamed = (heading: string): boolean =>
     parseInt(heading) >= Number(first) && parseInt(heading) <= Number(last);
   const headings = [...commandsOf(TUTORIAL).keys()];

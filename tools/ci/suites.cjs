@@ -391,7 +391,7 @@ const SUITES = [
     needs: [...SANDBOX, 'kubelet', 'buildah', 'conntrack', 'debootstrap'],
     covers: [
       ...['test/install/', 'Dockerfile', '.dockerignore', 'deploy/helm/', 'src/app/admin/'],
-      ...['docs/tutorial.md', 'docs/how-to/restore-the-platform.md'],
+      ...['docs/tutorial.md', 'docs/tested.md', 'docs/how-to/restore-the-platform.md'],
     ],
     seconds: 540,
     load: 'alone',
