@@ -64,7 +64,7 @@ groups:
         expr: max(quorate_link_replicas{state="standby"}) == 0 and max(max_over_time(quorate_link_replicas{state="standby"}[1d])) > 0
         for: 15m
         labels: { severity: ticket }
-        annotations: { summary: 'The link role has lost its last standby' }
+        annotations: { summary: 'The link role has lost its last passive replica' }
       - alert: QuorateLinkPeersDown
         # Compared with 15 minutes ago, because tenants leave machines switched off.
         expr: |
