@@ -35,7 +35,7 @@ test("the README's commands end with Running pods and no warning, and only the s
       .split('\n')
       .filter((line) => /warning/i.test(line) && !line.includes('Community support of Talos')),
   ).toEqual([]);
-  expect(installation.output.match(/community support ended/gi)).toHaveLength(1);
+  expect(installation.output.match(/community support has ended/g)).toHaveLength(1);
   expect(installation.output).not.toContain('do not pass --');
   const { gitVersion } = JSON.parse(await sh('kubectl get --raw /version')) as { gitVersion: string };
   expect(gitVersion).toBe('v1.34.3');

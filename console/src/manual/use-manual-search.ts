@@ -16,7 +16,7 @@ export function useManualSearch(text: string): ManualSearch {
   const [query] = useDebouncedValue(wanted, 150);
   const { data, isFetching, isError } = useQuery({
     queryKey: ['manual-search', query],
-    queryFn: async () => (await loadChunk(import('./search'))).searchManual(query),
+    queryFn: async () => (await loadChunk(import('./search').then((m) => m.searchManual)))(query),
     enabled: query.length >= SHORTEST_QUERY,
     placeholderData: keepPreviousData,
   });

@@ -297,10 +297,10 @@ export const manualRoutes: RouteObject[] = [
     path: '/manual/*',
     errorElement: <RouteError />,
     hydrateFallbackElement: <Loading />,
-    lazy: async () => {
-      const { ManualPage, loadManual } = await loadChunk(import('../manual/manual-page'));
-      return { Component: ManualPage, loader: loadManual };
-    },
+    lazy: () =>
+      loadChunk(
+        import('../manual/manual-page').then((m) => ({ Component: m.ManualPage, loader: m.loadManual })),
+      ),
   },
 ];
 

@@ -1,5 +1,4 @@
 import path from 'node:path';
-import { kubernetesSupportEndsOn } from '../../domain/releases/kubernetes-releases';
 import type { Installation } from '../child-env';
 import { writePrivateJson } from '../data-directory';
 import type { Network } from '../network';
@@ -15,7 +14,7 @@ const SIMULATED = 'Machines are simulated: they serve the Talos API but run no c
 const describeDefault = (): string =>
   process.env.PREFERRED_KUBERNETES_RELEASES
     ? ''
-    : `\nKubernetes ${DEFAULT_KUBERNETES} is the default here because conda-forge has no newer one. Its community support ended on ${kubernetesSupportEndsOn(DEFAULT_KUBERNETES)}.`;
+    : `\nKubernetes ${DEFAULT_KUBERNETES} is the default here because conda-forge has no newer one. Its community support has ended.`;
 
 async function signInLink(url: string, token: string): Promise<string> {
   const response = await fetch(`${url}/api/v1/sign-in-links`, {
