@@ -28,6 +28,7 @@ test("the README's commands end with Running pods and no warning, and only the s
   const blocks = shellBlocks(read('README.md')).filter((block) => /^kubectl /m.test(block));
   const output = await sh(`exec 2>&1\n${blocks.join('').replace(/^alias .*/m, '')}`);
   expect(output).toContain('STATUS: deployed');
+  expect(output).not.toContain('has no workers');
   expect(output.match(/^web-\S+ +1\/1 +Running/gm)).toHaveLength(2);
   // Support for the default Talos ends some day, whatever this release does.
   expect(

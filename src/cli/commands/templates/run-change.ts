@@ -65,7 +65,23 @@ export async function runChange<R extends ChangeRoute>(
     warnings.filter(({ reason }) => !reverts.some((shown) => shown.reason === reason)),
   );
   const finish = operation.unchanged ? finishUnchanged : finishOperation;
-  return finish(session, operation, flags);
+  await finish(session, operation, flags);
+  hintAtWorkers(session, preview, given === 'templates:sync');
+}
+
+export const addPoolCommand = (cluster: string): string =>
+  `quorate cluster pool add ${cluster} POOL --class CLASS`;
+
+/** A managed control plane runs no pods, so a new cluster without a pool cannot be used yet. */
+function hintAtWorkers(
+  { terminal }: Session,
+  { action, managed, groups, cluster }: SyncPreview,
+  isFile: boolean,
+): void {
+  if (action === 'create' && managed && !groups.some(({ role }) => role === 'worker')) {
+    const next = isFile ? 'Add a Workers document to the template.' : `Add some: ${addPoolCommand(cluster)}`;
+    terminal.err(`${cluster} has no workers, so pods stay Pending. ${next}\n`);
+  }
 }
 
 function printChanges({ terminal, format }: Session, preview: SyncPreview, flags: ChangeFlags): void {

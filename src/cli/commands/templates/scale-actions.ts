@@ -1,5 +1,5 @@
 import { usageError } from '../../cli-error';
-import { type ChangeFlags, runChange } from './run-change';
+import { addPoolCommand, type ChangeFlags, runChange } from './run-change';
 import { countFlag, namesFlag, type Session } from '../session';
 import { printList } from '../../output/print-result';
 import { poolSizeText } from '../clusters/cluster-texts';
@@ -33,8 +33,6 @@ async function onlyPool({ api }: Session, cluster: string): Promise<string> {
   }
   return pool;
 }
-
-const addPoolCommand = (cluster: string): string => `quorate cluster pool add ${cluster} POOL --class CLASS`;
 
 export async function scalePool(
   session: Session,
@@ -142,10 +140,7 @@ export async function create(session: Session, name: string, flags: CreateFlags)
   const workers = countFlag('--workers', flags.workers);
   const versions = { talosVersion: flags.talos, kubernetesVersion: flags.kubernetes };
   const body = { name, size: flags.size, workers, machineClass: flags.class, ...versions };
-  await runChange(session, 'clusters', { body }, flags);
-  if (workers === 0 && flags.dryRun !== true) {
-    session.terminal.err(`${name} has no workers, so pods stay Pending. Add some: ${addPoolCommand(name)}\n`);
-  }
+  return runChange(session, 'clusters', { body }, flags);
 }
 
 function readCount(text: string): [string, number] {
