@@ -173,6 +173,10 @@ function answerReplacementRequest(
     : [step('RefuseReplacement', machine.hostname, no.words, { markedId, reason })];
 }
 
+/** Its Talos API does not answer, but it still takes part in Kubernetes. */
+const isOnlyUnreachable = ({ facts }: MachineView): boolean =>
+  facts?.contact === 'unreachable' && (facts.nodeReady ?? facts.kubernetesServes) === true;
+
 const isReplaceable = (
   { sourceKind, repair }: MachineSetView,
   { machine, isTenantControlled }: HealthProblem,
@@ -180,6 +184,7 @@ const isReplaceable = (
   sourceKind !== 'machines' &&
   repair?.enabled !== false &&
   !isTenantControlled &&
+  !isOnlyUnreachable(machine) &&
   !machine.locked &&
   machine.kept === undefined;
 

@@ -11,6 +11,7 @@ import { holdsLastCopy } from '../observe/last-copy';
 import { memberOf } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
 import { awaitRunningBackup, tryBackup } from '../disruption/await-backup';
+import { hasHungTooLong, HUNG_LIMIT_MS, maySpareHungMachine, NODE_STILL_READY } from './hung-talos-api';
 import { NOT_MACHINE_FAULT } from './replacement-rules';
 import type { HealthProblem } from '../observe/unhealthy-machines';
 
@@ -32,14 +33,7 @@ export const REPAIR_WORDS: Readonly<Record<RepairAction, string>> = {
 };
 
 /** Reasons for refusing to replace a machine that also rule out repairing it. */
-const NO_REPAIR_REASONS: readonly string[] = [
-  'Kept',
-  'Locked',
-  'NotOwned',
-  'NodeStillReady',
-  'RemediationPaused',
-  'RepairOff',
-];
+const NO_REPAIR_REASONS: readonly string[] = ['Kept', 'Locked', 'NotOwned', 'RemediationPaused', 'RepairOff'];
 /** Reasons for refusing to replace the only control-plane machine. They still allow repairing it. */
 const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
 
@@ -60,10 +54,33 @@ export function planRepair(
   if (last !== undefined && isUnderWay(snapshot, last)) {
     return waitingFor(machine.hostname, `${message}; ${REPAIR_WORDS[last.action]}`);
   }
+  if (refusal === NODE_STILL_READY) {
+    return planHungRepair(snapshot, problem);
+  }
   const untried = REPAIR_ACTIONS.slice(last === undefined ? 0 : REPAIR_ACTIONS.indexOf(last.action) + 1);
   const action = untried.find((one) => applies(one, machine) && isSafe(snapshot, one, machine, refusal));
   return action === undefined ? undefined : sendRepair(snapshot, machine, { action }, problem);
 }
+
+function planHungRepair(snapshot: ClusterSnapshot, problem: HealthProblem): Contribution | undefined {
+  const { machine, message } = problem;
+  if (
+    !applies('PowerCycle', machine) ||
+    wasPowerCycled(snapshot, machine) ||
+    !maySpareHungMachine(snapshot, machine)
+  ) {
+    return undefined;
+  }
+  const wait = `${message}; the machine will be power-cycled unless it recovers within ${HUNG_LIMIT_MS / MINUTE_MS} minutes of the failure`;
+  return hasHungTooLong(snapshot, machine)
+    ? sendRepair(snapshot, machine, { action: 'PowerCycle' }, problem)
+    : waitingFor(machine.hostname, wait);
+}
+
+/** Whether its last power cycle was recent, or its Talos API has not answered since. */
+const wasPowerCycled = ({ now }: ClusterSnapshot, { repair, history }: MachineView): boolean =>
+  repair?.action === 'PowerCycle' &&
+  (now.getTime() - repair.at.getTime() < RELAPSE_MS || (history.returnedAt ?? repair.at) <= repair.at);
 
 /** Whether an unhealthy machine may be power-cycled now. `refusal` is why it may not be replaced. */
 export const mayPowerCycle = (
@@ -176,6 +193,9 @@ function isSafe(
   }
   if (refusal === NOT_MACHINE_FAULT) {
     return action === 'RestartKubelet';
+  }
+  if (refusal === NODE_STILL_READY) {
+    return hasHungTooLong(snapshot, machine) && maySpareHungMachine(snapshot, machine);
   }
   if (refusal !== undefined) {
     // Do not reboot the only control-plane machine while it may serve: that would cause an outage.

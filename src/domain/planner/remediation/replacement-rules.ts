@@ -21,6 +21,7 @@ import { isAvailable } from '../observe/is-available';
 import { rebuildSource } from '../observe/observe-backups';
 import { REBUILD_ACTOR } from '../observe/observe-restore';
 import { joiningMachines } from '../observe/joining-machines';
+import { NODE_STILL_READY } from './hung-talos-api';
 
 /** How many times a replacement machine that fails early is itself replaced. */
 export const MAX_RETRIES = 3;
@@ -75,7 +76,7 @@ export function refuseReplacement(
   }
   const { contact, nodeReady } = machine.facts ?? {};
   if (contact === 'unreachable' && nodeReady === true && machine.replacementAsked === undefined) {
-    return no('NodeStillReady', 'Quorate cannot reach the machine, but it still reports to Kubernetes');
+    return no(NODE_STILL_READY, 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
   // On a control plane the limit protects quorum. A worker is exempt if a user asks, or if nothing is left of it to lose.
