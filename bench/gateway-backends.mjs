@@ -88,6 +88,7 @@ async function gateways({ bundle, proxyTls, machine: ports, principal, tenantId,
   const gateway = new KubeGateway(
     {
       preload: async () => undefined,
+      requestProbe: async () => undefined,
       ports: async () => new Map(),
       // The client's network is the last of 100.
       allowedClients: async () =>

@@ -24,6 +24,7 @@ const BENCHMARKS = [
   { name: 'fairness', file: './fairness.mjs' },
   { name: 'cold-start', file: './cold-start.mjs' },
   { name: 'standby', file: './standby.mjs' },
+  { name: 'detection', file: './detection.mjs' },
   { name: 'scale', file: './scale.mjs' },
 ];
 

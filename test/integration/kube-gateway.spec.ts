@@ -122,6 +122,26 @@ test('connections go to every ready machine of a cluster and to no other', async
   expect([...heard].sort()).toEqual(['one', 'two']);
 });
 
+test('a probe request marks the serving machines and wakes the reconciler, once in 30 seconds for all gateways', async () => {
+  const request = () => new PrismaEndpointRepository(gateway.get(SystemPrisma)).requestProbe('shop.test');
+  const hints = async () =>
+    (
+      await sql.query('SELECT FROM outbox WHERE tenant_id = $1 AND hint_key = $2', [
+        TENANT,
+        `cluster:${CLUSTER}`,
+      ])
+    ).rowCount;
+  await request();
+  await request();
+  const { rows } = await sql.query(
+    'SELECT provider_machine_ref AS name FROM machines WHERE event_at IS NULL',
+  );
+  expect([rows, await hints()]).toEqual([[{ name: 'ill' }], 1]);
+  await sql.query(`UPDATE machines SET event_at = event_at - interval '31 seconds'`);
+  await request();
+  expect(await hints()).toBe(2);
+});
+
 describe('with authorized networks', () => {
   const allow = (networks?: string[]) =>
     sql.query('UPDATE clusters SET spec = $1', [{ features: { authorizedNetworks: networks } }]);

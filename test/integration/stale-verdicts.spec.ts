@@ -1,8 +1,11 @@
 /** A verdict is shown only while probes confirm it. */
+import type { AddressInfo } from 'node:net';
 import { Client } from 'pg';
 import { publishBatch } from '../../src/infrastructure/prisma/events/outbox-relay-statements';
 import { FleetRepository } from '../../src/modules/fleet/fleet.repository';
+import { StaleVerdicts } from '../../src/modules/watch/stale-verdicts';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+import { EventStream } from '../support/event-stream';
 
 const SERVING = { status: 'available', reason: 'Serving', message: 'It serves.', actor: 'nobody', next: '' };
 let api: TestApi;
@@ -69,6 +72,29 @@ test('a requested reconcile that no worker runs does not make the verdict fresh'
   await relay.connect();
   expect((await publishBatch(relay).finally(() => relay.end())).keys).toHaveLength(1);
   expect(await status()).toBe('unknown');
+});
+
+test('a watch gets the cluster when its verdict goes stale, and when a probe confirms it again', async () => {
+  await setTimes({ due: '2 min', reconciled: '-25 min' });
+  await api.app.listen(0, '127.0.0.1');
+  const { port } = api.app.getHttpServer().address() as AddressInfo;
+  const stream = new EventStream(
+    `http://127.0.0.1:${port}/api/v1/tenants/acme/watch?kinds=Cluster&begin=now`,
+  );
+  await stream.open(scoped);
+  await stream.until(({ event }) => event === 'BOOKMARK');
+  for (const [due, reason] of [
+    ['-6 min', 'Stale'],
+    ['2 min', 'Serving'],
+  ] as const) {
+    await setTimes({ due, reconciled: '-25 min' });
+    // Skip the wait for the next poll: forget the last read, and wake the watch without a change.
+    api.app.get(StaleVerdicts)['reads'].clear();
+    await api.sql.query(`SELECT pg_notify('quorate_changes', '')`);
+    const frames = await stream.until(({ data }) => JSON.stringify(data).includes(`"reason":"${reason}"`));
+    expect(frames.at(-1)).toMatchObject({ event: 'MODIFIED', data: { object: { name: 'shop' } } });
+  }
+  stream.close();
 });
 
 test('every view of a cluster shows its stale verdict as unknown', async () => {

@@ -106,6 +106,17 @@ describe('collection', () => {
     });
   });
 
+  test('a failed scrape has its own cluster probed, and no other', async () => {
+    await api.sql.query(`
+      INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id, machine_set_id, facts)
+      SELECT id, '${api.tenantIds.platform}', id, 'a:1', 'a:2', cluster_id, id, '{"kubernetesReady": true}'
+      FROM machine_sets WHERE role = 'control-plane'`);
+    await collect(minute(8), globexDown);
+    const { rows } = await api.sql.query('DELETE FROM machines RETURNING cluster_id, event_at');
+    expect(rows.filter((row) => row.event_at !== null)).toMatchObject([{ cluster_id: ids.globex }]);
+    await collect(minute(9), healthy);
+  });
+
   test("an upgrade is marked on its own cluster's charts", async () => {
     await prisma.operation.updateMany({ where: { clusterId: ids.acme }, data: { kind: 'upgrade' } });
     expect((await get('acme', 'tenants/acme/clusters/twin/metrics')).body.markers).toMatchObject([

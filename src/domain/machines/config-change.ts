@@ -44,6 +44,8 @@ export interface ConfigChange {
   readonly previous?: { readonly hash: string; readonly sealed: string };
   /** This change is a rollback to `previous`. */
   readonly isRollback?: true;
+  /** When the config that this rollback undoes was sent, in ISO 8601. */
+  readonly undoesSentAt?: string;
   /** How often this config has been rolled back on the machine before. */
   readonly rollbacks?: number;
 }

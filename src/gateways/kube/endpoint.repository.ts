@@ -5,6 +5,8 @@ export abstract class EndpointRepository {
   abstract preload(): Promise<void>;
   /** For each cluster with authorized networks, by endpoint host: those, and the addresses of its direct machines. */
   abstract allowedClients(): Promise<ReadonlyMap<string, readonly string[]>>;
+  /** Has the cluster's control plane probed now. Calls are limited, and never fail. */
+  abstract requestProbe(endpointHost: string): Promise<void>;
   /** The endpoint host of each port that is assigned to a cluster. */
   abstract ports(): Promise<ReadonlyMap<number, string>>;
 }

@@ -18,13 +18,17 @@ export function joinSockets(client: Socket, machine: Socket): void {
   machine.pipe(client);
 }
 
-/** Connects to the first machine that accepts. */
-export async function dialFirst(endpoints: readonly string[]): Promise<Socket | undefined> {
+/** Connects to the first machine that accepts. `onFailure` is called as soon as one does not. */
+export async function dialFirst(
+  endpoints: readonly string[],
+  onFailure?: () => void,
+): Promise<Socket | undefined> {
   for (const endpoint of endpoints) {
     const socket = await dialMachine(splitEndpoint(endpoint), CONNECT_TIMEOUT_MS).catch(() => undefined);
     if (socket !== undefined) {
       return socket;
     }
+    onFailure?.();
   }
   return undefined;
 }

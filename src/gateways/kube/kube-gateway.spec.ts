@@ -1,6 +1,8 @@
 import { createServer, connect as connectTls, type TLSSocket } from 'node:tls';
 import { once } from 'node:events';
 import { connect, createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
+import { freePort } from '../../../test/support/free-port';
+import { KONNECTIVITY_ALPN } from '../../domain/konnectivity/konnectivity';
 import { CertificateAuthority } from '../../infrastructure/pki/certificate-authority';
 import { toStandardLabel } from '../../infrastructure/pki/pem-labels';
 import { KubeGateway } from './kube-gateway';
@@ -9,6 +11,7 @@ import { readServerName } from './read-server-name';
 const noPorts = {
   allowedClients: () => Promise.resolve(new Map<string, string[]>()),
   preload: () => Promise.resolve(),
+  requestProbe: () => Promise.resolve(),
   ports: () => Promise.resolve(new Map<number, string>()),
 };
 
@@ -29,10 +32,16 @@ async function backend(name: string): Promise<{ endpoint: string; close(): void 
   return { endpoint: `127.0.0.1:${(server.address() as AddressInfo).port}`, close: () => server.close() };
 }
 
-function ask(port: number, servername: string): Promise<string> {
+function ask(port: number, servername: string, ALPNProtocols?: string[]): Promise<string> {
   return new Promise((resolve) => {
     let text = '';
-    const socket = connectTls({ host: '127.0.0.1', port, servername, rejectUnauthorized: false });
+    const socket = connectTls({
+      host: '127.0.0.1',
+      port,
+      servername,
+      ALPNProtocols,
+      rejectUnauthorized: false,
+    });
     socket.on('data', (chunk: Buffer) => (text += chunk.toString()));
     socket.on('error', (error) => {
       resolve(`error: ${error.message}`);
@@ -65,6 +74,39 @@ test('routes each server name to its cluster, skips machines that are down, and 
     await gateway.stop();
     one.close();
     two.close();
+  }
+});
+
+test('a machine that does not accept starts a probe; a refused client, an agent or a served client starts none', async () => {
+  const up = await backend('up');
+  const down = `127.0.0.1:${await freePort()}`;
+  const routes: Record<string, string[]> = {
+    'up.test': [up.endpoint, down],
+    'partly.test': [down, up.endpoint],
+    'down.test': [down],
+    'private.test': [down],
+    'agent.test': ['127.0.0.1:no-port'],
+  };
+  const probed: string[] = [];
+  const gateway = new KubeGateway(
+    {
+      ...noPorts,
+      allowedClients: () => Promise.resolve(new Map([['private.test', ['192.0.2.0/24']]])),
+      resolve: (host) => Promise.resolve(routes[host] ?? []),
+      requestProbe: (host) => Promise.resolve(void probed.push(host)),
+    },
+    { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
+  );
+  const port = await gateway.start();
+  try {
+    for (const host of ['up.test', 'partly.test', 'down.test', 'private.test', 'other.test']) {
+      await ask(port, host);
+    }
+    expect(await ask(port, 'agent.test', [KONNECTIVITY_ALPN])).toMatch(/internal error/);
+    expect(probed).toEqual(['partly.test', 'down.test']);
+  } finally {
+    await gateway.stop();
+    up.close();
   }
 });
 

@@ -163,7 +163,9 @@ export class KubeGateway {
       return;
     }
     client.once('close', leave);
-    const upstream = await dialFirst(upstreamsFor(hello, candidates ?? []));
+    // Anyone can claim to be an agent, and a cluster may have no konnectivity server, so an agent starts no probe.
+    const onFailure = isAgent(hello) ? undefined : (): void => void this.directory.requestProbe(host);
+    const upstream = await dialFirst(upstreamsFor(hello, candidates ?? []), onFailure);
     if (upstream === undefined) {
       this.refuse(client, INTERNAL_ERROR);
     } else {

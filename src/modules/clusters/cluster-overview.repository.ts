@@ -1,4 +1,5 @@
 /** The API's most frequent cluster reads. They use SQL, because Prisma cannot select part of a JSON column. */
+import { STALE } from '../../domain/planner/model/verdict';
 import { Prisma } from '../../generated/prisma/client';
 import type { ClusterFilter, ClusterOverview } from './cluster-rows';
 import type { TenantReader } from '../../database/tenant-unit-of-work';
@@ -83,4 +84,13 @@ export async function listOverviews(
     sql`WHERE ${Prisma.join(filters, ' AND ')} ORDER BY ${column} ${direction} LIMIT ${size + 1}`,
   );
   return cutPage(rows, size, (row) => [row[key]]);
+}
+
+/** The IDs of the clusters whose stored verdict no recent probe confirms. */
+export async function findStaleVerdicts(reader: TenantReader): Promise<string[]> {
+  const rows = await readRows<{ id: string }>(
+    reader,
+    sql`SELECT id::text FROM clusters WHERE (${currentVerdict()}) ->> 'reason' = ${STALE.reason}`,
+  );
+  return rows.map(({ id }) => id);
 }

@@ -20,7 +20,7 @@ export const VerdictView = z
     next: z.string().describe('What happens next; empty if nothing does.'),
     action: z.enum(VERDICT_ACTIONS).nullable().describe('The request that the tenant should make.'),
     planned: z.boolean().describe('Planned work explains the status, and is within its time.'),
-    since: Time.nullable().describe('When the status last changed.'),
+    since: Time.nullable().describe('When the status began. A fault dates from its first failed probe.'),
     workers: z
       .strictObject({
         ready: Count,

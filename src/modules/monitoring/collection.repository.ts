@@ -7,6 +7,8 @@ import {
   type Sample,
 } from '../../domain/monitoring/samples';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { requestProbes } from '../../database/statements/request-probes';
+import { Prisma } from '../../generated/prisma/client';
 
 export interface CollectedState {
   readonly clusterId: string;
@@ -66,6 +68,10 @@ export class CollectionRepository {
         jsonb_to_recordset(samples) AS s (at timestamptz, up smallint, down smallint, hourly boolean, metrics real[])
       ON CONFLICT (cluster_id, hourly, at) DO UPDATE
         SET up_seconds = excluded.up_seconds, down_seconds = excluded.down_seconds, metrics = excluded.metrics`;
+  }
+
+  requestProbes(clusterIds: readonly string[]): Promise<void> {
+    return requestProbes(this.prisma, Prisma.sql`c.id = ANY (${clusterIds}::uuid[])`);
   }
 
   /**

@@ -74,7 +74,12 @@ export class MetricsCollector {
     const collected = await Promise.all(
       found.map((plane) => this.collectOne(plane, states.get(plane.clusterId), slot)),
     );
-    await repository.write(collected.flatMap((one) => one ?? []));
+    const results = collected.flatMap((one) => one ?? []);
+    await repository.write(results);
+    const failed = results.filter(hasFailedServer).map(({ clusterId }) => clusterId);
+    if (failed.length > 0) {
+      await repository.requestProbes(failed);
+    }
   }
 
   /** A scrape that is late, or fails inside Quorate, says nothing about the cluster and leaves a gap. */
@@ -111,6 +116,9 @@ export class MetricsCollector {
     }
   }
 }
+
+const hasFailedServer = ({ state }: CollectedState): boolean =>
+  Object.values(state.scrape.machines).some(({ apiReady }) => !apiReady);
 
 /** Scrapes are paced by CPU, not by a number of slots, so one that waits on the network holds up no other. */
 async function awaitSpareCpu(): Promise<void> {

@@ -6,6 +6,7 @@ import { Lifecycle } from '../../platform/lifecycle/lifecycle';
 import type { Authenticator } from '../access/authenticator';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { ChangeFeed } from './change-feed';
+import type { StaleVerdicts } from './stale-verdicts';
 import { WatchHub } from './watch-hub';
 import type { WatchedObjects } from './watched-kinds';
 
@@ -27,6 +28,7 @@ describe(WatchHub.name, () => {
       {} as ChangeFeed,
       { subscribe: () => () => undefined },
       {} as WatchedObjects,
+      {} as StaleVerdicts,
       {} as Authenticator,
       new DerivedKeys('0'.repeat(64)),
       new Lifecycle(),

@@ -12,6 +12,7 @@ import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ChangeFeed, ChangeSignal } from './change-feed';
 import { ReplySink } from './reply-sink';
 import { readResumeToken } from './resume-token';
+import { StaleVerdicts } from './stale-verdicts';
 import { WatchSession, type Batch, type WatchRequest } from './watch-session';
 import { ACCESS_OF_KIND, WATCHED_KINDS, WatchedObjects, type WatchedKind } from './watched-kinds';
 import { SharedReads } from '../../platform/batching';
@@ -43,6 +44,7 @@ export class WatchHub implements OnModuleInit {
     private readonly feed: ChangeFeed,
     private readonly signal: ChangeSignal,
     private readonly objects: WatchedObjects,
+    private readonly staleVerdicts: StaleVerdicts,
     private readonly authenticator: Authenticator,
     private readonly keys: DerivedKeys,
     private readonly lifecycle: Lifecycle,
@@ -88,11 +90,12 @@ export class WatchHub implements OnModuleInit {
     const sink = new ReplySink(response);
     this.open.set(sink, request.principal);
     const unsubscribe = this.signal.subscribe(request.tenant.id, () => sink.signal());
-    const { work, feed, objects, authenticator, keys, batches } = this;
+    const { work, feed, objects, staleVerdicts, authenticator, keys, batches } = this;
+    const parts = { work, feed, objects, staleVerdicts, authenticator, keys, batches };
     try {
       // Jittered, so that watches do not keep reconnecting together after a restart.
       const endAt = Date.now() + MIN_LIFE_MS + Math.random() * JITTER_MS;
-      await new WatchSession({ work, feed, objects, authenticator, keys, batches }, request, sink).run(endAt);
+      await new WatchSession(parts, request, sink).run(endAt);
     } finally {
       unsubscribe();
       this.open.delete(sink);

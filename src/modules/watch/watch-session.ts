@@ -10,6 +10,7 @@ import type { Viewer } from '../clusters/evaluate-cluster-actions';
 import type { TenantTx, TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { ChangeFeed, PublishedChange } from './change-feed';
 import { writeResumeToken } from './resume-token';
+import type { StaleVerdicts } from './stale-verdicts';
 import type { Frame } from './watch.schemas';
 import { ACCESS_OF_KIND, type WatchedKind, type WatchedObjects } from './watched-kinds';
 import type { SharedReads } from '../../platform/batching';
@@ -19,6 +20,7 @@ export interface WatchParts {
   readonly work: TenantUnitOfWork;
   readonly feed: ChangeFeed;
   readonly objects: WatchedObjects;
+  readonly staleVerdicts: StaleVerdicts;
   readonly authenticator: Authenticator;
   readonly keys: DerivedKeys;
   /** Batch reads, shared by all watches of the process. */
@@ -62,6 +64,8 @@ export interface Batch {
 export class WatchSession {
   /** The latest authentication result, which decides what is shown. */
   private principal: Principal;
+  /** The clusters that this watch has sent with a stale verdict. */
+  private stale: ReadonlySet<string> = new Set();
 
   constructor(
     private readonly parts: WatchParts,
@@ -87,6 +91,7 @@ export class WatchSession {
         } else if (silent) {
           await this.sink.write(': heartbeat\n\n');
         }
+        await this.sendStaleChanges();
         // A bookmark keeps an idle watch resumable while other tenants' changes advance the retained range.
         if (silent && batch.reached > seq) {
           await this.send({ type: 'BOOKMARK' }, batch.reached);
@@ -114,6 +119,25 @@ export class WatchSession {
     }
     await this.send({ type: 'BOOKMARK' }, seq);
     return seq;
+  }
+
+  /** Sends each cluster whose verdict went stale or is confirmed again. Neither is in the change feed. */
+  private async sendStaleChanges(): Promise<void> {
+    const { tenant, kinds } = this.request;
+    const before = this.stale;
+    const after = kinds.includes('Cluster') ? await this.parts.staleVerdicts.find(tenant.id) : before;
+    if (after === before) {
+      return;
+    }
+    this.stale = after;
+    for (const id of [...before, ...after].filter((one) => before.has(one) !== after.has(one))) {
+      const object = await this.parts.work.run(tenant.id, (tx) =>
+        this.parts.objects.present(tx, this.viewer, 'Cluster', id),
+      );
+      if (object !== undefined) {
+        await this.send({ type: 'MODIFIED', kind: 'Cluster', id, object });
+      }
+    }
   }
 
   /** Watches share a batch only if they may see the same rows and would be offered the same actions. */

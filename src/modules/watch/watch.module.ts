@@ -7,6 +7,7 @@ import { OperationsModule } from '../operations/operations.module';
 import { ProvidersModule } from '../providers/providers.module';
 import { SupportModule } from '../support/support.module';
 import { TenancyModule } from '../tenancy/tenancy.module';
+import { StaleVerdicts } from './stale-verdicts';
 import { WatchHub } from './watch-hub';
 import { WatchController } from './watch.controller';
 import { WatchedObjects } from './watched-kinds';
@@ -23,6 +24,6 @@ import { WatchedObjects } from './watched-kinds';
     TenancyModule,
   ],
   controllers: [WatchController],
-  providers: [WatchHub, WatchedObjects],
+  providers: [StaleVerdicts, WatchHub, WatchedObjects],
 })
 export class WatchModule {}

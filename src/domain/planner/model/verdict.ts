@@ -45,6 +45,8 @@ export interface Verdict extends Advice {
   /** Requested or scheduled work explains the status, and is within its time. */
   readonly planned?: true;
   readonly alarm?: Alarm;
+  /** When the first probe showed the fault. It is stored as `since`. */
+  readonly failingSince?: Date | undefined;
   /** Absent if the cluster has no pools. It has no part in the status, which is that of the control plane. */
   readonly workers?: WorkerHealth;
 }
@@ -56,9 +58,9 @@ export interface WorkerHealth {
   readonly loss?: Pick<Advice, 'actor' | 'next'> & { readonly message: string };
 }
 
-/** Stored as `clusters.verdict`. Its alarm is the last one that was sent, and stays until the cluster is available. */
+/** Stored as `clusters.verdict`. Its alarm stays open until the cluster is available. */
 export interface StoredVerdict extends Verdict {
-  /** When the status last changed, in ISO 8601. */
+  /** When the status began, in ISO 8601. A fault dates from its first failed probe. */
   readonly since?: string;
 }
 

@@ -4,11 +4,14 @@ import { EndpointRepository } from '../../../gateways/kube/endpoint.repository';
 import { Prisma } from '../../../generated/prisma/client';
 import { within } from '../../../platform/within';
 import { mayExist, rowHasConfig } from '../../../database/statements/has-config';
+import { requestProbes } from '../../../database/statements/request-probes';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 /** How long the gateway caches a cluster's routes. Machines rarely change, and a dead one is skipped when dialing. */
 const FRESH_MS = 2_000;
 const PRELOAD_MS = 10_000;
+/** How often one gateway asks the database for a probe of the same cluster. */
+const PROBE_REQUEST_MS = 5_000;
 const NAMES = 5_000;
 /** How long the gateway waits for a route lookup in the database. Kubernetes clients give up after ten seconds. */
 const ANSWER_MS = 2_000;
@@ -34,6 +37,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
   private readonly fresh: LRUCache<string, Promise<Endpoints>>;
   /** The last routes read from the database. They never expire, so that the gateway survives a database outage. */
   private known = new Map<string, Endpoints>();
+  private readonly probeRequests: LRUCache<string, true>;
   private lookups = 0;
 
   constructor(
@@ -42,6 +46,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
   ) {
     super();
     this.fresh = new LRUCache({ max: NAMES, ttl: FRESH_MS, perf: { now }, ttlResolution: 0 });
+    this.probeRequests = new LRUCache({ max: NAMES, ttl: PROBE_REQUEST_MS, perf: { now }, ttlResolution: 0 });
   }
 
   async resolve(endpointHost: string): Promise<readonly string[]> {
@@ -51,6 +56,16 @@ export class PrismaEndpointRepository extends EndpointRepository {
 
   async preload(): Promise<void> {
     this.known = await this.inTime(() => this.readRoutes(), PRELOAD_MS);
+  }
+
+  async requestProbe(endpointHost: string): Promise<void> {
+    if (this.probeRequests.has(endpointHost)) {
+      return;
+    }
+    this.probeRequests.set(endpointHost, true);
+    const which = Prisma.sql`c.endpoint_host = ${endpointHost}`;
+    // If the request is lost, the regular probe follows within a minute.
+    await this.inTime(() => requestProbes(this.prisma, which)).catch(() => undefined);
   }
 
   async ports(): Promise<ReadonlyMap<number, string>> {

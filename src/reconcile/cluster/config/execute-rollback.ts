@@ -34,11 +34,12 @@ export async function rollBackConfig(
   if (failed.isRollback !== true) {
     const message = await describeCause(talos, target, machine, step);
     const baseline = { ...failed.baseline, components: {} };
+    const undoesSentAt = failed.sentAt.toISOString();
     await store
       .withEvent({ type: 'Warning', reason: 'RollingBackConfig', message: `${hostname}: ${message}` })
       .recordConfigState(lease, id, {
         hash: null,
-        change: { hash: previous.hash, sentAt: now(), baseline, previous, isRollback: true },
+        change: { hash: previous.hash, sentAt: now(), baseline, previous, isRollback: true, undoesSentAt },
         rejection: {
           hash: failed.hash,
           message,

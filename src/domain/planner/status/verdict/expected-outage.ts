@@ -1,4 +1,5 @@
 /** Whether planned work explains a control-plane machine's outage. Each kind of work does so for a limited time. */
+import type { ConfigChange } from '../../../machines/config-change';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { CONFIG_CHANGE_LIMIT_MS } from '../../observe/observe-config-change';
 import { isUpgrading } from '../../observe/observe-talos-versions';
@@ -10,13 +11,17 @@ import { DEFRAGMENT_LIMIT_MS } from '../../etcd/upkeep-round';
 
 type Work = readonly [startedAt: Date | undefined, limitMs: number];
 
+/** A rollback is part of the change that it undoes, and gets no time of its own. */
+const beganAt = ({ sentAt, undoesSentAt }: ConfigChange): Date =>
+  undoesSentAt === undefined ? sentAt : new Date(undoesSentAt);
+
 function workOn({ cluster: { etcdUpkeep } }: ClusterSnapshot, machine: MachineView): readonly Work[] {
   const { upgrade, kubernetes, configChange, repair, repairAsked, history } = machine;
   const isDefragmenting = etcdUpkeep?.pending !== undefined && etcdUpkeep.pending === history.memberId;
   return [
     [isUpgrading(machine) ? upgrade?.sentAt : undefined, UPGRADE_LIMIT_MS],
     [kubernetes.sent?.failure === undefined ? kubernetes.sent?.sentAt : undefined, COMPONENT_LIMIT_MS],
-    [configChange?.sentAt, CONFIG_CHANGE_LIMIT_MS],
+    [configChange && beganAt(configChange), CONFIG_CHANGE_LIMIT_MS],
     [repairAsked && repair?.request && repair.at, REPAIR_WAIT_MS[repair?.action ?? 'Reboot']],
     [isDefragmenting ? etcdUpkeep.updatedAt : undefined, DEFRAGMENT_LIMIT_MS],
   ];

@@ -55,6 +55,15 @@ const twoDestroyed = () =>
     .marked('c', { gone: true });
 const joining = () => cluster(OK, OK).machine('c', 'waiting', { configAppliedAt: ago(3) });
 const replacing = (minutes: number) => cluster(OK, OK).remediated({ hostname: 'c', startedAt: ago(minutes) });
+const rollingBack = (minutes: number) =>
+  cluster(OK, OK, [NOT_READY, 120]).marked('c', {
+    configChange: {
+      ...A_CONFIG_CHANGE,
+      sentAt: ago(1),
+      isRollback: true,
+      undoesSentAt: ago(minutes).toISOString(),
+    },
+  });
 const own = (given: SnapshotBuilder) => given.with({ managed: false });
 
 // prettier-ignore
@@ -82,6 +91,8 @@ const CASES: [string, SnapshotBuilder, string][] = [
   ['its only machine rebooting for an upgrade', cluster([UNREACHABLE, 240]).marked('a', upgrade(5)), 'unavailable PlannedDowntime, nobody, planned'],
   ['its only machine not back from an upgrade', cluster([UNREACHABLE, 840]).marked('a', upgrade(15)), 'unavailable ApiDown, platform, alarm'],
   ['its only API server restarting for a config', cluster([NOT_READY, 150]).marked('a', { configChange: { ...A_CONFIG_CHANGE, sentAt: ago(3) } }), 'unavailable PlannedDowntime, nobody, planned'],
+  ['a bad config that is being rolled back', rollingBack(3), 'available PlannedWork, nobody, planned'],
+  ['a bad config that is rolled back after ten minutes', rollingBack(11), 'at-risk MachinesUnhealthy, platform, alarm'],
   ['a joining machine', joining(), 'available Serving, nobody'],
   ['a joining machine after an alarm', joining().with({ alarm: 'at-risk' }), 'at-risk MachinesUnhealthy, platform, alarm'],
   ['a requested replacement', replacing(1), 'available Serving, nobody'],
@@ -115,5 +126,22 @@ test('the verdict counts the unhealthy machines, and names the backup to restore
   );
   expect(planCluster(twoDestroyed().build()).verdict.next).toBe(
     'Restore the backup from 2026-01-01T01:50:00Z; later changes are lost.',
+  );
+});
+
+test.each([
+  ['a machine that has hung for three minutes', cluster(OK, [HUNG, 180], [HUNG, 60]), 3],
+  [
+    'API servers that failed ten and three minutes ago',
+    cluster([NOT_READY, 600], [NOT_READY, 180], [NOT_READY, 180]),
+    3,
+  ],
+])('the fault of %s dates from the first failed probe', (_, given, minutes) => {
+  expect(planCluster(given.build()).verdict.failingSince).toEqual(ago(minutes));
+});
+
+test('after an alarm, a new machine is called starting and not unhealthy', () => {
+  expect(planCluster(joining().with({ alarm: 'unavailable' }).build()).verdict.message).toBe(
+    'The Kubernetes API is serving, but 1 of 2 control-plane machines is still starting.',
   );
 });

@@ -25,6 +25,7 @@ import {
   adviseOnQuorumLoss,
 } from './advise';
 import { isStarting, plannedUntil } from './expected-outage';
+import { earliest, lastServedAt } from './first-failure';
 
 const NOBODY: Advice = { actor: 'nobody', next: '' };
 const SERVING = 'The Kubernetes API is serving';
@@ -44,7 +45,9 @@ export function judgeHealth(snapshot: ClusterSnapshot, state: ClusterState): Ver
   if (restore !== undefined) {
     return judgeRestore(snapshot, restore, serves, servers);
   }
-  return serves ? judgeServing(snapshot) : judgeSilence(snapshot, servers);
+  return serves
+    ? judgeServing(snapshot)
+    : { ...judgeSilence(snapshot, servers), failingSince: lastServedAt(snapshot) };
 }
 
 const outOfService = (reason: VerdictReason, message: string): Verdict => ({
@@ -96,10 +99,7 @@ function judgeServing(snapshot: ClusterSnapshot): Verdict {
   const failed = machines.filter((machine) => hasFailed(snapshot, machine));
   const missing = unfinishedReplacements(snapshot, failed);
   if (failed.length + missing > 0) {
-    const total = Math.max(controlPlaneSet(snapshot)?.replicas ?? 0, failed.length + missing);
-    const count = failed.length + missing;
-    const message = `${SERVING}, but ${count} of ${counted(total, 'control-plane machine')} ${count === 1 ? 'is' : 'are'} unhealthy.`;
-    return alarming(snapshot, 'at-risk', 'MachinesUnhealthy', message, adviseOnMachines(snapshot, failed));
+    return judgeMachines(snapshot, failed, missing);
   }
   const available = { status: 'available', message: `${SERVING}.`, ...NOBODY } as const;
   const next = 'Planned work restarts parts of the control plane, so open connections may be reset.';
@@ -114,17 +114,40 @@ function judgeServing(snapshot: ClusterSnapshot): Verdict {
   );
 }
 
+function judgeMachines(snapshot: ClusterSnapshot, failed: readonly MachineView[], missing: number): Verdict {
+  const count = failed.length + missing;
+  const total = Math.max(controlPlaneSet(snapshot)?.replicas ?? 0, count);
+  const subject = `${count} of ${counted(total, 'control-plane machine')} ${count === 1 ? 'is' : 'are'}`;
+  const isRecovering =
+    missing === 0 && failed.every((machine) => !machine.gone && isStarting(snapshot, machine));
+  const message = `${SERVING}, but ${subject} ${isRecovering ? 'still starting' : 'unhealthy'}.`;
+  return {
+    ...alarming(snapshot, 'at-risk', 'MachinesUnhealthy', message, adviseOnMachines(snapshot, failed)),
+    failingSince: earliest(
+      failed.map(({ history: { outages } }) => (outages?.machine ?? outages?.talos)?.since),
+    ),
+  };
+}
+
 /** No repair helps here, so a hold does not change who acts. */
 function judgeControllers(snapshot: ClusterSnapshot): Verdict | undefined {
   const atRisk = { status: 'at-risk', alarm: 'at-risk' } as const;
   const stalled = stalledControllers(snapshot);
   if (stalled.length > 0) {
     const message = `${SERVING}, but ${stalled.join(' and ')} ${stalled.length === 1 ? 'has' : 'have'} no leader, so new pods may not start.`;
-    return { ...atRisk, reason: 'ControllersStalled', message, ...adviseOnControllers(snapshot) };
+    const failingSince = earliest(snapshot.machines.map(({ history }) => history.leaderlessSince));
+    return {
+      ...atRisk,
+      reason: 'ControllersStalled',
+      message,
+      failingSince,
+      ...adviseOnControllers(snapshot),
+    };
   }
   const message = `${SERVING}, but it cannot reach the workers, so logs, exec and webhooks fail.`;
+  const failingSince = earliest(snapshot.machines.map(({ history }) => history.agentlessSince));
   return isCutOffFromWorkers(snapshot)
-    ? { ...atRisk, reason: 'WorkersUnreachable', message, ...adviseOnAgents(snapshot) }
+    ? { ...atRisk, reason: 'WorkersUnreachable', message, failingSince, ...adviseOnAgents(snapshot) }
     : undefined;
 }
 

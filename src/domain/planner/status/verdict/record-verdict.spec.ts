@@ -5,8 +5,9 @@ import { recordVerdict } from './record-verdict';
 const VERDICTS = {
   up: { status: 'available' },
   risk: { status: 'at-risk', alarm: 'at-risk' },
-  blip: { status: 'unknown' },
-  doubt: { status: 'unknown', alarm: 'unknown' },
+  blip: { status: 'unknown', reason: 'Unconfirmed' },
+  late: { status: 'at-risk', alarm: 'at-risk', failingSince: later(500) },
+  doubt: { status: 'unknown', reason: 'Unconfirmed', alarm: 'unknown' },
   down: { status: 'unavailable', alarm: 'unavailable' },
   reboot: { status: 'unavailable', planned: true },
   restore: { status: 'restoring' },
@@ -29,13 +30,18 @@ test.each([
   ['new up blip up reboot up restore up', []],
   ['up risk blip risk up up', ['AtRisk', 'Recovered']],
   ['up blip doubt down doubt down up', ['Unreachable', 'Unavailable', 'Recovered']],
-  ['up reboot down restore risk up', ['Unavailable', 'AtRisk', 'Recovered']],
+  ['up reboot down restore risk up', ['Unavailable', 'Recovered']],
+  ['up risk doubt risk doubt risk up', ['AtRisk', 'Recovered']],
+  ['up risk down risk down up', ['AtRisk', 'Unavailable', 'Unavailable', 'Recovered']],
 ])('the verdicts %s announce %j', (names, events) => {
   expect(record(names).events).toEqual(events);
 });
 
 test.each([
   ['up risk risk', later(1000).toISOString()],
+  ['up up late', later(500).toISOString()],
+  ['up blip doubt down', later(1000).toISOString()],
+  ['up risk down', later(2000).toISOString()],
   ['new new', undefined],
 ])('after the verdicts %s, the status dates from %s', (names, since) => {
   expect(record(names).stored?.since).toBe(since);

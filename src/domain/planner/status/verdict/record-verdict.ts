@@ -1,4 +1,4 @@
-/** Compares a verdict with the stored one. Each alarm is announced once, and a recovery only after an alarm. */
+/** Compares a verdict with the stored one. Only an escalation is announced, and a recovery after an alarm. */
 import type { Alarm, StoredVerdict, Verdict } from '../../model/verdict';
 
 export const VERDICT_EVENTS = {
@@ -15,25 +15,45 @@ export interface RecordedVerdict {
   readonly event?: { readonly type: 'Normal' | 'Warning'; readonly reason: string; readonly message: string };
 }
 
+/** `unknown` is no worse than `at-risk`: both send the same notification. */
+const SEVERITY: Readonly<Record<Alarm, number>> = { 'at-risk': 1, unknown: 1, unavailable: 2 };
+
 export function recordVerdict(
   before: StoredVerdict | undefined,
   verdict: Verdict,
   now: Date,
 ): RecordedVerdict {
-  const { alarm: _, ...shown } = verdict;
+  const { alarm: _, failingSince: _failingSince, ...shown } = verdict;
   const alarm = openAlarm(before?.alarm, verdict);
-  // A claimed standby must not reveal when it was created.
-  const since =
-    verdict.reason === 'Creating'
-      ? undefined
-      : ((before?.status === verdict.status ? before.since : undefined) ?? now.toISOString());
+  const since = startOf(before, verdict, now);
   const stored = { ...shown, ...(alarm && { alarm }), ...(since !== undefined && { since }) };
-  if (alarm === before?.alarm) {
+  if (!isNews(before?.alarm, alarm)) {
     return { stored };
   }
   const message = `${verdict.message} ${verdict.next}`.trim();
   const type = alarm === undefined ? 'Normal' : 'Warning';
   return { stored, event: { type, reason: VERDICT_EVENTS[alarm ?? 'available'], message } };
+}
+
+function isNews(before: Alarm | undefined, after: Alarm | undefined): boolean {
+  if (before === undefined || after === undefined) {
+    return before !== after;
+  }
+  return SEVERITY[after] > SEVERITY[before];
+}
+
+const isSilent = ({ status, reason }: Verdict): boolean =>
+  status === 'unavailable' || reason === 'Unconfirmed';
+
+function startOf(before: StoredVerdict | undefined, verdict: Verdict, now: Date): string | undefined {
+  // A claimed standby must not reveal when it was created.
+  if (verdict.reason === 'Creating') {
+    return undefined;
+  }
+  // Confirming an outage does not start a new one.
+  const continues =
+    before !== undefined && (before.status === verdict.status || (isSilent(before) && isSilent(verdict)));
+  return (continues ? before.since : undefined) ?? (verdict.failingSince ?? now).toISOString();
 }
 
 /** Announces a loss of workers once, and then their recovery. A cluster that is being deleted has no count. */
