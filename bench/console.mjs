@@ -15,7 +15,7 @@ const change = (database, count) =>
   database.query(
     `WITH changed AS (
        UPDATE clusters SET version = version + 1, updated_at = now(),
-         state = CASE state WHEN 'Ready' THEN 'Degraded' ELSE 'Ready' END
+         state = CASE state WHEN 'Ready' THEN 'Upgrading' ELSE 'Ready' END
        WHERE id IN (SELECT id FROM clusters WHERE name LIKE 'fleet-00%' ORDER BY random() LIMIT $1)
        RETURNING tenant_id, id)
      INSERT INTO outbox (tenant_id, kind, object_id, change) SELECT tenant_id, 'Cluster', id, 'updated' FROM changed`,
@@ -107,7 +107,7 @@ async function measure(
     // Checks that the page follows changes. The random ones may have cancelled out.
     await database.query(`UPDATE clusters SET state = 'Ready'`);
     await change(database, clusters);
-    await page.getByRole('cell', { name: 'Degraded' }).first().waitFor();
+    await page.getByRole('cell', { name: 'Upgrading' }).first().waitFor();
     return [
       report(
         `scripts loaded by the list of ${clusters} clusters`,

@@ -16,6 +16,6 @@ test("the lab profile runs the quick start's quorate commands, with two Ready wo
   await host.run(up);
   await until('the login works', SETTLE_MS, () => host.run(login));
   expect((await host.run(withCli(first))).match(/^demo-xs-\S+ +Ready/gm)).toHaveLength(2);
-  expect(await host.run(withCli(second))).toContain('demo-ha: Ready');
+  expect(await host.run(withCli(second))).toContain('demo-ha: Available');
   await host.waitForDoctor();
 });

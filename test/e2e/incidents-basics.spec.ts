@@ -13,6 +13,6 @@ test('with one machine hung, every surface says at-risk, a client agrees, and th
       message: expect.stringContaining('1 of 3'),
     },
     serves: true,
-    notified: ['at_risk', 'recovered'],
+    notified: [/^at_risk$/, /^at_risk recovered$/],
     act: () => followWayOut('power-cycle'),
   }));

@@ -43,7 +43,7 @@ const ROWS: readonly (Incident & { readonly incident: string })[] = [
       message: expect.stringContaining('2 of 3'),
     },
     serves: true,
-    notified: ['at_risk', 'recovered'],
+    notified: [/^at_risk$/, /^at_risk recovered$/],
     act: () => followWayOut('override-power-cycle'),
   },
   {
@@ -58,7 +58,8 @@ const ROWS: readonly (Incident & { readonly incident: string })[] = [
     },
     verdict: { status: 'unavailable', reason: 'QuorumLost', actor: 'tenant', action: 'restore' },
     serves: false,
-    notified: ['down', 'down'],
+    // The doubt before the outage is confirmed is announced if it lasts.
+    notified: [/^(at_risk )?down$/, /^(at_risk )?down$/],
     act: restoreAsTenant,
   },
   {
@@ -66,7 +67,7 @@ const ROWS: readonly (Incident & { readonly incident: string })[] = [
     begin: () => undefined,
     verdict: { status: 'restoring', actor: 'nobody', action: null },
     serves: false,
-    notified: ['down', 'recovered'],
+    notified: [/^$/, /^recovered$/],
     act: () => strike(isFresh, 3, fault('none')).then(() => restored),
   },
   {
@@ -74,7 +75,7 @@ const ROWS: readonly (Incident & { readonly incident: string })[] = [
     begin: () => void (upgraded = sync('1.13.9')),
     verdict: { status: 'available', actor: 'nobody', action: null },
     serves: true,
-    notified: ['recovered', 'recovered'],
+    notified: [/^$/, /^$/],
     act: () => upgraded,
   },
 ];

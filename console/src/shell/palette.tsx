@@ -4,6 +4,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { IconBook2, IconSearch, IconTopologyStar3, type Icon } from '@tabler/icons-react';
 import { useEffect, useId, useRef, useState, type KeyboardEvent } from 'react';
 import { useNavigate, useParams } from 'react-router';
+import { healthLabel } from '../ui/verdict';
 import { findClusters } from '../api/clusters';
 import { isManualUrl } from '../manual/paths';
 import type { Match } from '../manual/search-index';
@@ -148,9 +149,9 @@ function useClusters(text: string): readonly Entry[] {
   });
   return search === '' || tenant === undefined
     ? []
-    : (data?.items ?? []).map(({ name, state }) => ({
+    : (data?.items ?? []).map(({ name, state, verdict }) => ({
         label: name,
-        hint: state,
+        hint: healthLabel({ state, verdict }),
         to: `/t/${tenant}/clusters/${name}`,
         icon: IconTopologyStar3,
       }));

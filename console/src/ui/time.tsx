@@ -78,6 +78,12 @@ export function Age({ at, ago = false }: { at: string; ago?: boolean }) {
 
 export const LastTime = ({ at }: { at: string | null }) => (at === null ? 'never' : <Age at={at} ago />);
 
+const ISO_TIME = /(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/;
+
+/** A text of the server, with its ISO 8601 times in the reader's format. */
+export const TimedText = ({ text }: { text: string }) =>
+  text.split(ISO_TIME).map((part, index) => (index % 2 === 0 ? part : <Moment key={index} at={part} />));
+
 export function Moment({ at }: { at: string }) {
   return (
     <time dateTime={at} className="q-number">

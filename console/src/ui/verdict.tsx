@@ -1,38 +1,37 @@
 /** Shows the server's verdict on a cluster, in the same words on every page. */
-import type { Schemas } from '../api/client';
+import type { ReactNode } from 'react';
+import { isJudged, type Verdict } from '../api/verdict';
 import { displayLabel } from './format';
 import { Notice } from './notice';
 import { State, toneOf, type Tone } from './state';
-import { Age } from './time';
-
-type Verdict = Schemas['Verdict'];
+import { Age, TimedText } from './time';
 
 /** Planned downtime is work in progress, not an alarm. */
 export const toneOfVerdict = ({ status, planned }: Verdict): Tone =>
   planned && status !== 'available' ? 'busy' : status === 'unknown' ? 'warn' : toneOf(displayLabel(status));
 
-/** A cluster that is being created or deleted has nothing to judge, so its state says more. */
-export const isJudged = ({ reason }: Verdict): boolean =>
-  !['Creating', 'Deleting', 'NotProbed'].includes(reason);
+interface Judged {
+  readonly verdict: Verdict;
+  readonly state: string;
+}
 
 export const VerdictBadge = ({ verdict }: { verdict: Verdict }) => (
   <State state={displayLabel(verdict.status)} tone={toneOfVerdict(verdict)} />
 );
 
-/** The verdict, and the state if it adds something, such as Upgrading. */
-export function ClusterHealth({ verdict, state }: { verdict: Verdict; state: string }) {
-  if (!isJudged(verdict) || state === 'Deleting') {
+const hasVerdict = ({ verdict, state }: Judged): boolean => isJudged(verdict) && state !== 'Deleting';
+
+export const healthLabel = (cluster: Judged): string =>
+  hasVerdict(cluster) ? displayLabel(cluster.verdict.status) : cluster.state;
+
+export function ClusterHealth({ verdict, state }: Judged) {
+  if (!hasVerdict({ verdict, state })) {
     return <State state={state} />;
   }
-  if (verdict.status === 'available' && verdict.workers?.loss) {
-    return <State state="Available, workers lost" tone="warn" />;
-  }
-  const isNews = state !== 'Ready' && (state !== 'Degraded' || verdict.status === 'available');
-  return (
-    <span>
-      <VerdictBadge verdict={verdict} />
-      {isNews && verdict.status !== 'restoring' && <span className="q-dim"> {state}</span>}
-    </span>
+  return verdict.status === 'available' && verdict.workers?.loss ? (
+    <State state="Available, workers lost" tone="warn" />
+  ) : (
+    <VerdictBadge verdict={verdict} />
   );
 }
 
@@ -45,24 +44,32 @@ const ACTORS: Readonly<Record<'tenant' | 'operator', Partial<Record<Verdict['act
   operator: { tenant: 'The tenant sees the same advice.' },
 };
 
-export function VerdictBanner({ verdict, reader }: { verdict: Verdict; reader: keyof typeof ACTORS }) {
+interface VerdictBannerProps {
+  readonly verdict: Verdict;
+  readonly reader: keyof typeof ACTORS;
+  /** The button that carries out the advice. */
+  readonly action?: ReactNode;
+}
+
+export function VerdictBanner({ verdict, reader, action }: VerdictBannerProps) {
   const { status, message, next, actor, since, workers } = verdict;
   const loss = workers?.loss;
   return !isJudged(verdict) ? null : (
     <section aria-label="Health">
-      <Notice
-        tone={toneOfVerdict(verdict)}
-        action={
-          since !== null &&
-          status !== 'available' && (
+      <Notice tone={toneOfVerdict(verdict)}>
+        <p>
+          <strong>{displayLabel(status)}</strong>
+          {since !== null && status !== 'available' && (
             <span className="q-dim">
+              {' '}
               for <Age at={since} />
             </span>
-          )
-        }
-      >
-        <strong>{displayLabel(status)}</strong>
-        <p>{[message, next, loss ? '' : ACTORS[reader][actor]].join(' ').trim()}</p>
+          )}
+        </p>
+        <p>
+          <TimedText text={[message, next, loss ? '' : ACTORS[reader][actor]].join(' ').trim()} />
+        </p>
+        {action && <div>{action}</div>}
       </Notice>
       {loss && (
         <Notice tone="warn">

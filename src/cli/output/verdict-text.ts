@@ -1,12 +1,27 @@
 import { displayLabel } from '../../domain/shared/display-labels';
 import type { Cluster } from '../api/api-types';
+import { relativeAge } from './relative-age';
 
 /** A server of an older release sends no verdict. */
-type Judged = Partial<Pick<Cluster, 'verdict'>>;
+type Judged = Partial<Pick<Cluster, 'verdict' | 'state'>>;
 
-export function healthCell({ verdict }: Judged): string | null {
+/** Undefined for a cluster that is being created or deleted, whose state says more. */
+export function verdictOf({ verdict, state }: Judged): Cluster['verdict'] | undefined {
+  const isOutOfService =
+    state === 'Deleting' || ['Creating', 'Deleting', 'NotProbed'].includes(verdict?.reason ?? '');
+  return isOutOfService && state !== undefined ? undefined : verdict;
+}
+
+/** The verdict, unless the cluster is available or has none. */
+export function incidentOf(judged: Judged): Cluster['verdict'] | undefined {
+  const verdict = verdictOf(judged);
+  return verdict?.status === 'available' ? undefined : verdict;
+}
+
+export function healthCell(judged: Judged): string | null {
+  const verdict = verdictOf(judged);
   if (verdict === undefined) {
-    return null;
+    return judged.state ?? null;
   }
   return `${displayLabel(verdict.status)}${verdict.planned && verdict.status === 'unavailable' ? ' (planned)' : ''}`;
 }
@@ -22,14 +37,16 @@ const COMMANDS = {
   resume: (name: string): string => `quorate cluster resume ${name}`,
 } as const;
 
-export function healthLines(judged: Judged, name: string): string[] {
-  const { verdict } = judged;
+/** The verdict and its advice, with which every view of one cluster begins. */
+export function healthLines(judged: Judged, name: string, now: number): string[] {
+  const verdict = verdictOf(judged);
   if (verdict === undefined) {
-    return [];
+    return judged.state === undefined ? [] : [`${name}: ${judged.state}`];
   }
-  const { message, next, action, workers } = verdict;
+  const { status, since, message, next, action, workers } = verdict;
+  const lasted = status === 'available' || !since ? '' : ` for ${relativeAge(since, now)}`;
   return [
-    `Health: ${healthCell(judged)}. ${message}`,
+    `${name}: ${healthCell(judged)}${lasted}. ${message}`,
     ...(next === '' ? [] : [`  ${next}`]),
     ...(action === null ? [] : [`  The tenant can run: ${COMMANDS[action](name)}`]),
     ...(workers

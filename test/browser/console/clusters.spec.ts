@@ -46,8 +46,10 @@ describe('clusters in the console', () => {
     await page.getByRole('button', { name: 'Create demo-ha' }).click();
     await page.getByRole('list', { name: 'Steps' }).getByText('Starting etcd').waitFor(LONG);
     await isReady(page);
-    await page.getByRole('img', { name: '3 of 3 ready' }).waitFor();
-    await page.getByRole('listitem').filter({ hasText: 'etcd leader' }).waitFor();
+    await page.getByRole('region', { name: 'Conditions' }).waitFor({ ...LONG, state: 'hidden' });
+    expect(await page.evaluate('document.documentElement.scrollHeight <= innerHeight')).toBe(true);
+    await page.getByRole('button', { name: 'Show diagnostics' }).click();
+    await page.getByText('The control plane is ready; no changes are pending').waitFor(LONG);
     await page.goto(`${installation.quickstart.url}/t/demo/new-cluster?template=managed-ha`);
     await page.getByRole('button', { name: 'Create demo-ha-2' }).waitFor();
     await page.getByRole('textbox', { name: 'Name' }).fill('demo-ha');

@@ -99,8 +99,8 @@ describe('control planes in the console', () => {
     const replace = machine.getByRole('button', { name: 'Replace…' });
     await setFault([hung, second], 'hang');
     await named.click(LONG);
-    const arithmetic = /Replace.* unavailable: .*[01] of 3 etcd members healthy, quorum is 2/;
-    await machine.getByRole('listitem').filter({ hasText: arithmetic }).waitFor(LONG);
+    const arithmetic = /Replace.*unavailable: .*[01] of 3 etcd members healthy, quorum is 2/;
+    await machine.getByRole('button', { name: arithmetic }).waitFor(LONG);
     expect(await replace.isDisabled()).toBe(true);
     expect(await faultsOf(page, '/platform/clusters/demo/older')).toEqual([]);
 
@@ -135,6 +135,20 @@ describe('control planes in the console', () => {
     await tenant.getByRole('button', offer).click(LONG);
     await tenant.getByText(loss).waitFor();
     await tenant.getByRole('button', { name: 'Cancel' }).click();
+    expect(await tenant.getByRole('main').innerText()).not.toMatch(/\d\dT\d\d:/);
+
+    await tenant.goto(`${url}/t/demo`);
+    const rows = tenant.getByRole('region', { name: 'Needs attention' }).getByRole('listitem');
+    await rows.getByText('Restore the backup from').waitFor();
+    expect(await rows.allInnerTexts()).toEqual([expect.stringMatching(/^older\s+Unavailable: /)]);
+    await tenant.goto(`${url}/t/demo/clusters`);
+    await tenant
+      .getByRole('group', { name: 'Health' })
+      .getByRole('button', { name: 'Unavailable' })
+      .waitFor();
+    await tenant.getByRole('link', { name: 'older' }).click();
+    await operator.goto(`${url}/platform/tenants/demo`);
+    await operator.getByRole('row').filter({ hasText: 'older' }).getByText('Unavailable').waitFor();
 
     await operator.goto(`${url}/platform/stuck`);
     await operator.getByRole('link', { name: 'Review and restore' }).click();

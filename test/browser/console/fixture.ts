@@ -52,5 +52,12 @@ export const goTo = (page: Page, name: string): Promise<void> =>
     .getByRole('navigation', { name: /^Cluster / })
     .getByRole('link', { name })
     .click();
-export const isReady = (page: Page): Promise<void> =>
-  page.getByText('The control plane is ready; no changes are pending').waitFor(LONG);
+/** Waits until a cluster's overview shows it available, with no operation under way. */
+export async function isReady(page: Page): Promise<void> {
+  await page
+    .getByRole('region', { name: 'Health' })
+    .getByText('The Kubernetes API is serving.')
+    .waitFor(LONG);
+  await page.getByText('Last operation').waitFor();
+  await page.getByRole('list', { name: 'Steps' }).waitFor({ ...LONG, state: 'hidden' });
+}

@@ -57,7 +57,7 @@ describe('the platform in the console', () => {
     await page.getByRole('link', { name: 'Fleet' }).first().click();
     await page.getByRole('link', { name: 'Kubernetes 1.36.3' }).click();
     await page.getByRole('row').filter({ hasText: 'counted' }).waitFor();
-    await page.getByRole('combobox', { name: 'Signal' }).selectOption('Quorum lost');
+    await page.getByRole('combobox', { name: 'Signal' }).selectOption('Quorum not confirmed');
     await page.getByText('No clusters match the filters').waitFor();
     expect(page.url()).toContain('signal=inquorate');
     const search = page.getByRole('textbox', { name: 'Tenant or cluster' });

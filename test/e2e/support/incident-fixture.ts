@@ -1,7 +1,7 @@
 /** The three-machine cluster `pay`, the faults that it suffers, and every surface that gives a verdict on it. */
 import type { Cluster, ControlPlane, Fleet } from '../../../src/cli/api/api-types';
 import type { Notification } from '../../../src/domain/notifications/notification';
-import type { VerdictStatus } from '../../../src/domain/planner/model/verdict';
+import { VERDICT_STATUSES, type VerdictStatus } from '../../../src/domain/planner/model/verdict';
 import { displayLabel } from '../../../src/domain/shared/display-labels';
 import { WebhookReceiver } from '../../fakes/webhook-receiver';
 import { KubeconfigClient } from '../../support/kubeconfig-client';
@@ -89,6 +89,10 @@ async function readSurfaces(): Promise<Record<string, string | undefined>> {
     controlPlane: statusOf((await plane()).cluster),
     fleet: (await get<Fleet>('operator', '/fleet')).clusters.verdicts[0]?.value,
     fleetList: statusOf((await list<Judged>('operator', '/fleet/clusters'))[0]),
+    tenantPage: statusOf((await list<Judged>('operator', '/fleet/clusters?search=demo/&order=name'))[0]),
+    home: statusOf(
+      (await list<Judged>('tenant', `/tenants/demo/clusters?verdict=${VERDICT_STATUSES.join()}`))[0],
+    ),
     fleetMonitoring: statusOf((await list<Judged>('operator', '/fleet/metrics'))[0]),
   };
 }
@@ -108,8 +112,8 @@ export interface Incident {
   readonly begin: () => unknown;
   readonly verdict: Partial<Cluster['verdict']> & { readonly status: VerdictStatus };
   readonly serves: boolean;
-  /** The latest notification while it lasts, and after `act`. */
-  readonly notified: readonly [during: string, after: string];
+  /** Match all of its notifications, joined by spaces: while it lasts, and after `act`. */
+  readonly notified: readonly [during: RegExp, after: RegExp];
   readonly act: () => Promise<void>;
 }
 
@@ -145,12 +149,13 @@ export async function goThrough({
   act,
 }: Incident): Promise<void> {
   const earlier = alarms().length;
+  const notified = (): string => alarms().slice(earlier).join(' ');
   await begin();
   await eventually('every surface gives the verdict', async () => {
     expect((await get<Cluster>('tenant', CLUSTER)).verdict).toMatchObject(verdict);
     const surfaces = await readSurfaces();
     expect(surfaces).toEqual(Object.fromEntries(Object.keys(surfaces).map((name) => [name, verdict.status])));
-    expect(alarms().at(-1)).toBe(during);
+    expect(notified()).toMatch(during);
     const written = await kubernetes.call('POST', '/api/v1/namespaces/default/configmaps', {
       metadata: { name: `probe-${Date.now()}` },
     });
@@ -158,13 +163,18 @@ export async function goThrough({
     const attention = await list('operator', `/fleet/clusters?needsAttention=true&verdict=${verdict.status}`);
     expect(attention).toHaveLength(verdict.status === 'available' ? 0 : 1);
     const label = displayLabel(verdict.status);
-    expect((await installation.cli('cluster', 'list')).stdout).toMatch(
-      new RegExp(`^pay +\\S+ +${label} `, 'm'),
-    );
-    expect((await installation.cli('cluster', 'status', 'pay')).stdout).toContain(`Health: ${label}.`);
+    expect((await installation.cli('cluster', 'list')).stdout).toMatch(new RegExp(`^pay +${label} `, 'm'));
+    for (const command of ['get', 'status', 'explain']) {
+      const { stdout } = await installation.cli('cluster', command, 'pay');
+      expect(stdout).toMatch(new RegExp(`^pay: ${label}[ .]`));
+      expect(stdout).not.toMatch(/Degraded|✗ Available/);
+    }
+    // Home lists these beside the verdict. Where the tenant must act, none may advise otherwise.
+    const stuck = await list<{ action: string }>('tenant', '/tenants/demo/stuck');
+    if (verdict.action === 'restore') {
+      expect(stuck.map(({ action }) => action)).toEqual([expect.stringContaining('quorate backup restore')]);
+    }
   });
   await act();
-  await eventually(`the webhook says ${after}`, async () => expect(alarms().at(-1)).toBe(after));
-  // While a client is served, nobody is told that the cluster is down.
-  expect(serves && alarms().slice(earlier).includes('down')).toBe(false);
+  await eventually('the notifications have arrived', async () => expect(notified()).toMatch(after));
 }

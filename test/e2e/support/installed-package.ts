@@ -108,7 +108,7 @@ export function describeInstalledPackage(name: string, install: string): void {
     test('the commands that start prints create a cluster', async () => {
       const output = await server.prints('npx quorate cluster create');
       await sh(output.match(/^ {2}(npx|alias) .*/gm)!.join('\n'));
-      expect(await sh('quorate cluster list')).toMatch(/demo-xs +Ready/);
+      expect(await sh('quorate cluster list')).toMatch(/demo-xs +Available/);
       expect(await sh('cat kubeconfig')).toContain('server: https://');
       expect(await sh('quorate-simulator machines list')).toContain('configured');
     });

@@ -14,7 +14,7 @@ interface ClusterFilterProps {
 }
 
 export function ClusterFilter({ summary, chosen, choose }: ClusterFilterProps) {
-  const { states = [], verdicts = [], talosVersions = [], kubernetesVersions = [], total } = summary ?? {};
+  const { verdicts = [], talosVersions = [], kubernetesVersions = [], total } = summary ?? {};
   return (
     <div className={classes.filter} role="search">
       <Search
@@ -24,37 +24,27 @@ export function ClusterFilter({ summary, chosen, choose }: ClusterFilterProps) {
         text={chosen.search ?? ''}
         set={(search) => choose({ search })}
       />
-      <div className={classes.states} role="group" aria-label="State">
+      <div className={classes.states} role="group" aria-label="Health">
         <Choice
           label="All"
           count={total}
-          isOn={chosen.state === undefined}
-          press={() => choose({ state: undefined })}
+          isOn={chosen.verdict === undefined && chosen.state === undefined}
+          press={() => choose({ verdict: undefined, state: undefined })}
         />
-        {states.map(({ value, count }) => (
+        {verdicts.map(({ value, count }) => (
           <Choice
             key={value}
-            label={value}
+            label={displayLabel(value)}
             count={count}
-            isOn={chosen.state === value}
-            press={() => choose({ state: chosen.state === value ? undefined : value })}
+            isOn={chosen.verdict?.split(',').includes(value) ?? false}
+            press={() => choose({ verdict: chosen.verdict === value ? undefined : value })}
           />
         ))}
+        {/* A saved view or a link may still filter by state. */}
+        {chosen.state !== undefined && (
+          <Choice label={chosen.state} count={undefined} isOn press={() => choose({ state: undefined })} />
+        )}
       </div>
-      <NativeSelect
-        aria-label="Health"
-        value={chosen.verdict ?? ''}
-        onChange={(event) => choose({ verdict: event.currentTarget.value || undefined })}
-        data={[
-          { value: '', label: 'Health: any' },
-          ...[...new Set([...verdicts.map(({ value }) => value), chosen.verdict ?? []].flat())].map(
-            (value) => ({
-              value,
-              label: value.split(',').map(displayLabel).join(', '),
-            }),
-          ),
-        ]}
-      />
       <Version
         name="Talos"
         versions={talosVersions}

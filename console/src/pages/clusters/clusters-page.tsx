@@ -10,6 +10,7 @@ import {
 } from '../../api/clusters';
 import { DataTable, type Column } from '../../ui/lists/data-table';
 import { SavedViews } from '../../ui/lists/saved-views';
+import { TwoLines } from '../../ui/lists/two-lines';
 import { Empty, Page } from '../../ui/page';
 import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
@@ -17,26 +18,27 @@ import { useUrlState } from '../../ui/use-url-state';
 import { ClusterFilter } from './cluster-filter';
 import { NewCluster } from './new-cluster';
 import { runningVersion } from './running-version';
-import { readyWorkers, ClusterHealth, isJudged } from '../../ui/verdict';
+import { isIncident } from '../../api/verdict';
+import { readyWorkers, ClusterHealth } from '../../ui/verdict';
 
 const columns: readonly Column<Cluster>[] = [
   {
     title: 'Name',
-    width: '20%',
+    width: '16%',
     order: 'name',
     cell: ({ name }) => <Link to={name}>{name}</Link>,
   },
   { title: 'Health', width: '184px', cell: (cluster) => <ClusterHealth {...cluster} /> },
-  { title: 'Message', room: 'some', cell: (cluster) => <StatusMessage cluster={cluster} /> },
+  { title: 'Message', room: 'some', cell: (cluster) => <TwoLines text={messageOf(cluster)} /> },
   {
     title: 'Control plane',
     width: '120px',
-    room: 'much',
+    room: 'most',
     cell: ({ managed, size }) =>
       managed ? <Tag>managed {size}</Tag> : <span className="q-dim">self-hosted</span>,
   },
   { title: 'Workers', width: '108px', room: 'much', cell: ({ verdict }) => readyWorkers(verdict) },
-  { title: 'Talos', width: '132px', room: 'some', cell: (cluster) => runningVersion(cluster, 'talos') },
+  { title: 'Talos', width: '132px', room: 'most', cell: (cluster) => runningVersion(cluster, 'talos') },
   {
     title: 'Kubernetes',
     width: '140px',
@@ -46,27 +48,21 @@ const columns: readonly Column<Cluster>[] = [
   { title: 'Age', width: '76px', order: '-createdAt', cell: ({ createdAt }) => <Age at={createdAt} /> },
 ];
 
-/** Explains why a cluster is paused or not ready. */
-function StatusMessage({ cluster: { state, verdict, conditions, pause } }: { cluster: Cluster }) {
-  if (pause !== null) {
-    return (
-      <span className="q-dim">
-        paused by {pause.by}: {pause.reason}
-      </span>
-    );
+/** Explains why a cluster is unhealthy, paused or changing. */
+function messageOf({ state, verdict, conditions, pause }: Cluster): string {
+  if (isIncident(verdict)) {
+    return verdict.message;
   }
-  if (isJudged(verdict) && verdict.status !== 'available') {
-    return (
-      <span className="q-dim" title={verdict.message}>
-        {verdict.message}
-      </span>
-    );
+  if (pause !== null) {
+    return `Paused by ${pause.by}: ${pause.reason}`;
   }
   if (verdict.workers?.loss) {
-    return <span className="q-dim">{verdict.workers.loss.message}</span>;
+    return verdict.workers.loss.message;
   }
-  const ready = conditions.find(({ type }) => type === 'Ready');
-  return state === 'Ready' ? null : <span className="q-dim">{ready?.message}</span>;
+  if (['Upgrading', 'Updating', 'Scaling'].includes(state)) {
+    return state;
+  }
+  return state === 'Ready' ? '' : (conditions.find(({ type }) => type === 'Ready')?.message ?? '');
 }
 
 export function ClustersPage() {

@@ -4,7 +4,7 @@ import type { Schemas } from '../../api/client';
 import { displayLabel } from '../../ui/format';
 import { Section } from '../../ui/page';
 import { Glyph, toneOf } from '../../ui/state';
-import { Age } from '../../ui/time';
+import { Age, TimedText } from '../../ui/time';
 import { isFirstBackupDue } from '../backups/last-backup';
 import classes from './cluster.module.css';
 
@@ -12,6 +12,9 @@ type Condition = Schemas['Condition'];
 
 /** Whether the condition was not probed yet, which is normal for a new cluster. */
 const isEarly = ({ reason }: Condition): boolean => reason === 'NotSeenYet';
+
+export const isFailing = (condition: Condition): boolean =>
+  condition.status !== 'True' && !isEarly(condition);
 
 /** Shows failing conditions and collapses the rest. */
 export function Conditions({
@@ -30,7 +33,7 @@ export function Conditions({
   const [isOpen, setOpen] = useState(isExpanded);
   const held = conditions.filter(({ status }) => status === 'True');
   const early = conditions.filter(isEarly);
-  const troubled = conditions.filter((condition) => condition.status !== 'True' && !isEarly(condition));
+  const troubled = conditions.filter(isFailing);
   const isExpected = (condition: Condition): boolean =>
     isFirstBackupDue(condition) || (isChanging && condition.reason === 'WaitingForWorkers');
   const shown = isOpen ? [...troubled, ...early, ...held] : isFolded ? [] : troubled;
@@ -45,7 +48,9 @@ export function Conditions({
                 {displayLabel(condition.type)}
                 <span className="q-hidden">: {condition.status}</span>
               </strong>
-              <span className="q-dim">{condition.message}</span>
+              <span className="q-dim">
+                <TimedText text={condition.message} />
+              </span>
             </div>
             <span className="q-dim">
               <Age at={condition.lastTransitionTime} />

@@ -4,11 +4,11 @@ import { useState } from 'react';
 import type { Schemas } from '../../api/client';
 import { Section } from '../../ui/page';
 import { Glyph, Tag } from '../../ui/state';
-import { Age } from '../../ui/time';
+import { Age, TimedText } from '../../ui/time';
 import { displayLabel } from '../../ui/format';
 import { statusRows } from './status-rows';
 import classes from './cluster.module.css';
-import { isJudged } from '../../ui/verdict';
+import { isIncident } from '../../api/verdict';
 
 export function Explanation({
   explain,
@@ -21,7 +21,7 @@ export function Explanation({
   const [isOpen, setOpen] = useState(false);
   const { summary, replacements, verdict } = explain;
   // In an incident the verdict above says it better.
-  const isFolded = isJudged(verdict) && verdict.status !== 'available';
+  const isFolded = isIncident(verdict);
   const rows = statusRows(explain, notYours);
   return (
     <Section title="Status">
@@ -42,7 +42,7 @@ export function Explanation({
                 <strong>{displayLabel(subject)}</strong>
                 {texts.map((text) => (
                   <span key={text} className="q-dim">
-                    {text}
+                    <TimedText text={text} />
                   </span>
                 ))}
               </div>

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
-import { explainQuery, machinesQuery, operationsQuery, type Operation } from '../../api/cluster';
+import { operationsQuery, type Operation } from '../../api/cluster';
+import type { Cluster } from '../../api/clusters';
 import { CopyText } from '../../ui/copy';
 import { Facts } from '../../ui/facts';
 import { nameOfOperation } from '../../ui/format';
@@ -11,48 +12,34 @@ import { WayOut } from '../backups/way-out';
 import { labelsText } from '../machines/labels';
 import { OperationSteps } from '../operations/operation-steps';
 import { useCluster } from './cluster-context';
-import { Conditions } from './conditions';
-import { Explanation } from './explanation';
+import { Diagnostics } from './diagnostics';
 import { QuorumRing } from './machines/quorum-ring';
 import { Workers } from './machines/workers';
 import { Summary } from './summary';
 import classes from './cluster.module.css';
-import { rowsOf } from '../../api/paging';
-import { isJudged, VerdictBanner } from '../../ui/verdict';
+import { VerdictBanner } from '../../ui/verdict';
 
 export function OverviewPage() {
   const { tenant, cluster, found } = useCluster();
   const operations = useQuery(operationsQuery(tenant, { cluster }));
-  const explain = useQuery(explainQuery({ tenant, cluster }));
-  const machines = rowsOf(useQuery(machinesQuery({ tenant, cluster })).data);
   const last = operations.data?.items[0];
   const shown = last !== undefined && concernsTenant(last) ? last : undefined;
   return (
     <div className={classes.columns}>
       <div className={classes.column}>
-        <VerdictBanner verdict={found.verdict} reader="tenant" />
-        <WayOut />
+        <VerdictBanner verdict={found.verdict} reader="tenant" action={needsBackup(found) && <WayOut />} />
         {shown !== undefined && <Running operation={shown} />}
-        {explain.data !== undefined && (
-          <Explanation explain={explain.data} notYours={machines.filter(({ managed }) => managed)} />
-        )}
         <Workers />
-        <Conditions
-          conditions={found.conditions}
-          isFolded={isJudged(found.verdict) && found.verdict.status !== 'available'}
-          isChanging={last?.finishedAt === null && ['create', 'update'].includes(last.kind)}
-        />
+        <Diagnostics isChanging={last?.finishedAt === null && ['create', 'update'].includes(last.kind)} />
       </div>
       <div className={classes.column}>
         <Summary />
-        <QuorumRing tenant={tenant} cluster={cluster} conditions={found.conditions} />
-
+        {!found.managed && <QuorumRing tenant={tenant} cluster={cluster} conditions={found.conditions} />}
         <Section title="Details">
           <Facts
             facts={{
               'Kubernetes API': <CopyText text={found.endpoint} />,
               Labels: labelsText(found.labels) || '–',
-              Created: <Age at={found.createdAt} ago />,
               'Last operation': last && (
                 <>
                   {nameOfOperation(last.kind)} by {last.requestedBy}
@@ -65,6 +52,10 @@ export function OverviewPage() {
     </div>
   );
 }
+
+const needsBackup = ({ verdict, backup, state }: Cluster): boolean =>
+  state !== 'Deleting' &&
+  (verdict.action === 'restore' || (verdict.reason === 'QuorumLost' && backup.newestId === null));
 
 const STAFF_REPAIRS: readonly string[] = ['remediate', 'repair', 'defragment', 'restore'];
 

@@ -1,4 +1,4 @@
-/** What the tenant has: versions, capacity, maintenance, support and backups. */
+/** What the tenant has: capacity, maintenance, support and backups. */
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
@@ -16,7 +16,6 @@ import { Moment } from '../../ui/time';
 import { LastBackup } from '../backups/last-backup';
 import { useSupportEnds } from '../releases/support-ends';
 import { useCluster } from './cluster-context';
-import { runningVersion } from './running-version';
 
 export function Summary() {
   const context = useCluster();
@@ -28,8 +27,6 @@ export function Summary() {
     <Section title="Summary" aside={<Link to={`/t/${tenant}/clusters/${cluster}/settings`}>Edit</Link>}>
       <Facts
         facts={{
-          Kubernetes: runningVersion(found, 'kubernetes'),
-          Talos: runningVersion(found, 'talos'),
           Capacity: <Capacity machines={machines} />,
           'Next maintenance': maintenance && <NextMaintenance {...maintenance} />,
           Support:

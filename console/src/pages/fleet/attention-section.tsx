@@ -6,21 +6,15 @@ import list from '../../ui/lists/list.module.css';
 import { Listing } from '../../ui/lists/listing';
 import { Empty, Section } from '../../ui/page';
 import { Glyph } from '../../ui/state';
-import { Age } from '../../ui/time';
-import { SIGNAL_NAMES, SIGNALS } from './signals';
-import { displayLabel } from '../../ui/format';
-import { isJudged, toneOfVerdict } from '../../ui/verdict';
+import { Age, TimedText } from '../../ui/time';
+import { causeOf, SIGNALS } from './signals';
+import { isIncident } from '../../api/verdict';
+import { healthLabel, toneOfVerdict } from '../../ui/verdict';
 
 const SHOWN = 8;
-const PROBLEMS = SIGNAL_NAMES.filter((name) => SIGNALS[name].tone !== 'idle');
 
-const problemsOf = ({ signals }: FleetCluster) => PROBLEMS.filter((name) => signals.includes(name));
-const isIncident = ({ verdict }: FleetCluster): boolean =>
-  verdict.status !== 'available' && isJudged(verdict);
-const isDown = ({ verdict, signals }: FleetCluster): boolean =>
-  toneOfVerdict(verdict) === 'bad' || signals.includes('inquorate');
-const urgency = (row: FleetCluster): number => Number(isDown(row)) + Number(isIncident(row));
-const messageOf = (row: FleetCluster): string => (isIncident(row) ? row.verdict.message : row.message);
+const isDown = ({ verdict }: FleetCluster): boolean => toneOfVerdict(verdict) === 'bad';
+const urgency = (row: FleetCluster): number => Number(isDown(row)) + Number(isIncident(row.verdict));
 
 /** Names the clusters that need an operator: those that are down first, then the longest waiting. */
 export function AttentionSection() {
@@ -44,28 +38,32 @@ export function AttentionSection() {
         {(rows) => (
           <ul className={list.list}>
             {rows.map((row) => (
-              <li key={row.id}>
-                <Glyph tone={isDown(row) ? 'bad' : 'warn'} />
-                <div className={list.description}>
-                  <ClusterLink tenant={row.tenant} cluster={row.name} />
-                  <span className="q-dim">
-                    {[
-                      isJudged(row.verdict) ? displayLabel(row.verdict.status) : row.state,
-                      ...problemsOf(row).map((name) => SIGNALS[name].label),
-                    ].join(' · ')}
-                    {messageOf(row) !== '' && `: ${messageOf(row)}`}
-                  </span>
-                </div>
-                {row.waitsSince !== null && (
-                  <span className="q-dim">
-                    for <Age at={row.waitsSince} />
-                  </span>
-                )}
-              </li>
+              <Row key={row.id} row={row} />
             ))}
           </ul>
         )}
       </Listing>
     </Section>
+  );
+}
+
+function Row({ row }: { row: FleetCluster }) {
+  const { problems, message, since } = causeOf(row);
+  const labels = [healthLabel(row), ...problems.map((name) => SIGNALS[name].label)].join(' · ');
+  return (
+    <li>
+      <Glyph tone={isDown(row) ? 'bad' : 'warn'} />
+      <div className={list.description}>
+        <ClusterLink tenant={row.tenant} cluster={row.name} />
+        <span className="q-dim">
+          <TimedText text={message === '' ? labels : `${labels}: ${message}`} />
+        </span>
+      </div>
+      {since !== null && (
+        <span className="q-dim">
+          for <Age at={since} />
+        </span>
+      )}
+    </li>
   );
 }

@@ -7,11 +7,12 @@ import { ClusterLink } from '../../ui/cluster-link';
 import { displayLabel } from '../../ui/format';
 import { DataTable, type Column } from '../../ui/lists/data-table';
 import { Search } from '../../ui/lists/search';
+import { TwoLines } from '../../ui/lists/two-lines';
 import { Empty, Page } from '../../ui/page';
 import { Tag } from '../../ui/state';
-import { Age, LastTime } from '../../ui/time';
+import { Age } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { SIGNAL_NAMES, SIGNALS } from './signals';
+import { causeOf, PROBLEMS, SIGNAL_NAMES, SIGNALS } from './signals';
 import classes from './fleet.module.css';
 import { readyWorkers, ClusterHealth } from '../../ui/verdict';
 import { runningVersion } from '../clusters/running-version';
@@ -35,39 +36,32 @@ const columns: readonly Column<FleetCluster>[] = [
     cell: ({ tenant, name }) => <ClusterLink tenant={tenant} cluster={name} />,
   },
   { title: 'Health', width: '184px', cell: (cluster) => <ClusterHealth {...cluster} /> },
-  {
-    title: 'Cause',
-    room: 'some',
-    cell: ({ waitsFor, message, signals }) => (
-      <div className={classes.cause} title={message}>
-        {signals
-          .filter((signal) => SIGNALS[signal].tone !== 'idle')
-          .map((signal) => (
-            <Fragment key={signal}>
-              <Tag tone={SIGNALS[signal].tone}>{SIGNALS[signal].label}</Tag>{' '}
-            </Fragment>
-          ))}
-        {waitsFor !== null && (message || displayLabel(waitsFor))}
-      </div>
-    ),
-  },
+  { title: 'Cause', room: 'some', cell: (cluster) => <Cause cluster={cluster} /> },
   {
     title: 'Since',
     width: '84px',
     order: 'waitsSince',
-    cell: ({ waitsSince }) => waitsSince !== null && <Age at={waitsSince} />,
+    cell: (cluster) => {
+      const { since } = causeOf(cluster);
+      return since !== null && <Age at={since} />;
+    },
   },
   { title: 'Workers', width: '108px', room: 'much', cell: ({ verdict }) => readyWorkers(verdict) },
   { title: 'Talos', width: '132px', room: 'much', cell: (cluster) => runningVersion(cluster, 'talos') },
-  {
-    title: 'Reconciled',
-    width: '100px',
-    order: 'passedAt',
-    room: 'some',
-    cell: ({ passedAt, signals }) =>
-      signals.includes('in-pass') ? 'now' : signals.includes('due') ? 'queued' : <LastTime at={passedAt} />,
-  },
 ];
+
+function Cause({ cluster }: { cluster: FleetCluster }) {
+  const { problems, message } = causeOf(cluster);
+  return (
+    <TwoLines text={message}>
+      {problems.map((signal) => (
+        <Fragment key={signal}>
+          <Tag tone={SIGNALS[signal].tone}>{SIGNALS[signal].label}</Tag>{' '}
+        </Fragment>
+      ))}
+    </TwoLines>
+  );
+}
 
 /** Lists the clusters that a count on the fleet page links to. */
 export function FleetClustersPage() {
@@ -109,12 +103,15 @@ export function FleetClustersPage() {
           set={(search) => setUrl({ search })}
         />
         {choice('Health', 'verdict', shares(fleet?.clusters.verdicts))}
-        {choice('State', 'state', shares(fleet?.clusters.states))}
+        {url.state !== undefined && choice('State', 'state', shares(fleet?.clusters.states))}
         {choice('Waiting for', 'waitsFor', shares(fleet?.waits))}
         {choice(
           'Signal',
           'signal',
-          SIGNAL_NAMES.map((value) => ({ value, label: SIGNALS[value].label })),
+          SIGNAL_NAMES.filter((value) => PROBLEMS.includes(value) || value === url.signal).map((value) => ({
+            value,
+            label: SIGNALS[value].label,
+          })),
         )}
         {choice('Talos', 'talosVersion', shares(fleet?.clusters.talosVersions))}
         {choice('Kubernetes', 'kubernetesVersion', shares(fleet?.clusters.kubernetesVersions))}

@@ -3,19 +3,18 @@ import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { fleetAgentsQuery, fleetQuery } from '../../api/fleet';
-import { counted, grouped, nameOfOperation, displayLabel } from '../../ui/format';
+import { counted, grouped, nameOfOperation } from '../../ui/format';
 import { HealthBar } from '../../ui/health-bar';
 import { ListTable } from '../../ui/lists/listing';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Empty, Loading, Page, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { Glyph, ProviderHealth, type Tone } from '../../ui/state';
+import { Glyph, ProviderHealth } from '../../ui/state';
 import { Age, LastTime, formatDuration } from '../../ui/time';
 import { BreakersSection } from '../remediation/breakers-section';
 import { AttentionSection } from './attention-section';
-import { SIGNAL_NAMES, SIGNALS, type Signal } from './signals';
+import { PROBLEMS, SIGNAL_NAMES, SIGNALS } from './signals';
 import list from '../../ui/lists/list.module.css';
-import classes from './fleet.module.css';
 
 type Fleet = Schemas['Fleet'];
 
@@ -44,15 +43,7 @@ export function FleetPage() {
         <>
           <HealthBar to={CLUSTERS} by="verdict" shares={fleet.clusters.verdicts} />
           <AttentionSection />
-          <div className={classes.signals}>
-            <Signals
-              title="Cluster health"
-              fleet={fleet}
-              names={SIGNAL_NAMES.filter((name) => !isOfQueue(name))}
-            />
-            <Signals title="Reconcile queue" fleet={fleet} names={SIGNAL_NAMES.filter(isOfQueue)} />
-          </div>
-          <Waits waits={fleet.waits} />
+          <Signals fleet={fleet} />
           <Syncs syncs={fleet.syncs} />
           <Agents />
           <Versions fleet={fleet} />
@@ -62,48 +53,24 @@ export function FleetPage() {
   );
 }
 
-const isOfQueue = (name: Signal): boolean => SIGNALS[name].tone === 'idle';
-
-function Signals({ title, fleet: { signals, at }, names }: { title: string; fleet: Fleet; names: Signal[] }) {
-  return (
-    <Section title={title}>
-      <ul className={list.list}>
-        {names.map((name) => {
-          const { label, tone } = SIGNALS[name];
-          const found = signals.find(({ value }) => value === name);
-          const isLate = found !== undefined && Date.parse(at) - Date.parse(found.since) > LATE_MS;
-          const shown: Tone = found === undefined ? 'ok' : tone === 'idle' && isLate ? 'warn' : tone;
-          return (
-            <li key={name}>
-              <Glyph tone={shown} />
-              <div className={list.description}>
-                <Link to={`${CLUSTERS}?signal=${name}`}>
-                  {label}: {found?.count ?? 0}
-                </Link>
-              </div>
-              {found !== undefined && (
-                <span className="q-dim">
-                  for <Age at={found.since} />
-                </span>
-              )}
-            </li>
-          );
-        })}
-      </ul>
-    </Section>
+/** Counts the problems that no verdict covers. The reconcile queue appears only when it is late. */
+function Signals({ fleet: { signals, at } }: { fleet: Fleet }) {
+  const shown = SIGNAL_NAMES.filter((name) => name !== 'inquorate').flatMap((name) =>
+    signals
+      .filter(({ value }) => value === name)
+      .filter(({ since }) => PROBLEMS.includes(name) || Date.parse(at) - Date.parse(since) > LATE_MS)
+      .map(({ count, since }) => ({ name, count, since, ...SIGNALS[name] })),
   );
-}
-
-function Waits({ waits }: Pick<Fleet, 'waits'>) {
-  return waits.length === 0 ? null : (
-    <Section title="Waiting clusters">
+  return shown.length === 0 ? null : (
+    <Section title="Signals">
       <ul className={list.list}>
-        {waits.map(({ value, count, since }) => (
-          <li key={value}>
-            <Glyph tone="warn" />
+        {shown.map(({ name, label, tone, count, since }) => (
+          <li key={name}>
+            <Glyph tone={tone === 'idle' ? 'warn' : tone} />
             <div className={list.description}>
-              <Link to={`${CLUSTERS}?waitsFor=${encodeURIComponent(value)}`}>{displayLabel(value)}</Link>
-              <span className="q-dim">{counted(count, 'cluster')}</span>
+              <Link to={`${CLUSTERS}?signal=${name}`}>
+                {label}: {count}
+              </Link>
             </div>
             <span className="q-dim">
               for <Age at={since} />

@@ -1,4 +1,4 @@
-/** What an operator sees of a tenant without a support session: its clusters' names and states, and its usage. */
+/** What an operator sees of a tenant without a support session: its clusters' names and health, and its usage. */
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { type FleetCluster, fleetClustersQuery } from '../../api/fleet';
@@ -10,8 +10,8 @@ import { planePath } from '../../ui/cluster-link';
 import { Facts } from '../../ui/facts';
 import { type ListQuery, ListTable } from '../../ui/lists/listing';
 import { Section, Empty } from '../../ui/page';
-import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
+import { ClusterHealth } from '../../ui/verdict';
 import { monthsAgo } from '../usage/months';
 
 export function useTenantClusters(tenant: string): ListQuery<FleetCluster> {
@@ -36,7 +36,7 @@ export function TenantClusters({ tenant }: { tenant: string }) {
           idOf={({ id }) => id}
           cells={{
             Cluster: ({ name }) => <Link to={planePath({ tenant, cluster: name })}>{name}</Link>,
-            State: ({ state }) => <State state={state} />,
+            Health: (cluster) => <ClusterHealth {...cluster} />,
             'Control plane': ({ managed }) => (managed ? 'Managed' : 'Self-hosted'),
             Talos: ({ talosVersion }) => talosVersion,
             Kubernetes: ({ kubernetesVersion }) => kubernetesVersion,

@@ -13,7 +13,7 @@ export interface Column<T> {
   readonly cell: (row: T) => ReactNode;
   readonly order?: string;
   /** Minimum viewport that shows the column: `some` is a tablet, `much` a laptop. */
-  readonly room?: 'some' | 'much';
+  readonly room?: 'some' | 'much' | 'most';
 }
 
 interface DataTableProps<T> {

@@ -14,9 +14,34 @@ describe('cluster', () => {
     const runningVersions = { talos: ['1.13.8', '1.13.9'], kubernetes: ['1.36.0'] };
     server.on('GET tenants/acme/clusters/shop', { body: { ...CLUSTER, verdict, runningVersions } });
     expect(await terminal.run('cluster', 'get', 'shop')).toBe(0);
-    expect(terminal.stdout).toMatch(/Ready +Unavailable +managed xs +1.13.8 → 1.13.9 +1.36.0 /);
-    expect(terminal.stdout).toContain(
-      'Health: Unavailable. It is down.\n  Resume it.\n  The tenant can run: quorate cluster resume shop\n',
+    expect(terminal.stdout.split('\n').slice(0, 5)).toEqual([
+      'shop: Unavailable. It is down.',
+      '  Resume it.',
+      '  The tenant can run: quorate cluster resume shop',
+      'Control plane: managed xs',
+      'Versions: Talos 1.13.8 → 1.13.9, Kubernetes 1.36.0',
+    ]);
+  });
+
+  test('in an incident, explain leads with the verdict and leaves out what contradicts it', async () => {
+    const since = new Date(terminal.now() - 180_000).toISOString();
+    const verdict = { status: 'at-risk', message: 'It is serving.', next: '', action: null, since };
+    const unmet = (type: string) => ({ type, status: 'False', reason: 'NotServing', message: '1 of 3' });
+    const lists = { next: [], waiting: [], refused: [], replacements: [] };
+    const conditions = ['Ready', 'Available', 'EtcdHealthy'].map(unmet);
+    server.on('GET tenants/acme/clusters/shop/explain', {
+      body: {
+        ...lists,
+        cluster: 'shop',
+        state: 'Degraded',
+        summary: 'creating machines',
+        verdict,
+        conditions,
+      },
+    });
+    await terminal.run('cluster', 'explain', 'shop');
+    expect(terminal.stdout).toBe(
+      'shop: At risk for 3m. It is serving.\nUnmet conditions\n  ✗ EtcdHealthy (Not serving): 1 of 3\n',
     );
   });
 
@@ -28,9 +53,9 @@ describe('cluster', () => {
     );
     expect(await terminal.run('cluster', 'list')).toBe(0);
     expect(terminal.stdout).toBe(
-      'NAME   STATE   HEALTH   CONTROL PLANE   TALOS    KUBERNETES   AGE   WORKERS\n' +
-        'shop   Ready   -        managed xs      1.13.9   1.36.0       60m   -\n' +
-        'web    Ready   -        managed xs      1.13.9   1.36.0       60m   -\n',
+      'NAME   HEALTH   CONTROL PLANE   TALOS    KUBERNETES   AGE   WORKERS\n' +
+        'shop   Ready    managed xs      1.13.9   1.36.0       60m   -\n' +
+        'web    Ready    managed xs      1.13.9   1.36.0       60m   -\n',
     );
     await terminal.run('cluster', 'list', '-o', 'name');
     expect(terminal.stdout).toBe('cluster/shop\ncluster/web\n');
@@ -96,7 +121,7 @@ describe('cluster', () => {
       .on('GET tenants/acme/operations', { body: { items: [fakeOperation()], nextPageToken: '' } });
     expect(await terminal.run('cluster', 'status', 'shop')).toBe(0);
     expect(terminal.stdout).toMatchInlineSnapshot(`
-"shop: Ready  (managed xs, Talos 1.13.9, Kubernetes 1.36.0)
+"shop: Ready
 Conditions
   ✗ EtcdHealthy (No quorum): 1 of 3 answers
   ✓ 1 of 2 checks passed
@@ -121,7 +146,9 @@ Operation op-1: create Running, 0s ago
     };
     server.on('GET tenants/acme/clusters/shop/explain', { body });
     await terminal.run('cluster', 'explain', 'shop');
-    expect(terminal.stdout).toBe('shop: Ready, settled\nRefused\n  remove m2: quorum  n 3, healthy 2\n');
+    expect(terminal.stdout).toBe(
+      'shop: Ready\nProgress: settled\nRefused\n  remove m2: quorum  n 3, healthy 2\n',
+    );
   });
 
   test('explain lists replaced machines with the reason and member counts', async () => {
@@ -148,7 +175,7 @@ Operation op-1: create Running, 0s ago
     await terminal.run('cluster', 'explain', 'shop');
     const why = 'its provider no longer has it (MachineGone)  unhealthy 1, maxUnhealthy 1';
     expect(terminal.stdout).toBe(
-      `shop: Ready, settled\nReplaced machines\n  shop-cp-2 Replacing, attempt 2, 0s ago: ${why}\n  shop-cp-2 Replaced, 0s ago: ${why}\n`,
+      `shop: Ready\nProgress: settled\nReplaced machines\n  shop-cp-2 Replacing, attempt 2, 0s ago: ${why}\n  shop-cp-2 Replaced, 0s ago: ${why}\n`,
     );
   });
 

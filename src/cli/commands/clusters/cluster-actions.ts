@@ -1,5 +1,5 @@
-import type { ClusterUpgrades, Explain, Cluster } from '../../api/api-types';
-import { printOne, tableText } from '../../output/print-result';
+import type { ClusterUpgrades, Explain } from '../../api/api-types';
+import { printOne } from '../../output/print-result';
 import { clusterMachineShape, clusterShape } from '../../output/shapes';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
 import { showList, showOne, type WatchFlags } from '../../watch/show';
@@ -20,11 +20,14 @@ export async function list(session: Session, flags: WatchFlags): Promise<void> {
 
 export async function get(session: Session, name: string, flags: WatchFlags): Promise<void> {
   const read = () => session.api.get('clusters/{cluster}', { cluster: name });
-  const text = (cluster: Cluster, now: number): string =>
-    `${tableText(session.terminal, session.format, [cluster], clusterShape(now))}\n${detailsText(cluster, now)}`;
   await showOne(
     session,
-    { kinds: ['Cluster'], read, shape: clusterShape, ...(flags.watch !== true && { text }) },
+    {
+      kinds: ['Cluster'],
+      read,
+      shape: clusterShape,
+      ...(flags.watch !== true && session.format !== 'wide' && { text: detailsText }),
+    },
     flags,
   );
 }

@@ -1,4 +1,7 @@
-/** The output of `cluster status` and `cluster explain`: problems first, then one line for what is healthy. */
+/**
+ * The output of three commands that begin with the verdict. `cluster get` then shows the settings, `cluster status` the
+ * checks and machines, and `cluster explain` what happens next.
+ */
 import { displayLabel } from '../../../domain/shared/display-labels';
 import { plain } from '../../output/plain-text';
 import type {
@@ -17,24 +20,30 @@ import { duration, relativeAge } from '../../output/relative-age';
 import { backupStateOf, versionText } from '../../output/shapes';
 import { maintenanceLines } from '../maintenance/maintenance-actions';
 import { labelsText } from '../../output/labels';
-import { healthLines } from '../../output/verdict-text';
+import { healthLines, incidentOf, verdictOf } from '../../output/verdict-text';
 
 export interface ClusterStatus extends Cluster {
   readonly machines: readonly ClusterMachine[];
   readonly operation: Operation | null;
 }
 
+const problemLine = ({ status, type, reason, message }: Condition): string =>
+  `${status === 'False' ? '✗' : '?'} ${type} (${displayLabel(reason)}): ${message}`;
+
+/** These two sum up the other conditions, which the verdict does better. */
+const SUMMARY_CONDITIONS: readonly string[] = ['Ready', 'Available'];
+
+const detailsOf = (judged: Cluster | Explain): readonly Condition[] =>
+  judged.conditions.filter(
+    ({ type }) => verdictOf(judged) === undefined || !SUMMARY_CONDITIONS.includes(type),
+  );
+
 function conditionLines(conditions: readonly Condition[]): string[] {
   const bad = conditions.filter((c) => c.status !== 'True');
   const good = conditions.length - bad.length;
   const passed =
     bad.length === 0 ? `All ${good} checks passed` : `${good} of ${conditions.length} checks passed`;
-  return [
-    ...bad.map(
-      (c) => `  ${c.status === 'False' ? '✗' : '?'} ${c.type} (${displayLabel(c.reason)}): ${c.message}`,
-    ),
-    ...(good === 0 ? [] : [`  ✓ ${passed}`]),
-  ];
+  return [...bad.map((c) => `  ${problemLine(c)}`), ...(good === 0 ? [] : [`  ✓ ${passed}`])];
 }
 
 function machineLines(machines: readonly ClusterMachine[]): string[] {
@@ -90,26 +99,27 @@ export function detailsText(cluster: Cluster, now: number): string {
     (pool) => `${pool.name} (${poolSizeText(pool)} x ${pool.machineClass ?? 'own machine'})`,
   );
   const lines = [
-    ...healthLines(cluster, cluster.name),
+    ...healthLines(cluster, cluster.name, now),
+    ...(cluster.pause === null ? [] : [`Paused ${holdText(cluster.pause, now)}`]),
+    `Control plane: ${cluster.managed ? `managed ${cluster.size ?? ''}` : 'own machines'}`,
+    `Versions: Talos ${versionText(cluster, 'talos')}, Kubernetes ${versionText(cluster, 'kubernetes')}`,
     `Endpoint: ${cluster.endpoint}`,
     `Worker pools: ${poolTexts.join(', ') || 'none'}`,
     `Labels: ${labelsText(labels) || 'none'}`,
     `Deletion protection: ${cluster.deletionProtection ? 'on' : 'off'}`,
-    ...backupLines(cluster, now),
+    `Created: ${relativeAge(cluster.createdAt, now)} ago`,
   ];
   return `${lines.map(plain).join('\n')}\n`;
 }
 
 export function clusterStatusText(status: ClusterStatus, now: number): string {
-  const { name, state, managed, size, operation, pause } = status;
+  const { name, operation, pause } = status;
   const lines = [
-    `${name}: ${state}  (${managed ? `managed ${size ?? ''}` : 'own machines'}, Talos ${versionText(status, 'talos')}, Kubernetes ${versionText(status, 'kubernetes')})`,
-    ...healthLines(status, name),
-    ...(status.deletionProtection ? ['Protected from deletion'] : []),
+    ...healthLines(status, name, now),
     ...(pause === null ? [] : [`Paused ${holdText(pause, now)}`]),
     ...backupLines(status, now),
     'Conditions',
-    ...conditionLines(status.conditions.filter(({ type }) => type !== 'Paused')),
+    ...conditionLines(detailsOf(status).filter(({ type }) => type !== 'Paused')),
     'Machines',
     ...(status.machines.length === 0 ? ['  none yet'] : machineLines(status.machines)),
     ...(operation === null
@@ -139,12 +149,14 @@ function replacementLine(done: Replacement, now: number): string {
   return `${machine} ${outcome}${again}, ${when}: ${message} (${reason})${arithmetic(done.arithmetic)}`;
 }
 
-export function explainText(explain: Explain, now: number): string {
+export const explainText = (explain: Explain, now: number): string =>
+  `${[...healthLines(explain, explain.cluster, now), ...explainLines(explain, now)].join('\n')}\n`;
+
+export function explainLines(explain: Explain, now: number): string[] {
   // A server of an older release does not send it.
   const { maintenance } = explain as Partial<Explain>;
-  const lines = [
-    `${explain.cluster}: ${explain.state}, ${explain.summary}`,
-    ...healthLines(explain, explain.cluster),
+  return [
+    ...(incidentOf(explain) === undefined ? [`Progress: ${explain.summary}`] : []),
     ...section(
       'Next',
       explain.next.map((step) => `${displayLabel(step.type)} ${step.target}: ${step.because}`),
@@ -164,9 +176,13 @@ export function explainText(explain: Explain, now: number): string {
       'Replaced machines',
       explain.replacements.map((done) => replacementLine(done, now)),
     ),
-    ...(explain.conditions.length === 0 ? [] : ['Conditions', ...conditionLines(explain.conditions)]),
+    ...section(
+      'Unmet conditions',
+      detailsOf(explain)
+        .filter(({ status }) => status !== 'True')
+        .map(problemLine),
+    ),
   ];
-  return `${lines.join('\n')}\n`;
 }
 
 /** Lists Talos and Kubernetes upgrade targets, newest first, with the reason for each refused one. */

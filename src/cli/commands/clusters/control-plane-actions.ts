@@ -1,7 +1,8 @@
 import type { ControlPlane } from '../../api/api-types';
 import { printOne } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
-import { backupLines, explainText, holdText, section } from './cluster-texts';
+import { healthLines } from '../../output/verdict-text';
+import { backupLines, explainLines, holdText, section } from './cluster-texts';
 import type { Session } from '../session';
 
 const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
@@ -43,7 +44,8 @@ function controlPlaneText(plane: ControlPlane, now: number): string {
   // An older server sends no advice.
   const { waysOut = [], move = null } = plane as Partial<ControlPlane>;
   const lines = [
-    `${tenant}/${cluster.name}: size ${cluster.size ?? ''}, Talos ${cluster.talosVersion}, Kubernetes ${cluster.kubernetesVersion}`,
+    ...healthLines(cluster, cluster.name, now),
+    `Tenant ${tenant}, size ${cluster.size ?? ''}, Talos ${cluster.talosVersion}, Kubernetes ${cluster.kubernetesVersion}`,
     ...(cluster.pause === null ? [] : [`Paused ${holdText(cluster.pause, now)}`]),
     ...(move === null
       ? []
@@ -62,8 +64,9 @@ function controlPlaneText(plane: ControlPlane, now: number): string {
         (one) => `${one.kind} ${one.state}, ${relativeAge(one.createdAt, now)} ago: ${one.message}`,
       ),
     ),
+    ...explainLines(explain, now),
   ];
-  return `${lines.join('\n')}\n${explainText(explain, now)}`;
+  return `${lines.join('\n')}\n`;
 }
 
 export async function show(session: Session, name: string): Promise<void> {

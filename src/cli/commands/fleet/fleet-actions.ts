@@ -2,7 +2,7 @@ import { printList, printOne, type ListShape } from '../../output/print-result';
 import { duration, relativeAge } from '../../output/relative-age';
 import { type Session, countFlag } from '../session';
 import type { Fleet, FleetCluster, FleetOperation, FleetAgent } from '../../api/api-types';
-import { healthCell, workersCell } from '../../output/verdict-text';
+import { healthCell, incidentOf, workersCell } from '../../output/verdict-text';
 import { displayLabel } from '../../../domain/shared/display-labels';
 
 const took = (seconds: number | null): string => (seconds === null ? '-' : duration(seconds * 1000));
@@ -19,11 +19,9 @@ function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): str
     `  ${value}: ${count}, for ${relativeAge(since, now)}`;
   // A server of an older release does not send them.
   const { verdicts = [] } = clusters as Partial<Fleet['clusters']>;
+  const shares = verdicts.length === 0 ? clusters.states : verdicts;
   const lines = [
-    `${clusters.total === 1 ? '1 cluster' : `${clusters.total} clusters`}: ${clusters.states.map(({ value, count }) => `${count} ${value}`).join(', ') || 'none'}`,
-    ...(verdicts.length === 0
-      ? []
-      : [`Health: ${verdicts.map(({ value, count }) => `${count} ${displayLabel(value)}`).join(', ')}`]),
+    `${clusters.total === 1 ? '1 cluster' : `${clusters.total} clusters`}: ${shares.map(({ value, count }) => `${count} ${displayLabel(value)}`).join(', ') || 'none'}`,
     ...(waits.length === 0 ? ['No clusters are waiting'] : ['Wait reasons', ...waits.map(counted)]),
     ...(signals.length === 0
       ? []
@@ -51,14 +49,14 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
   none: 'No matching clusters.',
   columns: [
     { title: 'CLUSTER', cell: (c) => `${c.tenant}/${c.name}` },
-    { title: 'STATE', cell: (c) => c.state },
     { title: 'HEALTH', cell: healthCell },
+    { title: 'STATE', cell: (c) => c.state, wide: true },
     { title: 'WAITING FOR', cell: (c) => c.waitsFor },
-    { title: 'SINCE', cell: (c) => relativeAge(c.waitsSince, now) },
-    { title: 'LAST RECONCILE', cell: (c) => relativeAge(c.passedAt, now) },
+    { title: 'SINCE', cell: (c) => relativeAge(incidentOf(c)?.since ?? c.waitsSince, now) },
+    { title: 'LAST RECONCILE', cell: (c) => relativeAge(c.passedAt, now), wide: true },
     { title: 'SIGNALS', cell: (c) => c.signals.map(nameOfSignal).join(', ') },
     { title: 'WORKERS', cell: workersCell },
-    { title: 'MESSAGE', cell: (c) => c.message },
+    { title: 'MESSAGE', cell: (c) => incidentOf(c)?.message ?? c.message },
   ],
 });
 

@@ -32,7 +32,7 @@ export async function cluster(
   const { range } = flags;
   const metrics = await session.api.get('clusters/{cluster}/metrics', { cluster: name, query: { range } });
   await printOne(session, metrics, CLUSTER, (one) =>
-    [...healthLines(one, name), metricsText(one, range)].join('\n'),
+    [...healthLines(one, name, session.now), metricsText(one, range)].join('\n'),
   );
 }
 

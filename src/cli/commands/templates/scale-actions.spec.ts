@@ -20,11 +20,11 @@ test('pool list shows the class, the size and the ready machines of each pool', 
   );
 });
 
-test('get shows the row of the list, then the endpoint and the pools', async () => {
+test('get shows the health and the versions, then the endpoint and the pools', async () => {
   withPools(GENERAL);
   await terminal.run('cluster', 'get', 'shop');
   expect(terminal.stdout).toMatch(
-    /^NAME .*\nshop .*\n\nEndpoint: shop.example\nWorker pools: general \(2 x small\)\n/,
+    /^shop: Ready\n.*\nVersions: .*\nEndpoint: shop.example\nWorker pools: general \(2 x small\)\n/,
   );
 });
 

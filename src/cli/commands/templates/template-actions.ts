@@ -2,6 +2,7 @@ import { describeWriter } from '../../../domain/shared/display-labels';
 import type { CheckedTemplate, ClusterMachine, TemplateStatus } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { waitForOperation } from '../../operation/wait-for-operation';
+import { healthCell } from '../../output/verdict-text';
 import { plain } from '../../output/plain-text';
 import { printOne, type Shape } from '../../output/print-result';
 import { readTemplate, type TemplateBody } from '../../template/read-template';
@@ -49,7 +50,7 @@ function statusText({
   }
   const sets = [...new Set(machines.map(({ set }) => set))];
   const lines = [
-    `${cluster}: ${status.state}, ${inSync ? 'in sync with the template' : 'out of sync with the template'}`,
+    `${cluster}: ${healthCell(status)}, ${inSync ? 'in sync with the template' : 'out of sync with the template'}`,
     ...(lastWriter ? [`  last written with ${describeWriter(lastWriter)} by ${lastWriter.by}`] : []),
     ...status.conditions
       .filter((c) => c.status !== 'True')

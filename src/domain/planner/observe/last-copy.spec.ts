@@ -85,8 +85,9 @@ describe('the only control-plane machine', () => {
     ],
   ])('is kept, and a rebuild offered, when %s', (_, given) => {
     expect(actions(given)).toEqual([]);
-    const stuck = planCluster(given.build()).stuck.find(({ waitsFor }) => waitsFor === 'NotLost');
-    expect(stuck?.action).toContain('quorate backup restore demo newest');
+    const { stuck, explain } = planCluster(given.build());
+    expect(explain.refused).toMatchObject([{ reason: 'NotLost' }]);
+    expect(stuck).toMatchObject([{ action: expect.stringContaining('quorate backup restore demo newest') }]);
   });
 
   test('is kept, and no rebuild is offered, when only its Talos API hangs', () => {

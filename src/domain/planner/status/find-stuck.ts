@@ -38,9 +38,11 @@ export function findStuck(
   snapshot: ClusterSnapshot,
   conditions: readonly ConditionDraft[],
 ): readonly StuckObject[] {
+  const loss = lost(snapshot);
+  const blockedMachines = [...unsparable(snapshot), ...unreplaced(snapshot)];
   const drafts = [
     ...held(snapshot, conditions),
-    ...lost(snapshot),
+    ...loss,
     ...restoring(snapshot),
     ...halted(snapshot),
     ...blocked(snapshot),
@@ -50,8 +52,8 @@ export function findStuck(
     ...undiscovered(snapshot),
     ...reverted(snapshot),
     ...resetting(snapshot),
-    ...unsparable(snapshot),
-    ...unreplaced(snapshot),
+    // The advice on a lost quorum covers its machines, except those that a person has excluded from replacement.
+    ...blockedMachines.filter(({ waitsFor }) => loss.length === 0 || ['Kept', 'Locked'].includes(waitsFor)),
   ];
   return [
     ...drafts.map((draft) => ({ ...draft, forceable: false })),

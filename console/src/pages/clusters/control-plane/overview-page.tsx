@@ -4,6 +4,7 @@ import { Empty, Section } from '../../../ui/page';
 import { Note, PlainTable } from '../../../ui/lists/plain-table';
 import { State, type Tone } from '../../../ui/state';
 import { Age, LastTime } from '../../../ui/time';
+import { isIncident } from '../../../api/verdict';
 import { Conditions } from '../conditions';
 import { Explanation } from '../explanation';
 import { Marks } from '../machines/machine-marks';
@@ -43,14 +44,13 @@ export function PlaneOverviewPage() {
       {operations.length > 0 && <Requests operations={operations} />}
       <Etcd plane={plane} />
       <Explanation explain={explain} />
-      <Conditions conditions={explain.conditions} />
+      <Conditions conditions={explain.conditions} isFolded={isIncident(explain.verdict)} />
     </>
   );
 }
 
 function Machine({ plane, machine }: { plane: ControlPlane; machine: PlaneMachine }) {
-  const { name, state, marks, message, provider, zone, power, talosVersion, probedAt, refusedActions } =
-    machine;
+  const { name, state, marks, message, provider, zone, power, talosVersion, probedAt } = machine;
   return (
     <div role="group" aria-label={name} className={classes.machine}>
       <div>
@@ -76,16 +76,6 @@ function Machine({ plane, machine }: { plane: ControlPlane; machine: PlaneMachin
         ))}
         {machine.mayOverride && <OverrideButton plane={plane} machine={machine} />}
       </div>
-      {refusedActions.length > 0 && (
-        <ul className={classes.refusals} aria-label="Unavailable actions">
-          {[...Map.groupBy(refusedActions, ({ reason }) => reason)].map(([reason, refused]) => (
-            <li key={reason}>
-              <strong>{refused.map(({ action }) => MACHINE_ACTIONS[action]).join(', ')}</strong> unavailable:{' '}
-              {reason}
-            </li>
-          ))}
-        </ul>
-      )}
     </div>
   );
 }

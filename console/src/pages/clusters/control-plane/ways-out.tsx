@@ -1,15 +1,18 @@
 import type { ControlPlane } from '../../../api/control-plane';
 import { Notice } from '../../../ui/notice';
+import { TimedText } from '../../../ui/time';
 import { MachineButton, OverrideButton, PlaneRestoreButton } from './plane-actions';
 
 type WayOut = ControlPlane['waysOut'][number];
 
-/** Shows each action that can end the outage, with its button. */
+/** Shows each action that can end the outage, with its button. The verdict above them is the only alarm. */
 export const PlaneWaysOut = ({ plane }: { plane: ControlPlane }) =>
   plane.waysOut.map((way) => (
     <div key={`${way.action} ${way.machine}`} role="group" aria-label="Suggested action">
-      <Notice tone={way.action === 'restore' ? 'bad' : 'warn'} action={<WayButton plane={plane} way={way} />}>
-        {way.message}
+      <Notice tone="idle" action={<WayButton plane={plane} way={way} />}>
+        <p>
+          <TimedText text={way.message} />
+        </p>
       </Notice>
     </div>
   ));

@@ -1,5 +1,7 @@
 /** Tenant overview: health, clusters with their next steps, problems and running operations. */
+import { Button } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
 import { Link, useParams } from 'react-router';
 import { operationsQuery, type Operation } from '../../../api/cluster';
 import { clusterListParams, clustersQuery, clusterSummaryQuery } from '../../../api/clusters';
@@ -9,11 +11,12 @@ import { NewCluster } from '../new-cluster';
 import { Empty, Loading, Page, Section } from '../../../ui/page';
 import { ProblemNotice } from '../../../ui/problem-notice';
 import { Glyph } from '../../../ui/state';
-import { Age } from '../../../ui/time';
+import { Age, TimedText } from '../../../ui/time';
 import { nameOfOperation, displayLabel } from '../../../ui/format';
 import classes from '../../../ui/lists/list.module.css';
 import { YourClusters } from './your-clusters';
-import { isJudged, toneOfVerdict } from '../../../ui/verdict';
+import { toneOfVerdict } from '../../../ui/verdict';
+import { attentionRows, type AttentionRow } from './attention-rows';
 
 export function HomePage() {
   const { tenant = '' } = useParams();
@@ -44,70 +47,58 @@ export function HomePage() {
 const SHOWN = 6;
 const UNHEALTHY = 'unavailable,unknown,at-risk,restoring';
 
-function Attention({ tenant }: { tenant: string }) {
+/** Undefined while it loads. */
+function useAttention(tenant: string): AttentionRow[] | undefined {
   const unhealthy = useInfiniteQuery(clustersQuery(tenant, { verdict: UNHEALTHY }));
+  const listed = useInfiniteQuery(clustersQuery(tenant, clusterListParams({})));
   const stuck = useQuery(stuckQuery(tenant));
-  const clusters = (unhealthy.data?.pages[0]?.items ?? []).filter(
-    ({ verdict }) => isJudged(verdict) && !verdict.planned,
-  );
-  const waiting = stuck.data?.items ?? [];
-  const listed = useInfiniteQuery(clustersQuery(tenant, clusterListParams({}))).data?.pages[0]?.items ?? [];
-  const losses = listed.flatMap(({ name, verdict }) =>
-    verdict.workers?.loss ? { name, ...verdict.workers.loss } : [],
-  );
-  const isQuiet = clusters.length + losses.length + waiting.length === 0;
+  const clusters = [unhealthy, listed].flatMap(({ data }) => data?.pages[0]?.items ?? []);
+  return unhealthy.isPending || stuck.isPending
+    ? undefined
+    : attentionRows(clusters, stuck.data?.items ?? []);
+}
+
+function Attention({ tenant }: { tenant: string }) {
+  const rows = useAttention(tenant);
+  const [showsAll, setShowsAll] = useState(false);
   return (
-    <Section title="Needs attention">
-      {unhealthy.isPending || stuck.isPending ? (
+    <Section
+      title="Needs attention"
+      aside={
+        rows !== undefined &&
+        rows.length > SHOWN &&
+        !showsAll && (
+          <Button variant="subtle" size="xs" onClick={() => setShowsAll(true)}>
+            Show {rows.length - SHOWN} more
+          </Button>
+        )
+      }
+    >
+      {rows === undefined ? (
         <Loading rows={2} />
-      ) : isQuiet ? (
+      ) : rows.length === 0 ? (
         <p className={classes.line}>
           <Glyph tone="ok" /> No clusters need attention
         </p>
       ) : (
         <ul className={classes.list}>
-          {clusters.slice(0, SHOWN).map(({ id, name, verdict }) => (
-            <li key={id}>
-              <Glyph tone={toneOfVerdict(verdict)} />
+          {(showsAll ? rows : rows.slice(0, SHOWN)).map(({ cluster, verdict, problem, advice, since }) => (
+            <li key={cluster}>
+              <Glyph tone={verdict ? toneOfVerdict(verdict) : 'warn'} />
               <div className={classes.description}>
-                <Link to={`/t/${tenant}/clusters/${name}`}>{name}</Link>
+                <Link to={`/t/${tenant}/clusters/${cluster}`}>{cluster}</Link>
                 <span className="q-dim">
-                  {displayLabel(verdict.status)}: {verdict.message}
+                  <TimedText text={problem} />
                 </span>
-                <span>{verdict.next}</span>
+                <span>
+                  <TimedText text={advice} />
+                </span>
               </div>
-            </li>
-          ))}
-          {losses.slice(0, SHOWN).map(({ name, message, next }) => (
-            <li key={name}>
-              <Glyph tone="warn" />
-              <div className={classes.description}>
-                <Link to={`/t/${tenant}/clusters/${name}`}>{name}</Link>
-                <span className="q-dim">{message}</span>
-                <span>{next}</span>
-              </div>
-            </li>
-          ))}
-          {clusters.length > SHOWN && (
-            <li>
-              <span />
-              <Link to={`/t/${tenant}/clusters?verdict=${UNHEALTHY}`}>View all</Link>
-            </li>
-          )}
-          {waiting.slice(0, SHOWN).map(({ cluster, kind, name, message, action, since }) => (
-            <li key={cluster + kind + name}>
-              <Glyph tone="warn" />
-              <div className={classes.description}>
-                <Link to={`/t/${tenant}/clusters/${cluster}`}>
-                  {kind === 'Cluster' ? cluster : `${cluster}: ${displayLabel(kind).toLowerCase()} ${name}`}{' '}
-                  is stuck
-                </Link>
-                <span className="q-dim">{message}</span>
-                <span>{action}</span>
-              </div>
-              <span className="q-dim">
-                <Age at={since} />
-              </span>
+              {since !== null && (
+                <span className="q-dim">
+                  for <Age at={since} />
+                </span>
+              )}
             </li>
           ))}
         </ul>
@@ -161,9 +152,11 @@ const CONTROL_PLANE_DETAILS: readonly string[] = [
 
 function Recent({ tenant }: { tenant: string }) {
   const { data } = useQuery(eventsQuery(tenant));
-  // Routine events belong to a cluster's timeline.
+  const listed = new Set<string | null>(useAttention(tenant)?.map(({ cluster }) => cluster));
+  // Routine events belong to a cluster's timeline, as do those of a problem that is listed above.
   const warnings = (data?.items ?? [])
     .filter(({ type, reason }) => type === 'Warning' && !CONTROL_PLANE_DETAILS.includes(reason))
+    .filter(({ cluster }) => !listed.has(cluster))
     .slice(0, SHOWN);
   return warnings.length === 0 ? null : (
     <Section title="Recent warnings">
@@ -176,7 +169,9 @@ function Recent({ tenant }: { tenant: string }) {
                 {cluster !== null && <Link to={`/t/${tenant}/clusters/${cluster}/timeline`}>{cluster}</Link>}{' '}
                 {displayLabel(reason)}
               </span>
-              <span className="q-dim">{message}</span>
+              <span className="q-dim">
+                <TimedText text={message} />
+              </span>
             </div>
             <span className="q-dim">
               <Age at={lastAt} ago />

@@ -5,6 +5,7 @@ import { counted } from '../../../ui/format';
 import { Listing } from '../../../ui/lists/listing';
 import { PlainTable } from '../../../ui/lists/plain-table';
 import { Section } from '../../../ui/page';
+import { isIncident } from '../../../api/verdict';
 import { ClusterHealth, readyWorkers } from '../../../ui/verdict';
 import { runningVersion } from '../running-version';
 import { mostWorkers } from '../machines/pool-size';
@@ -25,11 +26,11 @@ function workersOf({ pools }: Cluster): string {
 
 /** The overview has the button or the details for each of these. */
 function nextStepOf({ state, verdict, pause, pools, managed, allowedActions }: Cluster): string {
-  if (state !== 'Ready') {
-    return state === 'Degraded' && !verdict.planned ? 'See what is wrong' : 'Follow the progress';
-  }
-  if (verdict.workers?.loss) {
+  if ((isIncident(verdict) && !verdict.planned) || verdict.workers?.loss) {
     return 'See what is wrong';
+  }
+  if (state !== 'Ready') {
+    return 'Follow the progress';
   }
   if (pause !== null) {
     return 'Review the pause';

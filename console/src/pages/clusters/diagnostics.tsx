@@ -1,0 +1,57 @@
+/** The reconciler's status and the conditions. The tenant of a managed control plane rarely needs them. */
+import { Button } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { explainQuery, machinesQuery } from '../../api/cluster';
+import { rowsOf } from '../../api/paging';
+import { isIncident } from '../../api/verdict';
+import { isFirstBackupDue } from '../backups/last-backup';
+import { useCluster } from './cluster-context';
+import { Conditions, isFailing } from './conditions';
+import { Explanation } from './explanation';
+
+/** The verdict sums these up, and ignores a failure of theirs that lasts only seconds. */
+const JUDGED: readonly string[] = [
+  'Ready',
+  'Available',
+  'EtcdHealthy',
+  'APIServerAvailable',
+  'ControlPlaneReady',
+];
+
+export function Diagnostics({ isChanging }: { isChanging: boolean }) {
+  const { found } = useCluster();
+  const [isOpen, setOpen] = useState(false);
+  const isShown = isOpen || !found.managed;
+  const isFolded = isIncident(found.verdict) && !isOpen;
+  // The verdict does not cover every problem, such as a rejected manifest.
+  const problems = found.conditions.filter(
+    (one) => isFailing(one) && !isFirstBackupDue(one) && !JUDGED.includes(one.type),
+  );
+  return (
+    <>
+      {(isShown || (problems.length > 0 && !isFolded)) && (
+        <Conditions
+          conditions={isShown ? found.conditions : problems}
+          isFolded={isFolded}
+          isChanging={isChanging}
+        />
+      )}
+      {isShown && <Status />}
+      {found.managed && (
+        <div>
+          <Button variant="subtle" size="xs" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+            {isOpen ? 'Hide diagnostics' : 'Show diagnostics'}
+          </Button>
+        </div>
+      )}
+    </>
+  );
+}
+
+function Status() {
+  const { tenant, cluster } = useCluster();
+  const { data } = useQuery(explainQuery({ tenant, cluster }));
+  const machines = rowsOf(useQuery(machinesQuery({ tenant, cluster })).data);
+  return data && <Explanation explain={data} notYours={machines.filter(({ managed }) => managed)} />;
+}
