@@ -13,6 +13,7 @@ const USAGE = `usage: quorate-simulator <command>
   machines remove REF
   faults set KIND [--machine REF] [--delay MS]    KIND: unreachable hang slow reject-config roll-back break-install die none
                                                   without --machine: every machine
+  partition [--site SITE]                         cuts a site off from the others; without --site: ends that
   info
 The simulator is found through simulator.json in QUORATE_DATA_DIR (default .data), which \`quorate start\` writes.`;
 
@@ -148,16 +149,30 @@ export async function runSimulatorCommand(args: string[]): Promise<void> {
     console.log(USAGE);
   } else if (noun === 'info') {
     console.log(JSON.stringify(await call('GET', '/'), null, 2));
-  } else if (noun === 'machines' && verb === 'list') {
-    const site = values.site === undefined ? '' : `?site=${encodeURIComponent(values.site)}`;
-    printMachines((await call<MachineList>('GET', `/machines${site}`)).machines);
-  } else if (noun === 'machines' && verb === 'add') {
-    await add(values);
-  } else if (noun === 'machines' && verb === 'remove' && name !== undefined) {
-    await call('DELETE', `/machines/${encodeURIComponent(name)}`);
+  } else if (noun === 'machines') {
+    await runMachinesCommand(verb, name, values);
   } else if (noun === 'faults' && verb === 'set' && name !== undefined) {
     const delayMs = values.delay === undefined ? undefined : Number(values.delay);
     await call('PUT', '/faults', { kind: name, machine: values.machine, delayMs });
+  } else if (noun === 'partition' && verb === undefined) {
+    await call('PUT', '/partition', { site: values.site });
+  } else {
+    fail(USAGE);
+  }
+}
+
+async function runMachinesCommand(
+  verb: string | undefined,
+  name: string | undefined,
+  values: ReturnType<typeof parse>['values'],
+): Promise<void> {
+  if (verb === 'list') {
+    const site = values.site === undefined ? '' : `?site=${encodeURIComponent(values.site)}`;
+    printMachines((await call<MachineList>('GET', `/machines${site}`)).machines);
+  } else if (verb === 'add') {
+    await add(values);
+  } else if (verb === 'remove' && name !== undefined) {
+    await call('DELETE', `/machines/${encodeURIComponent(name)}`);
   } else {
     fail(USAGE);
   }

@@ -68,6 +68,7 @@ export function readOptions(env: Environment): DataCenterOptions {
     kubernetes,
     ...(env['SIMULATOR_LINK'] === 'true' && { link: true }),
     ...(env['SIMULATOR_LINK'] === 'shared' && { link: 'shared' as const }),
+    partitions: env['SIMULATOR_PARTITIONS'] === 'true',
     binaries: readBinarySettings(env),
     ...(memoryMb ? { memoryBytes: Number(memoryMb) * 1e6 } : {}),
   };

@@ -8,7 +8,6 @@ import { MemoryBudget } from './control-plane/memory-budget';
 import { PUBLIC_DISCOVERY, type NodeConfig } from './config/node-config';
 import { FACTORY_PATH, startControlApi, type RunningControlApi } from './control-api/control-api';
 import type {
-  MachineState,
   MachineView,
   PowerSwitch,
   PutMachineBody,
@@ -23,13 +22,15 @@ import { EMPTY_SCHEMATIC, identifySchematic, ImageFactory } from './image-factor
 import type { Fault } from './machine/faults';
 import { KeptDisks } from './machine/storage/kept-disks';
 import { MachineFiles, type MachineRecord } from './machine/machine-record';
-import type { MachineEnvironment } from './machine/machine-environment';
+import { clusterTopic, type MachineEnvironment } from './machine/machine-environment';
+import { stateOf, viewOf } from './control-api/machine-view';
 import { Notifier } from './machine/notifier';
 import { SimulatedMachine } from './machine/simulated-machine';
 import { switchPower } from './machine/lifecycle/switch-power';
 import { bootsLinked } from './link/link-settings';
 import { UnsupportedMachineError } from './control-api/data-center';
 import { PublishedPorts } from './published-ports';
+import { SitePartition } from './site-partition';
 import { GIB } from './units';
 
 const REPEAT_WARNING_MS = 10 * 60_000;
@@ -46,6 +47,8 @@ export interface DataCenterOptions {
   readonly discoveryUrl?: string | undefined;
   readonly etcd?: EtcdChoice;
   readonly etcdBinary?: string;
+  /** A site can be cut off from the others. It needs real etcd, whose peer traffic then passes through the simulator. */
+  readonly partitions?: boolean;
   /** How long one stage of a boot takes; default 300. 0 for tests and benchmarks. */
   readonly latencyMs?: number;
   /** The static pod sync delay; defaults to five times `latencyMs`. */
@@ -71,6 +74,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   readonly discovery: DiscoveryClients;
   readonly notifier = new Notifier();
   readonly imageFactory: ImageFactory;
+  readonly partition: SitePartition | undefined;
   readonly published: PublishedPorts;
   readonly sharesLink: boolean;
   readonly latencyMs: number;
@@ -100,8 +104,17 @@ export class SimulatedDataCenter implements MachineEnvironment {
       options.binaries ?? readBinarySettings({ KUBERNETES_DOWNLOAD_URL: 'off', ETCD_DOWNLOAD_URL: 'off' }),
       options.notify,
     );
-    this.engine = new EngineChooser(options.etcd ?? 'auto', options.stateDir, options.etcdBinary, () =>
-      this.binaries.etcd(),
+    this.partition = options.partitions === true ? new SitePartition() : undefined;
+    // A machine that waits to join etcd tries again.
+    this.partition?.on('change', () =>
+      this.machines.forEach(({ config }) => config && this.notifier.notify(clusterTopic(config))),
+    );
+    this.engine = new EngineChooser(
+      options.etcd ?? 'auto',
+      options.stateDir,
+      options.etcdBinary,
+      () => this.binaries.etcd(),
+      this.partition,
     );
     this.kubernetes = options.kubernetes ?? 'simulated';
     this.backendFor = options.backendFor;
@@ -263,7 +276,10 @@ export class SimulatedDataCenter implements MachineEnvironment {
   /** Finds peers by discovery, or else by the same cluster endpoint and Kubernetes CA. */
   controlPlanes(config: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {
     const isPeer = (machine: SimulatedMachine): boolean =>
-      machine !== self && machine.isReachableByPeers && machine.config?.role === 'controlplane';
+      machine !== self &&
+      machine.isReachableByPeers &&
+      machine.config?.role === 'controlplane' &&
+      this.partition?.separates(self.record.site, machine.record.site) !== true;
     if (config.discoveryEndpoint === undefined) {
       return [...this.machines.values()].filter(
         (machine) =>
@@ -329,39 +345,4 @@ export class SimulatedDataCenter implements MachineEnvironment {
       }
     }
   }
-}
-
-function viewOf(machine: SimulatedMachine, host: string): MachineView {
-  const { record } = machine;
-  return {
-    ref: record.ref,
-    machineId: record.machineId,
-    requestId: record.requestId,
-    site: record.site,
-    state: stateOf(machine),
-    stage: machine.stage,
-    hostname: machine.hostname,
-    cpus: record.cpus,
-    memoryBytes: record.memoryBytes,
-    diskBytes: record.diskBytes,
-    talosVersion: machine.talosVersion,
-    schematicId: machine.schematicId,
-    addresses: [host],
-    talosEndpoint: `${host}:${record.ports.talos}`,
-    kubernetesEndpoint: `${host}:${record.ports.kubernetes}`,
-    ...(machine.kube?.backend && { kubernetes: machine.kube.backend.choice }),
-    ...(bootsLinked(record) && { linked: true }),
-    fault: machine.fault,
-    simulated: true,
-  };
-}
-
-function stateOf(machine: SimulatedMachine): MachineState {
-  if (machine.record.power === 'off' || machine.record.diskWiped) {
-    return 'stopped';
-  }
-  if (machine.stage === 'maintenance') {
-    return 'maintenance';
-  }
-  return machine.config === undefined ? 'booting' : 'configured';
 }

@@ -1,5 +1,4 @@
 /** Tests resizing a running control plane, and replacing its machines, one etcd membership change at a time. */
-import { newId } from '../../src/platform/ids';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
 
@@ -149,29 +148,10 @@ test.each([
   async (size, replicas) => {
     const id = await world.create(`moved-${size}`, size, replicas, 3600);
     const before = await settled(id, replicas);
-    const providerId = newId();
-    const move = {
-      providerId,
-      to: size,
-      by: 'operator',
-      reason: 'test',
-      at: new Date(),
-      overridesWindow: false,
-      state: 'waiting',
-    };
-    await world.sql.query(
-      `INSERT INTO providers (id, tenant_id, name, hidden) SELECT $1, id, $2, true FROM tenants WHERE kind = 'platform'`,
-      [providerId, size],
-    );
-    await world.sql.query('UPDATE clusters SET move = $2 WHERE id = $1', [id, JSON.stringify(move)]);
-    await world.hint(id);
+    const providerId = await world.move(id);
     const column = async (query: string): Promise<unknown[]> =>
       (await world.sql.query({ text: query, values: [id], rowMode: 'array' })).rows.flat();
-    await eventually(
-      'the move is done',
-      async () => (await column(`SELECT move ->> 'state' FROM clusters WHERE id = $1`))[0] === 'done',
-      LIMIT_MS,
-    );
+    await eventually('the move is done', async () => (await world.moveState(id)).state === 'done', LIMIT_MS);
     expect((await settled(id, replicas)).filter((name) => before.includes(name))).toEqual([]);
     expect(await column('SELECT DISTINCT provider_id FROM machine_requests WHERE cluster_id = $1')).toEqual([
       providerId,

@@ -39,6 +39,7 @@ interface RequestRow {
   readonly machine_set_id: string;
   readonly gate: Date | null;
   readonly talos_version: string;
+  readonly provider_id: string;
 }
 
 const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
@@ -93,6 +94,7 @@ export class ClusterFixture {
   static async start(
     settings: Readonly<Record<string, string>> = {},
     etcd: 'modelled' | 'real' = 'modelled',
+    { partitions = false } = {},
   ): Promise<ClusterFixture> {
     const database = await createTestDatabase();
     const sql = new Client(database.adminUrl);
@@ -110,6 +112,7 @@ export class ClusterFixture {
       stateDir: dir,
       token: 't',
       etcd,
+      partitions,
       latencyMs: 0,
       discoveryUrl: `http://127.0.0.1:${await freePort()}/`,
     });
@@ -256,6 +259,32 @@ export class ClusterFixture {
     );
     await this.sql.query('UPDATE clusters SET generation = generation + 1 WHERE id = $1', [clusterId]);
     await this.operate(clusterId, 'update');
+  }
+
+  /** Requests a move to a new provider, and returns its ID, which is also the site of its machines. */
+  async move(clusterId: string, providerId = newId()): Promise<string> {
+    const move = {
+      providerId,
+      to: 'other',
+      by: 'operator',
+      reason: 'test',
+      at: new Date(),
+      overridesWindow: false,
+    };
+    await this.sql.query(
+      `INSERT INTO providers (id, tenant_id, name, hidden) VALUES ($1::uuid, $2, $1::text, true) ON CONFLICT DO NOTHING`,
+      [providerId, PLATFORM],
+    );
+    await this.sql.query('UPDATE clusters SET move = $2 WHERE id = $1', [
+      clusterId,
+      { ...move, state: 'waiting' },
+    ]);
+    await this.hint(clusterId);
+    return providerId;
+  }
+
+  async moveState(clusterId: string): Promise<{ state: string; message?: string }> {
+    return (await this.sql.query('SELECT move FROM clusters WHERE id = $1', [clusterId])).rows[0].move;
   }
 
   /** Destroys the machine out of band; its provider reports it gone. */
@@ -436,7 +465,7 @@ export class ClusterFixture {
   private async provide(): Promise<void> {
     await this.reportPower();
     const { rows } = await this.sql.query<RequestRow>(
-      `SELECT r.id, r.name, r.cluster_id, s.machine_set_id, r.gate_opened_at AS gate,
+      `SELECT r.id, r.name, r.cluster_id, s.machine_set_id, r.gate_opened_at AS gate, r.provider_id,
          r.spec ->> 'talosVersion' AS talos_version
        FROM machine_requests r JOIN machine_request_sets s ON s.id = r.request_set_id
        WHERE (r.lease_expires_at IS NULL OR r.lease_expires_at < now())
@@ -468,7 +497,7 @@ export class ClusterFixture {
 
   private async make(row: RequestRow): Promise<void> {
     const { machine } = await this.cloud.put(row.name, {
-      site: 'lab',
+      site: row.provider_id === PROVIDER ? 'lab' : row.provider_id,
       requestId: row.id,
       talosVersion: row.talos_version,
       disks: this.disks,
@@ -480,7 +509,7 @@ export class ClusterFixture {
       [
         machine.machineId,
         PLATFORM,
-        PROVIDER,
+        row.provider_id,
         row.id,
         row.name,
         machine.talosEndpoint,

@@ -47,6 +47,8 @@ const MachineBody = z.strictObject({
     .optional(),
   kernelArgs: z.array(z.string()).optional(),
 });
+const PartitionBody = z.strictObject({ site: z.string().min(1).optional() });
+
 const FaultBody = z.strictObject({
   machine: text.optional(),
   kind: z.enum(FAULT_KINDS),
@@ -127,6 +129,13 @@ async function respond(
   }
 }
 
+function cutOff({ partition }: DataCenter, site: string | undefined): ControlResponse {
+  partition?.cutOff(site);
+  return partition === undefined
+    ? problem(409, 'start the simulator with SIMULATOR_PARTITIONS=true')
+    : { code: 204 };
+}
+
 async function route(
   dataCenter: DataCenter,
   method: string,
@@ -134,10 +143,11 @@ async function route(
   body: () => Promise<unknown>,
 ): Promise<ControlResponse> {
   const [, collection = '', encoded] = url.pathname.split('/');
-  if (collection === '' && method === 'GET') {
+  const call = `${method} /${collection}`;
+  if (call === 'GET /') {
     return { code: 200, body: dataCenter.info() };
   }
-  if (collection === 'faults' && method === 'PUT') {
+  if (call === 'PUT /faults') {
     const { machine, ...fault } = FaultBody.parse(await body());
     const found = await dataCenter.setFault(
       machine,
@@ -145,7 +155,10 @@ async function route(
     );
     return found ? { code: 204 } : problem(404, `there is no machine ${machine}`);
   }
-  if (collection === 'expired-disks' && method === 'DELETE') {
+  if (call === 'PUT /partition') {
+    return cutOff(dataCenter, PartitionBody.parse(await body()).site);
+  }
+  if (call === 'DELETE /expired-disks') {
     dataCenter.keptDisks.removeExpired();
     return { code: 204 };
   }

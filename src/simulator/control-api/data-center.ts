@@ -7,11 +7,13 @@ import type {
   PowerSwitch,
   RemovalTerms,
 } from './control-api-types';
+import type { SitePartition } from '../site-partition';
 import type { Fault } from '../machine/faults';
 
 export interface DataCenter {
   readonly imageFactory: ImageFactory;
   readonly keptDisks: KeptDisks;
+  readonly partition: SitePartition | undefined;
   info(): SimulatorInfo;
   list(site?: string): MachineView[];
   find(ref: string): MachineView | undefined;

@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { EtcdEngine, EtcdSeat, RunningEtcdMember } from './etcd-engine';
+import type { SitePartition } from '../site-partition';
 import { ModelledEtcd } from './modelled-etcd';
 import { findEtcd, hasEtcdData, RealEtcd } from './real-etcd';
 
@@ -23,13 +24,17 @@ export class EngineChooser implements EtcdEngine {
     stateDir: string,
     private readonly binary: string | undefined,
     private readonly fetchEtcd: () => Promise<string>,
+    private readonly partition?: SitePartition,
   ) {
     const found = choice === 'modelled' ? undefined : findEtcd(binary);
     if (found === undefined && choice === 'real') {
       throw new Error('SIMULATOR_ETCD=real, but there is no etcd 3.4 or newer (PATH or ETCD_BIN)');
     }
+    if (found === undefined && partition !== undefined) {
+      throw new Error('SIMULATOR_PARTITIONS=true needs real etcd 3.4 or newer (PATH or ETCD_BIN)');
+    }
     this.kind = found === undefined ? 'modelled' : 'real';
-    this.real = found === undefined ? undefined : new RealEtcd(found);
+    this.real = found === undefined ? undefined : new RealEtcd(found, partition);
     this.modelled = new ModelledEtcd(path.join(stateDir, 'etcd'));
   }
 
@@ -72,6 +77,6 @@ export class EngineChooser implements EtcdEngine {
   }
 
   private useBinary(binary: string): RealEtcd {
-    return (this.real ??= new RealEtcd(binary));
+    return (this.real ??= new RealEtcd(binary, this.partition));
   }
 }

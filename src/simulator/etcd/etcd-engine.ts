@@ -34,6 +34,7 @@ export interface EtcdSeat {
   readonly dataDir: string;
   readonly clientPort: number;
   readonly peerPort: number;
+  readonly site?: string;
   /** The quota from the machine config at boot. 0 or absent means etcd's default. */
   readonly quotaBytes?: number;
 }

@@ -4,9 +4,12 @@ import { SupervisedProcess } from '../../platform/supervised-process';
 import type { EtcdSeat } from './etcd-engine';
 import { clientUrl, peerUrl } from './etcd-engine';
 
+/** `listenPort` is set if a proxy has the peer port. */
+type ListeningSeat = EtcdSeat & { readonly listenPort?: number | undefined };
+
 export function startEtcd(
   binary: string,
-  seat: EtcdSeat,
+  seat: ListeningSeat,
   initialCluster: string | undefined,
   joins: boolean,
 ): SupervisedProcess {
@@ -18,13 +21,13 @@ export function startEtcd(
   }
 }
 
-function etcdArgs(seat: EtcdSeat, initialCluster: string | undefined, joins: boolean): string[] {
+function etcdArgs(seat: ListeningSeat, initialCluster: string | undefined, joins: boolean): string[] {
   const pairs: Record<string, string> = {
     name: seat.name,
     'data-dir': seat.dataDir,
     'listen-client-urls': clientUrl(seat),
     'advertise-client-urls': clientUrl(seat),
-    'listen-peer-urls': peerUrl(seat),
+    'listen-peer-urls': peerUrl({ ...seat, peerPort: seat.listenPort ?? seat.peerPort }),
     'initial-advertise-peer-urls': peerUrl(seat),
     'log-level': 'warn',
     'quota-backend-bytes': String(seat.quotaBytes ?? 0),

@@ -17,6 +17,8 @@ import { startEtcd } from './etcd-process';
 import { EtcdUnavailableError, type EtcdStore } from './etcd-store';
 import { bigintOf, GatewayClient, textOf, type Json } from './gateway-client';
 import { GatewayStore } from './gateway-store';
+import { startPeerProxy } from './peer-proxy';
+import type { SitePartition } from '../site-partition';
 import { replaceData } from './replace-data';
 import { restoreSnapshot } from './restore-snapshot';
 
@@ -42,8 +44,13 @@ export const hasEtcdData = (seat: EtcdSeat): boolean => existsSync(path.join(sea
 export class RealEtcd implements EtcdEngine {
   readonly kind = 'real';
   private readonly members = new Set<RealMember>();
+  private readonly sites = new Map<bigint, string | undefined>();
 
-  constructor(private readonly binary: string) {}
+  /** With a partition, the members' peer traffic passes through this process. */
+  constructor(
+    private readonly binary: string,
+    private readonly partition?: SitePartition,
+  ) {}
 
   hasData(seat: EtcdSeat): boolean {
     return hasEtcdData(seat);
@@ -91,10 +98,23 @@ export class RealEtcd implements EtcdEngine {
     joins: boolean,
   ): Promise<RunningEtcdMember> {
     mkdirSync(path.dirname(seat.dataDir), { recursive: true, mode: 0o700 });
-    const member = new RealMember(startEtcd(this.binary, seat, initialCluster, joins), seat);
+    const { partition, sites } = this;
+    const proxy =
+      partition &&
+      (await startPeerProxy(
+        seat.peerPort,
+        partition,
+        (id) => sites.has(id) && partition.separates(seat.site, sites.get(id)),
+      ));
+    const process = startEtcd(this.binary, { ...seat, listenPort: proxy?.listenPort }, initialCluster, joins);
+    const member = new RealMember(process, seat);
     this.members.add(member);
-    void member.ended.then(() => this.members.delete(member));
+    void member.ended.then(() => {
+      this.members.delete(member);
+      proxy?.close();
+    });
     await member.identify();
+    sites.set(member.memberId, seat.site);
     return member;
   }
 }

@@ -5,6 +5,7 @@ import type { BinaryResolver } from '../binaries/binary-resolver';
 import type { PortChooser } from '../choose-ports';
 import type { MemoryBudget } from '../control-plane/memory-budget';
 import type { ImageFactory } from '../image-factory/image-factory';
+import type { SitePartition } from '../site-partition';
 import type { MachineFiles, MachineRecord } from './machine-record';
 import type { Notifier } from './notifier';
 import type { MachineEtcd, MachineKubernetes } from './services/machine-services';
@@ -19,6 +20,7 @@ export interface MachineEnvironment {
   readonly discovery: DiscoveryClients;
   readonly imageFactory: ImageFactory;
   readonly notifier: Notifier;
+  readonly partition: SitePartition | undefined;
   /** `host` is the address at which other programs reach the machines. */
   readonly published: { readonly host: string };
   /** Several machines may join by SideroLink. */

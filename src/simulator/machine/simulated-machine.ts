@@ -328,6 +328,7 @@ export class SimulatedMachine implements Machine {
         dataDir: path.join(world.files.etcdDir(record.ref), 'data'),
         clientPort: record.ports.etcdClient,
         peerPort: record.ports.etcdPeer,
+        site: record.site,
         quotaBytes: Number(config.cluster.etcd?.extraArgs?.['quota-backend-bytes'] ?? 0),
       });
     }

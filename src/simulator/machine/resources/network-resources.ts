@@ -22,7 +22,8 @@ function peerStatuses(machine: Machine): ResourceView[] {
   }
   return world.peers(config, machine).map((peer) => {
     const nats = new Set([record.network?.nat, peer.record.network?.nat]);
-    const isUp = peer.isReachableByPeers && (nats.size === 1 || nats.has(undefined));
+    const isCut = world.partition?.separates(record.site, peer.record.site) === true;
+    const isUp = peer.isReachableByPeers && !isCut && (nats.size === 1 || nats.has(undefined));
     return { id: peer.record.machineId, spec: { label: peer.hostname, state: isUp ? 'up' : 'down' } };
   });
 }
