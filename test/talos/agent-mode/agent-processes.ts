@@ -7,8 +7,8 @@ import { AgentProcess } from '../../../src/agent/check/agent-command';
 import type { Installation } from '../../e2e/support/installation';
 import type { ProvidedMachine } from './direct-access';
 
-/** `platform` supplies control planes, `workers` is the tenant's provider, and `by-hand` serves the baseline. */
-export type Site = 'platform' | 'workers' | 'by-hand';
+/** `platform` and `second` supply control planes, `workers` is the tenant's provider, and `by-hand` serves the baseline. */
+export type Site = 'platform' | 'second' | 'workers' | 'by-hand';
 
 export interface AgentServer {
   readonly endpoint: string;
@@ -17,6 +17,8 @@ export interface AgentServer {
 }
 
 export class AgentProcesses {
+  /** Where the control plane is. */
+  controlPlaneSite: 'platform' | 'second' = 'platform';
   private readonly running = new Map<Site, AgentProcess>();
 
   constructor(
@@ -70,7 +72,12 @@ export class AgentProcesses {
 
   /** Destroys a control-plane machine without telling Quorate. */
   async destroy(command: string, { ref, uuid, address }: ProvidedMachine, timeoutMs: number): Promise<void> {
-    const env = { ...this.envOf('platform'), MACHINE_ID: ref, MACHINE_UUID: uuid, MACHINE_ADDRESS: address };
+    const env = {
+      ...this.envOf(this.controlPlaneSite),
+      MACHINE_ID: ref,
+      MACHINE_UUID: uuid,
+      MACHINE_ADDRESS: address,
+    };
     await promisify(execFile)('sh', ['-c', command], { env, timeout: timeoutMs }).catch((cause: unknown) => {
       throw new Error(`The --destroy command failed for machine ${ref}.`, { cause });
     });

@@ -5,10 +5,11 @@ import { installAddOns, waitForAddOns } from './add-ons';
 import type { AgentRun } from './agent-run';
 import * as changes from './change-stages';
 import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './failure-stages';
+import { move } from './move';
 import { replacePool } from './replace-pool';
 import { rotateCa } from './rotate-ca';
 import type { StageName } from './stage-names';
-import { judgeUpgrade, type Poll } from './upgrade-rules';
+import { judgeUpgrade, judgeWriteGap, type Poll } from './upgrade-rules';
 import { describeFigures, sumFigures } from './write-history';
 import type { Writers } from './writers';
 
@@ -25,9 +26,11 @@ const ACTIONS: Readonly<Record<StageName, Action>> = {
   'start-writers': ({ writers, options }) => writers.start(options.writerImage),
   check,
   'lose-only-machine': loseOnlyMachine,
+  'move-only-machine': move,
   grow: changes.grow,
   'lose-leader': loseLeader,
   'reboot-member': rebootMember,
+  move,
   'bad-config': changes.rollBackBadConfig,
   'upgrade-kubernetes': changes.upgradeKubernetesWatched,
   'upgrade-talos': changes.upgradeTalosWatched,
@@ -56,6 +59,7 @@ async function runStage(name: StageName, run: AgentRun): Promise<string | undefi
   const lost = figures?.firstLost;
   const problems = [
     ...(polls ? judgeUpgrade(polls, figures?.longestGapMs) : []),
+    ...(name === 'move' ? judgeWriteGap(figures?.longestGapMs) : []),
     ...(lost
       ? [`The first lost write is ${lost.name}, acknowledged at ${new Date(lost.at).toISOString()}.`]
       : []),

@@ -8,9 +8,11 @@ export const STAGE_NAMES = [
   'start-writers',
   'check',
   'lose-only-machine',
+  'move-only-machine',
   'grow',
   'lose-leader',
   'reboot-member',
+  'move',
   'bad-config',
   'upgrade-kubernetes',
   'upgrade-talos',
@@ -30,6 +32,7 @@ const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
   check: 'add-workers',
   'lose-leader': 'grow',
   'reboot-member': 'grow',
+  move: 'grow',
   'check-again': 'add-workers',
 };
 

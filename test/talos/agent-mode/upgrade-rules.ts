@@ -1,4 +1,4 @@
-/** What an upgrade of three control-plane machines must keep available. */
+/** What an upgrade or a move of three control-plane machines must keep available. */
 import { formatSeconds } from './write-history';
 
 const MAX_WRITE_GAP_MS = 10_000;
@@ -46,10 +46,13 @@ export function judgeUpgrade(polls: readonly Poll[], longestGapMs: number | unde
     ({ from, until, down }) =>
       `The API servers of ${down.join(' and ')} were down together from ${clockTime(from)} to ${clockTime(until)} UTC.`,
   );
+  return [...problems, ...judgeWriteGap(longestGapMs)];
+}
+
+export function judgeWriteGap(longestGapMs: number | undefined): string[] {
   return longestGapMs !== undefined && longestGapMs > MAX_WRITE_GAP_MS
     ? [
-        ...problems,
         `No pod could write for ${formatSeconds(longestGapMs)}; the limit is ${formatSeconds(MAX_WRITE_GAP_MS)}.`,
       ]
-    : problems;
+    : [];
 }
