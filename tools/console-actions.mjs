@@ -18,6 +18,8 @@ const COMMANDS = {
   createOfferedClass: 'offered-class create',
   createProvider: 'provider create',
   drainProvider: 'provider drain',
+  declareProviderLost: 'provider declare-lost',
+  withdrawProviderLoss: 'provider withdraw-loss',
   deleteProvider: 'provider delete',
   moveControlPlane: 'fleet move',
   pointProviderAlias: 'provider alias',

@@ -38,7 +38,7 @@ async function joined(name: string) {
   const machine = await world.join(booted(world.keys.token('request', id)));
   const forget = async () => {
     await rows('UPDATE machine_requests SET deprovision_requested_at = now() WHERE id = $1', id);
-    await forgetRequestRows(world.api.app.get(SystemPrisma), clusterId, id, true);
+    await forgetRequestRows(world.api.app.get(SystemPrisma), id, true);
     await world.peers.sync();
   };
   return { id, clusterId, machine, forget };
@@ -100,6 +100,16 @@ test('a forgotten machine that returns gets no traffic or disk key, and is wiped
     `machine/${machine.nodeUuid}`,
   );
   expect(trail.map(({ action }) => action)).toEqual(['machine.join', 'machine.return', 'machine.wiped']);
+});
+
+test('an abandoned machine that returns with its etcd gets no traffic, and is shut down without a wipe', async () => {
+  const { id, machine, forget } = await joined('abandoned');
+  await rows('UPDATE machine_requests SET abandoned_at = now(), keep_disk = true WHERE id = $1', id);
+  await forget();
+  world.removedFacts.set(machine.address, { contact: 'configured', stage: 'running' });
+  await reconnect(machine);
+  expect(world.peers.at(machine.address)?.endpointHost).toBeNull();
+  expect(world.removedFacts.get(machine.address)).toBeUndefined();
 });
 
 test('a machine of a deleted cluster that returns is reported, and gets no tunnel', async () => {

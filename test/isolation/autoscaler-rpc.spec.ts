@@ -78,6 +78,18 @@ test.each<[string, () => Promise<Caller>]>([
       return call;
     },
   ],
+  [
+    'the certificate of a machine that was abandoned at a lost site',
+    async () => {
+      const { id, call } = await world.create('acme', 'relocated', RANGE);
+      await world.api.sql.query(
+        `UPDATE clusters SET abandoned = '{"nodeIds": [], "times": 1}' WHERE id = $1`,
+        [id],
+      );
+      expect(await (await world.autoscalerOf(id, { abandonments: 1 }))('refresh')).toEqual({});
+      return call;
+    },
+  ],
 ])('every call with %s is refused in the same words', async (_, connect) => {
   expect([...new Set(Object.values(await callAll(await connect())))]).toEqual([
     "UNAUTHENTICATED: a client certificate of a cluster's autoscaler is required",

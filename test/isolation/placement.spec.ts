@@ -1,4 +1,4 @@
-/** Aliases, moves and the deletion of providers: what operators can do, and what tenants see of it. */
+/** Aliases, moves, and lost and deleted providers: what operators can do, and what tenants see of it. */
 import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
 import { rowsOf } from '../../src/database/statements/read-cluster-state';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
@@ -30,6 +30,7 @@ const point = (alias: string, provider: string) =>
   asOperator('PUT', `fleet/provider-aliases/${alias}`, { provider });
 const move = (to: string, query = '') =>
   asOperator('POST', `tenants/acme/clusters/shop:move${query}`, { to, reason: REASON });
+const lossOf = (name: string, to: string) => ({ to, reason: REASON, confirm: name, machinesAreOff: true });
 const offer = (provider: string) =>
   asOperator('POST', 'offered-classes', { name: provider, provider, ...SHAPE });
 const aliases = async (): Promise<unknown> =>
@@ -120,7 +121,7 @@ test('a preview changes nothing, and a move shows the tenant maintenance without
   expect((await asOperator('GET', 'tenants/platform/audit')).text).toContain(REASON);
 });
 
-test('a tenant can neither move its cluster, point an alias, nor drain or delete a provider', async () => {
+test('a tenant can neither move its cluster, point an alias, nor drain, delete or declare lost a provider', async () => {
   const answers = [
     await api.send('POST', 'tenants/acme/clusters/shop:move', {
       token: admin,
@@ -132,8 +133,13 @@ test('a tenant can neither move its cluster, point an alias, nor drain or delete
       token: admin,
       body: { to: 'rack-three', reason: 'x' },
     }),
+    await api.send('POST', 'fleet/providers/rack-two:declare-lost', {
+      token: admin,
+      body: lossOf('rack-two', 'rack-three'),
+    }),
+    await api.send('POST', 'fleet/providers/rack-two:withdraw-loss', { token: admin }),
   ];
-  expect(answers.map(({ status }) => status)).toEqual([403, 403, 403, 403]);
+  expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 403));
 });
 
 test('a provider is deleted only when nothing uses it', async () => {
@@ -236,6 +242,54 @@ describe('the drain of a provider', () => {
     await asOperator('POST', `fleet/upgrades/${id}:pause`);
     await advance(id);
     expect(await moves()).toEqual([null, null]);
+  });
+});
+
+describe('a lost provider', () => {
+  const declare = (change: object = {}) =>
+    asOperator('POST', `fleet/providers/${HIDDEN_PROVIDER}:declare-lost`, {
+      ...lossOf(HIDDEN_PROVIDER, 'rack-three'),
+      ...change,
+    });
+
+  beforeEach(() => point('default', 'rack-two'));
+
+  test('needs its name and the confirmation that its machines are off, and the audit log has both', async () => {
+    const refused = [await declare({ confirm: 'rack-two' }), await declare({ machinesAreOff: false })];
+    expect(refused.map(({ body }) => body.code)).toEqual(['REQUEST_INVALID', 'REQUEST_INVALID']);
+    expect((await declare()).status).toBe(201);
+    const { rows } = await api.sql.query(
+      `SELECT object, detail FROM audit_events WHERE action = 'provider.declare-lost' AND outcome = 'allowed'`,
+    );
+    expect(rows).toMatchObject([
+      { object: `provider/${HIDDEN_PROVIDER}`, detail: { reason: REASON, machinesAreOff: true } },
+    ]);
+  });
+
+  test('ends its open drain, takes no move, and keeps its successor from deletion', async () => {
+    const drain = await asOperator('POST', `fleet/providers/${HIDDEN_PROVIDER}:drain`, {
+      to: 'rack-two',
+      reason: REASON,
+    });
+    await declare();
+    expect((await asOperator('GET', `fleet/upgrades/${drain.body.id}`)).body['state']).toBe('Aborted');
+    expect((await move(HIDDEN_PROVIDER)).body.code).toBe('PROVIDER_LOST');
+    expect((await asOperator('DELETE', 'fleet/providers/rack-three')).body['detail']).toContain(
+      '1 control plane',
+    );
+  });
+
+  test('can be deleted with the machines that were abandoned there, once no cluster is placed there', async () => {
+    await api.sql.query(`
+      INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec, phase, abandoned_at)
+      SELECT gen_random_uuid(), tenant_id, cluster_id, id, provider_id, 'old', '{}', 'Provisioned', now() FROM machine_request_sets`);
+    await declare();
+    const remove = () => asOperator('DELETE', `fleet/providers/${HIDDEN_PROVIDER}`);
+    expect((await remove()).body.code).toBe('PROVIDER_IN_USE');
+    await api.sql.query(
+      `UPDATE machine_request_sets SET provider_id = (SELECT id FROM providers WHERE name = 'rack-three')`,
+    );
+    expect([(await remove()).status, await prisma.machineRequest.count()]).toEqual([204, 0]);
   });
 });
 

@@ -92,9 +92,15 @@ export async function createAutoscalerFixture() {
     };
   }
 
-  async function autoscalerOf(clusterId: string, { revision = 0, now = new Date() } = {}): Promise<Caller> {
+  async function autoscalerOf(
+    clusterId: string,
+    { revision = 0, now = new Date(), abandonments = 0 } = {},
+  ): Promise<Caller> {
     const certificates = new IssuedAutoscalerCertificates(providers.get(SecretRepository), () => now);
-    return connect((await certificates.issue(clusterId, { ...secrets, revision })).quorateIdentity);
+    return connect(
+      (await certificates.issue(clusterId, { ...secrets, revision }, abandonments || undefined))
+        .quorateIdentity,
+    );
   }
 
   /** Requests the pool's machines, as a reconcile with these rows does. */

@@ -133,6 +133,7 @@ export async function createLinkFixture(environment: Record<string, string> = {}
     removed: {
       probe: async (address) => removedFacts.get(address) ?? { contact: 'unreachable' },
       reset: async (address) => void removedFacts.set(address, { contact: 'maintenance' }),
+      shutDown: async (address) => void removedFacts.delete(address),
     },
     work: app.get(TenantUnitOfWork),
     audit: app.get(AuditLog),

@@ -171,7 +171,7 @@ function declareMoveCommand(fleet: Command): void {
   });
 }
 
-export function declareDrainCommand(provider: Command): void {
+export function declareRetirementCommands(provider: Command): void {
   leaf(provider, {
     usage: 'drain <name>',
     about: 'Operators only: move all control planes of a provider to another, in stages',
@@ -184,5 +184,26 @@ export function declareDrainCommand(provider: Command): void {
     ],
     asOperator: true,
     run: () => (require('../commands/fleet-upgrades/fleet-upgrade-actions') as typeof upgrades).drain,
+  });
+  leaf(provider, {
+    usage: 'declare-lost <name>',
+    about:
+      'Operators only: declare a provider lost, and restore its clusters at another from their newest backups',
+    examples: ['quorate provider declare-lost rack-1 --to rack-2 --reason "fire" --machines-are-off'],
+    options: [
+      required('--to <provider>', 'a provider of the platform without offered classes'),
+      required('--reason <text>', 'recorded in the audit log of the platform'),
+      option('--machines-are-off', 'confirm that its machines are off, or cut off from workers and clients'),
+      option('--confirm <name>', "the provider's name, instead of typing it"),
+    ],
+    asOperator: true,
+    run: () => (require('../commands/fleet-upgrades/fleet-upgrade-actions') as typeof upgrades).declareLost,
+  });
+  leaf(provider, {
+    usage: 'withdraw-loss <name>',
+    about: 'Operators only: use a provider again that was declared lost',
+    examples: ['quorate provider withdraw-loss rack-1'],
+    asOperator: true,
+    run: () => (require('../commands/fleet-upgrades/fleet-upgrade-actions') as typeof upgrades).withdrawLoss,
   });
 }

@@ -3,7 +3,7 @@ import type * as actions from '../commands/machines/machine-actions';
 import type * as providers from '../commands/providers/provider-actions';
 import type * as joins from '../commands/join-tokens/join-actions';
 import { group, leaf, option, WATCH } from './declare-leaf';
-import { declareDrainCommand } from './fleet-commands';
+import { declareRetirementCommands } from './fleet-commands';
 
 const load = (): typeof actions => require('../commands/machines/machine-actions') as typeof actions;
 
@@ -92,7 +92,7 @@ function declareProviders(program: Command): void {
     asOperator: true,
     run: () => load().pointAlias,
   });
-  declareDrainCommand(provider);
+  declareRetirementCommands(provider);
   leaf(provider, {
     usage: 'delete <name>',
     about: 'Operators only: delete an empty provider of the platform, and revoke its agents',

@@ -39,7 +39,10 @@ export const isSafeFor = (agentId: string): Prisma.Sql => Prisma.sql`
     OR NOT EXISTS (SELECT FROM machine_classes k WHERE k.tenant_id = machine_requests.tenant_id AND k.name = offered_class
                    AND NOT k.shared_network))`;
 
-/** Hides `only_if_stopped` requests from an agent without power operations, which would ignore that condition. */
+/**
+ * An agent without power operations would ignore the condition `only_if_stopped`, and would not keep the disk of an
+ * abandoned machine, so it gets neither kind of request.
+ */
 export const fitsAgent = (supportsPower: boolean): Prisma.Sql => Prisma.sql`
-  (${supportsPower}::boolean OR NOT only_if_stopped
-    OR NOT (SELECT p.supports_power FROM providers p WHERE p.id = machine_requests.provider_id))`;
+  (${supportsPower}::boolean OR abandoned_at IS NULL AND (NOT only_if_stopped
+    OR NOT (SELECT p.supports_power FROM providers p WHERE p.id = machine_requests.provider_id)))`;

@@ -17,7 +17,9 @@ export function machineOf(
 ): MachineRow {
   const request = requests.find((r) => r.id === m.requestId);
   // After a platform restore, a cluster sends no requests to providers until an operator releases it.
-  const canAsk = cluster.recovery === null && providers.some((p) => p.id === m.providerId && p.supportsPower);
+  // The machines of a lost site are not powered on: an operator may have turned them off.
+  const canAsk =
+    cluster.recovery === null && providers.some((p) => p.id === m.providerId && p.supportsPower && !p.loss);
   const breakerIds = m.providerId === null ? [] : breakerIdsOf({ ...m, providerId: m.providerId });
   const presence: Presence = {
     history: historyFrom(m.history),

@@ -28,6 +28,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'begunAt', m.begun_at, 'isStartedByTenant', m.begun_at IS NULL,
     'hasChanged', coalesce(c.generation > m.begun_generation, false),
     'move', c.move, 'isRestoring', c.restore IS NOT NULL, 'isRotating', c.ca_rotation IS NOT NULL,
+    'newestBackupId', c.backup #> '{newest,id}',
     'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,
     'failsHealthCheck', coalesce(c.explain @> '{"refused": [{"reason": "HealthCheckNotPassed"}]}'
       AND c.health_checks @> '{"results": [{"state": "failed"}]}', false),

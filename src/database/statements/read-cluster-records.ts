@@ -22,7 +22,7 @@ export interface ClusterRecords {
   /** The providers that the cluster's machine sets name by alias or get machines from. */
   readonly providers: readonly Pick<
     Prisma.ProviderGetPayload<object>,
-    'id' | 'alias' | 'moreAliases' | 'lastHeartbeatAt' | 'supportsPower'
+    'id' | 'alias' | 'moreAliases' | 'lastHeartbeatAt' | 'supportsPower' | 'loss'
   >[];
   /** The classes that its sets name. The tenant's own class hides an offered one of the same name. */
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
@@ -56,7 +56,7 @@ export async function readClusterRecords(
     sets AS MATERIALIZED (
       SELECT s.* FROM machine_sets s JOIN cluster c ON s.tenant_id = c.tenant_id AND s.cluster_id = c.id
     ),
-    requests AS MATERIALIZED (SELECT * FROM machine_requests WHERE cluster_id = ${clusterId}::uuid),
+    requests AS MATERIALIZED (SELECT * FROM machine_requests WHERE cluster_id = ${clusterId}::uuid AND abandoned_at IS NULL),
     request_sets AS MATERIALIZED (
       SELECT * FROM machine_request_sets WHERE machine_set_id IN (SELECT id FROM sets)
     )
@@ -102,7 +102,7 @@ export async function readClusterRecords(
         ) r
       ),
       'providers', (
-        SELECT json_agg(json_build_object('id', id, 'alias', alias, 'more_aliases', more_aliases, 'last_heartbeat_at', last_heartbeat_at, 'supports_power', supports_power))
+        SELECT json_agg(json_build_object('id', id, 'alias', alias, 'more_aliases', more_aliases, 'last_heartbeat_at', last_heartbeat_at, 'supports_power', supports_power, 'loss', loss))
         FROM providers
         WHERE id IN (SELECT provider_id FROM request_sets UNION SELECT provider_id FROM requests) OR alias IN (SELECT source ->> 'provider' FROM sets)
           OR more_aliases && ARRAY(SELECT source ->> 'provider' FROM sets)

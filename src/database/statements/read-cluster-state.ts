@@ -1,17 +1,10 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { AutoscaleRange, ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { MarkKind } from '../../domain/machines/machine-marks';
 import { aliasesOf } from '../../domain/providers/placement';
-import { evaluateHeartbeat, type ProviderHealth } from '../../domain/providers/evaluate-heartbeat';
+import type { AbandonedMachines } from '../../domain/providers/lost-site';
 import { resourcesOf, type ChosenSize, type MachineShape } from '../../domain/sizes/size-tiers';
-import type {
-  MachineRequestView,
-  MachineSetView,
-  RemediationView,
-  RequestPhase,
-  SetSupply,
-} from '../../domain/planner/model/cluster-snapshot';
+import type { MachineSetView, RemediationView, SetSupply } from '../../domain/planner/model/cluster-snapshot';
 import type {
   ClusterRow,
   ClusterRows,
@@ -21,7 +14,6 @@ import type {
   PatchRow,
   ProjectionRow,
 } from '../../reconcile/cluster/cluster-rows';
-import { endDecisionOf } from './end-decision';
 import { machineOf } from './machine-row';
 import type { ClusterRecords } from './read-cluster-records';
 import {
@@ -44,6 +36,7 @@ import {
   etcdUpkeepFrom,
 } from './json-columns';
 import type { Turnover } from '../../domain/clusters/turnover';
+import { requestsOf, wasReshaped } from './request-rows';
 import { resolveSelectors } from './resolve-selectors';
 import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 import type { StoredMove } from '../../domain/planner/model/move-view';
@@ -53,30 +46,19 @@ import type { GrowthLimit } from '../../domain/planner/model/autoscaling-view';
 
 type ClusterRecord = ClusterRecords['cluster'];
 type SetRecord = ClusterRecords['sets'][number];
-type RequestRecord = ClusterRecords['requests'][number];
 
 export function rowsOf(stored: ClusterRecords): ClusterRows {
   const records = resolveSelectors(stored);
-  const {
-    cluster: record,
-    sets,
-    requestSets,
-    requests,
-    machines,
-    operations,
-    projections,
-    patches,
-  } = records;
+  const { cluster: record, sets, requestSets, machines, operations, projections, patches } = records;
   const marks = records.marks.map(markOf);
-  const health = healthOf(records);
   const supplies = suppliesOf(records);
   const move = (record.move ?? undefined) as StoredMove | undefined;
-  const setOfRequestSet = new Map(requestSets.map((rs) => [rs.id, rs.machineSetId]));
   return {
     cluster: {
       ...clusterOf(record, records.secretsRevision),
       ...backupOf(records),
       ...(move && { move: { ...move, at: new Date(move.at) } }),
+      ...given('abandoned', record.abandoned as AbandonedMachines | null),
       affiliatesCleaned: records.affiliatesCleaned,
       ...given('providerCaRevision', records.providerCaRevision || null),
       ...(records.secretsPending === true && { secretsPending: true }),
@@ -91,19 +73,7 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
         requestSets.find((rs) => rs.machineSetId === set.id),
       ),
     ),
-    requests: requests.map((r) => {
-      const setId = setOfRequestSet.get(r.requestSetId) ?? '';
-      const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
-      const set = sets.find(({ id }) => id === setId);
-      const isElsewhere =
-        set?.sourceKind === 'managed' && move !== undefined && move.providerId !== r.providerId;
-      return {
-        ...requestOf(r, setId, (isElsewhere && move.state === 'running') || isOutdated(set, supplies, r)),
-        ...(isElsewhere && { isElsewhere }),
-        providerHealth: health.get(r.providerId) ?? 'NeverSeen',
-        ...endDecisionOf(r, end, record.tenantId),
-      };
-    }),
+    requests: requestsOf(records, supplies, marks),
     machines: machines.map((m) => machineOf(m, records)),
     named: namedOf(records),
     remediations: records.remediations.map(remediationOf),
@@ -223,11 +193,6 @@ function markOf({ machineId, kind, by, at, reason, isOverride }: ClusterRecords[
   return { machineId, kind: kind as MarkKind, by, at, reason, ...(isOverride === true && { isOverride }) };
 }
 
-function healthOf({ providers }: ClusterRecords): ReadonlyMap<string, ProviderHealth> {
-  const now = new Date();
-  return new Map(providers.map((p) => [p.id, evaluateHeartbeat(p.lastHeartbeatAt, now)]));
-}
-
 /** Finds each set's provider. A managed set keeps the one that its alias named at first, until it is moved. */
 function suppliesOf({ sets, requestSets, providers, classes }: ClusterRecords): Map<string, SetSupply> {
   const supplies = new Map<string, SetSupply>();
@@ -280,30 +245,6 @@ function settingsOf(cluster: ClusterRecord, { name, turnover }: SetRecord): Sett
   };
 }
 
-/** Whether a set now asks for different machines. Only a managed control plane's size change reliably means that. */
-function wasReshaped(
-  set: SetRecord | undefined,
-  supplies: ReadonlyMap<string, SetSupply>,
-  shape: unknown,
-): boolean {
-  const wanted = set?.sourceKind === 'managed' ? supplies.get(set.id)?.shape : undefined;
-  return wanted !== undefined && !isDeepStrictEqual(shape, wanted);
-}
-
-/** A worker is outdated only by the name of its class, which a sync alone changes. */
-function isOutdated(
-  set: SetRecord | undefined,
-  supplies: ReadonlyMap<string, SetSupply>,
-  { spec }: RequestRecord,
-): boolean {
-  const { shape, className = (set?.turnover as Turnover | null)?.formerClass } = spec as {
-    shape?: unknown;
-    className?: string;
-  };
-  const wanted = set?.role === 'worker' ? supplies.get(set.id)?.className : undefined;
-  return wanted === undefined ? wasReshaped(set, supplies, shape) : (className ?? wanted) !== wanted;
-}
-
 function setOf(
   set: SetRecord,
   retired: boolean,
@@ -332,26 +273,6 @@ function setOf(
         reshaped: wasReshaped(set, supplies, requestSet.shape),
       },
     }),
-  };
-}
-
-function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineRequestView {
-  const { message: lastError, code } = (r.lastError ?? {}) as { message?: string; code?: string };
-  return {
-    id: r.id,
-    name: r.name,
-    setId,
-    phase: r.phase as RequestPhase,
-    createdAt: r.createdAt,
-    neverClaimed: r.fencingToken === 0n,
-    givenUp: r.phase === 'Failed' && r.nextAttemptAt === null,
-    outdated,
-    ...given('machineId', r.machineId),
-    ...given('deprovisionRequestedAt', r.deprovisionRequestedAt),
-    ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
-    ...given('gateOpenedAt', r.gateOpenedAt),
-    ...(lastError !== undefined && { lastError }),
-    ...((code === 'CAPACITY_DEPLETED' || code === 'QUOTA_EXCEEDED') && { lacksCapacity: true }),
   };
 }
 

@@ -14,7 +14,7 @@ export const withoutKey = (id: string): { publicKey: string; relayAddress: null 
 
 export async function retireLink(
   tx: Prisma.TransactionClient,
-  { id, name, providerId, clusterId, keepDisk }: MachineRequest,
+  { id, name, providerId, clusterId, keepDisk, abandonedAt }: MachineRequest,
   machineSetId: string | null,
 ): Promise<void> {
   const set = machineSetId === null ? null : await tx.machineSet.findFirst({ where: { id: machineSetId } });
@@ -24,6 +24,7 @@ export async function retireLink(
     providerId,
     clusterId,
     role: set?.role === 'worker' ? 'worker' : 'control-plane',
+    ...(abandonedAt !== null && { isAbandoned: true }),
     ...(keepDisk && { keepDiskUntil: new Date(now.getTime() + KEEP_DISK_SECONDS * SECOND_MS).toISOString() }),
   };
   await tx.machineLink.updateMany({

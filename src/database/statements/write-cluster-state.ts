@@ -1,6 +1,6 @@
 /** Cluster writes that need several statements. Each runs in a transaction that holds the reconcile lease. */
 import { isDeepStrictEqual } from 'node:util';
-import { Prisma } from '../../generated/prisma/client';
+import { Prisma, type MachineRequest } from '../../generated/prisma/client';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../domain/shared/condition';
 import { REQUESTED_REPAIRS } from '../../domain/machines/repair';
 import type { Removal } from '../../domain/planner/model/cluster-snapshot';
@@ -123,12 +123,7 @@ export async function forgetMachineSetRows(tx: Tx, machineSetId: string): Promis
   }
 }
 
-export async function forgetRequestRows(
-  tx: Tx,
-  clusterId: string,
-  requestId: string,
-  forced: boolean,
-): Promise<void> {
+export async function forgetRequestRows(tx: Tx, requestId: string, forced: boolean): Promise<void> {
   const request = await tx.machineRequest.findFirst({ where: { id: requestId } });
   // Keep a machine request that an agent has just claimed, because the agent may be creating its machine.
   const forgotten = await tx.machineRequest.deleteMany({
@@ -142,17 +137,23 @@ export async function forgetRequestRows(
     },
   });
   if (request !== null && forgotten.count > 0) {
-    const machines = await tx.machine.findMany({
-      where: { requestId },
-      select: { id: true, machineSetId: true },
-    });
-    await retireLink(tx, request, machines[0]?.machineSetId ?? null);
-    await tx.configPatch.deleteMany({
-      where: { clusterId, machineId: { in: machines.map(({ id }) => id) } },
-    });
-    await tx.machine.deleteMany({ where: { requestId } });
-    await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId } });
+    await forgetMachineOf(tx, request);
   }
+}
+
+/** Deletes a request's machine from its cluster, and ends its tunnel. */
+export async function forgetMachineOf(tx: Tx, request: MachineRequest): Promise<void> {
+  const { id: requestId, clusterId } = request;
+  const machines = await tx.machine.findMany({
+    where: { requestId },
+    select: { id: true, machineSetId: true },
+  });
+  await retireLink(tx, request, machines[0]?.machineSetId ?? null);
+  await tx.configPatch.deleteMany({
+    where: { clusterId, machineId: { in: machines.map(({ id }) => id) } },
+  });
+  await tx.machine.deleteMany({ where: { requestId } });
+  await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId } });
 }
 
 /** Records a stage of a machine's removal. An existing timestamp is kept, because deadlines count from the first one. */

@@ -57,6 +57,7 @@ export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<v
     where: {
       clusterId,
       phase: { not: 'Deprovisioned' },
+      abandonedAt: null,
       OR: [{ gateReason: { in: NOT_WIPED } }, { keepDisk: true }],
     },
     orderBy: { id: 'asc' },

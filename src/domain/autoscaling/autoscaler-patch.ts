@@ -17,6 +17,8 @@ export interface AutoscalerPlacement {
   readonly secretsRevision: number;
   /** How often the provider gateway's CA was replaced, if ever. Each time changes the files and the pod. */
   readonly providerCaRevision?: number | undefined;
+  /** How often the cluster has abandoned machines, if ever. Each time revokes the autoscaler's certificate. */
+  readonly abandonments?: number | undefined;
 }
 
 /** PEM texts. An identity has a certificate and its key in one file, so that they are replaced together. */
@@ -62,6 +64,7 @@ export function autoscalerPatch({
   hiddenNodes,
   secretsRevision,
   providerCaRevision,
+  abandonments,
 }: AutoscalerPlacement): WeightedPatch {
   const identity = pathOf('quorateIdentity');
   const cloudConfig = {
@@ -81,11 +84,13 @@ export function autoscalerPatch({
       { mountPath: '/kubeconfig', content: JSON.stringify(KUBECONFIG) },
       ...CREDENTIALS.map((name) => ({ mountPath: `/${name}.pem`, content: placeholderOf(name) })),
       ...(caRevision === undefined ? [] : [{ mountPath: '/provider-ca-revision', content: caRevision }]),
+      ...(abandonments === undefined ? [] : [{ mountPath: '/abandonments', content: String(abandonments) }]),
     ],
   };
   const annotations = {
     'quorate.dev/secrets-revision': String(secretsRevision),
     ...(caRevision !== undefined && { 'quorate.dev/provider-ca-revision': caRevision }),
+    ...(abandonments !== undefined && { 'quorate.dev/abandonments': String(abandonments) }),
   };
   const metadata = { name: AUTOSCALER.name, namespace: AUTOSCALER.namespace, annotations };
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: autoscalerPodSpec(kubernetesVersion) };

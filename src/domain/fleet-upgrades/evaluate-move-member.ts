@@ -1,4 +1,4 @@
-/** The state of a cluster in the drain of a provider. It follows from the cluster's latest move, whoever asked for that. */
+/** Evaluates a cluster's progress while its provider is drained. Its latest move counts, even if the drain did not start it. */
 import { MINUTE_MS } from '../shared/units';
 import type { MemberCluster, MemberState, Outcome } from './fleet-member';
 
@@ -6,6 +6,8 @@ import type { MemberCluster, MemberState, Outcome } from './fleet-member';
 export interface Drain {
   readonly from: string;
   readonly to: string;
+  /** The source was declared lost, so its clusters are restored instead of moved. */
+  readonly isLost?: boolean;
 }
 
 /** A move that waits this long is held up by its cluster: a closed window, another change or a lost member. */

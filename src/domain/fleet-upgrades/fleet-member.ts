@@ -45,6 +45,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly hasChanged?: boolean;
   readonly move?: StoredMove | null;
   readonly isRestoring?: boolean;
+  /** The newest verified backup. */
+  readonly newestBackupId?: string | null;
   readonly isRotating?: boolean;
   /** The cluster got the target versions in another way than from this fleet upgrade. */
   readonly isStartedByTenant?: boolean;

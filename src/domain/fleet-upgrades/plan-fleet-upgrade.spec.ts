@@ -337,3 +337,45 @@ describe('maintenance windows and automatic upgrades', () => {
     expect(planOf([done, member('b', 'Waiting')], automatic).state).toBe(state);
   });
 });
+
+describe('the rollout of a lost site', () => {
+  const down: MemberCluster = { ...old, state: 'Degraded', newestBackupId: 'b1' };
+  const move = {
+    providerId: 'p',
+    to: 'new',
+    by: 'ann',
+    reason: 'fire',
+    at: '',
+    overridesWindow: true,
+    state: 'done',
+  } as const;
+  const plan = (cluster: MemberCluster, ageMs: number, over: Partial<FleetUpgradeView> = {}) =>
+    planFleetUpgrade(
+      run([member('a', 'Waiting', { cluster, message: 'it may serve' })], {
+        drain: { from: 'old', to: 'new', isLost: true },
+        stages: [],
+        startedAt: ago(ageMs),
+        ...over,
+      }),
+      NOW,
+    );
+
+  test('tries a refused restore again, unless the installation is frozen', () => {
+    expect([plan(down, 60_000).begin, plan(down, 60_000, { isFrozen: true }).begin]).toEqual([['a'], []]);
+  });
+
+  test.each<[string, MemberCluster, number, MemberState, string]>([
+    ['is still refused after 15 minutes', down, HOUR / 4, 'Skipped', 'not restored: it may serve'],
+    ['has no backup', old, 0, 'Skipped', 'not restored: the cluster has no verified backup'],
+    [
+      'is being restored at the new site',
+      { ...down, move, isRestoring: true },
+      HOUR,
+      'Upgrading',
+      'restoring',
+    ],
+    ['was restored at the new site', { ...down, move }, HOUR, 'Done', ''],
+  ])('starts nothing for a cluster that %s', (_title, cluster, ageMs, state, message) => {
+    expect(plan(cluster, ageMs)).toMatchObject({ begin: [], changes: [{ state, message }] });
+  });
+});

@@ -8,6 +8,7 @@ import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import { compareVersions } from '../version/parse-version';
 import { evaluateConfigMember, isConfigParked, isFree, mayBlameConfig } from './evaluate-config-member';
+import { evaluateLostMember } from './evaluate-lost-member';
 import { evaluateMoveMember, isMoveParked, type Drain } from './evaluate-move-member';
 import {
   countTenants,
@@ -25,6 +26,7 @@ import {
   type Outcome,
 } from './fleet-member';
 import { hasStalled, isParked } from './park-member';
+import { hasEnded, stageOf } from './rollout-stages';
 
 export const FLEET_UPGRADE_STATES = ['Running', 'Paused', 'Halted', 'Aborted', 'Succeeded'] as const;
 export type FleetUpgradeState = (typeof FLEET_UPGRADE_STATES)[number];
@@ -57,6 +59,7 @@ export interface FleetUpgradeTerms extends PlannedUpgrade {
 
 export interface FleetUpgradeView extends FleetUpgradeTerms {
   readonly state: FleetUpgradeState;
+  readonly startedAt?: Date;
   /** The number of failed clusters that an operator acknowledged by resuming, without the failures of tenants. */
   readonly forgiven: number;
   /** The number of tenants whose own failures an operator acknowledged. */
@@ -109,7 +112,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     }));
   const of = (state: MemberState): readonly FleetMember[] => members.filter((m) => m.state === state);
   const [waiting, upgrading, failed] = [of('Waiting'), of('Upgrading'), of('Failed')];
-  const progress = `${of('Done').length} of ${counted(members.length - of('Skipped').length, 'cluster')} ${run.drain === undefined ? 'upgraded' : 'moved'}`;
+  const progress = describeProgress(run, members);
   const isOver = waiting.length + upgrading.length === 0;
   const stands = { state: run.state, isOver: false, isStalled: false, message: progress, changes, begin: [] };
 
@@ -155,6 +158,16 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   };
 }
 
+/** A lost site's skipped clusters count too, because they may still be down. */
+function describeProgress({ drain }: FleetUpgradeView, members: readonly FleetMember[]): string {
+  const done = members.filter(({ state }) => state === 'Done').length;
+  if (drain?.isLost === true) {
+    return `${done} of ${counted(members.length, 'cluster')} restored`;
+  }
+  const total = members.filter(({ state }) => state !== 'Skipped').length;
+  return `${done} of ${counted(total, 'cluster')} ${drain === undefined ? 'upgraded' : 'moved'}`;
+}
+
 function makesRoom(run: FleetUpgradeView, member: FleetMember, now: Date): boolean {
   const { cluster } = member;
   if (cluster === undefined) {
@@ -177,47 +190,8 @@ function countFailures(run: FleetUpgradeView, failed: readonly FleetMember[]): n
   );
 }
 
-/** A cluster that failed for its tenant's reasons says nothing about the release, so another takes its place. */
-const hasEnded = ({ state, isTenantFailure }: FleetMember): boolean =>
-  state === 'Done' || (state === 'Failed' && isTenantFailure !== true);
-
 const describeStall = ({ name, message, progressedAt }: FleetMember, now: Date): string =>
   `${name} has made no progress since ${formatTime(progressedAt ?? now)}${message === '' ? '' : `: ${message}`}`;
-
-interface Stage {
-  /** The stage number, from 1. */
-  readonly number: number;
-  /** How many clusters may be upgraded up to and including this stage. */
-  readonly limit: number;
-  /** Set once the rollout stage has ended: when the next one starts. */
-  readonly until?: Date;
-}
-
-/** A stage ends when its clusters have finished, and the next starts after the soak time. */
-function stageOf({ stages, soakMs }: FleetUpgradeView, members: readonly FleetMember[], now: Date): Stage {
-  const total = members.filter(({ state }) => state !== 'Skipped').length;
-  const ends = members
-    .filter(hasEnded)
-    .map(({ endedAt = now }) => endedAt.getTime())
-    .sort((a, b) => a - b);
-  for (const [index, share] of stages.entries()) {
-    const limit = Math.min(total, limitOf(share, total));
-    const end = ends[limit - 1];
-    if (end === undefined) {
-      return { number: index + 1, limit };
-    }
-    if (now.getTime() - end < soakMs && limit < total) {
-      return { number: index + 1, limit, until: new Date(end + soakMs) };
-    }
-  }
-  return { number: stages.length + 1, limit: total };
-}
-
-/** Converts a rollout stage, `3` or `10%`, to a number of clusters, at least one. */
-export function limitOf(share: string, total: number): number {
-  const number = parseInt(share, 10);
-  return Math.max(1, share.endsWith('%') ? Math.ceil((total * number) / 100) : number);
-}
 
 function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): Outcome {
   const { state, message, cluster } = member;
@@ -229,6 +203,7 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
       return stays;
     case 'Done':
       return !isGone &&
+        run.drain?.isLost !== true &&
         hasVersions(run, cluster) &&
         (run.platformConfigId === undefined || mayBlameConfig(cluster)) &&
         isLongDegraded(cluster, now) &&
@@ -244,7 +219,7 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
     return evaluateConfigMember(run, state, cluster, now);
   }
   if (run.drain !== undefined) {
-    return evaluateMove({ ...run, drain: run.drain }, state, cluster, now);
+    return evaluateDrained({ ...run, drain: run.drain }, member, cluster, now);
   }
   const awaitsOverride = state === 'Waiting' && run.overridesWindow === true && isOutsideWindow(cluster);
   if (hasVersions(run, cluster) && !awaitsOverride) {
@@ -271,12 +246,15 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
     : { state, message: whyNotNow(run, cluster, now) ?? '' };
 }
 
-function evaluateMove(
+function evaluateDrained(
   run: FleetUpgradeView & { readonly drain: Drain },
-  state: MemberState,
+  { state, message }: FleetMember,
   cluster: MemberCluster,
   now: Date,
 ): Outcome {
+  if (run.drain.isLost === true) {
+    return evaluateLostMember(run, state === 'Waiting' ? message : '', cluster, now);
+  }
   const begun = evaluateMoveMember(run.drain, state, cluster);
   if (run.state !== 'Aborted') {
     return begun ?? { state: 'Waiting', message: whyNotNow(run, cluster, now) ?? '' };

@@ -15,15 +15,20 @@ export interface LinkRemoval {
   readonly role: 'control-plane' | 'worker';
   /** ISO 8601. It was removed for a restore, and its disk may be newer than the backup. */
   readonly keepDiskUntil?: string;
+  /** It was left behind at a lost site, where it may still serve old data with its peers. */
+  readonly isAbandoned?: true;
 }
 
 export function decideWipe(
-  { keepDiskUntil }: LinkRemoval,
+  { keepDiskUntil, isAbandoned }: LinkRemoval,
   { contact, stage, etcd }: MachineFacts,
   now: Date,
-): 'wiped' | 'reset' | 'wait' {
+): 'wiped' | 'reset' | 'shut-down' | 'wait' {
   if (contact === 'maintenance') {
     return 'wiped';
+  }
+  if (isAbandoned === true) {
+    return contact === 'configured' ? 'shut-down' : 'wait';
   }
   const isKept = keepDiskUntil !== undefined && now < new Date(keepDiskUntil);
   // It may have joined its cluster's etcd again, whose quorum would then need it, or it may be the only copy of another.

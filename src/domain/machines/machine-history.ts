@@ -17,6 +17,8 @@ export interface MachineHistory extends StartupProgress {
   /** The last reported names. A patch may replace the hostname that Quorate assigned. */
   readonly hostname?: string;
   readonly nodeName?: string;
+  /** The last reported ID in the discovery service, which must refuse the machine if it is abandoned. */
+  readonly nodeId?: string;
   /** The kubelet process that was last seen with a Node, identified by `ServiceFact.since`. */
   readonly registeredKubelet?: string;
   /** When the machine was first seen healthy, if ever. */
@@ -109,6 +111,7 @@ export function remember(
     ...(schematicId !== undefined && { schematicId }),
     ...(overlay && { overlay }),
     ...rememberNode(history, facts),
+    ...rememberNodeId(history, facts),
     ...rememberOutages(history, facts, timing),
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
@@ -140,6 +143,11 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
     ...(nodeName !== undefined && { nodeName }),
     ...(registeredKubelet !== undefined && { registeredKubelet }),
   };
+}
+
+function rememberNodeId(history: MachineHistory, facts: MachineFacts): MachineHistory {
+  const nodeId = facts.nodeId ?? history.nodeId;
+  return nodeId === undefined ? {} : { nodeId };
 }
 
 /** Moves `since` forward by the platform's downtime, during which the machine may have been healthy. */

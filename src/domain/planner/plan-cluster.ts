@@ -7,6 +7,7 @@ import { DISRUPTIONS } from './disruption-table';
 import { clusterConditions } from './status/cluster-conditions';
 import { findStuck } from './status/find-stuck';
 import { nameCommands } from './status/name-commands';
+import { abandonLostMachines } from './backups/plan-abandonment';
 import { awaitJournal } from './backups/await-journal';
 import { withdrawOperatorRestore } from './backups/operator-restore';
 import { dropEndedRestore, withholdRecovered } from './backups/platform-recovery';
@@ -90,8 +91,10 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
     chooseDisruption(snapshot, snapshot.cluster.standby && snapshot.cluster.wasReady ? [] : DISRUPTIONS),
     explainNetworkPaths(snapshot),
   ];
-  const drop = dropEndedRestore(snapshot) ?? withdrawOperatorRestore(snapshot);
-  const planned = drop === undefined ? parts.flatMap((p) => p.steps) : [drop];
+  // Each of these steps makes the other plans obsolete.
+  const first =
+    dropEndedRestore(snapshot) ?? withdrawOperatorRestore(snapshot) ?? abandonLostMachines(snapshot);
+  const planned = first === undefined ? parts.flatMap((p) => p.steps) : [first];
   const { steps, waiting: unrecorded } = awaitJournal(
     snapshot,
     skipBootstrapOnRemediated(withoutDataLoss(snapshot, configsAfterGatewayPort(snapshot, planned))),
@@ -124,7 +127,9 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
 function planDeletion(snapshot: ClusterSnapshot): PartialPlan {
   const { waiting: backup, ...skipped } = awaitFinalBackup(snapshot);
   const { progress, ...teardown } = planTeardown(snapshot, skipped);
-  const { steps, waiting } = joinContributions([planPowerChecks(snapshot), backup ?? teardown]);
+  const abandon = abandonLostMachines(snapshot);
+  const next = backup ?? (abandon === undefined ? teardown : { steps: [abandon], waiting: [] });
+  const { steps, waiting } = joinContributions([planPowerChecks(snapshot), next]);
   const left = snapshot.machines.filter((m) => !m.gone).length;
   const message = `${counted(left, 'machine')} and ${counted(snapshot.requests.length, 'machine request')} left`;
   return {

@@ -13,27 +13,32 @@ export interface ProviderUse {
   readonly name: string;
   readonly aliases: readonly string[];
   readonly offeredClasses: readonly string[];
-  /** The control planes that have machines there, get their next ones there, or are moving there. */
+  readonly isLost: boolean;
+  /** The control planes that have machines there, get their next ones there, or are moving there, also from a lost site. */
   readonly controlPlanes: number;
   /** All its machines and open requests, also those that no cluster has. */
   readonly machines: number;
 }
 
-/** Throws PROVIDER_OFFERS_WORKERS. */
-export function admitControlPlanes({ name, offeredClasses: [offered] }: ProviderUse): void {
+/** Throws PROVIDER_OFFERS_WORKERS, or PROVIDER_LOST. */
+export function admitControlPlanes({ name, isLost, offeredClasses: [offered] }: ProviderUse): void {
+  if (isLost) {
+    throw new DomainError('refused', 'PROVIDER_LOST', `provider ${name} was declared lost`);
+  }
   if (offered !== undefined) {
     const message = `provider ${name} runs tenants' workers of the class ${offered}, so it cannot host control planes`;
     throw new DomainError('refused', 'PROVIDER_OFFERS_WORKERS', message);
   }
 }
 
-/** Throws PROVIDER_IN_USE. */
-export function admitDeletion({ name, aliases, offeredClasses, controlPlanes, machines }: ProviderUse): void {
+/** Throws PROVIDER_IN_USE. A lost provider may never return to delete its machines, so they do not count. */
+export function admitDeletion(provider: ProviderUse): void {
+  const { name, aliases, offeredClasses, controlPlanes, machines, isLost } = provider;
   const uses = [
     ...aliases.map((alias) => `the alias ${alias}`),
     ...offeredClasses.map((offered) => `the offered class ${offered}`),
     ...(controlPlanes > 0 ? [counted(controlPlanes, 'control plane')] : []),
-    ...(machines > 0 ? [counted(machines, 'machine')] : []),
+    ...(machines > 0 && !isLost ? [counted(machines, 'machine')] : []),
   ];
   if (uses.length > 0) {
     throw new DomainError('refused', 'PROVIDER_IN_USE', `provider ${name} still has ${uses.join(', ')}`);
@@ -47,7 +52,7 @@ export function admitDrain(source: ProviderUse, target: ProviderUse): void {
     throw new DomainError(
       'refused',
       'PROVIDER_IN_USE',
-      `provider ${source.name} cannot be drained to itself`,
+      `provider ${source.name} cannot hand its control planes to itself`,
     );
   }
   if (alias !== undefined) {
@@ -61,4 +66,10 @@ export function admitDrain(source: ProviderUse, target: ProviderUse): void {
     );
   }
   admitControlPlanes(target);
+}
+
+/** Throws like `admitDrain`. Only control planes are restored, so a provider of workers cannot be declared lost. */
+export function admitLoss(source: ProviderUse, target: ProviderUse): void {
+  admitControlPlanes({ ...source, isLost: false });
+  admitDrain(source, target);
 }

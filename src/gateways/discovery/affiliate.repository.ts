@@ -12,7 +12,10 @@ export abstract class AffiliateRepository {
   abstract clusterIds(): Promise<readonly string[]>;
   /** Lists a cluster's affiliates, without expired records and endpoints. */
   abstract list(clusterKey: string): Promise<readonly StoredAffiliate[]>;
-  /** @throws DomainError `limited` if the cluster has too many affiliates. */
+  /**
+   * Ignores the record of an abandoned machine. An error would also reach the peers that report its endpoints.
+   * @throws DomainError `limited` if the cluster has too many affiliates.
+   */
   abstract update(clusterKey: string, update: AffiliateUpdate): Promise<void>;
   abstract delete(clusterKey: string, id: string): Promise<void>;
   abstract deleteExpired(): Promise<void>;

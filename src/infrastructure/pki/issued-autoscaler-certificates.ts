@@ -19,9 +19,13 @@ export class IssuedAutoscalerCertificates extends AutoscalerCertificates {
     super();
   }
 
-  async issue(clusterId: string, secrets: SecretsBundle): Promise<AutoscalerCredentials> {
+  async issue(
+    clusterId: string,
+    secrets: SecretsBundle,
+    abandonments?: number,
+  ): Promise<AutoscalerCredentials> {
     const request = { commonName: AUTOSCALER.user, usage: 'client', now: this.now(), ttlMs: TTL_MS } as const;
-    const uris = [autoscalerUri({ clusterId, revision: secrets.revision ?? 0 })];
+    const uris = [autoscalerUri({ clusterId, revision: secrets.revision ?? 0, abandonments })];
     const kubernetes = await (await CertificateAuthority.load(secrets.certs.k8s)).issue(request);
     // Read each time: a config that is sent because the CA was replaced must have the new one.
     const gatewayCa = providerAuthority(this.store, this.now);

@@ -146,6 +146,12 @@ export class GrpcTalosMachines extends TalosMachines {
     return this.command(target, (connection) => reboot(connection, this.commandDeadline()));
   }
 
+  async shutDown(target: ConfiguredTarget): Promise<void> {
+    await this.command(target, ({ machine }) =>
+      unary(machine, MachineServiceService.shutdown, { force: true }, this.commandDeadline()),
+    );
+  }
+
   async forfeitLeadership(target: ConfiguredTarget): Promise<void> {
     await this.command(target, ({ machine }) =>
       unary(machine, MachineServiceService.etcdForfeitLeadership, {}, this.commandDeadline()),

@@ -21,6 +21,10 @@ export class TalosRemovedMachines extends RemovedMachines {
     await this.talos.reset(await this.targetOf(address, removal), WIPE);
   }
 
+  async shutDown(address: string, removal: LinkRemoval): Promise<void> {
+    await this.talos.shutDown(await this.targetOf(address, removal));
+  }
+
   private async targetOf(address: string, { clusterId, role }: LinkRemoval): Promise<ConfiguredTarget> {
     return { ...linkEndpoints(address), role, secrets: await this.secrets.load(clusterId) };
   }

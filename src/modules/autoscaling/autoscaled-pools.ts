@@ -1,6 +1,10 @@
 /** What an autoscaler may read and change: the autoscaled pools of the cluster in its certificate. */
 import { LRUCache } from 'lru-cache';
-import { isRevoked, type AutoscalerIdentity } from '../../domain/autoscaling/autoscaler-identity';
+import {
+  isAbandoned,
+  isRevoked,
+  type AutoscalerIdentity,
+} from '../../domain/autoscaling/autoscaler-identity';
 import { templateNode, type TemplateNode } from '../../domain/autoscaling/template-node';
 import { findGroup, type NodeGroup } from '../../domain/planner/autoscaling/node-groups';
 import { updateLimits, type Scaling } from '../../domain/planner/autoscaling/scale-pool';
@@ -21,7 +25,11 @@ export const unknownAutoscaler = (): DomainError =>
   );
 
 function admit(caller: AutoscalerIdentity, pools: ClusterPools | undefined): ClusterPools {
-  if (pools === undefined || isRevoked(caller, pools.secretsRevision)) {
+  if (
+    pools === undefined ||
+    isRevoked(caller, pools.secretsRevision) ||
+    isAbandoned(caller, pools.abandonments)
+  ) {
     throw unknownAutoscaler();
   }
   return pools;

@@ -19,6 +19,7 @@ export interface ClusterPools {
   readonly snapshot: ClusterSnapshot;
   readonly groups: readonly NodeGroup[];
   readonly secretsRevision: number;
+  readonly abandonments: number;
   /** The Talos version at cluster creation. */
   readonly contractVersion: string;
 }
@@ -62,10 +63,10 @@ export class PoolRepository {
       return undefined;
     }
     const rows = rowsOf(records);
-    const { tenantId, secretsRevision, createdWithTalos: contractVersion } = rows.cluster;
+    const { tenantId, secretsRevision, abandoned, createdWithTalos: contractVersion } = rows.cluster;
     const snapshot = buildSnapshot(rows, this.settings, new Date());
     const groups = listNodeGroups(snapshot, await readHeadroom(tx, tenantId));
-    return { snapshot, groups, secretsRevision, contractVersion };
+    return { snapshot, groups, secretsRevision, abandonments: abandoned?.times ?? 0, contractVersion };
   }
 }
 

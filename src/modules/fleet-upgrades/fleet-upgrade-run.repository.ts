@@ -152,10 +152,12 @@ export class FleetUpgradeRunRepository {
       FROM clusters c WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = ${clusterId}::uuid AND c.id = m.cluster_id`;
   }
 
-  locate(clusterIds: readonly string[]): Promise<Pick<Candidate, 'clusterId' | 'tenantId' | 'cluster'>[]> {
+  locate(
+    clusterIds: readonly string[],
+  ): Promise<(Pick<Candidate, 'clusterId' | 'tenantId' | 'cluster'> & { readonly tenant: string })[]> {
     return this.prisma.$queryRaw`
-      SELECT id::text AS "clusterId", tenant_id::text AS "tenantId", name AS cluster
-      FROM clusters WHERE id = ANY (${[...clusterIds]}::uuid[])`;
+      SELECT c.id::text AS "clusterId", c.tenant_id::text AS "tenantId", c.name AS cluster, t.name AS tenant
+      FROM clusters c JOIN tenants t ON t.id = c.tenant_id WHERE c.id = ANY (${[...clusterIds]}::uuid[])`;
   }
 
   /**

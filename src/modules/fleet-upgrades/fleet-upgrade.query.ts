@@ -1,6 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { MemberState } from '../../domain/fleet-upgrades/fleet-member';
-import { limitOf } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
+import { limitOf } from '../../domain/fleet-upgrades/rollout-stages';
 import type { Consequence } from '../../domain/preview/list-consequences';
 import { counted } from '../../domain/shared/counted';
 import { firstFew } from '../../domain/shared/first-few';

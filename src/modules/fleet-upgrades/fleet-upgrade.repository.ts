@@ -110,6 +110,14 @@ export class FleetUpgradeRepository {
     };
   }
 
+  /** Ends a provider's open drain at once. The moves and restores that it has requested stay. */
+  async endDrain(tx: TenantTx, from: string, endedAt: Date): Promise<void> {
+    await clientOf(tx).fleetUpgrade.updateMany({
+      where: { endedAt: null, drain: { path: ['from'], equals: from } },
+      data: { state: 'Aborted', endedAt },
+    });
+  }
+
   /** Throws FLEET_UPGRADE_OPEN if another fleet upgrade that an operator started is in progress. */
   async create(
     tx: TenantTx,

@@ -27,6 +27,8 @@ import {
   toDrainRequest,
   toRequest,
 } from './fleet-upgrades.schemas';
+import { DeclareProviderLost, WithdrawProviderLoss } from './lost-site.command';
+import { declareProviderLost, withdrawProviderLoss } from './lost-site.schemas';
 
 type Upgrade = ResponseOf<typeof getFleetUpgrade>;
 type Started = HttpResponse<ResponseOf<typeof startFleetUpgrade>>;
@@ -55,6 +57,17 @@ export class FleetUpgradesController {
   @Route(drainProvider)
   drain(@Checked() call: Call<typeof drainProvider>): Promise<Started> {
     return this.startOrPreview(call, toDrainRequest(call.params.name, call.body));
+  }
+
+  @Route(declareProviderLost)
+  async declareLost(@Checked() call: Call<typeof declareProviderLost>): Promise<Upgrade> {
+    const command = new DeclareProviderLost(invocationOf(call), call.params.name, call.body);
+    return presentFleetUpgrade(await this.commands.execute(command));
+  }
+
+  @Route(withdrawProviderLoss)
+  async withdrawLoss(@Checked() call: Call<typeof withdrawProviderLoss>): Promise<void> {
+    await this.commands.execute(new WithdrawProviderLoss(invocationOf(call), call.params.name));
   }
 
   private async startOrPreview(

@@ -15,6 +15,7 @@ import {
 } from './fleet-upgrade.query';
 import { FleetUpgradeRepository } from './fleet-upgrade.repository';
 import { FleetUpgradesController } from './fleet-upgrades.controller';
+import { DeclareProviderLostHandler, WithdrawProviderLossHandler } from './lost-site.command';
 import { FleetUpgradeRunner } from './run-fleet-upgrades';
 
 @Module({
@@ -31,6 +32,8 @@ import { FleetUpgradeRunner } from './run-fleet-upgrades';
     StartFleetUpgradeHandler,
     PreviewFleetUpgradeHandler,
     ControlFleetUpgradeHandler,
+    DeclareProviderLostHandler,
+    WithdrawProviderLossHandler,
     GetFleetUpgradeHandler,
     ListFleetUpgradesHandler,
     ListFleetUpgradeClustersHandler,

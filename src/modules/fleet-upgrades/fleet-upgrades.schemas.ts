@@ -107,7 +107,14 @@ export const FleetUpgradeModel = z
         "It rolls out a change of the platform's machine config, such as MANAGED_CONFIG_PATCH, and no versions.",
       ),
     drain: z
-      .strictObject({ from: z.string(), to: z.string() })
+      .strictObject({
+        from: z.string(),
+        to: z.string(),
+        isLost: z
+          .boolean()
+          .optional()
+          .describe('The source was declared lost, so its clusters are restored.'),
+      })
       .nullable()
       .describe('It moves the control planes of one provider to another, and rolls out no versions.'),
     overridesWindow: z.boolean(),

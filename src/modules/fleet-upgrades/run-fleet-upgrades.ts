@@ -10,6 +10,7 @@ import {
 import { describePlan, earliestStart } from '../../domain/maintenance/upgrade-start';
 import { DomainError } from '../../domain/shared/errors';
 import { MoveControlPlane } from '../clusters/commands/move.command';
+import { RestoreCluster } from '../clusters/commands/restore-cluster.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
 import { MaintenanceNotices } from '../maintenance/maintenance-notices';
 import { PatchUpgrades } from '../maintenance/patch-upgrades';
@@ -30,6 +31,8 @@ const ANNOUNCED_AT_ONCE = 200;
 const TRANSIENT: readonly string[] = ['stale', 'limited', 'unavailable'];
 /** The route that starts a drain admits only this role. */
 const OPERATOR = { role: 'platform-admin', ownTenant: false } as const;
+/** The tenant reads it, and the operator's own reason may name a provider. */
+const LOSS_REASON = 'the infrastructure of the control plane is lost';
 const FAULT = 'could not start the upgrade; see the worker log';
 
 /**
@@ -65,7 +68,9 @@ export class FleetUpgradeRunner {
   private async advance(run: ClaimedFleetUpgrade, now: Date, signal?: AbortSignal): Promise<void> {
     const isFrozen = (await this.freezes.current()) !== undefined;
     const plan = planFleetUpgrade({ ...run, isFrozen }, now);
-    await this.announce(run, plan, now);
+    if (run.drain?.isLost !== true) {
+      await this.announce(run, plan, now);
+    }
     const begun = await this.begin(run, plan.begin, now, signal);
     const others = plan.changes.filter((c) => !begun.some(({ clusterId }) => clusterId === c.clusterId));
     const changes = [...others, ...begun];
@@ -111,7 +116,7 @@ export class FleetUpgradeRunner {
       return clusterIds.map((clusterId) => ({ clusterId, state: 'Upgrading', message: '' }));
     }
     const changes: MemberChange[] = [];
-    for (const { clusterId, tenantId, cluster } of await this.repository.locate(clusterIds)) {
+    for (const { clusterId, tenantId, tenant, cluster } of await this.repository.locate(clusterIds)) {
       if (signal?.aborted === true) {
         break;
       }
@@ -120,11 +125,13 @@ export class FleetUpgradeRunner {
       try {
         const current = run.members.find((member) => member.clusterId === clusterId)?.cluster;
         await this.repository.markBegun(run.id, clusterId, now);
-        await this.start(run, invocation, cluster, current);
+        await this.start(run, invocation, { cluster, tenant }, current);
         changes.push({ clusterId, state: 'Upgrading', message: '' });
       } catch (error) {
         if (error instanceof DomainError) {
-          const state = TRANSIENT.includes(error.kind) ? 'Waiting' : 'Skipped';
+          // The outage of a lost site's cluster may not be confirmed yet.
+          const mayPass = TRANSIENT.includes(error.kind) || run.drain?.isLost === true;
+          const state = mayPass ? 'Waiting' : 'Skipped';
           changes.push({ clusterId, state, message: whyRefused(error) });
           if (state === 'Skipped') {
             // The refusal of a move can name a provider.
@@ -147,11 +154,16 @@ export class FleetUpgradeRunner {
   private start(
     run: ClaimedFleetUpgrade,
     invocation: Invocation,
-    cluster: string,
+    target: { readonly tenant: string; readonly cluster: string },
     current: MemberCluster | undefined,
   ): Promise<unknown> {
     const { drain, reason } = run;
     const isImmediate = run.overridesWindow === true;
+    const { cluster } = target;
+    if (drain?.isLost === true) {
+      const input = { backup: current?.newestBackupId ?? '', reason: LOSS_REASON };
+      return this.commands.execute(new RestoreCluster(invocation, OPERATOR, run.tenantId, target, input));
+    }
     if (drain !== undefined) {
       const request = { cluster, to: drain.to, reason, overrideWindow: isImmediate, isDryRun: false };
       return this.commands.execute(new MoveControlPlane(invocation, OPERATOR, run.tenantId, request));

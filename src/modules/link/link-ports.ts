@@ -29,6 +29,7 @@ export abstract class MaintenanceMachines {
 export abstract class RemovedMachines {
   abstract probe(address: string, removal: LinkRemoval): Promise<MachineFacts>;
   abstract reset(address: string, removal: LinkRemoval): Promise<void>;
+  abstract shutDown(address: string, removal: LinkRemoval): Promise<void>;
 }
 
 /** Issues worker certificates in place of a cluster's trustd. All values are PEM. */

@@ -1,4 +1,4 @@
-/** Wipes a removed machine that has connected again. Each call takes one step. */
+/** Wipes a removed machine that has connected again, or shuts down an abandoned one. Each call takes one step. */
 import type { AuditLog } from '../../database/audit-log';
 import type { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { decideWipe, type LinkRemoval } from '../../domain/link/removed-machine';
@@ -18,6 +18,8 @@ export async function wipeRemoved(parts: WipeParts, peer: Peer, removal: LinkRem
   const decision = decideWipe(removal, await removed.probe(address, removal), new Date());
   if (decision === 'reset') {
     await removed.reset(address, removal);
+  } else if (decision === 'shut-down') {
+    await removed.shutDown(address, removal);
   } else if (decision === 'wiped') {
     await work.run(tenantId, async (tx) => {
       if (await links.recordWiped(tx, id)) {

@@ -248,13 +248,18 @@ export class MachineRequestRepository {
     });
   }
 
-  recordDeprovisioned(tx: TenantTx, held: HeldRequest): Promise<boolean> {
-    return this.write(tx, held, {
+  /** An abandoned request is deleted, because no cluster waits for it. */
+  async recordDeprovisioned(tx: TenantTx, held: HeldRequest): Promise<boolean> {
+    const isRecorded = await this.write(tx, held, {
       ...ENDED,
       phase: 'Deprovisioned',
       lastError: Prisma.DbNull,
       nextAttemptAt: null,
     });
+    await clientOf(tx).machineRequest.deleteMany({
+      where: { id: held.requestId, phase: 'Deprovisioned', abandonedAt: { not: null } },
+    });
+    return isRecorded;
   }
 
   /** Updates a machine request only while the calling agent holds its lease, in one statement. */
@@ -305,7 +310,7 @@ async function findRow(
     SELECT r.id::text, r.name, r.cluster_id::text AS "clusterId", s.machine_set_id::text AS "machineSetId", r.phase,
            r.lease_holder::text AS "leaseHolder", r.fencing_token AS "fencingToken", r.attempt, r.step,
            r.provider_machine_ref AS "machineRef", r.machine_id::text AS "machineId"
-    FROM machine_requests r JOIN machine_request_sets s ON s.id = r.request_set_id
+    FROM machine_requests r LEFT JOIN machine_request_sets s ON s.id = r.request_set_id
     WHERE r.id = ${requestId}::uuid AND r.provider_id = ${providerId}::uuid ${lock}`;
   return row;
 }

@@ -1,11 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { json } from '../../database/statements/json-columns';
 import { clustersPlacedAt } from '../../database/statements/placed-clusters';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
+import type { SiteLoss } from '../../domain/providers/lost-site';
 import { aliasesOf, type ProviderUse } from '../../domain/providers/placement';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
+
+/** Matches the provider `p`, and the lost providers whose control planes it takes over. */
+const ITSELF_OR_SUCCEEDED = Prisma.sql`ANY (SELECT id FROM providers WHERE id = p.id OR loss ->> 'providerId' = p.id::text)`;
 
 /** What the platform's providers are used for. Reads cross tenants, because control planes belong to all of them. */
 @Injectable()
@@ -21,10 +26,10 @@ export class PlacementRepository {
   async use(tx: TenantTx, name: string): Promise<ProviderUse> {
     await this.lock(tx);
     const [found] = await this.prisma.$queryRaw<ProviderUse[]>`
-      SELECT p.id::text, p.name, array_remove(p.alias || p.more_aliases, NULL) AS aliases,
+      SELECT p.id::text, p.name, array_remove(p.alias || p.more_aliases, NULL) AS aliases, p.loss IS NOT NULL AS "isLost",
         ARRAY(SELECT name FROM machine_classes WHERE provider_id = p.id ORDER BY name) AS "offeredClasses",
         (SELECT count(*)::int FROM (
-          ${clustersPlacedAt(Prisma.sql`p.id`)}
+          ${clustersPlacedAt(ITSELF_OR_SUCCEEDED)}
           UNION SELECT id FROM clusters WHERE move ->> 'providerId' = p.id::text AND move ->> 'state' IN ('waiting', 'running')
         ) placed) AS "controlPlanes",
         (SELECT count(*)::int FROM (
@@ -54,13 +59,21 @@ export class PlacementRepository {
     await clientOf(tx).provider.update({ where: { id }, data });
   }
 
+  async setLoss(tx: TenantTx, id: string, loss: SiteLoss | undefined): Promise<void> {
+    const data = { loss: loss === undefined ? Prisma.DbNull : json(loss), version: { increment: 1 } };
+    await clientOf(tx).provider.update({ where: { id }, data });
+  }
+
   /** Its agents and join tokens stay as revoked records, which keeps the seed from creating it again. */
   async remove(tx: TenantTx, providerId: string): Promise<void> {
-    const { provider, providerAgent, providerJoinToken, providerStateEntry } = clientOf(tx);
+    const { provider, providerAgent, providerJoinToken, providerStateEntry, machine, machineRequest } =
+      clientOf(tx);
     const revocation = { where: { providerId, revokedAt: null }, data: { revokedAt: new Date() } };
     await providerAgent.updateMany(revocation);
     await providerJoinToken.updateMany(revocation);
     await providerStateEntry.deleteMany({ where: { providerId } });
+    await machineRequest.deleteMany({ where: { providerId } });
+    await machine.deleteMany({ where: { providerId } });
     await provider.delete({ where: { id: providerId } });
   }
 }

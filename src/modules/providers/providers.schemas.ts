@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { PROVIDER_HEALTH, evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
+import type { SiteLoss } from '../../domain/providers/lost-site';
 import { aliasesOf } from '../../domain/providers/placement';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
@@ -16,6 +17,10 @@ export const ProviderView = z
     aliases: z.array(z.string()).describe('All such names, of which `alias` is the first.'),
     hidden: z.boolean(),
     health: z.enum(PROVIDER_HEALTH),
+    loss: z
+      .strictObject({ to: z.string(), by: z.string(), reason: z.string(), at: Time })
+      .nullable()
+      .describe('Set if an operator has declared it lost. Its clusters are restored at the provider `to`.'),
     lastHeartbeatAt: Time.nullable(),
     createdAt: Time,
   })
@@ -24,12 +29,14 @@ export const ProviderView = z
 export function presentProvider(row: ProviderRow): z.output<typeof ProviderView> {
   const { name, alias, hidden, lastHeartbeatAt, createdAt } = row;
   const health = evaluateHeartbeat(lastHeartbeatAt, new Date());
+  const loss = row.loss as SiteLoss | null;
   return {
     name,
     alias,
     aliases: aliasesOf(row),
     hidden,
     health,
+    loss: loss && { to: loss.to, by: loss.by, reason: loss.reason, at: loss.at },
     lastHeartbeatAt: optionalTimeOf(lastHeartbeatAt),
     createdAt: timeOf(createdAt),
   };

@@ -16,6 +16,8 @@ export interface ProviderRow {
   readonly hidden: boolean;
   readonly createdAt: Date;
   readonly lastHeartbeatAt: Date | null;
+  /** A `SiteLoss`, or null. */
+  readonly loss: unknown;
 }
 
 export interface AgentRow {

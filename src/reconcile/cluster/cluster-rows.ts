@@ -33,6 +33,7 @@ import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition } from '../../domain/shared/condition';
+import type { AbandonedMachines } from '../../domain/providers/lost-site';
 import type { MoveView } from '../../domain/planner/model/move-view';
 import type { Hold } from '../../domain/shared/hold';
 import type { YamlVersion } from '../../domain/manifest/manifest-json';
@@ -112,6 +113,7 @@ export interface ClusterRow {
   readonly etcdUpkeep?: EtcdUpkeep;
   readonly defragmentRequest?: Hold;
   readonly move?: MoveView;
+  readonly abandoned?: AbandonedMachines;
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;

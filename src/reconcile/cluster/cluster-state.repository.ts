@@ -43,6 +43,13 @@ import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-view';
 
+export interface Abandonment {
+  readonly requestIds: readonly string[];
+  /** The machines' IDs in the discovery service. */
+  readonly nodeIds: readonly string[];
+  readonly at: Date;
+}
+
 /** An event for the tenant's timeline. It must not name objects hidden from the tenant. */
 export interface RequestEnd {
   /** The kind of the request's operation. */
@@ -153,6 +160,9 @@ export abstract class ClusterStateRepository {
     cluster: ClusterRow,
     step: Extract<ClusterStep, { type: 'AdvanceMove' }>,
   ): Promise<void>;
+
+  /** Removes machines of a lost site from the cluster, and places its control plane with that site's successor. */
+  abstract abandonMachines(lease: Lease, cluster: ClusterRow, abandonment: Abandonment): Promise<void>;
   abstract resizeRequestSet(
     lease: Lease,
     requestSetId: string,

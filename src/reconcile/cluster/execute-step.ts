@@ -19,6 +19,7 @@ import { restartSystemWorkloads, advanceCaRotation } from './config/execute-ca-r
 import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
 import { normal, oneLine } from './step-events';
+import { abandonMachines } from './membership/execute-abandonment';
 import { cleanAffiliates, deleteAffiliates, checkAffiliates } from './membership/execute-discovery';
 import { deferDrain, drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
 import { restartKubelet } from './remediation/execute-node-return';
@@ -90,6 +91,8 @@ export async function executeStep(
       return store.resizeRequestSet(lease, step.requestSetId, step.replicas, step.shape);
     case 'AdvanceMove':
       return store.advanceMove(lease, cluster, step);
+    case 'AbandonMachines':
+      return abandonMachines(tools, step, rows, lease);
     case 'CreateRequests':
       return store.createRequests(lease, cluster, findSet(rows, step.setId), step.alive);
     case 'AllocateMachine':

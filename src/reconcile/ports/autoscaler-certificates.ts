@@ -3,5 +3,10 @@ import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-
 
 /** Issues the client certificates of a cluster's autoscaler: one for its API server, and one for the provider gateway. */
 export abstract class AutoscalerCertificates {
-  abstract issue(clusterId: string, secrets: SecretsBundle): Promise<AutoscalerCredentials>;
+  /** `abandonments` is how often the cluster has abandoned machines, if ever. */
+  abstract issue(
+    clusterId: string,
+    secrets: SecretsBundle,
+    abandonments?: number,
+  ): Promise<AutoscalerCredentials>;
 }

@@ -181,6 +181,12 @@ export abstract class TalosMachines {
   abstract reboot(target: ConfiguredTarget): Promise<void>;
 
   /**
+   * Powers the machine off without draining its Node.
+   * @throws DomainError `unavailable` when the machine does not answer.
+   */
+  abstract shutDown(target: ConfiguredTarget): Promise<void>;
+
+  /**
    * Transfers etcd leadership to another member, if this machine is the leader.
    * @throws DomainError `unavailable` when the machine does not answer.
    */

@@ -32,7 +32,10 @@ export async function readClusterRecords(
     cluster,
     sets,
     requestSets,
-    requests: await prisma.machineRequest.findMany({ where, orderBy: { id: 'asc' } }),
+    requests: await prisma.machineRequest.findMany({
+      where: { ...where, abandonedAt: null },
+      orderBy: { id: 'asc' },
+    }),
     machines: await prisma.machine.findMany({ where, orderBy: { id: 'asc' } }),
     named: await prisma.machine.findMany({ where: { id, tenantId: cluster.tenantId, goneAt: null } }),
     matching: [],

@@ -27,8 +27,10 @@ const actionOf = (row: Row): ReturnType<typeof chooseAction> =>
 
 const fitsAgent = (session: Session, row: Row, fragment: Sql): boolean =>
   fragment.values[0] === true ||
-  row['onlyIfStopped'] === false ||
-  session.table('provider').find({ where: { id: row['providerId'], supportsPower: true } }).length === 0;
+  (row['abandonedAt'] === null &&
+    (row['onlyIfStopped'] === false ||
+      session.table('provider').find({ where: { id: row['providerId'], supportsPower: true } }).length ===
+        0));
 
 const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ["SELECT set_config('app.tenant_id'", (session, tenantId: string) => (session.tenantId = tenantId)],

@@ -224,6 +224,10 @@ export class FakeTalosApi extends TalosMachines {
     return this.call(target, 'Reboot', {}, (machine) => machine.reboot('asked'));
   }
 
+  shutDown(): Promise<void> {
+    return Promise.reject(new Error('only the link shuts machines down, and it is not simulated'));
+  }
+
   async forfeitLeadership(target: ConfiguredTarget): Promise<void> {
     const { center } = this.world;
     await this.travel();

@@ -19,7 +19,10 @@ export const versionsOf = ({
     talosVersion && `Talos ${talosVersion}`,
     kubernetesVersion && `Kubernetes ${kubernetesVersion}`,
     platformConfig && 'Platform config',
-    drain && `Drain of ${drain.from} to ${drain.to}`,
+    drain &&
+      (drain.isLost === true
+        ? `Loss of ${drain.from}, restoring at ${drain.to}`
+        : `Drain of ${drain.from} to ${drain.to}`),
   ]
     .filter(Boolean)
     .join(', ');

@@ -1,9 +1,10 @@
-/** Gives a provider of the platform an alias, drains it or deletes it. */
+/** Gives a provider of the platform an alias, drains it, declares it lost or deletes it. */
 import { TextInput } from '@mantine/core';
 import { api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { DeclareLost } from './provider-loss';
 import { ProviderSelect } from './provider-select';
 
 export function PlacementButtons({ provider }: { provider: string }) {
@@ -54,6 +55,7 @@ export function PlacementButtons({ provider }: { provider: string }) {
           />
         )}
       </ConfirmButton>
+      <DeclareLost provider={provider} />
       <ConfirmButton
         look="section"
         isDanger

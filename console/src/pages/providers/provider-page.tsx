@@ -16,6 +16,7 @@ import { Moment } from '../../ui/time';
 import { JoinTokens } from './join-tokens';
 import { PlacementButtons } from './placement-buttons';
 import { ProviderAgents } from './provider-agents';
+import { LossNotice } from './provider-loss';
 
 export function ProviderPage() {
   const { provider: name = '' } = useParams();
@@ -31,6 +32,7 @@ export function ProviderPage() {
       {error === null && data === undefined && <Loading />}
       {error === null && data !== undefined && (
         <>
+          {data.loss !== null && <LossNotice provider={name} loss={data.loss} />}
           <Section title="Overview">
             <Facts
               facts={{

@@ -1,9 +1,13 @@
 import { usageError } from '../../cli-error';
+import { confirmName } from '../../terminal/confirm';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import { namesFlag, secondsFlag, type Session, countFlag } from '../session';
 import type { FleetUpgrade, FleetUpgradeCluster } from '../../api/api-types';
 import { type DryRunFlags, printForeseen } from '../templates/run-change';
+
+const describeDrain = ({ from, to, isLost }: NonNullable<FleetUpgrade['drain']>): string =>
+  isLost === true ? `loss of ${from}, restoring at ${to}` : `drain of ${from} to ${to}`;
 
 const shape = (now: number): ListShape<FleetUpgrade> => ({
   noun: 'fleet-upgrade',
@@ -18,7 +22,7 @@ const shape = (now: number): ListShape<FleetUpgrade> => ({
     {
       title: 'MESSAGE',
       cell: ({ message, platformConfig, drain }) =>
-        `${platformConfig ? 'platform config: ' : ''}${drain ? `drain of ${drain.from} to ${drain.to}: ` : ''}${message}`,
+        `${platformConfig ? 'platform config: ' : ''}${drain ? `${describeDrain(drain)}: ` : ''}${message}`,
     },
     { title: 'REASON', cell: ({ reason }) => reason, wide: true },
     { title: 'BY', cell: ({ by }) => by, wide: true },
@@ -71,6 +75,37 @@ export async function drain(
     return printForeseen(session, await session.api.dryRun('/fleet/providers/{name}:drain', input));
   }
   await printOne(session, await session.api.post('/fleet/providers/{name}:drain', input), shape(session.now));
+}
+
+interface LossFlags {
+  readonly to: string;
+  readonly reason: string;
+  readonly machinesAreOff?: boolean;
+  readonly confirm?: string;
+}
+
+export async function declareLost(session: Session, name: string, flags: LossFlags): Promise<void> {
+  const { to, reason, machinesAreOff } = flags;
+  if (machinesAreOff !== true) {
+    throw usageError(
+      `the machines of ${name} must be off, or cut off from workers and clients`,
+      'make sure of that, and add --machines-are-off',
+    );
+  }
+  await confirmName(session.terminal, name, flags, {
+    doing: 'declaring the loss of',
+    noun: 'provider',
+    danger: `This restores the clusters of ${name} at ${to}. They lose all changes since their newest backups.`,
+  });
+  const body = { to, reason, machinesAreOff, confirm: name };
+  const rollout = await session.api.post('/fleet/providers/{name}:declare-lost', { name, body });
+  await printOne(session, rollout, shape(session.now));
+  session.terminal.err(`Next: quorate fleet upgrade clusters ${rollout.id}\n`);
+}
+
+export async function withdrawLoss({ api, terminal }: Session, name: string): Promise<void> {
+  await api.post('/fleet/providers/{name}:withdraw-loss', { name });
+  terminal.err(`The provider ${name} can be used again. Restored clusters stay at their new provider.\n`);
 }
 
 export async function start(

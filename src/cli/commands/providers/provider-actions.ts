@@ -19,13 +19,14 @@ export async function listProviders(session: Session, flags: WatchFlags): Promis
 
 export async function getProvider(session: Session, name: string): Promise<void> {
   const provider = await session.api.get('providers/{name}', { name });
-  const { health, type, aliases, abilities, failureDomains, openRequests, lastError, agentCommand } =
+  const { health, loss, type, aliases, abilities, failureDomains, openRequests, lastError, agentCommand } =
     provider;
   const machines = failureDomains.map(
     (one) => `${one.machines}${one.name === null ? '' : ` in ${one.name}`}`,
   );
   const lines = [
     `${name}: ${health}`,
+    ...(loss === null ? [] : [`Declared lost by ${loss.by}, and succeeded by ${loss.to}: ${loss.reason}`]),
     `Type: ${type ?? 'not reported'}`,
     ...(aliases.length === 0 ? [] : [`Aliases: ${aliases.join(', ')}`]),
     `Abilities: ${abilities.join(', ') || 'none reported'}`,

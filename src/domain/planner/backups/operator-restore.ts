@@ -38,12 +38,16 @@ export function refuseOperatorRestore(
     : { reason: 'NotNewestBackup', message: `the newest verified backup is ${newest.id}` };
 }
 
-/** Machines that Quorate cannot reach may still serve among themselves, so they first have to count as lost. */
+/**
+ * Machines that Quorate cannot reach may still serve among themselves, so they first have to count as lost. An operator
+ * who declares their site lost has confirmed that they serve nobody.
+ */
 function mayBeCutOff(snapshot: ClusterSnapshot): boolean {
   const members = snapshot.machines.filter((m) => m.role === 'control-plane' && hasConfig(m));
-  const unseen = members.filter(
-    (m) => !m.gone && m.facts?.contact === 'unreachable' && confirmedPower(m) !== 'stopped',
-  );
+  const atLostSite = snapshot.requests.filter((r) => r.isAtLostSite === true).map(({ id }) => id);
+  const unseen = members
+    .filter((m) => !m.gone && m.facts?.contact === 'unreachable' && confirmedPower(m) !== 'stopped')
+    .filter((m) => !atLostSite.includes(m.requestId ?? ''));
   return unseen.length >= quorumOf(members.length) && detectQuorumLoss(snapshot) === undefined;
 }
 

@@ -226,6 +226,8 @@ export interface MachineRequestView {
   readonly outdated: boolean;
   /** The cluster has a move, and this control-plane machine is not at its provider. */
   readonly isElsewhere?: true;
+  /** An operator has declared the provider of this control-plane machine lost. */
+  readonly isAtLostSite?: true;
 }
 
 export interface MachineView extends Presence {

@@ -48,6 +48,8 @@ export type ClusterStep =
         readonly placeWith?: 'target' | { readonly requestId: string };
       }
     >
+  /** Leaves machines of a lost site behind, and places the control plane with that site's successor. */
+  | Of<'AbandonMachines', { readonly requestIds: readonly string[] }>
   /** Creates machine requests until the set has the given number of active ones. */
   | Of<'CreateRequests', { readonly setId: string; readonly requestSetId: string; readonly alive: number }>
   | Of<'AllocateMachine', { readonly machineId: string; readonly setId: string; readonly hostname: string }>

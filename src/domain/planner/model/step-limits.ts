@@ -8,6 +8,7 @@ export const DEADLINES = {
   RegisterSchematic: 30 * SECOND_MS,
   CreateRequestSet: 10 * SECOND_MS,
   AdvanceMove: 10 * SECOND_MS,
+  AbandonMachines: 60 * SECOND_MS,
   ResizeRequestSet: 10 * SECOND_MS,
   CreateRequests: 10 * SECOND_MS,
   AllocateMachine: 10 * SECOND_MS,

@@ -22,6 +22,7 @@ import type {
   ClusterStateRepository,
   ConfigState,
   GatewayPortRequest,
+  Abandonment,
   ClusterEvent,
   KubernetesChange,
   KnownBackup,
@@ -36,6 +37,7 @@ import type { ImageReplacement } from '../../../domain/planner/model/image-repla
 import type { Lease } from '../../../reconcile/runtime/lease';
 import { allocateMachine, pinBootstrap, recordMembershipChange, resizeRequestSet } from './write-membership';
 import { addRequests, addRequestSet } from '../provision/add-machine-requests';
+import { abandonMachines } from '../provision/abandon-machines';
 import { advanceMove } from '../provision/advance-move';
 import { assignGatewayPort } from '../provision/assign-gateway-port';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
@@ -110,6 +112,10 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
 
   resizeRequestSet(lease: Lease, requestSetId: string, replicas: number, shape: MachineShape): Promise<void> {
     return this.write(lease, (tx) => resizeRequestSet(tx, requestSetId, replicas, shape));
+  }
+
+  abandonMachines(lease: Lease, cluster: ClusterRow, abandonment: Abandonment): Promise<void> {
+    return this.write(lease, (tx) => abandonMachines(tx, cluster, abandonment));
   }
 
   advanceMove(lease: Lease, cluster: ClusterRow, step: Parameters<typeof advanceMove>[2]): Promise<void> {
@@ -359,7 +365,7 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
   }
 
   forgetRequest(lease: Lease, requestId: string, forced: boolean): Promise<void> {
-    return this.write(lease, (tx) => forgetRequestRows(tx, lease.id, requestId, forced));
+    return this.write(lease, (tx) => forgetRequestRows(tx, requestId, forced));
   }
 
   releaseMachine(lease: Lease, machineId: string): Promise<void> {

@@ -57,6 +57,11 @@ export class PrismaAffiliateRepository extends AffiliateRepository {
       async (tx) => {
         // PostgreSQL delivers the change notification only when the transaction commits.
         await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended(${clusterKey}, 0)), pg_notify(${DISCOVERY_CHANNEL}, ${clusterKey})`;
+        const abandoned = await tx.$queryRaw<unknown[]>`
+          SELECT 1 FROM clusters WHERE abandoned IS NOT NULL AND abandoned -> 'nodeIds' @> to_jsonb(${update.id}::text)`;
+        if (abandoned.length > 0) {
+          return;
+        }
         const row = await tx.discoveryAffiliate.findUnique({ where });
         if (
           row === null &&

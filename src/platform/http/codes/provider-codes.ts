@@ -38,6 +38,11 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The provider is in use',
     help: 'Point its aliases elsewhere with quorate provider alias, move its control planes with quorate fleet move, and delete its offered classes.',
   },
+  PROVIDER_LOST: {
+    status: 409,
+    title: 'The provider was declared lost',
+    help: 'Choose another provider. If this one works again, run quorate provider withdraw-loss.',
+  },
   PROVIDER_NOT_ISOLATED: {
     status: 409,
     title: 'The provider does not isolate clusters',

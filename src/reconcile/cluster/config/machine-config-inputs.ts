@@ -203,6 +203,7 @@ const placementOf = (
   hiddenNodes: rows.cluster.hiddenNodes,
   secretsRevision: rows.cluster.secretsRevision,
   providerCaRevision: rows.cluster.providerCaRevision,
+  abandonments: rows.cluster.abandoned?.times,
 });
 
 /** Whether a control-plane machine would have this config if the autoscaler had not been turned on or off. */

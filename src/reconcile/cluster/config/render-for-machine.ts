@@ -66,7 +66,7 @@ export async function renderForMachine(
     ...own,
   });
   const credentialed = await withAutoscalerCredentials(input.patches, () =>
-    tools.autoscalerCertificates.issue(rows.cluster.id, target.secrets),
+    tools.autoscalerCertificates.issue(rows.cluster.id, target.secrets, rows.cluster.abandoned?.times),
   );
   // The install disk in a template's Machine document overrides one set by a patch.
   const patches = [

@@ -94,6 +94,18 @@ export async function deleteFormerRecords(
   });
 }
 
+export async function deleteRecordsOf(
+  tools: StepTools,
+  rows: ClusterRows,
+  nodeIds: readonly string[],
+): Promise<void> {
+  if (nodeIds.length > 0) {
+    const { cluster } = await tools.secrets.load(rows.cluster.id);
+    const discovery = discoveryOf(tools, rows);
+    await unlessUnavailable(() => Promise.all(nodeIds.map((id) => discovery.delete(cluster.id, id))));
+  }
+}
+
 async function unlessUnavailable<T>(work: () => Promise<T>): Promise<T | 'unavailable'> {
   try {
     return await work();

@@ -1,0 +1,86 @@
+/** Turns a cluster's machine requests into the planner's views. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Turnover } from '../../domain/clusters/turnover';
+import type {
+  MachineRequestView,
+  RequestPhase,
+  SetSupply,
+} from '../../domain/planner/model/cluster-snapshot';
+import type { StoredMove } from '../../domain/planner/model/move-view';
+import { evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
+import type { MarkRow } from '../../reconcile/cluster/cluster-rows';
+import { endDecisionOf } from './end-decision';
+import { given } from './json-columns';
+import type { ClusterRecords } from './read-cluster-records';
+
+type SetRecord = ClusterRecords['sets'][number];
+type RequestRecord = ClusterRecords['requests'][number];
+
+export function requestsOf(
+  { cluster, sets, requestSets, requests, providers }: ClusterRecords,
+  supplies: ReadonlyMap<string, SetSupply>,
+  marks: readonly MarkRow[],
+): MachineRequestView[] {
+  const now = new Date();
+  const move = (cluster.move ?? undefined) as StoredMove | undefined;
+  const setOfRequestSet = new Map(requestSets.map((rs) => [rs.id, rs.machineSetId]));
+  return requests.map((r) => {
+    const setId = setOfRequestSet.get(r.requestSetId) ?? '';
+    const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
+    const set = sets.find(({ id }) => id === setId);
+    const provider = providers.find(({ id }) => id === r.providerId);
+    const isManaged = set?.sourceKind === 'managed';
+    const isElsewhere = isManaged && move !== undefined && move.providerId !== r.providerId;
+    return {
+      ...requestOf(r, setId, (isElsewhere && move.state === 'running') || isOutdated(set, supplies, r)),
+      ...(isElsewhere && { isElsewhere }),
+      ...(isManaged && Boolean(provider?.loss) && { isAtLostSite: true as const }),
+      providerHealth: evaluateHeartbeat(provider?.lastHeartbeatAt ?? null, now),
+      ...endDecisionOf(r, end, cluster.tenantId),
+    };
+  });
+}
+
+/** Whether a set now asks for different machines. Only a managed control plane's size change reliably means that. */
+export function wasReshaped(
+  set: SetRecord | undefined,
+  supplies: ReadonlyMap<string, SetSupply>,
+  shape: unknown,
+): boolean {
+  const wanted = set?.sourceKind === 'managed' ? supplies.get(set.id)?.shape : undefined;
+  return wanted !== undefined && !isDeepStrictEqual(shape, wanted);
+}
+
+/** A worker is outdated only by the name of its class, which a sync alone changes. */
+function isOutdated(
+  set: SetRecord | undefined,
+  supplies: ReadonlyMap<string, SetSupply>,
+  { spec }: RequestRecord,
+): boolean {
+  const { shape, className = (set?.turnover as Turnover | null)?.formerClass } = spec as {
+    shape?: unknown;
+    className?: string;
+  };
+  const wanted = set?.role === 'worker' ? supplies.get(set.id)?.className : undefined;
+  return wanted === undefined ? wasReshaped(set, supplies, shape) : (className ?? wanted) !== wanted;
+}
+
+function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineRequestView {
+  const { message: lastError, code } = (r.lastError ?? {}) as { message?: string; code?: string };
+  return {
+    id: r.id,
+    name: r.name,
+    setId,
+    phase: r.phase as RequestPhase,
+    createdAt: r.createdAt,
+    neverClaimed: r.fencingToken === 0n,
+    givenUp: r.phase === 'Failed' && r.nextAttemptAt === null,
+    outdated,
+    ...given('machineId', r.machineId),
+    ...given('deprovisionRequestedAt', r.deprovisionRequestedAt),
+    ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
+    ...given('gateOpenedAt', r.gateOpenedAt),
+    ...(lastError !== undefined && { lastError }),
+    ...((code === 'CAPACITY_DEPLETED' || code === 'QUOTA_EXCEEDED') && { lacksCapacity: true }),
+  };
+}

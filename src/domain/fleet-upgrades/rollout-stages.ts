@@ -1,0 +1,45 @@
+/** Which stage a fleet upgrade is in, and how many clusters that stage allows. */
+import type { FleetMember } from './fleet-member';
+
+/** A cluster that failed for its tenant's reasons says nothing about the release, so another takes its place. */
+export const hasEnded = ({ state, isTenantFailure }: FleetMember): boolean =>
+  state === 'Done' || (state === 'Failed' && isTenantFailure !== true);
+
+interface Stage {
+  /** The stage number, from 1. */
+  readonly number: number;
+  /** How many clusters may be upgraded up to and including this stage. */
+  readonly limit: number;
+  /** Set once the rollout stage has ended: when the next one starts. */
+  readonly until?: Date;
+}
+
+/** A stage ends when its clusters have finished, and the next starts after the soak time. */
+export function stageOf(
+  { stages, soakMs }: { readonly stages: readonly string[]; readonly soakMs: number },
+  members: readonly FleetMember[],
+  now: Date,
+): Stage {
+  const total = members.filter(({ state }) => state !== 'Skipped').length;
+  const ends = members
+    .filter(hasEnded)
+    .map(({ endedAt = now }) => endedAt.getTime())
+    .sort((a, b) => a - b);
+  for (const [index, share] of stages.entries()) {
+    const limit = Math.min(total, limitOf(share, total));
+    const end = ends[limit - 1];
+    if (end === undefined) {
+      return { number: index + 1, limit };
+    }
+    if (now.getTime() - end < soakMs && limit < total) {
+      return { number: index + 1, limit, until: new Date(end + soakMs) };
+    }
+  }
+  return { number: stages.length + 1, limit: total };
+}
+
+/** Converts a rollout stage, `3` or `10%`, to a number of clusters, at least one. */
+export function limitOf(share: string, total: number): number {
+  const number = parseInt(share, 10);
+  return Math.max(1, share.endsWith('%') ? Math.ceil((total * number) / 100) : number);
+}

@@ -1,0 +1,76 @@
+import type { SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { ago, failing, living, stepsOf, word } from '../../../../test/support/a-running-control-plane';
+import type { ClusterView } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+import { checkOperatorRestore } from '../status/check-actions';
+import { abandonLostMachines } from './plan-abandonment';
+
+const MINUTE = 60_000;
+const restore = { ...word, backupId: 'b1', clusterId: 'cluster', takenAt: ago(30 * MINUTE), formerNodes: [] };
+const begun = {
+  restore: { ...restore, begunAt: ago(1_000) },
+  bootstrappedAt: undefined,
+} as unknown as Partial<ClusterView>;
+const deleting = { deleteRequestedAt: ago(MINUTE), teardownStartedAt: ago(MINUTE) };
+
+function atLostSite(cluster: SnapshotBuilder, names = 'abc'): SnapshotBuilder {
+  names.split('').forEach((name) => cluster.requested(name, { isAtLostSite: true }));
+  return cluster;
+}
+const dark = (ms = 3 * MINUTE): SnapshotBuilder => atLostSite(failing('bc', 'down', ms));
+
+test.each<[string, SnapshotBuilder, string]>([
+  ['a cluster that is not being restored', dark(), ''],
+  ['a restore that has not verified its backup', dark().with({ restore }), ''],
+  ['a restore that has begun', dark().with(begun), 'bc'],
+  ['a restore whose machines have only just fallen silent', dark(MINUTE).with(begun), ''],
+  ['a restore whose machines all answer', atLostSite(living(3)).with(begun), ''],
+  [
+    'a restore with only one machine at the lost site',
+    atLostSite(failing('bc', 'down'), 'b').with(begun),
+    'b',
+  ],
+  [
+    'a restore that has bootstrapped etcd again',
+    dark().with({ restore: { ...restore, begunAt: ago(MINUTE) } }),
+    '',
+  ],
+  [
+    'an automatic rebuild that waits for its provider',
+    dark().with({ restore: { ...restore, replaces: 'request-b' } }),
+    'bc',
+  ],
+  ['a deletion that waits for its final backup', dark().with({ deleteRequestedAt: ago(MINUTE) }), ''],
+  ['a deletion that has begun', dark().with(deleting), 'bc'],
+])('%s abandons only the silent machines that it would wait for', (_title, given, names) => {
+  const step = abandonLostMachines(given.build());
+  expect(step?.type === 'AbandonMachines' ? step.requestIds : []).toEqual(
+    names.split('').map((name) => `request-${name}`),
+  );
+});
+
+test.each<[string, Partial<ClusterView>, string[]]>([
+  ['a restore', begun, ['AbandonMachines demo']],
+  ['a paused restore', { ...begun, pause: word }, []],
+  ['a restore in a frozen installation', { ...begun, freeze: word }, []],
+])('the whole plan of %s at a lost site is as expected', (_title, cluster, steps) => {
+  expect(stepsOf(dark().with(cluster))).toEqual(steps);
+});
+
+test("an operator's restore is withdrawn, and abandons nothing, if a machine serves again", () => {
+  const given = dark()
+    .with({ ...begun, restore: { ...restore, begunAt: ago(1_000), onlyIfDown: true } })
+    .seen('a', { kubernetesReady: true });
+  expect(planCluster(given.build()).steps.map(({ type }) => type)).toEqual(['WithdrawRestore']);
+});
+
+test.each<[string, SnapshotBuilder, string | undefined]>([
+  ['confirmed to be down', dark(), undefined],
+  ['down, but not at a lost site', failing('bc', 'down', 3 * MINUTE), 'MayBeCutOff'],
+  ['serving', atLostSite(failing('bc', 'hung')), 'MayServe'],
+])(
+  "for a cluster that is %s, an operator's restore meets the expected objection",
+  (_title, given, reason) => {
+    expect(checkOperatorRestore(given.build(), 'b1')?.reason).toBe(reason);
+  },
+);
