@@ -7,8 +7,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import type { ConditionDraft } from '../../src/domain/shared/condition';
 import { ProvisionServiceService } from '../../src/generated/proto/talos/link/link';
+import { FakeProxmox } from '../fakes/proxmox/fake-proxmox';
+import { SimulatedGuests } from '../fakes/proxmox/simulated-guests';
+import { CLOUD_URL, SIMULATOR_TOKEN } from '../network/support/cloud';
 import { eventually, hasTimedOut } from '../network/support/eventually';
-import { QUORATE, sh } from '../network/support/hosts';
+import { daemon, QUORATE, sh } from '../network/support/hosts';
 import { LINK_PORT, Platform } from '../network/support/platform';
 import { booted, callRpc } from '../support/link-fixture';
 import { Bridge } from './support/bridge';
@@ -313,6 +316,40 @@ describe('a provider that clones a disk image', () => {
       expect(steps.map(({ type }) => type)).toEqual(['ReplaceImage', 'ApplyConfig']);
     },
   );
+});
+
+test('a control plane moves from the bridge to the Proxmox provider, and the bridge deletes its machine', async () => {
+  const { dir, port, quickstart } = platform.installation;
+  const proxmox = await FakeProxmox.start(new SimulatedGuests(CLOUD_URL, SIMULATOR_TOKEN));
+  await operator('/tenants/platform/providers', { name: 'pve' });
+  const { token } = await operator<{ token: string }>('/tenants/platform/providers/pve/join-tokens', {});
+  daemon([process.execPath, 'dist/agent/main.js'], `${dir}/logs/pve.log`, {
+    ...proxmox.settings,
+    IMAGE_FACTORY_URL: `${CLOUD_URL}/image-factory/`,
+    AGENT_NAME: 'pve',
+    AGENT_SITE: 'pve',
+    AGENT_ENDPOINT: `${QUORATE}:${port + 1}`,
+    AGENT_CA_FILE: `${dir}/provider-ca.pem`,
+    AGENT_JOIN_TOKEN: token,
+    AGENT_STATE_DIR: `${dir}/pve`,
+  });
+  const sites = async (): Promise<string[]> => (await cloud.machines()).map(({ site }) => site);
+  await sync(TEMPLATE.replace('name: shop', 'name: moved').replace('size: m', 'size: xs'));
+  await eventually(async () =>
+    expect(await platform.get('clusters/moved')).toMatchObject({ state: 'Ready' }),
+  );
+  expect(await sites()).toEqual([expect.not.stringMatching('proxmox')]);
+  await platform.cli(
+    ...`fleet move moved --tenant ${quickstart.tenant} --to pve --reason test --yes --wait --timeout 5m`.split(
+      ' ',
+    ),
+  );
+  expect([await sites(), proxmox.vms.size]).toEqual([['proxmox'], 1]);
+  await eventually(async () =>
+    expect(await platform.get('clusters/moved')).toMatchObject({ state: 'Ready' }),
+  );
+  await platform.cli('cluster', 'delete', 'moved', '--yes');
+  await eventually(async () => expect(await requests()).toEqual([]));
 });
 
 test('quorate-provider-check --link passes for the bridge', async () => {
