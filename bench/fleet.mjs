@@ -1,4 +1,4 @@
-// Creates and deletes three-machine clusters, all at once, on one server. The baseline is release 0.2.0.
+// Creates and deletes three-machine clusters, all at once, on one server. The baseline is the last release.
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,10 +9,10 @@ import { percentile, progress, report } from './measure.mjs';
 
 export const SMOKE = { clusters: 2, baseline: false, idleSeconds: 1 };
 
-/** Builds release 0.2.0. The published ratios compare with it, whichever release is the last. */
+/** Builds the last release, and returns its directory. */
 function baselineRelease() {
   const script = path.join(import.meta.dirname, '../tools/previous-release.mjs');
-  return execFileSync(process.execPath, [script, '9a92d8b'], {
+  return execFileSync(process.execPath, [script], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
   }).trim();
@@ -28,7 +28,7 @@ async function untilBackedUp(stack, count) {
 }
 
 function lifecycle({ clusters: count, idleSeconds }, root) {
-  progress(`starting ${root === undefined ? 'this checkout' : 'release 0.2.0'}`);
+  progress(`starting ${root === undefined ? 'this checkout' : 'the last release'}`);
   return withStack({ root }, async (stack) => {
     const clusters = spread('fleet', count, await createTenants(stack, 1));
     const all = await measured(stack, async () => {
@@ -66,7 +66,7 @@ export async function run({ clusters = 100, baseline = true, idleSeconds = 120 }
       'server and PostgreSQL CPU per cluster',
       (all) => (all.quorate + all.postgres) / clusters,
       seconds,
-      '<= 1.1x',
+      '<= 1.05x',
     ),
     row(
       'idle server and PostgreSQL CPU, share of one core',
