@@ -82,6 +82,7 @@ test('a config that crashes the API server is rolled back on the first machine a
   expect(await world.explain(id)).toMatch(/kube-apiserver keeps crashing: .*NoSuchGate/);
   expect((await apiServers()).slice(1)).toEqual(before.slice(1));
   expect(await column(id, 'config_hash')).toEqual(hashes);
+  expect(await world.events(id, 'ClusterAtRisk')).toEqual([]);
 
   world.cloud.podSyncMs = 0;
   await world.sql.query('UPDATE clusters SET upgrade_retried_at = now() WHERE id = $1', [id]);

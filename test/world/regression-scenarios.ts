@@ -109,6 +109,17 @@ const REGRESSIONS: readonly Regression[] = [
     })),
   },
   {
+    name: 'A member whose Talos API hangs for two hours is power-cycled without a loss of quorum',
+    scenarios: [
+      {
+        seed: 1,
+        lagMs: 60_000,
+        clusters: [{ size: 'm', workers: 0 }],
+        incidents: [{ at: 400_000, kind: 'hangTalosApi', luck: 0.0009 }],
+      },
+    ],
+  },
+  {
     name: 'A live one-machine control plane was rebuilt from an older backup on one signal',
     scenarios: (['hangTalosApi', 'emptyInventory', 'isolatePlatform'] as const).map((kind) => ({
       seed: 1,

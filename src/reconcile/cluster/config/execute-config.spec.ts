@@ -161,4 +161,5 @@ test('a machine whose API server stays down after konnectivity was turned on reb
   rollout.change({ facts: { ...RUNNING, bootId: 'next', kubernetesReady: false }, factsAt: rollout.now });
   expect(await rollout.followUp()).toEqual(['RollBackConfig']);
   expect(rollout.sent.at(-1)).toEqual({ text: LIVE_CONFIG, mode: 'reboot' });
+  expect(rollout.machine.configChange).toMatchObject({ sentAt: rollout.now, undoesSentAt: T0.toISOString() });
 });
