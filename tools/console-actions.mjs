@@ -30,7 +30,7 @@ const COMMANDS = {
   resumeTenant: 'tenant resume',
   revokeInvitation: 'invitation revoke',
   revokeProviderAgent: 'provider revoke-agent',
-  scaleCluster: 'cluster scale',
+  scaleCluster: 'cluster pool scale',
   setOfferedClassQuota: 'offered-class set-quota',
   suspendTenant: 'tenant suspend',
   advanceClusterCheck: 'cluster check',

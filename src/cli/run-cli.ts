@@ -2,6 +2,7 @@ import { CommanderError, type Command } from 'commander';
 import { CliExit, CliError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { nameFullDisk } from './full-disk';
+import { hintFor } from './guesses';
 import { buildProgram } from './program/build-program';
 import { type ProgramContext, pathOf } from './program/declare-leaf';
 
@@ -18,19 +19,6 @@ function commandOf(command: Command, [word, ...rest]: readonly string[]): Comman
   const child = command.commands.find((one) => one.name() === word || one.aliases().includes(word ?? ''));
   return child === undefined ? command : commandOf(child, rest);
 }
-
-/** Commands that users guess. A similar spelling, such as `create` for `update`, would do something else. */
-const GUESSES: readonly (readonly [typed: RegExp, next: string])[] = [
-  [/^cluster (set|update|edit)[ -](maintenance|window)/, 'quorate cluster window set --help'],
-  [
-    /^cluster (update|edit|modify|patch|apply)\b/,
-    'quorate cluster set --help, or for any field: quorate template sync --help',
-  ],
-  [/^cluster (set-|label|audit)/, 'quorate cluster set --help'],
-  [/^cluster (pools|list-pools|node-?pools?)\b/, 'quorate cluster pool --help'],
-  [/^cluster nodes?\b/, 'quorate cluster machine --help'],
-  [/^cluster (describe|show)\b/, 'quorate cluster status --help'],
-];
 
 /** Suggests `cluster list` for kubectl-style `get clusters`. */
 function suggestSwappedCommand(
@@ -75,11 +63,9 @@ function reportUsage(
       command,
     );
   }
-  const guess = GUESSES.find(
-    ([typed]) => error.code === 'commander.unknownCommand' && typed.test(args.join(' ')),
-  );
+  const guess = error.code === 'commander.unknownCommand' ? hintFor(args) : undefined;
   if (guess !== undefined) {
-    return report(context, new CliError(what, { exitCode: EXIT.usage, next: guess[1] }), command);
+    return report(context, new CliError(what, { exitCode: EXIT.usage, next: guess }), command);
   }
   const next =
     suggestSwappedCommand(command, args) ?? asOption(error, command) ?? `${pathOf(command)} --help`;

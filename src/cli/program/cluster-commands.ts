@@ -37,6 +37,7 @@ export function declareClusterCommands(program: Command): void {
   });
   leaf(cluster, {
     usage: 'status <name>',
+    aliases: ['describe'],
     about: 'Show conditions, machines and the latest operation; problems first',
     summary: 'Show conditions and machines, problems first',
     examples: ['quorate cluster status shop', 'quorate cluster status shop --watch'],

@@ -23,6 +23,8 @@ export interface LeafSpec<Usage extends string> {
   readonly usage: Usage;
   /** Earlier names, directly below the top-level group. They keep working, but help does not list them. */
   readonly formerly?: readonly string[];
+  /** Names that users guess from other tools. They work, but help does not list them. */
+  readonly aliases?: readonly string[];
   readonly about: string;
   /** A shorter `about` for the list of commands. */
   readonly summary?: string;
@@ -71,6 +73,10 @@ export const option = (flags: string, about: string, value?: string): Option => 
 
 export const required = (flags: string, about: string): Option => declare(flags, about).makeOptionMandatory();
 
+/** Another spelling of a flag, which help does not list. */
+export const aliasOf = (original: Option, flags: string): Option =>
+  Object.assign(new Option(flags).hideHelp(), { attributeName: () => original.attributeName() });
+
 const OUTPUT = (): Option => option('-o, --output <format>', 'table, wide, json, yaml or name', 'table');
 export const WATCH = (): Option => option('-w, --watch', 'watch for changes');
 export const SERVER = (): Option[] => [
@@ -87,11 +93,15 @@ export function leaf<const Usage extends string>(parent: Command, spec: LeafSpec
     .command(spec.usage, { hidden: spec.isHidden === true })
     .description(spec.about)
     .summary(spec.summary ?? '');
-  const { formerly = [], ...current } = spec;
+  const { formerly = [], aliases = [], ...current } = spec;
   for (const name of formerly) {
     const usage = spec.usage.replace(/^\S+/, name) as Usage;
     const about = `An earlier name of ${pathOf(command)}`;
     leaf(parent.parent?.parent ? parent.parent : parent, { ...current, usage, about, isHidden: true });
+  }
+  for (const name of aliases) {
+    const usage = spec.usage.replace(/^\S+/, name) as Usage;
+    leaf(parent, { ...current, usage, about: `Another name of ${pathOf(command)}`, isHidden: true });
   }
   spec.options?.forEach((one) => command.addOption(one));
   if (spec.local !== 'no-output') {

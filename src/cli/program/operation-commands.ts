@@ -12,6 +12,7 @@ export function declareTimelineCommand(cluster: Command): void {
   const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   leaf(cluster, {
     usage: 'timeline <name>',
+    aliases: ['events'],
     about: "List a cluster's events, condition changes and operations, newest first",
     summary: 'List events, condition changes and operations',
     examples: ['quorate cluster timeline shop --limit 200'],

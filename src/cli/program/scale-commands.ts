@@ -1,15 +1,22 @@
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import type * as actions from '../commands/templates/scale-actions';
 import type * as settings from '../commands/templates/setting-actions';
-import { leaf, option, group, required } from './declare-leaf';
+import { aliasOf, leaf, option, group, required } from './declare-leaf';
 import { WAIT, CHANGE } from './template-commands';
 
 const load = (): typeof actions => require('../commands/templates/scale-actions') as typeof actions;
 
-const RANGE = (): ReturnType<typeof option>[] => [
+const RANGE = (): Option[] => [
   option('--min <count>', 'fewest workers of an autoscaled pool (default: 0 for a new range)'),
   option('--max <count>', 'most workers of an autoscaled pool'),
 ];
+
+/** Every command takes a number of workers as --workers or --count, and a pool's commands also as --size. */
+const withAliases = (workers: Option, ...more: string[]): Option[] => [
+  workers,
+  ...['--count', ...more].map((flag) => aliasOf(workers, `${flag} <count>`)),
+];
+const POOL_WORKERS = (about: string): Option[] => withAliases(option('--workers <count>', about), '--size');
 
 export function declareScaleCommands(cluster: Command): void {
   leaf(cluster, {
@@ -22,7 +29,7 @@ export function declareScaleCommands(cluster: Command): void {
     ],
     options: [
       option('--size <size>', 'size of the control plane; see quorate options', 'xs'),
-      option('--workers <count>', 'number of workers; pods need at least one', '0'),
+      ...withAliases(option('--workers <count>', 'number of workers; pods need at least one', '0')),
       option('--class <name>', "the workers' machine class (default: the smallest that the platform offers)"),
       option('--talos <version>', "Talos version (default: the starter templates')"),
       option('--kubernetes <version>', "Kubernetes version (default: the installation's)"),
@@ -32,15 +39,15 @@ export function declareScaleCommands(cluster: Command): void {
     run: () => load().create,
   });
   leaf(cluster, {
-    usage: 'scale <name> [pool=count...]',
-    about: 'Scale worker pools or your own control plane; equivalent to syncing the template with new counts',
-    summary: 'Change the number of machines',
-    examples: [
-      'quorate cluster scale shop --workers 3',
-      'quorate cluster scale shop gpu=5 --wait',
-      'quorate cluster scale shop control-planes=3 gpu=0 --dry-run',
+    usage: 'scale <name> [set=count...]',
+    about:
+      'Set the number of machines of a self-hosted control plane. For workers, use quorate cluster pool scale.',
+    summary: 'Scale a self-hosted control plane',
+    examples: ['quorate cluster scale shop control-planes=3 --wait'],
+    options: [
+      ...withAliases(option('--workers <count>', 'workers of the only pool').hideHelp()),
+      ...CHANGE(),
     ],
-    options: [option('--workers <count>', 'number of workers, for a cluster with one pool'), ...CHANGE()],
     run: () => load().scale,
   });
   leaf(cluster, {
@@ -63,25 +70,26 @@ export function declareScaleCommands(cluster: Command): void {
     formerly: ['add-pool'],
     about: 'Add a worker pool; equivalent to syncing the template with another Workers document',
     examples: [
-      'quorate cluster pool add shop general --class small --size 2 --wait',
+      'quorate cluster pool add shop general --class small --workers 2 --wait',
       'quorate cluster pool add shop batch --class small --min 0 --max 10',
     ],
     options: [
       required('--class <name>', 'machine class; see quorate machine-class list'),
-      option('--size <count>', 'fixed number of workers (default: 1)'),
+      ...POOL_WORKERS('fixed number of workers (default: 1)'),
       ...RANGE(),
       ...CHANGE(),
     ],
     run: () => load().addPool,
   });
   leaf(pool, {
-    usage: 'scale <cluster> <pool> <count>',
+    usage: 'scale <cluster> <pool> [count]',
     about: 'Set the number of workers in a pool',
     examples: [
       'quorate cluster pool scale shop general 5 --wait',
       'quorate cluster pool scale shop general 4 --remove shop-general-0a1b2c3d4e5f',
     ],
     options: [
+      ...POOL_WORKERS('number of workers, in place of the argument'),
       option(
         '--remove <names>',
         'the machines to remove (default: unhealthy ones, then cordoned ones, then the newest)',
@@ -120,13 +128,9 @@ export function declareScaleCommands(cluster: Command): void {
     summary: 'Let a pool scale with its pods',
     examples: [
       'quorate cluster pool autoscale shop general --min 1 --max 10',
-      'quorate cluster pool autoscale shop general --size 3',
+      'quorate cluster pool autoscale shop general --workers 3',
     ],
-    options: [
-      ...RANGE(),
-      option('--size <count>', 'turn autoscaling off, and keep this many workers'),
-      ...CHANGE(),
-    ],
+    options: [...RANGE(), ...POOL_WORKERS('turn autoscaling off, and keep this many workers'), ...CHANGE()],
     run: () => load().autoscalePool,
   });
   leaf(pool, {

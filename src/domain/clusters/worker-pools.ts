@@ -40,7 +40,7 @@ export function addPool(spec: ClusterSpec, { name, machineClass, size }: Pool): 
     return spec;
   }
   const scale = isFixed
-    ? `, or resize it: quorate cluster scale ${spec.name} ${name}=${size}`
+    ? `, or resize it: quorate cluster pool scale ${spec.name} ${name} ${size}`
     : `, or set its range: quorate cluster pool autoscale ${spec.name} ${name} --min ${size.min} --max ${size.max}`;
   throw refused({
     path: `Workers[${name}]`,

@@ -38,9 +38,13 @@ export async function scalePool(
   session: Session,
   cluster: string,
   pool: string,
-  count: string,
-  flags: ChangeFlags & { readonly remove?: string },
+  given: string | undefined,
+  flags: ChangeFlags & { readonly remove?: string; readonly workers?: string },
 ): Promise<void> {
+  const count = given ?? flags.workers;
+  if (count === undefined || count !== (flags.workers ?? count)) {
+    throw usageError('specify one count', `quorate cluster pool scale ${cluster} ${pool} COUNT`);
+  }
   const body = {
     machines: { [pool]: countFlag('the count', count) },
     ...(flags.remove !== undefined && { remove: namesFlag(flags.remove) }),
@@ -74,14 +78,14 @@ export function resize(session: Session, cluster: string, size: string, flags: C
   return runChange(session, 'clusters/{cluster}:scale', { cluster, body: { size } }, flags);
 }
 
-type PoolFlags = ChangeFlags & { readonly size?: string; readonly min?: string; readonly max?: string };
+type PoolFlags = ChangeFlags & { readonly workers?: string; readonly min?: string; readonly max?: string };
 
-function readRange({ size, min, max }: PoolFlags): { min: number; max: number } | undefined {
+function readRange({ workers, min, max }: PoolFlags): { min: number; max: number } | undefined {
   if (min === undefined && max === undefined) {
     return undefined;
   }
-  if (size !== undefined) {
-    throw usageError('--size cannot be used with --min or --max', 'use either a fixed size or a range');
+  if (workers !== undefined) {
+    throw usageError('--workers cannot be used with --min or --max', 'use either a fixed size or a range');
   }
   if (max === undefined) {
     throw usageError('--min needs --max', 'add --max COUNT');
@@ -95,14 +99,14 @@ export async function autoscalePool(
   pool: string,
   flags: PoolFlags,
 ): Promise<void> {
-  const isHalf = (flags.min === undefined) !== (flags.max === undefined) && flags.size === undefined;
+  const isHalf = (flags.min === undefined) !== (flags.max === undefined) && flags.workers === undefined;
   const { pools = [] } = isHalf ? await session.api.get('clusters/{cluster}', { cluster }) : {};
   const kept = pools.find(({ name }) => name === pool)?.autoscale;
   const range = readRange({ ...(kept && { min: String(kept.min), max: String(kept.max) }), ...flags });
-  if (range === undefined && flags.size === undefined) {
-    throw usageError('no range specified', 'add --max COUNT, or --size COUNT to turn autoscaling off');
+  if (range === undefined && flags.workers === undefined) {
+    throw usageError('no range specified', 'add --max COUNT, or --workers COUNT to turn autoscaling off');
   }
-  const machines = flags.size === undefined ? {} : { [pool]: countFlag('--size', flags.size) };
+  const machines = flags.workers === undefined ? {} : { [pool]: countFlag('--workers', flags.workers) };
   const body = { machines, autoscale: { [pool]: range ?? null } };
   return runChange(session, 'clusters/{cluster}:scale', { cluster, body }, flags);
 }
@@ -114,7 +118,7 @@ export async function addPool(
   flags: PoolFlags & { readonly class: string },
 ): Promise<void> {
   const autoscale = readRange(flags);
-  const size = autoscale ? { autoscale } : { size: countFlag('--size', flags.size ?? '1') };
+  const size = autoscale ? { autoscale } : { size: countFlag('--workers', flags.workers ?? '1') };
   const body = { name, machineClass: flags.class, ...size };
   return runChange(session, 'clusters/{cluster}:add-pool', { cluster, body }, flags);
 }

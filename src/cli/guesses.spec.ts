@@ -1,0 +1,83 @@
+/** What a newcomer types who knows kubectl, gcloud and doctl, but has read no help. */
+import type { FakeApiServer } from '../../test/fakes/api-server';
+import { CLUSTER, useCli } from '../../test/fakes/cli';
+import type { FakeTerminal } from '../../test/fakes/terminal';
+
+let server: FakeApiServer;
+let terminal: FakeTerminal;
+useCli((cli) => ({ server, terminal } = cli));
+
+const SHOP = 'tenants/acme/clusters/shop';
+
+/** A command ends at the first route that the fake server does not know. */
+async function requestsOf(line: string): Promise<string[]> {
+  const earlier = server.asked.length;
+  expect([line, await terminal.run(...line.split(' '))]).not.toEqual([line, 2]);
+  return server.asked.slice(earlier).map(({ method, path }) => `${method} ${path.split('?')[0] ?? ''}`);
+}
+
+test.each([
+  ['cluster ls', 'GET tenants/acme/clusters'],
+  ['cluster status shop', `GET ${SHOP}`],
+  ['cluster logs shop', `GET ${SHOP}/logs`],
+  ['cluster upgrade shop --kubernetes 1.36.8', `POST ${SHOP}/upgrade:start`],
+  ['cluster pool list shop', `GET ${SHOP}`],
+  ['cluster pool add shop batch --class small --min 1 --max 5', `POST ${SHOP}:add-pool`],
+  ['backup create shop', `POST ${SHOP}:back-up`],
+  ['version', 'GET openapi.json'],
+  ['whoami', 'GET whoami'],
+  ['cluster describe shop', `GET ${SHOP}`],
+  ['cluster events shop', `GET ${SHOP}/timeline`],
+  ['cluster pool scale shop general --count 3', `POST ${SHOP}:scale`],
+])('the guess "%s" sends %s', async (line, request) => {
+  expect(await requestsOf(line)).toContain(request);
+});
+
+test.each([
+  ['cluster node-pool list shop', 'cluster pool list shop'],
+  ['cluster label shop team=web', 'cluster set labels shop team=web'],
+  ['get clusters', 'cluster list'],
+  ['backup list shop', 'backup list --cluster shop'],
+  ['cluster get-credentials shop', 'cluster kubeconfig shop --merge'],
+  ['cluster template export shop', 'template export shop'],
+  ['cluster update shop --size m', 'cluster resize shop m'],
+  ['cluster update shop --size 3', 'cluster pool scale shop POOL 3'],
+  ['apply -f shop.yaml', 'template sync -f shop.yaml'],
+])('the guess "%s" changes nothing and suggests "%s", which runs', async (line, next) => {
+  expect(await terminal.run(...line.split(' '))).toBe(2);
+  expect(terminal.stderr).toContain(`Next: quorate ${next}\n`);
+  expect(server.asked).toEqual([]);
+  expect(await requestsOf(next)).not.toEqual([]);
+});
+
+describe.each(['--workers', '--count', '--size'])('a number of workers as %s', (flag) => {
+  const ofPools: [string, object][] = [
+    ['pool add shop general --class small', { size: 3 }],
+    ['pool scale shop general', { machines: { general: 3 } }],
+    ['pool autoscale shop general', { machines: { general: 3 }, autoscale: { general: null } }],
+  ];
+  const ofClusters: [string, object][] = [
+    ['create shop', { workers: 3, size: 'xs' }],
+    ['scale shop', { machines: { general: 3 } }],
+  ];
+  // The size of a cluster is that of its control plane.
+  test.each(flag === '--size' ? ofPools : [...ofPools, ...ofClusters])(
+    'works with cluster %s',
+    async (line, body) => {
+      server.on(`GET ${SHOP}`, { body: { ...CLUSTER, pools: [{ name: 'general' }] } });
+      await requestsOf(`cluster ${line} ${flag} 3`);
+      expect(server.asked.at(-1)?.body).toMatchObject(body);
+    },
+  );
+});
+
+test.each(['', ' 2 --workers 3'])('pool scale with the counts "%s" is a usage error', async (counts) => {
+  expect(await terminal.run(...`cluster pool scale shop general${counts}`.split(' '))).toBe(2);
+  expect(terminal.stderr).toContain('Next: quorate cluster pool scale shop general COUNT');
+});
+
+test('the help of cluster scale leaves workers to pool scale', async () => {
+  await terminal.run('cluster', 'scale', '--help');
+  expect(terminal.stdout).not.toContain('--workers');
+  expect(terminal.stdout).toMatch(/For\s+workers,\s+use\s+quorate\s+cluster\s+pool\s+scale/);
+});

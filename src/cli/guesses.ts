@@ -1,0 +1,40 @@
+/** Hints for commands that users guess from other tools. A similar spelling, such as `create` for `update`, would mislead. */
+
+/** The first match wins. `$1` and `$2` in a hint stand for its groups. */
+const GUESSES: readonly (readonly [typed: RegExp, next: string])[] = [
+  [/^(?:cluster )?(?:apply|create|sync) .*?(?:-f|--file|--filename)[ =](\S+)/, 'template sync -f $1'],
+  [/^(diff|delete|validate) .*?(?:-f|--file|--filename)[ =](\S+)/, 'template $1 -f $2'],
+  [/^apply\b/, 'template sync --help'],
+  [/^cluster (?:get-credentials|credentials|get-kubeconfig) (\w\S*)/, 'cluster kubeconfig $1 --merge'],
+  [/^cluster (get-credentials|credentials|get-kubeconfig)\b/, 'cluster kubeconfig --help'],
+  [/^cluster (template|backup) ((?:export|history|diff|sync|list|create|restore)\b.*)/, '$1 $2'],
+  [/^cluster (template|backup)s?\b/, '$1 --help'],
+  [/^cluster (set|update|edit)[ -](maintenance|window)/, 'cluster window set --help'],
+  [/^cluster (?:update|edit|modify) (\w\S*) .*?--size[ =]([a-z]\S*)/, 'cluster resize $1 $2'],
+  [
+    /^cluster (?:update|edit|modify) (\w\S*) .*?--(?:size|workers|count)[ =](\d+)/,
+    'cluster pool scale $1 POOL $2',
+  ],
+  [/^cluster (?:update|edit|modify) (\w\S*) .*?(--(?:kubernetes|talos)[ =]\S+)/, 'cluster upgrade $1 $2'],
+  [
+    /^cluster (update|edit|modify|patch|apply)\b/,
+    'cluster set --help, or for any field: quorate template sync --help',
+  ],
+  [/^cluster labels? (\w\S* \S+[=-].*)/, 'cluster set labels $1'],
+  [/^cluster (set-|label|audit)/, 'cluster set --help'],
+  [/^(?:cluster )?(?:node-?)?pools? ((?:list|ls|add|scale|set|autoscale|remove) .+)/, 'cluster pool $1'],
+  [/^(cluster )?(pools?|list-pools|node-?pools?)\b/, 'cluster pool --help'],
+  [/^cluster nodes?\b/, 'cluster machine --help'],
+  [/^cluster show\b/, 'cluster status --help'],
+];
+
+export function hintFor(args: readonly string[]): string | undefined {
+  const line = args.join(' ');
+  for (const [typed, next] of GUESSES) {
+    const match = typed.exec(line);
+    if (match !== null) {
+      return `quorate ${next.replace(/\$(\d)/g, (_, group: string) => match[Number(group)] ?? '')}`;
+    }
+  }
+  return undefined;
+}
