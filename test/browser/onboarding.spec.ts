@@ -80,8 +80,8 @@ test('an operator creates a tenant, whose admin follows the invitation once', as
 test('the admin creates a cluster with two workers, and downloads a kubeconfig with which a pod is Running', async () => {
   await admin.getByRole('link', { name: 'New cluster' }).click();
   await admin.getByRole('textbox', { name: 'Name' }).fill('shop');
-  expect(await admin.getByRole('textbox', { name: 'Number of workers' }).inputValue()).toBe('2');
-  await admin.getByText('name: small').waitFor();
+  expect(await admin.getByRole('textbox', { name: 'Workers' }).inputValue()).toBe('2');
+  expect(await admin.getByRole('combobox', { name: 'Machine class' }).inputValue()).toBe('small');
   await click(admin, 'Create shop');
   await admin.getByRole('img', { name: '2 running' }).waitFor(LONG);
   await admin.getByRole('button', { name: 'Kubeconfig', exact: true }).click(LONG);

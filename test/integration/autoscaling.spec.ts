@@ -136,6 +136,18 @@ test("a lack of capacity reaches the autoscaler and the tenant without the provi
   expect(timeline + JSON.stringify(instances)).not.toContain(WORKER_PROVIDER);
 });
 
+test.each([
+  [3, 3, undefined],
+  [3, 4, 'The pool cannot grow to 4, because your quota is 3 machines of class small.'],
+  [500, 200, 'The pool cannot grow to 200, because your quota is 100 machines.'],
+])('with a class quota of %i, a maximum of %i previews with the warning %p', async (small, max, reason) => {
+  await world.operator('PUT', 'tenants/globex/quota', { machines: 100, classes: { small } });
+  const template = poolTemplate('hopeful', `autoscale: { min: 0, max: ${max} }`);
+  const { body } = await world.tenant('globex', 'POST', 'templates:preview', { template });
+  const warnings = body.warnings as { code: string; reason: string }[];
+  expect(warnings.find(({ code }) => code === 'AUTOSCALE_ABOVE_QUOTA')?.reason).toBe(reason);
+});
+
 test('two clusters that grow at once share one quota, and a suspension stops all growth', async () => {
   await world.operator('PUT', 'tenants/globex/quota', { classes: { small: 3 } });
   const clusters = [await world.create('globex', 'a', RANGE), await world.create('globex', 'b', RANGE)];

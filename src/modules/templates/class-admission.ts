@@ -23,6 +23,8 @@ interface ClassUse {
 
 export interface ClassVerdict {
   readonly violations: readonly Violation[];
+  /** The tenant's quota of each offered class. */
+  readonly limits: ReadonlyMap<string, number>;
   /** For a template without errors. Throws QUOTA_EXCEEDED or MACHINE_CLASS_UNAVAILABLE. */
   readonly admit: () => void;
 }
@@ -46,7 +48,7 @@ export class ClassAdmission {
         : [];
     });
     if (uses.length === 0) {
-      return { violations: [], admit: () => undefined };
+      return { violations: [], limits: new Map(), admit: () => undefined };
     }
     if (hold) {
       await this.offered.hold(tx);
@@ -78,7 +80,10 @@ export class ClassAdmission {
       const after = withWanted(found.holdings, spec.name, sets);
       offers.forEach((offer) => admitGrowth(offer, after));
     };
-    return { violations, admit };
+    const limits = offers
+      .filter(({ name }) => !own.has(name))
+      .map(({ name, limit }) => [name, limit] as const);
+    return { violations, limits: new Map(limits), admit };
   }
 
   private unknown(

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
+import { hasAutoscaledPool, type SetTargets } from '../../domain/autoscaling/autoscale-range';
+import { warnOfQuota } from '../../domain/autoscaling/warn-of-quota';
 import { isManaged, type ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { withActualProtection } from '../../domain/clusters/deletion-protection';
 import { diffClusterSpec } from '../../domain/clusters/diff-cluster-spec';
@@ -176,6 +177,9 @@ export class SyncPlanner {
       isPublic: new URL(DISCOVERY_URL).hostname === PUBLIC_DISCOVERY_HOST,
     });
     const invalid = placed(compiled, [...slips.violations, ...classes.violations, ...discovery.violations]);
+    const aboveQuota = hasAutoscaledPool(spec)
+      ? warnOfQuota(spec, { machines: (await this.quotas.limits(tx)).machines, classes: classes.limits })
+      : [];
     const own = await (existing === undefined
       ? this.checkCreate(tx, compiled)
       : this.checkChange(tx, compiled, existing, terms));
@@ -183,7 +187,11 @@ export class SyncPlanner {
       ...own,
       violations: [...invalid, ...own.violations],
       isChangeRefused: invalid.length === 0 && own.isChangeRefused,
-      warnings: [...slips.warnings, ...placed(compiled, discovery.warnings), ...own.warnings],
+      warnings: [
+        ...slips.warnings,
+        ...placed(compiled, [...discovery.warnings, ...aboveQuota]),
+        ...own.warnings,
+      ],
       embeddedDiscovery: discovery.embedded,
       admitClasses: classes.admit,
     };

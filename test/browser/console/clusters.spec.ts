@@ -39,9 +39,12 @@ describe('clusters in the console', () => {
   test('creates a cluster from a starter template, and shows its steps until it is ready', async () => {
     const page = await enter();
     await page.getByRole('link', { name: 'New cluster' }).first().click();
+    await page.getByText('Start from an example').click();
     await page.getByRole('button', { name: 'managed-ha' }).click();
+    await page.locator('summary', { hasText: 'Versions' }).click();
     // The installation's default, not the template's. A later test upgrades Talos.
-    expect(await page.getByRole('textbox', { name: 'Kubernetes' }).inputValue()).toBe('v1.34.3');
+    expect(await page.getByRole('textbox', { name: 'Kubernetes' }).inputValue()).toBe('v1.34');
+    await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13');
     await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13.9');
     await page.getByRole('button', { name: 'Create demo-ha' }).click();
     await page.getByRole('list', { name: 'Steps' }).getByText('Starting etcd').waitFor(LONG);
@@ -55,6 +58,8 @@ describe('clusters in the console', () => {
     await page.getByRole('textbox', { name: 'Name' }).fill('demo-ha');
     await page.getByText('Cluster demo-ha already exists.').first().waitFor();
     // What that cluster would refuse is nobody's question here.
+    await page.locator('summary', { hasText: 'Versions' }).click();
+    await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13');
     await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13.8');
     await page.getByText('Talos 1.13.8').first().waitFor({ state: 'hidden' });
     await page.getByText('Cluster demo-ha already exists.').first().waitFor();
@@ -102,7 +107,7 @@ describe('clusters in the console', () => {
     expect((await coming).suggestedFilename()).toMatch(/^[a-z-]+-\d{8}T\d{6}Z\.db$/);
     // The new cluster gets the backup's versions, not those of the template.
     await page.getByRole('link', { name: 'Restore to new cluster' }).first().click();
-    expect(await page.getByRole('textbox', { name: 'Kubernetes' }).inputValue()).toBe('v1.35.4');
+    await page.locator('summary', { hasText: 'Kubernetes v1.35.4' }).waitFor();
   });
 
   test('a cluster check on simulated workers says that it cannot run, and a failed one shows its causes', async () => {

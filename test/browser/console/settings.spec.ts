@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { barriers, cutOff } from '../support/browser';
 import { collisions } from '../support/pages';
-import { enter, installation, LONG, order, startConsole } from './fixture';
+import { enter, goTo, installation, LONG, order, startConsole } from './fixture';
 
 const FAILURE = {
   status: 500,
@@ -62,9 +62,12 @@ describe('cluster settings in the console', () => {
     await edit('audit log');
     await dialog.getByRole('radio', { name: 'Changes', exact: true }).check();
     await dialog.getByText('The reboots start at once').waitFor();
+    await dialog.getByText('Changes to the Talos config').waitFor();
+    const button = await dialog.getByRole('button', { name: 'Apply' }).boundingBox();
+    expect((button?.y ?? Infinity) + (button?.height ?? 0)).toBeLessThan(page.viewportSize()?.height ?? 0);
     await apply('auditLog');
     await page.getByText('Changes. Records requests').waitFor();
-    await page.getByText('On. Lets AWS').waitFor();
+    await page.getByText(/^On\. Lets AWS.*Issuer URL: http.*\/issuers\//).waitFor();
 
     const template = await exported();
     for (const line of [
@@ -120,6 +123,27 @@ describe('cluster settings in the console', () => {
     await page.getByRole('region', { name: 'Summary' }).getByText('The window').waitFor();
     expect(syncs).toEqual([expect.stringContaining('previewToken=')]);
     expect(await exported()).toContain('owner: me');
+  });
+
+  test('Config says that a file will undo a draft, and asks before another tab discards it', async () => {
+    await installation.api('/tenants/demo/templates:sync', {
+      method: 'POST',
+      headers: { 'x-quorate-writer': 'file' },
+      body: JSON.stringify({ template: await exported(), fileName: 'formed.yaml' }),
+    });
+    const page = await open('config');
+    await page.getByText('Last written with the file formed.yaml').waitFor();
+    const template = page.getByRole('textbox', { name: 'Template for formed' });
+    await template.press('Control+End');
+    await template.pressSequentially('# draft');
+    await page.getByText('synced from the file formed.yaml, and the next sync undoes this change').waitFor();
+    await goTo(page, 'Settings');
+    await page.getByRole('button', { name: 'Keep editing' }).click();
+    await template.getByText('# draft').waitFor();
+    await goTo(page, 'Settings');
+    await page.getByRole('button', { name: 'Discard and leave' }).click();
+    await page.getByRole('button', { name: 'Edit labels' }).click();
+    await page.getByRole('dialog').getByText('the next sync undoes this change').waitFor();
   });
 
   test('Config asks before it applies another version', async () => {

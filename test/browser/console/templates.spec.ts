@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import type { Cluster } from '../../../src/cli/api/api-types';
 import { READY_MS, until } from '../../e2e/support/installation';
+import { barriers } from '../support/browser';
 import { enter, installation, LONG, order, startConsole } from './fixture';
 
 const TEMPLATES = readdirSync(join(__dirname, '../../../templates')).map((file) => file.replace('.yaml', ''));
@@ -14,9 +15,6 @@ describe('templates in the console', () => {
   beforeAll(async () => {
     // The restore template needs a backup.
     await order('source');
-    // A self-hosted control plane cannot use the platform's class of that name.
-    const small = { name: 'small', provider: 'simulated', cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
-    await installation.api('/tenants/demo/machine-classes', { method: 'POST', body: JSON.stringify(small) });
   });
 
   const openNewCluster = async (page: Page): Promise<void> => {
@@ -28,11 +26,54 @@ describe('templates in the console', () => {
   /** A disabled button's accessible name includes the reason. */
   const createIn = (page: Page) => page.getByRole('button', { name: /^Create [\w-]+$/ });
 
+  test('a name and one click create a cluster with automatic patches, on a release that has binaries', async () => {
+    const page = await enter();
+    await openNewCluster(page);
+    await page.getByRole('textbox', { name: 'Name' }).fill('quick');
+    await page.getByRole('button', { name: 'Create quick', exact: true }).waitFor();
+    expect(await page.getByRole('textbox', { name: 'Template' }).count()).toBe(0);
+    expect(await barriers(page)).toEqual([]);
+    await createIn(page).click();
+    await page.getByRole('list', { name: 'Steps' }).waitFor();
+    expect((await installation.api('/tenants/demo/clusters/quick')).body).toMatchObject({
+      follows: { talos: '1.14', kubernetes: '1.34' },
+      kubernetesVersion: '1.34.3',
+      pools: [{ size: 2 }],
+    });
+    await installation.api('/tenants/demo/clusters/quick', { method: 'DELETE' });
+  });
+
+  test('creates an autoscaled pool, warns of a maximum above the quota, and edits the pool afterwards', async () => {
+    const page = await enter(undefined, /status of 422/);
+    await openNewCluster(page);
+    await page.getByRole('textbox', { name: 'Name' }).fill('elastic');
+    await page.getByRole('checkbox', { name: 'Autoscale' }).check();
+    await page.getByRole('textbox', { name: 'Minimum' }).fill('0');
+    await page.getByRole('textbox', { name: 'Maximum' }).fill('500');
+    await page.getByText('The pool cannot grow to 500').waitFor();
+    await page.getByRole('textbox', { name: 'Maximum' }).fill('4');
+    await page.getByText('The pool cannot grow to 500').waitFor({ state: 'detached' });
+    await createIn(page).click();
+    await page.getByRole('list', { name: 'Steps' }).waitFor();
+    await page.getByRole('button', { name: 'Edit pool workers' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByPlaceholder('key=value', { exact: true }).fill('tier=batch');
+    await page.keyboard.press('Enter');
+    await dialog.getByRole('list', { name: 'Changed fields' }).getByText('nodeLabels.tier').waitFor();
+    await dialog.getByRole('button', { name: 'Apply' }).click();
+    await dialog.waitFor({ state: 'detached' });
+    expect((await installation.api('/tenants/demo/clusters/elastic/template')).body).toMatchObject({
+      template: expect.stringMatching(/min: 0\s+max: 4[^]*tier: batch/),
+    });
+    await installation.api('/tenants/demo/clusters/elastic', { method: 'DELETE' });
+  });
+
   test('accepts the files that a template names, and shows their errors', async () => {
     const page = await enter(undefined, /status of 422/);
     const patch = (owner: string): string => `machine: { nodeAnnotations: { example.com/owner: ${owner} } }`;
     await openNewCluster(page);
     await page.getByRole('textbox', { name: 'Name' }).fill('filed');
+    await page.getByText('Edit as YAML').click();
     const template = page.getByRole('textbox', { name: 'Template' });
     await template.press('Control+End');
     await template.pressSequentially('patches: [{ file: patches/owner.yaml }]');
@@ -54,6 +95,7 @@ describe('templates in the console', () => {
     const page = await enter(undefined, /status of 422/);
     await openNewCluster(page);
     await page.getByRole('textbox', { name: 'Name' }).fill('follower');
+    await page.locator('summary', { hasText: 'Versions' }).click();
     await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13, with automatic patches');
     await page.getByText('This Talos version supports').waitFor();
     const kubernetes = page.getByRole('textbox', { name: 'Kubernetes' });
@@ -69,6 +111,20 @@ describe('templates in the console', () => {
     await installation.api('/tenants/demo/clusters/follower', { method: 'DELETE' });
   });
 
+  test("offers a managed control plane in place of one with the platform's class for workers", async () => {
+    const page = await enter(undefined, /status of 422/);
+    await page.goto(`${installation.quickstart.url}/t/demo/new-cluster?template=own-machines`);
+    for (const set of ['Control plane', 'Workers']) {
+      await page
+        .getByRole('group', { name: set, exact: true })
+        .getByLabel('Machine class')
+        .selectOption('small');
+    }
+    await page.getByRole('button', { name: 'Use a managed control plane' }).click();
+    await createIn(page).waitFor();
+    await page.getByRole('radiogroup', { name: 'Managed control plane size' }).waitFor();
+  });
+
   test('creates a cluster from each starter template, with its prerequisites', async () => {
     await until('source has a backup', READY_MS, async () => {
       const { body } = await installation.api('/tenants/demo/clusters/source');
@@ -78,16 +134,21 @@ describe('templates in the console', () => {
     const page = await enter(undefined, /status of 40[49]/);
     const create = createIn(page);
     const createClass = page.getByRole('button', { name: 'Create machine class' });
+    const useManaged = page.getByRole('button', { name: 'Use a managed control plane' });
     const backup = page.getByRole('combobox', { name: 'Backup to restore' });
     const begin = async (template: string): Promise<void> => {
       await openNewCluster(page);
+      await page.getByText('Start from an example').click();
       await page
         .getByRole('group', { name: 'Starter templates' })
         .getByRole('button', { name: template })
         .click();
-      await create.or(createClass).or(backup).first().waitFor(LONG);
+      await create.or(createClass).or(useManaged).or(backup).first().waitFor(LONG);
       if (await createClass.isVisible()) {
         await createClass.click();
+      }
+      if (await useManaged.isVisible()) {
+        await useManaged.click();
       }
       if (await backup.isVisible()) {
         await backup.selectOption({ index: 1 });

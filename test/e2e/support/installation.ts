@@ -213,6 +213,7 @@ export class Installation {
     const headers = {
       authorization: `Bearer ${token}`,
       ...(init.body !== undefined && { 'content-type': 'application/json' }),
+      ...(init.headers as Record<string, string> | undefined),
     };
     const answer = await fetch(`${this.quickstart.url}/api/v1${path}`, {
       ...init,

@@ -103,10 +103,13 @@ function Configuration() {
       )}
       {row(
         'Workload identity',
-        described(
-          settings && (settings.workloadIdentity ? 'On' : 'Off'),
-          'Lets AWS, Vault and other services verify service-account tokens.',
-        ),
+        <>
+          {described(
+            settings && (settings.workloadIdentity ? 'On' : 'Off'),
+            'Lets AWS, Vault and other services verify service-account tokens.',
+          )}
+          <Issuer url={settings?.issuer} />
+        </>,
         WorkloadIdentityField,
       )}
       {row(
@@ -121,6 +124,14 @@ function Configuration() {
     </Section>
   );
 }
+
+const Issuer = ({ url }: { url: string | null | undefined }) =>
+  url ? (
+    <>
+      {' '}
+      Issuer URL: <code className={`q-code ${classes.url ?? ''}`}>{url}</code>
+    </>
+  ) : null;
 
 function Row({ title, text, children }: { title: string; text: ReactNode; children: ReactNode }) {
   return (

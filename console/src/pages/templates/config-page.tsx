@@ -15,11 +15,12 @@ import { Empty, Loading } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Age, useMoment } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
+import { DraftGuard } from './draft-guard';
 import { Outcome } from './effects';
 import { Missing } from './missing';
 import { useSync, SyncButton } from './sync-button';
 import { TemplateEditor } from './template-editor';
-import { MachineFields } from './template-form';
+import { ControlPlaneFields } from './template-form';
 import { UndoNotice } from './undo-notice';
 import { usePreview } from './use-preview';
 import { Workbench } from './workbench';
@@ -125,13 +126,14 @@ function Editor({ synced }: { synced: Draft }) {
       }
     >
       <TemplateEditor label={`Template for ${cluster}`} draft={draft} write={write} validation={validation} />
-      <MachineFields
+      <ControlPlaneFields
         tenant={tenant}
         text={draft.template}
         setText={(template) => write({ ...draft, template })}
         violations={validation.violations}
       />
       <Earlier write={write} />
+      <DraftGuard isDirty={isChanged} sync={sync} />
     </Workbench>
   );
 }

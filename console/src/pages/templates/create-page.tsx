@@ -11,18 +11,20 @@ import { optionsQuery, type Draft, classesQuery } from '../../api/templates';
 import { quotaQuery } from '../../api/tenant';
 import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
-import { Loading, Page, Section } from '../../ui/page';
+import { Loading, Page } from '../../ui/page';
 import { useUrlState } from '../../ui/use-url-state';
 import { defaultClassOf } from '../machines/machine-classes';
 import { SupportWarnings } from '../releases/support-ends';
 import { beginFrom } from './backup-field';
+import { DraftGuard } from './draft-guard';
 import { Outcome } from './effects';
+import { Fold } from './fold';
 import { Missing } from './missing';
 import { STARTERS } from './starters';
 import { SyncButton, useSync } from './sync-button';
 import { TemplateEditor } from './template-editor';
 import { TemplateForm } from './template-form';
-import { writeField, writeValue, readField, addWorkers } from './template-text';
+import { writeField, writeValue, readField, addWorkers, minorName } from './template-text';
 import { usePreview } from './use-preview';
 import { Workbench } from './workbench';
 import classes from './template.module.css';
@@ -38,14 +40,14 @@ const METRICS_SERVER = { kind: 'Cluster', path: ['features', 'metricsServer'] } 
 
 type Versions = Schemas['Options']['defaultVersions'];
 
-/** The installation's defaults can differ from the versions in the bundled templates, as under `npm start`. */
+/** Follows the minor versions of the installation's defaults, which can differ from those of the bundled templates. */
 const withVersions = (text: string, versions: Versions | undefined): string =>
   versions === undefined
     ? text
     : writeField(
-        writeField(text, TALOS, `v${versions.talosVersion}`),
+        writeField(text, TALOS, minorName(versions.talosVersion)),
         KUBERNETES,
-        `v${versions.kubernetesVersion}`,
+        minorName(versions.kubernetesVersion),
       );
 
 const withDefaults = (text: string, versions: Versions | undefined): string =>
@@ -76,6 +78,14 @@ export function CreatePage() {
 }
 
 const Back = ({ tenant }: { tenant: string }) => <Link to={`/t/${tenant}/clusters`}>Clusters</Link>;
+
+/** An example or a backup adds fields that the form does not show. */
+const showsYaml = (example: string | undefined, url: Partial<Origin>): boolean =>
+  example !== undefined || isOrigin(url);
+
+/** Whether more than the name was edited. */
+const isBeyondName = (draft: Draft, begun: Draft): boolean =>
+  writeField(draft.template, NAME, 'name') !== writeField(begun.template, NAME, 'name');
 
 const DEFAULT_WORKERS = 2;
 
@@ -173,31 +183,34 @@ function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
           setText={(template) => write({ ...draft, template })}
           violations={violations}
         />
-        <TemplateEditor label="Template" draft={draft} write={write} validation={validation} />
+        <Fold title="Start from an example" note={chosen}>
+          <div className={classes.starters} role="group" aria-label="Starter templates">
+            {STARTERS.map((one) => (
+              <UnstyledButton
+                key={one.name}
+                className={classes.starter}
+                aria-pressed={one.name === starter?.name}
+                onClick={() => {
+                  choose({
+                    ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])),
+                    template: one.name,
+                  });
+                  begin(withDefaults(one.text, versions));
+                  scrollTo({ top: 0 });
+                }}
+              >
+                <strong>{one.name}</strong>
+                <span>{one.about}</span>
+                {one.first !== undefined && <span className="q-dim">Requires {one.first}</span>}
+              </UnstyledButton>
+            ))}
+          </div>
+        </Fold>
+        <Fold title="Edit as YAML" opens={showsYaml(chosen, url)}>
+          <TemplateEditor label="Template" draft={draft} write={write} validation={validation} />
+        </Fold>
       </Workbench>
-      <Section title="Or start from an example" framed={false}>
-        <div className={classes.starters} role="group" aria-label="Starter templates">
-          {STARTERS.map((one) => (
-            <UnstyledButton
-              key={one.name}
-              className={classes.starter}
-              aria-pressed={one.name === starter?.name}
-              onClick={() => {
-                choose({
-                  ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])),
-                  template: one.name,
-                });
-                begin(withDefaults(one.text, versions));
-                scrollTo({ top: 0 });
-              }}
-            >
-              <strong>{one.name}</strong>
-              <span>{one.about}</span>
-              {one.first !== undefined && <span className="q-dim">Requires {one.first}</span>}
-            </UnstyledButton>
-          ))}
-        </div>
-      </Section>
+      <DraftGuard isDirty={isBeyondName(draft, begun)} sync={create} />
     </Page>
   );
 }

@@ -1,4 +1,5 @@
 import { lazy, Suspense } from 'react';
+import type { Violation } from '../../api/problem';
 import type { Preview } from '../../api/templates';
 import { counted } from '../../ui/format';
 import { Consequences } from '../../ui/forms/consequences';
@@ -6,6 +7,7 @@ import { loadChunk } from '../../ui/load-chunk';
 import { Loading } from '../../ui/page';
 import { ProblemNotice, Violations } from '../../ui/problem-notice';
 import { Tag, type Tone } from '../../ui/state';
+import { Fold } from './fold';
 import { splitDiff } from './split-diff';
 import type { Validation } from './use-preview';
 import classes from './template.module.css';
@@ -29,10 +31,47 @@ export function Outcome({ validation, failure }: { validation: Validation; failu
       {failure !== null && <ProblemNotice error={failure} />}
       {error !== null && <ProblemNotice error={error} retry={retry} />}
       <Violations violations={[...violations, ...warnings]} />
-      {preview !== undefined && violations.length === 0 && <Effects preview={preview} />}
+      {preview !== undefined && violations.length === 0 && (
+        <>
+          <Effects preview={preview} />
+          <GroupDiffs groups={preview.groups} />
+        </>
+      )}
     </>
   );
 }
+
+/** The outcome of a form for one setting. Its user sees no YAML, so what concerns the rest of the template is folded. */
+export function BriefOutcome({ validation }: { validation: Validation }) {
+  const { preview, violations, warnings, error, retry } = validation;
+  const changed = (preview?.fields ?? []).map(({ path }) => path);
+  const isRelated = ({ path }: Violation): boolean =>
+    changed.some((field) => field.startsWith(path) || path.startsWith(field));
+  const others = warnings.filter((warning) => !isRelated(warning));
+  return (
+    <>
+      {error !== null && <ProblemNotice error={error} retry={retry} />}
+      <Violations violations={[...violations, ...warnings.filter(isRelated)].map(withoutLine)} />
+      {preview !== undefined && violations.length === 0 && (
+        <>
+          <Effects preview={preview} />
+          {preview.groups.some(({ diff }) => diff !== '') && (
+            <Fold title="Changes to the Talos config">
+              <GroupDiffs groups={preview.groups} />
+            </Fold>
+          )}
+          {others.length > 0 && (
+            <Fold title={`${counted(others.length, 'warning')} about other parts of the template`}>
+              <Violations violations={others.map(withoutLine)} />
+            </Fold>
+          )}
+        </>
+      )}
+    </>
+  );
+}
+
+const withoutLine = ({ line: _line, ...rest }: Violation): Violation => rest;
 
 function Effects({ preview }: { preview: Preview }) {
   return (
@@ -41,14 +80,14 @@ function Effects({ preview }: { preview: Preview }) {
         {preview.action === 'none' && <li className="q-dim">No changes.</li>}
       </Consequences>
       {preview.action === 'update' && <Changes changes={preview.fields ?? preview.changes} />}
-      {preview.groups
-        .filter(({ diff }) => diff !== '')
-        .map((group) => (
-          <GroupDiff key={`${group.machineSet}/${group.machine ?? ''}`} group={group} />
-        ))}
     </>
   );
 }
+
+const GroupDiffs = ({ groups }: Pick<Preview, 'groups'>) =>
+  groups
+    .filter(({ diff }) => diff !== '')
+    .map((group) => <GroupDiff key={`${group.machineSet}/${group.machine ?? ''}`} group={group} />);
 
 function GroupDiff({ group: { machineSet, machine, machines, effect, reboot, diff } }: { group: Group }) {
   return (

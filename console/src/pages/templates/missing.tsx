@@ -9,6 +9,7 @@ import { ownMachinesQuery } from '../../api/tenant';
 import { Notice } from '../../ui/notice';
 import { matchFiles } from './match-files';
 import { MissingClass } from './missing-class';
+import { readField, writeValue, type Place } from './template-text';
 import type { Validation } from './use-preview';
 import classes from './template.module.css';
 
@@ -30,6 +31,9 @@ export function Missing({ tenant, draft, write, validation }: MissingProps) {
       {missingOf(validation.violations, 'MACHINE_CLASS_UNKNOWN').map((name) => (
         <MissingClass key={name} tenant={tenant} name={name} />
       ))}
+      {validation.violations.some(({ code }) => code === 'MACHINE_CLASS_FOR_WORKERS') && (
+        <ManagedInstead text={draft.template} setText={(template) => write({ ...draft, template })} />
+      )}
       {machines.length > 0 && (
         <MissingMachines
           tenant={tenant}
@@ -40,6 +44,30 @@ export function Missing({ tenant, draft, write, validation }: MissingProps) {
         />
       )}
     </>
+  );
+}
+
+/** The platform offers its classes only for workers, so a control plane with such a class must become managed. */
+function ManagedInstead({ text, setText }: { text: string; setText: (text: string) => void }) {
+  const { data: options } = useQuery(optionsQuery);
+  const at = (...path: string[]): Place => ({ kind: 'ControlPlane', path });
+  const count = Number(readField(text, at('machineClass', 'size')));
+  const size = options?.sizes.find(({ machines }) => machines >= count) ?? options?.sizes.at(-1);
+  if (size === undefined) {
+    return null;
+  }
+  const managed = writeValue(writeValue(text, at('machineClass'), undefined), at('managed'), {
+    enabled: true,
+    size: size.name,
+  });
+  return (
+    <Notice
+      tone="warn"
+      action={<Button onClick={() => setText(managed)}>Use a managed control plane</Button>}
+    >
+      <strong>This control plane needs a machine class of your own</strong>
+      <p>Choose one in the form, or let the platform run the control plane, with size {size.name}.</p>
+    </Notice>
   );
 }
 

@@ -22,6 +22,7 @@ export const STARTERS: readonly Starter[] = Object.entries(files)
     name: path.replace(/^.*\//, '').replace('.yaml', ''),
     about: /^# (.*?)[.:]/.exec(text)?.[1] ?? '',
     first: /^# First: ([^(\n]*) \(/m.exec(text)?.[1],
-    text,
+    // The opening comment describes the file, and would stay in the cluster's template.
+    text: text.replace(/^(#.*\n)+/, ''),
   }))
   .sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));

@@ -5,11 +5,13 @@ import type { Schemas } from '../../api/client';
 import type { Violation } from '../../api/problem';
 import { optionsQuery } from '../../api/templates';
 import { bytes, counted } from '../../ui/format';
+import { CountInput } from '../../ui/forms/fields';
 import { BACKUP, BackupField } from './backup-field';
-import { NetworksField } from './settings/setting-fields';
-import { hasField, readField, writeField, type Place } from './template-text';
+import { Fold } from './fold';
+import { NETWORKS, NetworksField } from './settings/setting-fields';
+import { hasField, minorName, readField, readList, writeField, type Place } from './template-text';
 import { faultIn } from './use-preview';
-import { SetFields, WorkerFields } from './worker-fields';
+import { ClassField, WorkerFields } from './worker-fields';
 import classes from './template.module.css';
 
 interface TextProps {
@@ -26,9 +28,7 @@ const TALOS: Place = { kind: 'Cluster', path: ['talos', 'version'] };
 const KUBERNETES: Place = { kind: 'Cluster', path: ['kubernetes', 'version'] };
 const SIZE: Place = { kind: 'ControlPlane', path: ['managed', 'size'] };
 const MANAGED: Place = { kind: 'ControlPlane', path: ['managed'] };
-
-/** A template names a release exactly, or follows its minor version. */
-const namesOf = (version: string): string[] => [`v${version.split('.', 2).join('.')}`, `v${version}`];
+const COUNT: Place = { kind: 'ControlPlane', path: ['machineClass', 'size'] };
 
 const isMinor = (name: string): boolean => /^v\d+\.\d+$/.test(name);
 
@@ -37,49 +37,18 @@ const choiceOf = (value: string): { value: string; label: string } => ({
   label: isMinor(value) ? `${value}, with automatic patches` : value,
 });
 
-export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
-  const { data: options } = useQuery(optionsQuery);
-  const read = (place: Place): string => readField(text, place) ?? '';
-  const write = (place: Place) => (value: string | number) => setText(writeField(text, place, value));
+export function TemplateForm(props: FormProps) {
+  const { tenant, text, setText, violations } = props;
   const fault = faultIn(violations);
-  const talos = read(TALOS);
-  const releases = (options?.talosVersions ?? []).toReversed();
-  const offered = [...new Set(releases.flatMap(({ version }) => namesOf(version)))];
-  const minors = releases.find(({ version }) => namesOf(version).includes(talos))?.kubernetes;
   return (
     <div className={classes.form}>
       <TextInput
         label="Name"
-        value={read(NAME)}
-        onChange={(event) => write(NAME)(event.currentTarget.value)}
+        value={readField(text, NAME) ?? ''}
+        onChange={(event) => setText(writeField(text, NAME, event.currentTarget.value))}
         error={fault('Cluster.name')}
         required
       />
-      <MachineFields tenant={tenant} text={text} setText={setText} violations={violations} />
-      <div className={classes.pair}>
-        <NativeSelect
-          label="Talos"
-          value={talos}
-          data={[
-            ...(offered.includes(talos) ? [] : [choiceOf(talos)]),
-            { group: 'Recommended', items: offered.filter(isMinor).map(choiceOf) },
-            { group: 'Exact versions', items: offered.filter((name) => !isMinor(name)).map(choiceOf) },
-          ]}
-          onChange={(event) => write(TALOS)(event.currentTarget.value)}
-          error={fault('Cluster.talos')}
-        />
-        <TextInput
-          label="Kubernetes"
-          description={
-            minors &&
-            `This Talos version supports ${minors.min} to ${minors.max}. Omit the patch number for automatic patch upgrades.`
-          }
-          inputWrapperOrder={['label', 'input', 'description', 'error']}
-          value={read(KUBERNETES)}
-          onChange={(event) => write(KUBERNETES)(event.currentTarget.value)}
-          error={fault('Cluster.kubernetes')}
-        />
-      </div>
       {readField(text, BACKUP) !== undefined && (
         <BackupField
           tenant={tenant}
@@ -88,40 +57,105 @@ export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
           error={fault('ControlPlane.bootstrapSpec')}
         />
       )}
+      <ControlPlaneFields {...props} />
+      <WorkerFields tenant={tenant} text={text} setText={setText} fault={fault} />
+      <Fold
+        title="Versions"
+        note={describeVersions(readField(text, TALOS) ?? '', readField(text, KUBERNETES) ?? '')}
+        opens={(fault('Cluster.talos') ?? fault('Cluster.kubernetes.version')) !== undefined}
+      >
+        <VersionFields {...props} />
+      </Fold>
+      <Fold title="Network access" note={readList(text, NETWORKS).join(', ') || 'All addresses'}>
+        <NetworksField text={text} setText={setText} fault={fault} />
+      </Fold>
     </div>
   );
 }
 
-/** Machine counts, sizes and authorized networks, shared by the create and config pages. */
-export function MachineFields({ tenant, text, setText, violations }: FormProps) {
+const describeVersions = (talos: string, kubernetes: string): string =>
+  `Talos ${talos} and Kubernetes ${kubernetes}${isMinor(talos) && isMinor(kubernetes) ? ', with automatic patches' : ''}`;
+
+/** Exact Talos releases are listed only for the chosen minor version. */
+function VersionFields({ text, setText, violations }: FormProps) {
   const { data: options } = useQuery(optionsQuery);
   const fault = faultIn(violations);
+  const talos = readField(text, TALOS) ?? '';
+  const releases = (options?.talosVersions ?? []).toReversed();
+  const minors = [...new Set(releases.map(({ version }) => minorName(version)))];
+  const exact = releases
+    .map(({ version }) => `v${version}`)
+    .filter((name) => minorName(name) === minorName(talos));
+  const supported = releases.find(({ version }) =>
+    [minorName(version), `v${version}`].includes(talos),
+  )?.kubernetes;
   return (
-    <>
-      {hasField(text, MANAGED) ? (
-        <Sizes
-          sizes={options?.sizes ?? []}
-          value={readField(text, SIZE) ?? ''}
-          choose={(size) => setText(writeField(text, SIZE, size))}
-          error={fault('ControlPlane.managed')}
-        />
-      ) : (
-        <fieldset className={classes.sets}>
-          <legend>Control plane</legend>
-          <SetFields
+    <div className={classes.pair}>
+      <NativeSelect
+        label="Talos"
+        value={talos}
+        data={[
+          ...([...minors, ...exact].includes(talos) ? [] : [choiceOf(talos)]),
+          { group: 'Recommended', items: minors.map(choiceOf) },
+          { group: `Exact releases of ${minorName(talos)}`, items: exact.map(choiceOf) },
+        ]}
+        onChange={(event) => setText(writeField(text, TALOS, event.currentTarget.value))}
+        error={fault('Cluster.talos')}
+      />
+      <TextInput
+        label="Kubernetes"
+        description={
+          supported &&
+          `This Talos version supports ${supported.min} to ${supported.max}. Add a patch number to turn automatic patches off.`
+        }
+        inputWrapperOrder={['label', 'input', 'description', 'error']}
+        value={readField(text, KUBERNETES) ?? ''}
+        onChange={(event) => setText(writeField(text, KUBERNETES, event.currentTarget.value))}
+        error={fault('Cluster.kubernetes')}
+      />
+    </div>
+  );
+}
+
+/** The size of a managed control plane, or the class and count of a self-hosted one. */
+export function ControlPlaneFields({ tenant, text, setText, violations }: FormProps) {
+  const { data: options } = useQuery(optionsQuery);
+  const fault = faultIn(violations);
+  if (hasField(text, MANAGED)) {
+    return (
+      <Sizes
+        sizes={options?.sizes ?? []}
+        value={readField(text, SIZE) ?? ''}
+        choose={(size) => setText(writeField(text, SIZE, size))}
+        error={fault('ControlPlane.managed')}
+      />
+    );
+  }
+  return (
+    <fieldset className={classes.sets}>
+      <legend>Control plane</legend>
+      {hasField(text, COUNT) ? (
+        <div className={classes.pair}>
+          <CountInput
+            label="Machines"
+            description="Use 1, 3 or 5. An even number adds no fault tolerance."
+            inputWrapperOrder={['label', 'input', 'description', 'error']}
+            value={Number(readField(text, COUNT))}
+            onChange={(value) => setText(writeField(text, COUNT, Number(value)))}
+            error={fault('ControlPlane.machineClass.size')}
+          />
+          <ClassField
             tenant={tenant}
             text={text}
             setText={setText}
             set={{ kind: 'ControlPlane' }}
-            name="the control plane"
-            fault={fault}
+            error={fault('ControlPlane.machineClass.name')}
           />
-          <p className="q-dim">Use 1, 3 or 5 machines. An even number adds no fault tolerance.</p>
-        </fieldset>
+        </div>
+      ) : (
+        <p>Edit the machines of the control plane in the template.</p>
       )}
-      <WorkerFields tenant={tenant} text={text} setText={setText} fault={fault} />
-      <NetworksField text={text} setText={setText} fault={fault} />
-    </>
+    </fieldset>
   );
 }
 
@@ -148,12 +182,11 @@ function Sizes({
         {sizes.map(({ name, machines, cpus, memoryBytes, description }) => (
           <Radio.Card key={name} value={name} className={classes.size}>
             <strong>{name}</strong>
-            {description !== '' && <span>{description}</span>}
-            <span>{counted(machines, 'machine')}</span>
-            <span className="q-dim">
-              {cpus} CPU, {bytes(memoryBytes)}
+            <span>
+              {description !== '' && `${description}: `}
+              {counted(machines, 'machine')} with {cpus} CPU and {bytes(memoryBytes)}
             </span>
-            <span className="q-dim">{toleranceOf(machines)}</span>
+            {name === value && <span className="q-dim">{toleranceOf(machines)}</span>}
           </Radio.Card>
         ))}
       </div>

@@ -2,7 +2,7 @@ import {
   addWorkers,
   readField,
   removeWorkers,
-  workersIn,
+  poolNames,
   writeField,
   type Place,
   readList,
@@ -45,7 +45,7 @@ describe('template text', () => {
 
   test('adds a missing field or Workers document', () => {
     expect(readField(writeField(TEXT, size, 'm'), size)).toBe('m');
-    expect(workersIn(addWorkers(TEXT, 'pool', 'small', 2))).toEqual([0, 1]);
+    expect(poolNames(addWorkers(TEXT, 'pool', 'small', 2))).toEqual(['workers', 'pool']);
   });
 
   test('removing a Workers document leaves the other documents as they were', () => {

@@ -75,10 +75,11 @@ export function readList(text: string, place: Place): string[] {
 export const writeList = (text: string, place: Place, values: readonly string[]): string =>
   writeValue(text, place, values.length === 0 ? undefined : values);
 
-export const workersIn = (text: string): readonly number[] =>
+/** The names of the Workers documents, in their order. */
+export const poolNames = (text: string): readonly string[] =>
   documents(text)
     .filter((one) => isCollection(one.contents) && one.get('kind') === 'Workers')
-    .map((_, index) => index);
+    .map((_, index) => readField(text, { kind: 'Workers', index, path: ['name'] }) ?? 'workers');
 
 export const addWorkers = (text: string, name: string, machineClass: string, size: number): string =>
   `${text.trimEnd()}\n---\nkind: Workers\nname: ${name}\nmachineClass:\n  name: ${scalarOf(machineClass)}\n  size: ${size}\n`;
@@ -93,3 +94,6 @@ export function readMap(text: string, place: Place): Record<string, string> {
   const map = find(text, place)?.getIn(place.path);
   return isMap(map) ? (map.toJSON() as Record<string, string>) : {};
 }
+
+/** A template that names only the minor version gets automatic patches. */
+export const minorName = (version: string): string => `v${version.replace(/^v/, '').split('.', 2).join('.')}`;

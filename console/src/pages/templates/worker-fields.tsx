@@ -1,17 +1,22 @@
 /** Form fields for machine sets that come from a machine class. */
-import { Button, NumberInput, TagsInput } from '@mantine/core';
+import { Button, TagsInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { Fragment } from 'react';
+import type { ChangeEvent } from 'react';
 import { rowsOf } from '../../api/paging';
+import { useMay } from '../../api/permissions';
 import { classesQuery } from '../../api/templates';
+import { PoolSizeFields, type PoolSize } from '../clusters/machines/pool-size';
 import { labelsOf, pairsOf } from '../machines/labels';
 import { ClassSelect, useClassHint, defaultClassOf } from '../machines/machine-classes';
+import { Fold } from './fold';
+import { readPoolSize, writePoolSize } from './pool-text';
 import {
   addWorkers,
+  hasField,
   readField,
   readMap,
   removeWorkers,
-  workersIn,
+  poolNames,
   writeField,
   writeValue,
   type Place,
@@ -31,9 +36,7 @@ export function WorkerFields(props: FieldsProps) {
   const { data } = useQuery(classesQuery(tenant));
   const hint = useClassHint();
   const first = defaultClassOf(rowsOf(data))?.name;
-  const names = workersIn(text).map(
-    (index) => readField(text, { kind: 'Workers', index, path: ['name'] }) ?? 'workers',
-  );
+  const names = poolNames(text);
   const unused =
     ['workers', ...names.map((_, index) => `workers-${index + 2}`)].find((name) => !names.includes(name)) ??
     '';
@@ -43,10 +46,10 @@ export function WorkerFields(props: FieldsProps) {
     <fieldset className={classes.sets}>
       <legend>Workers</legend>
       {(empty === undefined ? names : [unused]).map((name, index) => (
-        <Fragment key={index}>
-          <SetFields {...props} text={empty ?? text} set={{ kind: 'Workers', index }} name={name} />
-          {empty === undefined && <NodeFields {...props} index={index} name={name} />}
-        </Fragment>
+        <fieldset key={index} className={classes.sets}>
+          <legend className={names.length > 1 ? undefined : 'q-hidden'}>Pool {name}</legend>
+          <PoolFields {...props} text={empty ?? text} index={index} name={name} />
+        </fieldset>
       ))}
       {names.length === 0 && (
         <p className="q-dim">
@@ -79,13 +82,52 @@ export function WorkerFields(props: FieldsProps) {
   );
 }
 
+type PoolProps = FieldsProps & { readonly index: number; readonly name: string };
+
+function PoolFields(props: PoolProps) {
+  const { text, setText, fault, index, name } = props;
+  const values = readPoolSize(text, index);
+  const error = (path: string): string | undefined => fault(`Workers[${name}].machineClass.${path}`);
+  const bind = (size: PoolSize) => (key: keyof PoolSize) =>
+    key === 'isAutoscaled'
+      ? {
+          checked: size.isAutoscaled,
+          onChange: ({ target }: ChangeEvent<HTMLInputElement>) =>
+            setText(writePoolSize(text, index, { ...size, isAutoscaled: target.checked })),
+        }
+      : {
+          value: size[key],
+          onChange: (value: number | '') =>
+            setText(writePoolSize(text, index, { ...size, [key]: Number(value) })),
+          error: error(key === 'size' ? key : `autoscale.${key}`),
+        };
+  return (
+    <>
+      {values === undefined ? (
+        <p>Edit the machines of {name} in the template.</p>
+      ) : (
+        <div className={classes.counts}>
+          <PoolSizeFields
+            values={values}
+            field={bind(values)}
+            canAutoscale={values.isAutoscaled || hasField(text, { kind: 'ControlPlane', path: ['managed'] })}
+          />
+          <ClassField {...props} set={{ kind: 'Workers', index }} error={error('name')} />
+        </div>
+      )}
+      <Fold title="Node labels and taints">
+        <NodeFields {...props} />
+      </Fold>
+    </>
+  );
+}
+
 const NODE_FIELDS = [
   ['nodeLabels', 'Node labels', 'key=value'],
   ['nodeTaints', 'Node taints', 'key=value:NoSchedule'],
 ] as const;
 
-function NodeFields({ text, setText, fault, index, name }: FieldsProps & { index: number; name: string }) {
-  const of = workersIn(text).length > 1 ? ` in ${name}` : '';
+export function NodeFields({ text, setText, fault, index, name }: Omit<PoolProps, 'tenant'>) {
   return (
     <div className={classes.pair}>
       {NODE_FIELDS.map(([field, label, placeholder]) => {
@@ -104,7 +146,7 @@ function NodeFields({ text, setText, fault, index, name }: FieldsProps & { index
         return (
           <TagsInput
             key={field}
-            label={`${label}${of}`}
+            label={label}
             placeholder={placeholder}
             value={pairsOf(readMap(text, place))}
             onChange={write}
@@ -116,41 +158,24 @@ function NodeFields({ text, setText, fault, index, name }: FieldsProps & { index
   );
 }
 
-/** A set of tenant machines, selected by class and count or by ID. */
-export function SetFields({
+/** Renders nothing for a set that lists its machines. */
+export function ClassField({
   tenant,
   text,
   setText,
   set,
-  name,
-  fault,
-}: FieldsProps & { set: Omit<Place, 'path'>; name: string }) {
-  const { data } = useQuery(classesQuery(tenant));
-  const className: Place = { ...set, path: ['machineClass', 'name'] };
-  const size: Place = { ...set, path: ['machineClass', 'size'] };
-  const chosen = readField(text, className);
-  if (chosen === undefined) {
-    return <p>Machines for {name} are listed by ID. Edit them in the template.</p>;
-  }
-  const document = set.kind === 'Workers' ? `Workers[${name}]` : set.kind;
-  const of = set.kind === 'Workers' && workersIn(text).length > 1 ? ` in ${name}` : '';
-  return (
-    <div className={classes.pair}>
-      <NumberInput
-        label={set.kind === 'Workers' ? `Number of workers${of}` : 'Machines'}
-        min={0}
-        allowDecimal={false}
-        value={Number(readField(text, size) ?? 0)}
-        onChange={(value) => setText(writeField(text, size, Number(value)))}
-        error={fault(`${document}.machineClass.size`)}
-      />
-      <ClassSelect
-        label={`Machine class${of}`}
-        classes={data?.items ?? []}
-        value={chosen}
-        onChange={({ target }) => setText(writeField(text, className, target.value))}
-        error={fault(`${document}.machineClass.name`)}
-      />
-    </div>
+  error,
+}: Omit<FieldsProps, 'fault'> & { set: Omit<Place, 'path'>; error: string | undefined }) {
+  const { data } = useQuery({ ...classesQuery(tenant), enabled: useMay(tenant, 'machine-class', 'list') });
+  const place: Place = { ...set, path: ['machineClass', 'name'] };
+  const chosen = readField(text, place);
+  return chosen === undefined ? null : (
+    <ClassSelect
+      label="Machine class"
+      classes={data?.items ?? []}
+      value={chosen}
+      onChange={({ target }) => setText(writeField(text, place, target.value))}
+      error={error}
+    />
   );
 }

@@ -11,6 +11,7 @@ import { ActionButton } from '../../../ui/forms/action-button';
 import { ConfirmDialog, ConfirmButton } from '../../../ui/forms/confirm-dialog';
 import { Empty, Loading } from '../../../ui/page';
 import { ClassSelect, useClassHint, defaultClassOf } from '../../machines/machine-classes';
+import { EditPool } from '../../templates/settings/edit-pool';
 import { UndoNotice } from '../../templates/undo-notice';
 import { useCluster } from '../cluster-context';
 import { currentSize, initialSize, PoolSizeFields, type Pool, type PoolSize } from './pool-size';
@@ -117,6 +118,7 @@ export function PoolActions({ pool, running }: { pool: Pool; running: number }) 
           </>
         )}
       </ConfirmButton>
+      <EditPool name={name} refused={refused} />
       <ConfirmButton
         look="row"
         text="Remove…"

@@ -40,7 +40,7 @@ export function PoolSizeFields({
       {canAutoscale && (
         <Checkbox
           label="Autoscale"
-          description={`Add machines for pending pods, and remove unneeded ones. ${options?.autoscalingNotice ?? ''}`}
+          description={`Add machines for pending pods, as far as your quota allows, and remove unneeded ones. ${options?.autoscalingNotice ?? ''}`}
           {...field('isAutoscaled')}
         />
       )}

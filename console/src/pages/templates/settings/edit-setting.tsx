@@ -4,13 +4,13 @@ import { type ComponentType, useState } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { useRefusals } from '../../../api/permissions';
 import { templateQuery, type Draft, syncTemplate } from '../../../api/templates';
-import { ActionButton } from '../../../ui/forms/action-button';
+import { ActionButton, type ButtonChoices } from '../../../ui/forms/action-button';
 import { ConfirmDialog } from '../../../ui/forms/confirm-dialog';
 import { Notice } from '../../../ui/notice';
 import { Loading } from '../../../ui/page';
 import { ProblemNotice } from '../../../ui/problem-notice';
 import { useCluster } from '../../clusters/cluster-context';
-import { Outcome } from '../effects';
+import { BriefOutcome } from '../effects';
 import { UndoNotice } from '../undo-notice';
 import { usePreview, faultIn } from '../use-preview';
 import type { SettingProps } from './setting-fields';
@@ -20,13 +20,13 @@ interface EditProps {
   readonly fields: ComponentType<SettingProps>;
 }
 
-export function EditSetting({ refused, ...setting }: EditProps & { refused?: string | undefined }) {
+export function EditSetting({ refused, look = 'plain', ...setting }: EditProps & ButtonChoices) {
   const { tenant, found } = useCluster();
   const [generation, setGeneration] = useState<number>();
   const mayNot = useRefusals(tenant)('template', 'sync');
   return (
     <>
-      <ActionButton look="plain" refused={mayNot ?? refused} onClick={() => setGeneration(found.generation)}>
+      <ActionButton look={look} refused={mayNot ?? refused} onClick={() => setGeneration(found.generation)}>
         Edit<span className="q-hidden"> {setting.title.toLowerCase()}</span>…
       </ActionButton>
       {generation !== undefined && (
@@ -85,7 +85,7 @@ function SettingDialog({
         </Notice>
       )}
       {validation.isPending && <Loading rows={1} />}
-      <Outcome validation={validation} failure={null} />
+      <BriefOutcome validation={validation} />
     </ConfirmDialog>
   );
 }

@@ -11,7 +11,7 @@ export interface SettingProps {
 
 export const inCluster = (...path: string[]): Place => ({ kind: 'Cluster', path });
 
-const NETWORKS = inCluster('features', 'authorizedNetworks');
+export const NETWORKS = inCluster('features', 'authorizedNetworks');
 
 export const NetworksField = ({ text, setText, fault }: SettingProps) => (
   <TagsInput
