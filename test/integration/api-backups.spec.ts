@@ -140,7 +140,7 @@ describe('the backup interval of a cluster that release 0.2.0 stored', () => {
 
       const printed = (await api.send('GET', `tenants/acme/clusters/${name}/template`, { token: operator }))
         .body.template;
-      expect(/interval: (\S+)/.exec(printed)?.[1]).toBe(exported);
+      expect(/^ +interval: (\S+)/m.exec(printed)?.[1]).toBe(exported);
       await post('templates:sync', { template: text });
       await post('templates:sync', { template: printed });
       expect(
