@@ -121,6 +121,14 @@ test('a preview changes nothing, and a move shows the tenant maintenance without
   expect((await asOperator('GET', 'tenants/platform/audit')).text).toContain(REASON);
 });
 
+test('a move wakes the reconciler of an idle cluster', async () => {
+  const { id } = await prisma.cluster.findFirstOrThrow({ where: { name: 'shop' } });
+  const hints = (): Promise<number> => prisma.outbox.count({ where: { hintKey: `cluster:${id}` } });
+  const before = await hints();
+  await move('rack-two');
+  expect(await hints()).toBe(before + 1);
+});
+
 test('a tenant can neither move its cluster, point an alias, nor drain, delete or declare lost a provider', async () => {
   const answers = [
     await api.send('POST', 'tenants/acme/clusters/shop:move', {

@@ -1,6 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../../database/audit-log';
-import { Outbox } from '../../../database/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { previewMove } from '../../../domain/preview/preview-move';
@@ -9,6 +8,7 @@ import { PlacementRepository } from '../../providers/placement.repository';
 import type { Invocation } from '../../tenancy/invocation';
 import { admitToCluster, type Caller } from '../admit-to-machine';
 import { refuseMaintenance } from '../check-machine-end';
+import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { refuse } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
@@ -41,7 +41,7 @@ export class MoveControlPlaneHandler implements ICommandHandler<MoveControlPlane
     private readonly clusters: ClusterRepository,
     private readonly placements: PlacementRepository,
     private readonly notices: OperatorNotices,
-    private readonly outbox: Outbox,
+    private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
   ) {}
 
@@ -86,7 +86,7 @@ export class MoveControlPlaneHandler implements ICommandHandler<MoveControlPlane
         at: at.toISOString(),
       };
       await this.clusters.setMove(tx, cluster.id, { ...move, state: 'waiting' });
-      await this.outbox.append(tx, { kind: 'Cluster', objectId: cluster.id, change: 'updated' });
+      await this.operations.announce(tx, cluster.id);
       const when = overridesWindow ? 'now' : 'in its maintenance window, if it has one';
       await this.notices.post(
         tx,
