@@ -328,6 +328,7 @@ const SUITES = [
       'test/e2e/cluster-export.spec.ts': 240,
       'test/e2e/incidents.spec.ts': 300,
       'test/e2e/keeps-every-key.spec.ts': 240,
+      'test/e2e/lost-site.spec.ts': 350,
       'test/e2e/monitoring.spec.ts': 240,
       'test/e2e/outlives-its-machine.spec.ts': 240,
       'test/e2e/real-control-plane.spec.ts': 300,
