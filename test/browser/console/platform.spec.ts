@@ -171,6 +171,35 @@ describe('the platform in the console', () => {
     expect(await provider('tokens', 'embedded')).toMatch(new RegExp(`${id} +Revoked`));
   });
 
+  test('a provider is declared lost only with both confirmations, and the declaration can be withdrawn', async () => {
+    const provider = async (...args: string[]): Promise<string> =>
+      (await installation.cli('provider', ...args, '--tenant', 'platform')).stdout;
+    await provider('create', 'flooded');
+    const operator = await enter(installation.quickstart.operatorToken);
+    await operator
+      .getByRole('navigation', { name: 'Pages' })
+      .getByRole('link', { name: 'Providers' })
+      .click();
+    await operator.getByRole('link', { name: 'flooded' }).click();
+    await operator.getByRole('button', { name: 'Declare lost…' }).click();
+    const dialog = operator.getByRole('dialog');
+    const declare = dialog.getByRole('button', { name: 'Declare lost', exact: true });
+    await dialog.getByLabel('To the provider').selectOption('embedded');
+    await dialog.getByLabel('Reason').fill('the basement is under water');
+    expect(await declare.isDisabled()).toBe(true);
+    await dialog.getByLabel('Type flooded to confirm').fill('flooded');
+    await declare.click();
+    expect(await provider('get', 'flooded')).not.toContain('Declared lost');
+    await dialog.getByLabel('Its machines are off').check();
+    expect(await barriers(operator)).toEqual([]);
+    await declare.click();
+    await operator.getByText('declared this provider lost').waitFor();
+    await operator.getByRole('button', { name: 'Withdraw…' }).click();
+    await operator.getByRole('button', { name: 'Withdraw', exact: true }).click();
+    await operator.getByText('declared this provider lost').waitFor({ state: 'detached' });
+    await provider('delete', 'flooded');
+  });
+
   test('freezes changes, and shows every tenant why', async () => {
     const [staff, tenant] = [await enter(installation.quickstart.operatorToken), await enter()];
     await staff.getByRole('link', { name: 'Platform' }).click();

@@ -44,22 +44,26 @@ export function DeclareLost({ provider }: { provider: string }) {
 
 export function LossNotice({ provider, loss }: { provider: string; loss: Loss }) {
   return (
-    <Notice tone="bad">
+    <Notice
+      tone="bad"
+      action={
+        <ConfirmButton
+          look="section"
+          refused={useRefusals(PLATFORM)('placement', 'update')}
+          title={`Use the provider ${provider} again`}
+          label="Withdraw"
+          act={() =>
+            api.POST('/api/v1/fleet/providers/{name}:withdraw-loss', { params: { path: { name: provider } } })
+          }
+        >
+          <p>No further cluster is restored, and repairs may power its machines on again.</p>
+        </ConfirmButton>
+      }
+    >
       <p>
         {loss.by} declared this provider lost at <Moment at={loss.at} />: {loss.reason}. Follow the restores
         at {loss.to} under <Link to="/platform/upgrades">Upgrades</Link>.
       </p>
-      <ConfirmButton
-        look="section"
-        refused={useRefusals(PLATFORM)('placement', 'update')}
-        title={`Use the provider ${provider} again`}
-        label="Withdraw"
-        act={() =>
-          api.POST('/api/v1/fleet/providers/{name}:withdraw-loss', { params: { path: { name: provider } } })
-        }
-      >
-        <p>No further cluster is restored, and repairs may power its machines on again.</p>
-      </ConfirmButton>
     </Notice>
   );
 }
