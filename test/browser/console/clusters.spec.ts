@@ -31,7 +31,7 @@ describe('clusters in the console', () => {
     await order('live');
     await first.page.getByRole('link', { name: 'Clusters' }).click();
     const row = first.page.getByRole('row').filter({ hasText: 'live' });
-    await row.getByText('Available', { exact: true }).waitFor({ timeout: 60_000 });
+    await row.getByText('Available', { exact: true }).waitFor();
     await first.page.reload();
     await row.waitFor();
   });

@@ -63,7 +63,7 @@ describe('the console’s connection', () => {
     await page.getByRole('link', { name: 'Backups' }).click();
     await page.getByText('Cannot connect to Quorate').first().waitFor();
     await page.unroute('**/backups?*');
-    await page.getByText('Cannot connect to Quorate').first().waitFor({ state: 'hidden', timeout: 60_000 });
+    await page.getByText('Cannot connect to Quorate').first().waitFor({ state: 'hidden' });
   });
 
   test('does not retry a refused next page, and keeps the loaded rows', async () => {

@@ -78,7 +78,7 @@ describe('navigation in the console', () => {
     await page.goto(`${installation.quickstart.url}/t/demo/clusters?state=Ready`);
     await page.getByRole('row').filter({ hasText: 'before' }).waitFor(LONG);
     await order('afterwards');
-    await page.getByRole('row').filter({ hasText: 'afterwards' }).waitFor({ timeout: 60_000 });
+    await page.getByRole('row').filter({ hasText: 'afterwards' }).waitFor();
   });
 
   test('keeps template edits when the cluster changes meanwhile', async () => {

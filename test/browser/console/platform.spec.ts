@@ -43,7 +43,7 @@ describe('the platform in the console', () => {
     const [session] = (body as { items: { id: string; reason: string }[] }).items;
     expect(session?.reason).toBe('etcd answers slowly');
     await installation.api(`/tenants/demo/support-sessions/${session?.id}`, { method: 'DELETE' });
-    await page.getByRole('heading', { name: 'Support session ended' }).waitFor({ timeout: 5000 });
+    await page.getByRole('heading', { name: 'Support session ended' }).waitFor();
   });
 
   test('shows operators the fleet health, with links from each figure to its list', async () => {

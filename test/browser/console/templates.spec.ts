@@ -76,7 +76,7 @@ describe('templates in the console', () => {
     await page.getByText('Edit as YAML').click();
     const template = page.getByRole('textbox', { name: 'Template' });
     await template.press('Control+End');
-    await template.pressSequentially('patches: [{ file: patches/owner.yaml }]');
+    await page.keyboard.insertText('patches: [{ file: patches/owner.yaml }]');
     const chooser = page.waitForEvent('filechooser');
     await page.getByRole('button', { name: 'Choose files…' }).click();
     const buffer = Buffer.from(patch('[shop]'));

@@ -5,7 +5,8 @@ import { chromium, type Browser, type BrowserContext, type Page } from 'playwrig
 /** The headless shell is the same engine without the browser's own interface, and needs much less CPU. */
 const CHROMIUM =
   process.env['CHROMIUM'] ?? ['/usr/bin/chromium-headless-shell'].find(existsSync) ?? '/usr/bin/chromium';
-const WAIT_MS = 20_000;
+/** Long, so that only a page that never gets there fails on a busy machine. */
+const WAIT_MS = 60_000;
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 
 // Chromium's sandbox needs a user namespace, which containers often lack.

@@ -13,10 +13,20 @@ const documents = (text: string): Document[] => {
   return Array.isArray(found) ? (found as Document[]) : [];
 };
 
+let lastRead: { readonly text: string; readonly all: readonly Document[] } | undefined;
+
+/** A form reads dozens of fields from one text at each keystroke, so they share its documents. Do not change them. */
+function sharedDocuments(text: string): readonly Document[] {
+  if (lastRead?.text !== text) {
+    lastRead = { text, all: documents(text) };
+  }
+  return lastRead.all;
+}
+
 const pick = (all: readonly Document[], { kind, index = 0 }: Place): Document | undefined =>
   all.filter((one) => isCollection(one.contents) && one.get('kind') === kind)[index];
 
-const find = (text: string, place: Place): Document | undefined => pick(documents(text), place);
+const find = (text: string, place: Place): Document | undefined => pick(sharedDocuments(text), place);
 
 /** Returns a template field's value as it is written; undefined unless it is a scalar with a value. */
 export function readField(text: string, place: Place): string | undefined {
@@ -77,7 +87,7 @@ export const writeList = (text: string, place: Place, values: readonly string[])
 
 /** The names of the Workers documents, in their order. */
 export const poolNames = (text: string): readonly string[] =>
-  documents(text)
+  sharedDocuments(text)
     .filter((one) => isCollection(one.contents) && one.get('kind') === 'Workers')
     .map((_, index) => readField(text, { kind: 'Workers', index, path: ['name'] }) ?? 'workers');
 
