@@ -32,6 +32,7 @@ describe('templates in the console', () => {
     await page.getByRole('textbox', { name: 'Name' }).fill('quick');
     await page.getByRole('button', { name: 'Create quick', exact: true }).waitFor();
     expect(await page.getByRole('textbox', { name: 'Template' }).count()).toBe(0);
+    expect(await page.getByText('Kubernetes 1.34 ended').count()).toBe(0);
     expect(await barriers(page)).toEqual([]);
     await createIn(page).click();
     await page.getByRole('list', { name: 'Steps' }).waitFor();
@@ -86,7 +87,7 @@ describe('templates in the console', () => {
     const file = page.getByRole('textbox', { name: 'patches/owner.yaml' });
     await file.press('Control+a');
     await file.press('Delete');
-    await file.pressSequentially(patch('shop'));
+    await page.keyboard.insertText(patch('shop'));
     await createIn(page).click();
     await page.getByRole('list', { name: 'Steps' }).waitFor();
   });
@@ -100,9 +101,9 @@ describe('templates in the console', () => {
     await page.getByText('This Talos version supports').waitFor();
     const kubernetes = page.getByRole('textbox', { name: 'Kubernetes' });
     await kubernetes.clear();
-    await kubernetes.pressSequentially('1.34.3');
-    expect(await kubernetes.inputValue()).toBe('1.34.3');
-    await page.getByText('Kubernetes 1.34 ended').first().waitFor();
+    await kubernetes.pressSequentially('1.33.4');
+    expect(await kubernetes.inputValue()).toBe('1.33.4');
+    await page.getByText('Kubernetes 1.33 ended').waitFor();
     await kubernetes.fill('v1.36');
     await page.getByRole('button', { name: 'Create follower', exact: true }).click();
     await page.getByRole('list', { name: 'Steps' }).waitFor();

@@ -24,6 +24,7 @@ interface SupportEnd {
   readonly minor: string;
   readonly text: string;
   readonly isNear: boolean;
+  readonly hasEnded: boolean;
 }
 
 /** A Talos minor version has a date once the next one is released, and then the policy's grace period. */
@@ -43,7 +44,7 @@ export function useSupportEnds({ tenant, talos, kubernetes }: Versions): readonl
     }
     const end = Date.parse(date) + days * DAY_MS;
     const text = `${end > now ? 'ends' : 'ended'} on ${new Date(end).toISOString().slice(0, 10)}`;
-    return [{ minor, text, isNear: end - now <= WARNING_DAYS * DAY_MS }];
+    return [{ minor, text, isNear: end - now <= WARNING_DAYS * DAY_MS, hasEnded: end <= now }];
   };
   return [
     ...describe(
@@ -59,12 +60,14 @@ export function useSupportEnds({ tenant, talos, kubernetes }: Versions): readonl
   ];
 }
 
-/** Leaves out a version that one of the server's `warnings` already names. */
+/** The server warns of a Kubernetes version whose support has ended, unless the installation has turned that off. */
+const isLeftToServer = ({ minor, hasEnded }: SupportEnd, warnings: readonly Violation[]): boolean =>
+  hasEnded &&
+  (minor.startsWith('Kubernetes') || warnings.some(({ reason }) => reason.includes(`${minor} ended`)));
+
 export const SupportWarnings = ({ warnings, ...versions }: Versions & { warnings: readonly Violation[] }) =>
   useSupportEnds(versions)
-    .filter(
-      ({ isNear, minor }) => isNear && !warnings.some(({ reason }) => reason.includes(`${minor} ended`)),
-    )
+    .filter((end) => end.isNear && !isLeftToServer(end, warnings))
     .map(({ minor, text }) => (
       <Notice key={minor} tone="warn">
         Support for {minor} {text}. Choose a newer version for a cluster that you will keep.
