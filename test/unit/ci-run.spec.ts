@@ -111,6 +111,12 @@ describe('the pool on two cores', () => {
     expect(seen.at(-1)).toBe('abcz');
   });
 
+  test('starts a second light job beside the first only once a place is free', async () => {
+    expect(await starts(['y', 'light', 9], ['z', 'light', 1])).toEqual(['y', 'yz']);
+    const seen = await starts(['y', 'light', 9], ['a', 'normal', 3], ['b', 'normal', 2], ['z', 'light', 1]);
+    expect(seen).toEqual(['y', 'ya', 'yab', 'abz']);
+  });
+
   test('runs nothing beside a job that must be alone', async () => {
     expect(await starts(['A', 'alone', 9], ['B', 'alone', 8], ['c', 'normal', 1])).toEqual(['c', 'A', 'B']);
   });

@@ -21,7 +21,8 @@ function fits(job, running, cores) {
     return count('background') < cores;
   }
   if (job.load === 'light') {
-    return count('light') === 0;
+    // A second one takes a place that the other jobs have left.
+    return count('light') === 0 || count('light', 'normal', 'heavy') < cores + 1;
   }
   if (job.load === 'heavy' && count('heavy') > 0) {
     return false;
