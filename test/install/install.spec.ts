@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_CHECK_IMAGE } from '../../src/domain/checks/check-job';
 import { KONNECTIVITY_IMAGES as IMAGES } from '../../src/domain/konnectivity/konnectivity';
+import { METRICS_SERVER_IMAGE } from '../../src/domain/metrics-server/metrics-server-manifest';
 import { callSimulator, CLOUD_URL, SIMULATOR_TOKEN, startCloud } from '../network/support/cloud';
 import { eventually } from '../network/support/eventually';
 import { createNetwork, daemon, Host, QUORATE, run, sh, SUPPORT } from '../network/support/hosts';
@@ -91,7 +92,15 @@ beforeAll(async () => {
   await createNetwork();
   shell = new Shell(`${__dirname}/support/sandbox-values.yaml`);
   await Promise.all([
-    run(['bash', `${SUPPORT}/images.sh`, IMAGES.server, IMAGES.agent, IMAGES.haproxy, DEFAULT_CHECK_IMAGE]),
+    run([
+      'bash',
+      `${SUPPORT}/images.sh`,
+      IMAGES.server,
+      IMAGES.agent,
+      IMAGES.haproxy,
+      DEFAULT_CHECK_IMAGE,
+      METRICS_SERVER_IMAGE,
+    ]),
     startDns(),
     createCa(),
     startBucket(),
