@@ -10,12 +10,12 @@ const SLOWER = 4;
 /** As `measureSpeed` has them: what Chromium's tools take for a phone of the middle, four times slower than a desktop, and of the lowest class. */
 const DEVICES = { 'mid-range': 1000, slowest: 264 };
 
-/** Those at the top of the list, so that the page has to draw what it is told. */
+/** Changes clusters at the top of the list, so that the page must redraw. It changes their age, which every row shows. */
 const change = (database, count) =>
   database.query(
     `WITH changed AS (
        UPDATE clusters SET version = version + 1, updated_at = now(),
-         state = CASE state WHEN 'Ready' THEN 'Upgrading' ELSE 'Ready' END
+         created_at = now() - CASE WHEN created_at > now() - interval '1 day' THEN interval '9.5 days' ELSE interval '0' END
        WHERE id IN (SELECT id FROM clusters WHERE name LIKE 'fleet-00%' ORDER BY random() LIMIT $1)
        RETURNING tenant_id, id)
      INSERT INTO outbox (tenant_id, kind, object_id, change) SELECT tenant_id, 'Cluster', id, 'updated' FROM changed`,
@@ -105,9 +105,9 @@ async function measure(
     const { longest } = await page.evaluate('seen');
     const perSecond = Math.round((changes * 1000) / (Date.now() - begun));
     // Checks that the page follows changes. The random ones may have cancelled out.
-    await database.query(`UPDATE clusters SET state = 'Ready'`);
+    await database.query(`UPDATE clusters SET created_at = now()`);
     await change(database, clusters);
-    await page.getByRole('cell', { name: 'Upgrading' }).first().waitFor();
+    await page.getByRole('cell', { name: /^9 ?d/ }).first().waitFor();
     return [
       report(
         `scripts loaded by the list of ${clusters} clusters`,
