@@ -10,7 +10,9 @@ afterAll(() => host.removeAll());
 
 test("the lab profile runs the quick start's quorate commands, with two Ready workers", async () => {
   const [up = '', login = ''] = commandsOf('docs/how-to/deploy.md', 'Try it with simulated machines');
-  const [, first = '', , second = ''] = commandsOf('README.md', 'Quick start');
+  const [first = '', second = ''] = commandsOf('README.md', 'Quick start').filter((block) =>
+    block.includes('quorate cluster'),
+  );
   const withCli = (block: string): string => `PATH=$PWD:$PATH\n${block.replace(/^alias .*/, '')}`;
   await host.check();
   await host.run(up);
