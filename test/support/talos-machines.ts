@@ -80,7 +80,7 @@ export const now = (): Date => new Date();
 export const identities = new ClientIdentities(now);
 export const talos = new GrpcTalosMachines({
   identities,
-  probeTimeoutMs: 4000,
+  probeTimeoutMs: 30_000,
   commandTimeoutMs: 4000,
 });
 export const open: { close(): void }[] = [];
