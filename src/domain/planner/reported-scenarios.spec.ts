@@ -4,7 +4,7 @@ import type { EtcdMemberFact } from '../machines/machine-facts';
 import { STARTUP_LIMIT_MS } from '../machines/startup-progress';
 import { UNHEALTHY_LIMIT_MS } from './observe/unhealthy-machines';
 import { planCluster } from './plan-cluster';
-import { STRAY_AFTER_MS, UNSTARTED_AFTER_MS } from './membership/plan-membership-repair';
+import { STRAY_AFTER_MS, JOINING_LIMIT_MS } from './membership/plan-membership-repair';
 
 const NOW = later(3_600_000);
 const ago = (ms: number): Date => new Date(NOW.getTime() - ms);
@@ -106,7 +106,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     given: living(3, 'ab')
       .machine('c', 'waiting', { configAppliedAt: ago(STARTUP_LIMIT_MS) })
       .members({ id: 'x', hostname: '', isLearner: true })
-      .with({ strays: [{ memberId: 'x', since: ago(UNSTARTED_AFTER_MS) }] }),
+      .with({ strays: [{ memberId: 'x', since: ago(JOINING_LIMIT_MS) }] }),
     steps: ['RemoveMember x'],
   },
   {

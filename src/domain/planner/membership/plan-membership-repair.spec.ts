@@ -8,7 +8,7 @@ import {
   type Row,
   check,
 } from '../../../../test/support/a-running-control-plane';
-import { STRAY_AFTER_MS, UNSTARTED_AFTER_MS } from './plan-membership-repair';
+import { STRAY_AFTER_MS, JOINING_LIMIT_MS } from './plan-membership-repair';
 import { CHANGE_LIMIT_MS } from '../disruption/membership-change';
 
 describe('etcd members without a machine', () => {
@@ -75,7 +75,7 @@ describe('etcd members without a machine', () => {
       given: living(3, 'ab')
         .machine('c', 'waiting', { configAppliedAt: ago(60_000) })
         .members(also('x', '', true))
-        .with(since(UNSTARTED_AFTER_MS - 1)),
+        .with(since(JOINING_LIMIT_MS - 1)),
       steps: [],
     },
     {
@@ -83,8 +83,31 @@ describe('etcd members without a machine', () => {
       given: living(3, 'ab')
         .machine('c', 'waiting', { configAppliedAt: ago(60_000) })
         .members(also('x', '', true))
-        .with(since(UNSTARTED_AFTER_MS)),
+        .with(since(JOINING_LIMIT_MS)),
       steps: ['RemoveMember x'],
+    },
+    {
+      name: 'are kept as a learner of an unknown name while a machine is joining',
+      given: living(3, 'ab')
+        .machine('c', 'waiting', { configAppliedAt: ago(60_000) })
+        .members(also('x', 'other-name', true))
+        .with(since(JOINING_LIMIT_MS - 1)),
+      steps: [],
+    },
+    {
+      name: 'are removed if they stay a learner of an unknown name past the timeout',
+      given: living(3, 'ab')
+        .machine('c', 'waiting', { configAppliedAt: ago(60_000) })
+        .members(also('x', 'other-name', true))
+        .with(since(JOINING_LIMIT_MS)),
+      steps: ['RemoveMember other-name'],
+    },
+    {
+      name: 'are removed as a learner after a minute if no machine is joining',
+      given: living(3)
+        .members(also('x', 'other-name', true))
+        .with(since(STRAY_AFTER_MS)),
+      steps: ['RemoveMember other-name'],
     },
     {
       name: 'exclude the learner of a wiped machine, which cannot report its ID',
@@ -99,7 +122,7 @@ describe('etcd members without a machine', () => {
       given: living(3, 'ab')
         .machine('c', 'waiting', { configAppliedAt: ago(60_000), ...silent(1, 'before') })
         .members(also('x', '', true))
-        .with(since(UNSTARTED_AFTER_MS - 1)),
+        .with(since(JOINING_LIMIT_MS - 1)),
       steps: [],
     },
     {

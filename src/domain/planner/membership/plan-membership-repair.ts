@@ -16,8 +16,8 @@ import { CONFIG_SETTLE_MS } from '../observe/config-status';
 
 /** How long an etcd member must be seen without a machine to count as a stray. */
 export const STRAY_AFTER_MS = 60_000;
-/** An etcd member that has not started may belong to a joining machine, so it is kept for this long. */
-export const UNSTARTED_AFTER_MS = 5 * 60_000;
+/** An etcd member that may belong to a joining machine is kept for this long. */
+export const JOINING_LIMIT_MS = 5 * 60_000;
 
 export function planMembershipRepair(snapshot: ClusterSnapshot): Decision {
   const membership = observeMembership(snapshot);
@@ -83,7 +83,7 @@ function removal(
     waiting: [{ on: `etcd member ${stray.id}`, message }],
   });
   const memberless = withoutMember(snapshot, membership);
-  const limit = mayBeJoining(stray, memberless) ? UNSTARTED_AFTER_MS : STRAY_AFTER_MS;
+  const limit = mayBeJoining(stray, memberless) ? JOINING_LIMIT_MS : STRAY_AFTER_MS;
   if (now.getTime() - since.getTime() < limit) {
     const after = counted(limit / 60_000, 'minute');
     return wait(`orphaned member; it will be removed if it still has no machine after ${after}`);
@@ -119,9 +119,12 @@ function mayRemoveStray(
   return healthy >= quorum && machines.some(provesQuorum) ? { allowed: true, arithmetic } : verdict;
 }
 
-/** An etcd member without a name has never started, so it may belong to a machine that is still joining. */
-const mayBeJoining = ({ name }: EtcdMember, memberless: readonly MachineView[]): boolean =>
-  name === '' && memberless.length > 0;
+/**
+ * An etcd member has no name until it starts. A learner cannot report its ID, and its name can differ from the hostname
+ * that its machine reports. Talos can take minutes to promote it, and does not join again once it is removed.
+ */
+const mayBeJoining = ({ name, isLearner }: EtcdMember, memberless: readonly MachineView[]): boolean =>
+  (name === '' || isLearner) && memberless.length > 0;
 
 const withoutMember = (
   snapshot: ClusterSnapshot,
