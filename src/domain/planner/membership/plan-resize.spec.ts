@@ -188,6 +188,8 @@ describe('resizing', () => {
 });
 
 const STARTING = { ready: false, kubernetesReady: false, staticPods: { 'kube-apiserver': false } };
+/** Talos calls a hidden node ready until its kubelet has reported a static pod. */
+const WITHOUT_PODS = { ready: true, kubernetesReady: false, staticPods: {} };
 
 test.each([
   ['grows is Scaling', living(3, 'a').machine('b', 'maintenance'), 'Scaling'],
@@ -197,6 +199,20 @@ test.each([
       .marked('c', { history: {}, configAppliedAt: ago(30_000) })
       .seen('c', STARTING),
     'Scaling',
+  ],
+  [
+    'waits for the first static pod of a new member is Scaling',
+    living(3)
+      .marked('c', { history: {}, configAppliedAt: ago(30_000) })
+      .seen('c', WITHOUT_PODS),
+    'Scaling',
+  ],
+  [
+    'has waited an hour for the first static pod of a new member is Degraded',
+    living(3)
+      .marked('c', { history: {}, configAppliedAt: ago(3_600_000) })
+      .seen('c', WITHOUT_PODS),
+    'Degraded',
   ],
   [
     'has lost the API server of an old member is Degraded',

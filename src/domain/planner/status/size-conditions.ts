@@ -7,10 +7,12 @@ import {
   isInService,
   type ClusterSnapshot,
   type MachineSetView,
+  type MachineView,
 } from '../model/cluster-snapshot';
-import { leavingMachines } from '../observe/leaving-machines';
+import { leavingMachines, stayingMachines } from '../observe/leaving-machines';
+import { isMachineReady } from '../observe/machine-health';
 import { observeMembership } from '../observe/observe-membership';
-import { healthProblems } from '../observe/unhealthy-machines';
+import { healthProblems, isStartupOverdue } from '../observe/unhealthy-machines';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
 import { aliveRequests } from '../observe/observe-requests';
 
@@ -68,19 +70,27 @@ export function isScaling(snapshot: ClusterSnapshot): boolean {
 /** Whether etcd has grown, and only the Kubernetes components of its new members are still starting. */
 export function awaitsNewMembers(snapshot: ClusterSnapshot): boolean {
   const set = controlPlaneSet(snapshot);
-  const problems = set === undefined ? [] : healthProblems(snapshot, set);
+  if (set === undefined || !isInService(snapshot) || snapshot.cluster.restore !== undefined) {
+    return false;
+  }
+  const problems = healthProblems(snapshot, set);
+  // A machine has no health problem before its first static pod is reported, but it is not ready either.
+  const awaited = stayingMachines(snapshot).filter(
+    (m) => !isMachineReady(m) || problems.some(({ machine }) => machine === m),
+  );
   return (
-    isInService(snapshot) &&
-    snapshot.cluster.restore === undefined &&
-    problems.length > 0 &&
-    problems.length < (set?.replicas ?? 0) &&
-    snapshot.remediations.every((r) => r.setId !== set?.id || r.endedAt !== undefined) &&
-    problems.every(
-      ({ overdue, machine }) =>
-        !overdue && machine.history.healthyAt === undefined && machine.facts?.etcd?.leaderId !== undefined,
-    )
+    awaited.length > 0 &&
+    awaited.length < set.replicas &&
+    snapshot.remediations.every((r) => r.setId !== set.id || r.endedAt !== undefined) &&
+    problems.every(({ overdue }) => !overdue) &&
+    awaited.every((m) => isNewMember(snapshot, m))
   );
 }
+
+const isNewMember = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.history.healthyAt === undefined &&
+  machine.facts?.etcd?.leaderId !== undefined &&
+  !isStartupOverdue(snapshot, machine, machine.configAppliedAt ?? machine.firstSeenAt);
 
 /** MachinesHealthy does not affect Ready: a control plane can serve while machines are replaced. */
 export function machinesCondition(snapshot: ClusterSnapshot): ConditionDraft {
