@@ -1,6 +1,7 @@
 /** A site loses its power and its agent, is declared lost, and returns. The tests are the steps of one scenario. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { ETCD_WAIT_MS } from '../../src/domain/planner/disruption/await-backup';
 import { KubeconfigClient } from '../support/kubeconfig-client';
 import { Installation, READY_MS, until } from './support/installation';
 import { shell } from './support/real-installation';
@@ -93,9 +94,10 @@ test('a cluster that is down is restored at the other provider from its backup, 
       ((await refsAt('platform')).length === 3 && (await statusOf('backed-up')) === 200) || undefined,
   );
   expect(await statusOf('too-late')).toBe(404);
+  // A deletion first waits for etcd to return, to take its final backup.
   await until(
     'the deletion ends',
-    READY_MS,
+    ETCD_WAIT_MS + READY_MS,
     async () => !(await sh('quorate cluster list')).includes('deleted') || undefined,
   );
   expect(await sh(`quorate fleet upgrade clusters ${rollout}`)).toMatch(/demo\/paused +Waiting.*paused/);
