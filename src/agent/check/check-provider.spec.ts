@@ -113,7 +113,8 @@ describe('an agent that', () => {
   });
 
   it.each(BREAKS)('has the flaw %s fails only the check: %s', (flaw, promise) => {
-    expect(broken(found.get(flaw)!)).toEqual([{ promise, is: 'broken', seen: expect.any(String) }]);
+    const reasons = Object.fromEntries(broken(found.get(flaw)!).map((one) => [one.promise, one.seen]));
+    expect(reasons).toEqual({ [promise]: expect.any(String) });
   });
 });
 

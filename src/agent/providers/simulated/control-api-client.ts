@@ -27,9 +27,10 @@ export class ControlApiClient {
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       });
       text = await response.text();
-    } catch {
+    } catch (error) {
       throwIfAborted(signal);
-      throw new ProviderError('DEPENDENCY', 'the simulated cloud cannot be reached');
+      const reason = limit.signal.aborted ? 'timed out' : codeOf(error);
+      throw new ProviderError('DEPENDENCY', `the simulated cloud cannot be reached (${reason})`);
     } finally {
       limit.end();
     }
@@ -49,6 +50,11 @@ export class ControlApiClient {
     }
     return answer;
   }
+}
+
+/** Leaves out the message, because `fetch` quotes a header that it refuses, such as the token. */
+function codeOf(error: unknown): string {
+  return (error as { cause?: NodeJS.ErrnoException }).cause?.code ?? 'check its URL and the agent token';
 }
 
 function parse(text: string): unknown {
