@@ -52,12 +52,16 @@ const requests = (): Promise<{ name: string; machineId: string | null }[]> =>
     'SELECT r.name, m.id AS "machineId" FROM machine_requests r LEFT JOIN machines m ON m.request_id = r.id ORDER BY 1',
   );
 
+async function expectConditions(name: string, conditions: string[]): Promise<void> {
+  const cluster = await platform.get<{ conditions: ConditionDraft[] }>(`clusters/${name}`);
+  const met = cluster.conditions.filter(({ status }) => status === 'True').map(({ type }) => type);
+  expect(met).toEqual(expect.arrayContaining(conditions));
+}
+
 /** Each request has exactly one machine in the cloud, and the cloud has no other. */
 const expectMachines = (count: number, ...conditions: string[]): Promise<void> =>
   eventually(async () => {
-    const cluster = await platform.get<{ conditions: ConditionDraft[] }>('clusters/shop');
-    const met = cluster.conditions.filter(({ status }) => status === 'True').map(({ type }) => type);
-    expect(met).toEqual(expect.arrayContaining(conditions));
+    await expectConditions('shop', conditions);
     const machines = (await cloud.machines()).toSorted((a, b) => (a.requestId < b.requestId ? -1 : 1));
     expect(machines.map(({ requestId: name, machineId }) => ({ name, machineId }))).toEqual(await requests());
     expect(machines.map(({ state }) => state)).toEqual(Array(count).fill('configured'));
@@ -307,9 +311,7 @@ describe('a provider that clones a disk image', () => {
     async (version) => {
       cloud.diskImage = version;
       await sync(template);
-      await eventually(async () =>
-        expect(await platform.get('clusters/clones')).toMatchObject({ state: 'Ready' }),
-      );
+      await eventually(() => expectConditions('clones', ['Ready', 'WorkersReady', 'TalosUpToDate']));
       const steps = await platform.installation.sql<{ type: string }>(`
         SELECT type FROM step_journal s JOIN clusters c ON c.id = s.cluster_id
         WHERE target LIKE 'clones-pool-%' AND error IS NULL ORDER BY started_at`);
