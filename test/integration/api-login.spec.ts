@@ -15,6 +15,14 @@ const HERE = 'http://127.0.0.1:9/done';
 /** Each is a cluster with a group of its own. */
 const EVERYWHERE = Array.from({ length: 150 }, (_, n) => `site-${n}`);
 
+/** Flips a bit of the last byte. Replacing characters is not enough, because they may encode the same bytes. */
+function tampered(sealed: string): string {
+  const bytes = Buffer.from(sealed, 'base64url');
+  const last = bytes.length - 1;
+  bytes.writeUInt8(bytes.readUInt8(last) ^ 1, last);
+  return bytes.toString('base64url');
+}
+
 describe('login by OpenID Connect', () => {
   let api: TestApi;
   let corp: TestIssuer;
@@ -157,7 +165,7 @@ describe('login by OpenID Connect', () => {
   test('a code works once, and only for the client that began the login', async () => {
     const { code, verifier, callback } = await logIn('bob');
     expect((await redeem(code, randomBytes(32).toString('base64url'))).body.code).toBe('LOGIN_FAILED');
-    expect((await redeem(`${code?.slice(0, -2)}xx`, verifier)).body.code).toBe('LOGIN_FAILED');
+    expect((await redeem(tampered(code!), verifier)).body.code).toBe('LOGIN_FAILED');
     expect((await redeem(code, verifier)).status).toBe(201);
     expect((await redeem(code, verifier)).body.code).toBe('LOGIN_FAILED');
     const again = new URL((await api.send('GET', pathOf(callback))).headers['location'] ?? '');
@@ -167,7 +175,7 @@ describe('login by OpenID Connect', () => {
   test('rejects a modified state or a mixed-up issuer', async () => {
     const { callback } = await passIssuer('bob');
     const forged = new URL(callback);
-    forged.searchParams.set('state', `${forged.searchParams.get('state')?.slice(0, -2)}xx`);
+    forged.searchParams.set('state', tampered(forged.searchParams.get('state')!));
     expect((await api.send('GET', pathOf(forged))).body.code).toBe('LOGIN_FAILED');
     const mixed = new URL(callback);
     mixed.searchParams.set('iss', staffOnly.url);
@@ -416,7 +424,7 @@ describe('login by OpenID Connect', () => {
       const { code, userCode, url } = await begin();
       await confirmDevice('bob', url, userCode);
       expect((await ask(userCode)).body.code).toBe('LOGIN_FAILED');
-      expect((await ask(`${code.slice(0, -2)}xx`)).body.code).toBe('LOGIN_FAILED');
+      expect((await ask(tampered(code))).body.code).toBe('LOGIN_FAILED');
       expect((await ask(code)).status).toBe(200);
     });
 
