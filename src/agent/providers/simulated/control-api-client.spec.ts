@@ -6,7 +6,7 @@ import { ControlApiClient } from './control-api-client';
 const server = createServer((request) => request.socket.resetAndDestroy());
 
 beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
-afterAll(() => once(server.close(), 'close'));
+afterAll(() => new Promise((resolve) => server.close(resolve)));
 
 it.each([
   ['a reset connection fails with its error code', 'token', 'ECONNRESET'],
