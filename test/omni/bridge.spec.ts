@@ -311,7 +311,10 @@ describe('a provider that clones a disk image', () => {
     async (version) => {
       cloud.diskImage = version;
       await sync(template);
-      await eventually(() => expectConditions('clones', ['Ready', 'WorkersReady', 'TalosUpToDate']));
+      await eventually(async () => {
+        await expectConditions('clones', ['WorkersReady', 'TalosUpToDate']);
+        expect(await platform.get('clusters/clones')).toMatchObject({ state: 'Ready' });
+      });
       const steps = await platform.installation.sql<{ type: string }>(`
         SELECT type FROM step_journal s JOIN clusters c ON c.id = s.cluster_id
         WHERE target LIKE 'clones-pool-%' AND error IS NULL ORDER BY started_at`);
