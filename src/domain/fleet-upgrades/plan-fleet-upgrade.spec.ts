@@ -1,11 +1,7 @@
+import { planRollout, type GivenRollout } from '../../../test/support/a-rollout';
 import type { Condition } from '../shared/condition';
 import { DEGRADED_LIMIT_MS, type FleetMember, type MemberCluster, type MemberState } from './fleet-member';
-import {
-  isBehind,
-  planFleetUpgrade,
-  type FleetUpgradeState,
-  type FleetUpgradeView,
-} from './plan-fleet-upgrade';
+import { isBehind, type FleetUpgradeState } from './plan-fleet-upgrade';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
 const ago = (ms: number): Date => new Date(NOW.getTime() - ms);
@@ -49,7 +45,7 @@ const member = (name: string, state: MemberState, more: Partial<FleetMember> = {
 const waiting = (count: number): FleetMember[] =>
   Array.from({ length: count }, (_, index) => member(`w${index}`, 'Waiting'));
 const done = (name: string, endedMs = HOUR): FleetMember => member(name, 'Done', { endedAt: ago(endedMs) });
-const run = (members: readonly FleetMember[], over: Partial<FleetUpgradeView> = {}): FleetUpgradeView => ({
+const run = (members: readonly FleetMember[], over: Partial<GivenRollout> = {}): GivenRollout => ({
   talosVersion: '1.13.6',
   stages: ['1', '50%'],
   soakMs: HOUR,
@@ -62,7 +58,7 @@ const run = (members: readonly FleetMember[], over: Partial<FleetUpgradeView> = 
 });
 
 describe('choosing the next clusters', () => {
-  test.each<{ name: string; given: FleetUpgradeView; begin: string[] }>([
+  test.each<{ name: string; given: GivenRollout; begin: string[] }>([
     { name: 'starts with one canary cluster', given: run(waiting(8)), begin: ['w0'] },
     {
       name: 'starts no other while the canary upgrades',
@@ -109,7 +105,7 @@ describe('choosing the next clusters', () => {
       begin: [],
     })),
   ])('$name', ({ given, begin }) => {
-    expect(planFleetUpgrade(given, NOW).begin).toEqual(begin);
+    expect(planRollout(given, NOW).begin).toEqual(begin);
   });
 });
 
@@ -159,7 +155,7 @@ describe('the state of a cluster', () => {
   ])('$name: $before becomes $after', ({ before, cluster, after }) => {
     const { cluster: _, ...gone } = member('a', before);
     const given = run([cluster === undefined ? gone : { ...gone, cluster }, ...waiting(1)]);
-    const { changes } = planFleetUpgrade(given, NOW);
+    const { changes } = planRollout(given, NOW);
     const change = changes.find(({ clusterId }) => clusterId === 'a');
     expect(change?.state ?? before).toBe(after);
   });
@@ -167,9 +163,9 @@ describe('the state of a cluster', () => {
   test('a cluster degraded before its tenant upgraded it is not a failure', () => {
     const ill = { ...old, state: 'Degraded', conditions: [condition('Ready', 'QuorumLost')] };
     const before = member('a', 'Waiting', { cluster: ill });
-    const [told] = planFleetUpgrade(run([before, ...waiting(1)]), NOW).changes;
+    const [told] = planRollout(run([before, ...waiting(1)]), NOW).changes;
     const then = { ...before, ...told, cluster: { ...ill, talosVersion: '1.13.6' } };
-    const { state, changes } = planFleetUpgrade(run([then, ...waiting(1)]), NOW);
+    const { state, changes } = planRollout(run([then, ...waiting(1)]), NOW);
     expect([state, changes]).toMatchObject(['Running', [{ clusterId: 'a', state: 'Skipped' }]]);
   });
 
@@ -177,7 +173,7 @@ describe('the state of a cluster', () => {
     const given = run([...waiting(1), member('a', 'Upgrading', { cluster: lacking('Upgrading') })], {
       state: 'Aborted',
     });
-    const { changes, isOver } = planFleetUpgrade(given, NOW);
+    const { changes, isOver } = planRollout(given, NOW);
     expect([changes.map(({ clusterId, state }) => [clusterId, state]), isOver]).toEqual([
       [
         ['w0', 'Skipped'],
@@ -192,7 +188,7 @@ describe('the state of the fleet upgrade', () => {
   const failed = member('f', 'Failed', { message: 'it went back', endedAt: ago(HOUR) });
   test.each<{
     name: string;
-    given: FleetUpgradeView;
+    given: GivenRollout;
     state: FleetUpgradeState;
     isOver: boolean;
     says: string;
@@ -246,7 +242,7 @@ describe('the state of the fleet upgrade', () => {
       ...{ state: 'Succeeded', isOver: true, says: '2 of 2 clusters upgraded' },
     },
   ])('$name', ({ given, state, isOver, says }) => {
-    expect(planFleetUpgrade(given, NOW)).toMatchObject({ state, isOver, message: says });
+    expect(planRollout(given, NOW)).toMatchObject({ state, isOver, message: says });
   });
 });
 
@@ -269,11 +265,8 @@ describe('maintenance windows and automatic upgrades', () => {
     excludedDates: [],
   } as const;
   const TOMORROW = ago(-24 * HOUR).toISOString();
-  const planOf = (
-    members: FleetMember[],
-    more: Partial<FleetUpgradeView> = {},
-  ): ReturnType<typeof planFleetUpgrade> =>
-    planFleetUpgrade(
+  const planOf = (members: FleetMember[], more: Partial<GivenRollout> = {}): ReturnType<typeof planRollout> =>
+    planRollout(
       {
         talosVersion: '1.13.6',
         stages: ['1'],
@@ -289,7 +282,7 @@ describe('maintenance windows and automatic upgrades', () => {
     );
   const automatic = { automatic: true };
 
-  test.each<[string, MemberCluster['timing'], Partial<FleetUpgradeView>, string]>([
+  test.each<[string, MemberCluster['timing'], Partial<GivenRollout>, string]>([
     ['a closed window lets the next cluster go first', { window }, {}, 'b'],
     ['an override ignores a closed window', { window }, { overridesWindow: true }, 'a'],
     ['a postponement holds an automatic upgrade', { postponedUntil: TOMORROW }, automatic, 'b'],
@@ -309,7 +302,7 @@ describe('maintenance windows and automatic upgrades', () => {
 
   const stalled = { ...asked, conditions: [condition('TalosUpToDate', 'Upgrading', ago(7 * HOUR))] };
 
-  test.each<[string, MemberCluster, Partial<FleetUpgradeView>, string[]]>([
+  test.each<[string, MemberCluster, Partial<GivenRollout>, string[]]>([
     ['whose window has closed makes room', lacking('OutsideWindow'), {}, ['b']],
     ['with a locked machine makes room in an automatic upgrade', lacking('Locked'), automatic, ['b']],
     ['that has stalled for hours makes room in an automatic upgrade', stalled, automatic, ['b']],
@@ -349,8 +342,8 @@ describe('the rollout of a lost site', () => {
     overridesWindow: true,
     state: 'done',
   } as const;
-  const plan = (cluster: MemberCluster, ageMs: number, over: Partial<FleetUpgradeView> = {}) =>
-    planFleetUpgrade(
+  const plan = (cluster: MemberCluster, ageMs: number, over: Partial<GivenRollout> = {}) =>
+    planRollout(
       run([member('a', 'Waiting', { cluster, message: 'it may serve' })], {
         drain: { from: 'old', to: 'new', isLost: true },
         stages: [],

@@ -1,7 +1,8 @@
 /** One tenant's cluster is in trouble, and another tenant's cluster waits for the same rollout. */
+import { planRollout, type GivenRollout } from '../../../test/support/a-rollout';
 import type { Condition } from '../shared/condition';
 import type { FleetMember, MemberCluster } from './fleet-member';
-import { planFleetUpgrade, type FleetUpgradePlan, type FleetUpgradeView } from './plan-fleet-upgrade';
+import type { FleetUpgradePlan } from './plan-fleet-upgrade';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
 const ago = (minutes: number): Date => new Date(NOW.getTime() - minutes * 60_000);
@@ -34,8 +35,8 @@ const good = (name: string): FleetMember => ({
 });
 
 const TERMS = { stages: ['1'], soakMs: 3_600_000, atOnce: 1, stopAfter: 1, forgiven: 0 };
-const plan = (members: FleetMember[], more: Partial<FleetUpgradeView> = {}): FleetUpgradePlan =>
-  planFleetUpgrade(
+const plan = (members: FleetMember[], more: Partial<GivenRollout> = {}): FleetUpgradePlan =>
+  planRollout(
     {
       ...{
         ...TERMS,
@@ -112,7 +113,7 @@ test.each([
 describe('failures', () => {
   const own = (name: string): FleetMember => begun(name, { ...ROLLED_BACK, isSelfHosted: true });
 
-  test.each<[string, FleetMember[], Partial<FleetUpgradeView>, string]>([
+  test.each<[string, FleetMember[], Partial<GivenRollout>, string]>([
     [
       'on a managed machine',
       [begun('a/a', { ...ROLLED_BACK, failedOn: ['managed', 'tenant'] })],
@@ -155,7 +156,7 @@ describe('a managed canary without progress', () => {
     ]);
   });
 
-  test.each<[string, Partial<FleetUpgradeView>]>([
+  test.each<[string, Partial<GivenRollout>]>([
     ['during a freeze', { isFrozen: true }],
     ['while the fleet upgrade is paused', { state: 'Paused' }],
   ])('is not reported %s', (_, more) => {

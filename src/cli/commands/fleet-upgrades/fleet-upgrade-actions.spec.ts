@@ -1,0 +1,37 @@
+import type { FakeApiServer } from '../../../../test/fakes/api-server';
+import { useCli } from '../../../../test/fakes/cli';
+import type { FakeTerminal } from '../../../../test/fakes/terminal';
+
+let server: FakeApiServer;
+let terminal: FakeTerminal;
+useCli((cli) => ({ server, terminal } = cli));
+
+const RUN = {
+  id: 'u-1',
+  state: 'Running',
+  talosVersion: null,
+  kubernetesVersion: null,
+  message: 'stage 1 of 3',
+  startedAt: '2026-06-01T11:55:00.000Z',
+};
+const DRAIN = { from: 'old', to: 'new' };
+
+test.each<[string, object, string]>([
+  ['versions', { talosVersion: '1.13.9' }, 'stage 1 of 3'],
+  ['patch', { talosVersion: '1.13.9', automatic: true, platformConfig: false, drain: null }, 'stage 1 of 3'],
+  ['config', { automatic: true, platformConfig: true }, 'platform config: stage 1 of 3'],
+  ['drain', { drain: DRAIN }, 'drain of old to new: stage 1 of 3'],
+  ['lost-site', { drain: { ...DRAIN, isLost: true } }, 'loss of old, restoring at new: stage 1 of 3'],
+])(
+  'a %s rollout has its own message, whether or not the server names its kind',
+  async (kind, fields, text) => {
+    const items = [
+      { ...RUN, ...fields },
+      { ...RUN, ...fields, kind },
+    ];
+    server.on('GET fleet/upgrades', { body: { items, nextPageToken: '' } });
+    expect(await terminal.run('fleet', 'upgrade', 'list')).toBe(0);
+    const [, ...rows] = terminal.stdout.trimEnd().split('\n');
+    expect(rows.map((row) => row.split(/ {2,}/).at(-1))).toEqual([text, text]);
+  },
+);
