@@ -1,6 +1,9 @@
-// Type-aware and project rules. Each message says what to do instead.
+// The lint rules that oxlint lacks, and the two with suppressions. None needs types; .oxlintrc.json has all other rules.
+// Each message says what to do instead.
 import reactHooks from 'eslint-plugin-react-hooks';
+import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
+import { maxCodeLines } from './tools/check/max-code-lines.mjs';
 
 const banned = {
   processEnv: {
@@ -59,7 +62,7 @@ const everywhere = [
 ];
 const restrict = (...rules) => ['error', ...rules];
 
-export default tseslint.config(
+export default defineConfig(
   {
     ignores: [
       '**/*.{cjs,mjs,js}',
@@ -74,54 +77,23 @@ export default tseslint.config(
       'prisma.config.ts',
     ],
   },
-  ...tseslint.configs.strictTypeChecked,
   {
-    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
+    files: ['**/*.{ts,tsx,mts,cjs}'],
+    languageOptions: { parser: tseslint.parser },
+    plugins: { quorate: { rules: { 'max-code-lines': maxCodeLines } } },
     rules: {
       // eslint-suppressions.json counts the older violations of these two. After fixing one, run
       // `npx eslint --prune-suppressions FILE`.
       complexity: ['error', { max: 15, variant: 'modified' }],
       'no-nested-ternary': 'error',
-      curly: 'error',
-      eqeqeq: 'error',
-      'max-lines': ['error', { max: 400 }],
-      'no-console': 'error',
+      'quorate/max-code-lines': ['error', 400],
       'no-restricted-syntax': restrict(...everywhere, banned.processEnv),
-      '@typescript-eslint/switch-exhaustiveness-check': [
-        'error',
-        { considerDefaultExhaustiveForUnions: true, requireDefaultForNonUnion: false },
-      ],
-      '@typescript-eslint/no-floating-promises': 'error',
-      '@typescript-eslint/explicit-module-boundary-types': 'error',
-      // Nest: modules and DTOs are classes with decorators and little else.
-      '@typescript-eslint/no-extraneous-class': ['error', { allowWithDecorator: true, allowEmpty: true }],
-      '@typescript-eslint/require-await': 'off',
-      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
-      '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      '@typescript-eslint/no-confusing-void-expression': [
-        'error',
-        { ignoreArrowShorthand: true, ignoreVoidOperator: true, ignoreVoidReturningFunctions: true },
-      ],
-      // Flags NestFactory.create(X, {...}) and every port that is an abstract class.
-      '@typescript-eslint/no-unsafe-class-instance-assignment': 'off',
-      '@typescript-eslint/no-dynamic-delete': 'off',
-      // An `interface` for each argument object would say nothing more.
-      '@typescript-eslint/unified-signatures': 'off',
     },
   },
   {
     files: ['src/domain/**/*.ts'],
     ignores: ['**/*.spec.ts'],
-    rules: {
-      'no-restricted-syntax': restrict(...Object.values(banned)),
-      'no-restricted-globals': [
-        'error',
-        ...['process', 'fetch', 'setTimeout', 'setInterval', 'setImmediate', 'Buffer'].map((name) => ({
-          name,
-          message: 'Domain code does no I/O: do it in an adapter and pass the value in.',
-        })),
-      ],
-    },
+    rules: { 'no-restricted-syntax': restrict(...Object.values(banned)) },
   },
   {
     // Process entry points, and the server's configuration reader.
@@ -137,62 +109,24 @@ export default tseslint.config(
     rules: { 'no-restricted-syntax': restrict(...everywhere) },
   },
   {
-    // Commands and roles are loaded on use with `require`, because `import()` needs a file suffix.
-    files: ['src/cli/{main,package-files}.ts', 'src/cli/program/**', 'src/app/app.module.ts'],
-    rules: { '@typescript-eslint/no-require-imports': 'off' },
-  },
-  {
-    // Programs whose output people read.
-    files: ['src/{cli,embedded}/**', 'src/{agent,simulator}/main.ts'],
-    rules: { 'no-console': 'off' },
-  },
-  {
     files: ['console/**/*.{ts,tsx}'],
-    ...reactHooks.configs.flat['recommended-latest'],
-  },
-  {
-    // Components need no return types. Handlers may be async, because mutations show their errors.
-    files: ['console/**/*.{ts,tsx}'],
-    rules: {
-      '@typescript-eslint/explicit-module-boundary-types': 'off',
-      '@typescript-eslint/no-confusing-void-expression': 'off',
-    },
-  },
-  {
-    // The CI runner starts before anything is installed, so it is JavaScript with its types in comments.
-    files: ['tools/ci/*.cjs'],
-    extends: [tseslint.configs.disableTypeChecked],
-    rules: {
-      'no-restricted-syntax': restrict(...everywhere),
-      complexity: 'off',
-      'max-lines': 'off',
-      'no-nested-ternary': 'off',
-      'no-console': 'off',
-      '@typescript-eslint/no-require-imports': 'off',
-      '@typescript-eslint/explicit-module-boundary-types': 'off',
-    },
+    plugins: { 'react-hooks': reactHooks },
+    rules: { 'react-hooks/config': 'error', 'react-hooks/gating': 'error' },
   },
   {
     files: ['console/vite.config.mts'],
     rules: { 'no-restricted-syntax': restrict(banned.enums, banned.barrel) },
   },
   {
+    files: ['tools/ci/*.cjs'],
+    rules: { 'no-restricted-syntax': restrict(...everywhere) },
+  },
+  {
     files: ['**/*.spec.ts', 'test/**/*.ts'],
-    rules: {
-      'no-restricted-syntax': restrict(...everywhere, banned.closeByOnce),
-      complexity: 'off',
-      'max-lines': 'off',
-      'no-nested-ternary': 'off',
-      'no-console': 'off',
-      '@typescript-eslint/no-non-null-assertion': 'off',
-      '@typescript-eslint/no-unsafe-assignment': 'off',
-      '@typescript-eslint/no-unsafe-member-access': 'off',
-      '@typescript-eslint/no-unsafe-argument': 'off',
-      '@typescript-eslint/no-unsafe-call': 'off',
-      '@typescript-eslint/no-unsafe-return': 'off',
-      '@typescript-eslint/unbound-method': 'off',
-      '@typescript-eslint/no-empty-function': 'off',
-      '@typescript-eslint/explicit-module-boundary-types': 'off',
-    },
+    rules: { 'no-restricted-syntax': restrict(...everywhere, banned.closeByOnce) },
+  },
+  {
+    files: ['**/*.spec.ts', 'test/**/*.ts', 'tools/ci/*.cjs'],
+    rules: { complexity: 'off', 'no-nested-ternary': 'off', 'quorate/max-code-lines': 'off' },
   },
 );

@@ -95,5 +95,5 @@ docker compose up -d --no-deps proxmox proxmox-workers
 
 wait_for are_connected || fail 'the agents did not connect. See: docker compose logs proxmox proxmox-workers'
 printf '%s\n' "$classes" | grep -Eq '^[^ ]+ +workers ' ||
-  quorate offered-class create small --provider workers --cpus 2 --memory-gib 4 --default-quota 10 $shared
+  quorate offered-class create small --provider workers --cpus 2 --memory-gib 4 --default-quota 10 ${shared:+"$shared"}
 echo 'Proxmox now runs control planes (provider embedded) and workers (provider workers). Store the new .env off this host.'

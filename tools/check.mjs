@@ -4,7 +4,8 @@
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { checkPackageLock, checkWords } from './check/text-rules.mjs';
+import { checkPackageLock, checkWords, listFiles } from './check/text-rules.mjs';
+import { isOnPath } from './ci/programs.cjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const bin = (name) => path.join(root, 'node_modules', '.bin', name);
@@ -14,32 +15,42 @@ const tsc = path.join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
 const words = process.argv.slice(2);
 const [names, files] = words[0] === '--files' ? [[], words.slice(1)] : [words, undefined];
 
-/** The typed rules need a heap of about 4 GB, which is Node's default limit, and slow down near it. */
-const LINT_HEAP = ['--max-old-space-size=6144', '--max-semi-space-size=64'];
+const LINTED = ['src', 'test', 'console', 'tools/ci'];
+const LINT_RULES = ['.oxlintrc.json', 'eslint', 'tools/check/'];
 
-/** Lints the given files in those folders, or all of them. A change of the rules applies to every file. */
-function lint(...folders) {
-  const isLinted = (file) =>
-    /\.[cm]?[jt]sx?$/.test(file) && folders.some((one) => file.startsWith(`${one}/`));
-  const isAll = files === undefined || files.some((file) => file.startsWith('eslint'));
-  const flags = ['--max-warnings', '0', '--no-warn-ignored', '--pass-on-no-patterns'];
-  return program(
-    process.execPath,
-    ...LINT_HEAP,
-    bin('eslint'),
-    ...(isAll ? folders : files.filter(isLinted)),
-    ...flags,
+/** The given files that are linted, or all of them. A change of the rules applies to every file. */
+function filesToLint() {
+  if (files === undefined || files.some((file) => LINT_RULES.some((rules) => file.startsWith(rules)))) {
+    return LINTED;
+  }
+  return files.filter(
+    (file) => /\.([cm]?tsx?|cjs)$/.test(file) && LINTED.some((folder) => file.startsWith(`${folder}/`)),
   );
+}
+
+function linter(name, ...flags) {
+  const paths = filesToLint();
+  // Without a path, a linter would read the whole folder.
+  return paths.length === 0 ? () => ({ ok: true }) : tool(name, '--max-warnings=0', ...flags, ...paths);
+}
+
+/** Skips the files that are unchanged since they last passed. Both tools judge each file by itself. */
+function cacheFlags(name) {
+  return ['--cache', '--cache-strategy=content', `--cache-location=node_modules/.cache/${name}.json`];
 }
 
 /** Longest first, so that the short ones fill the second lane. */
 const gates = [
   {
     name: 'lint',
-    says: 'ESLint, including type-aware rules',
-    run: lint('src', 'test'),
+    says: 'oxlint, including the rules that need types',
+    run: linter('oxlint', '--no-error-on-unmatched-pattern', '--format=unix'),
   },
-  { name: 'lint-console', says: 'ESLint, the console and the CI runner', run: lint('console', 'tools/ci') },
+  {
+    name: 'lint-project',
+    says: "ESLint, the project's own rules",
+    run: linter('eslint', '--no-warn-ignored', ...cacheFlags('eslint')),
+  },
   {
     name: 'types',
     says: 'tsc, sources and tests',
@@ -67,6 +78,7 @@ const gates = [
       'prettier',
       '--check',
       '--ignore-unknown',
+      ...cacheFlags('prettier'),
       '--log-level',
       'warn',
       ...(files?.length ? files : ['.']),
@@ -106,10 +118,18 @@ const gates = [
     says: 'every console action has a CLI command',
     run: program(process.execPath, 'tools/console-actions.mjs', '--check'),
   },
+  { name: 'shell', says: 'ShellCheck', run: shellCheck },
   { name: 'proto', says: 'buf lint', run: tool('buf', 'lint') },
   { name: 'lock-file', says: 'the lockfile has no registry URLs', run: () => checkPackageLock(root) },
   { name: 'words', says: 'no forbidden markers or local paths', run: () => checkWords(root) },
 ];
+
+/** ShellCheck is no npm package. `.ci/run` installs it. */
+function shellCheck() {
+  if (!isOnPath('shellcheck')) return { ok: true, skipped: 'install it, or run .ci/run check' };
+  const scripts = listFiles(root).filter((file) => file.endsWith('.sh') || file === '.ci/run');
+  return program('shellcheck', ...scripts)();
+}
 
 function tool(name, ...args) {
   return program(bin(name), ...args);
@@ -120,6 +140,8 @@ function program(command, ...args) {
     new Promise((resolve) => {
       // Ignore the caller's database: the schema check starts its own.
       const { DATABASE_URL: _ignored, ...env } = process.env;
+      // These programs create many short-lived objects. A larger young generation saves most garbage collections.
+      env.NODE_OPTIONS = `--max-semi-space-size=64 ${env.NODE_OPTIONS ?? ''}`;
       const child = spawn(command, args, { cwd: root, env, stdio: ['ignore', 'pipe', 'pipe'] });
       let output = '';
       child.stdout.on('data', (chunk) => (output += chunk));
@@ -131,10 +153,10 @@ function program(command, ...args) {
 
 async function runGate(gate) {
   const started = Date.now();
-  const { ok, output } = await gate.run();
+  const { ok, output, skipped } = await gate.run();
   const seconds = ((Date.now() - started) / 1000).toFixed(1);
   if (!ok) console.error(`\n--- ${gate.name} ---\n${output.trim()}\n`);
-  return { ...gate, ok, seconds };
+  return { ...gate, ok, skipped, seconds };
 }
 
 async function runAll(wanted) {
@@ -156,9 +178,12 @@ if (unknown.length > 0) {
   process.exit(64);
 }
 const results = await runAll(gates.filter((gate) => names.length === 0 || names.includes(gate.name)));
-const line = ({ ok, name, says, seconds }) =>
-  `${ok ? 'ok  ' : 'FAIL'}  ${name.padEnd(15)} ${seconds.padStart(6)} s  ${says}`;
-console.log(results.map(line).join('\n'));
-const failed = results.filter((result) => !result.ok);
-console.log(`${results.length - failed.length} passed, ${failed.length} failed`);
+function describe({ ok, skipped, name, says, seconds }) {
+  if (skipped) return `skip  ${name.padEnd(24)}  ${says}: ${skipped}`;
+  return `${ok ? 'ok  ' : 'FAIL'}  ${name.padEnd(15)} ${seconds.padStart(6)} s  ${says}`;
+}
+console.log(results.map(describe).join('\n'));
+const passed = results.filter(({ ok, skipped }) => ok && !skipped);
+const failed = results.filter(({ ok }) => !ok);
+console.log(`${passed.length} passed, ${failed.length} failed`);
 process.exit(failed.length === 0 ? 0 : 1);

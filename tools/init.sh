@@ -42,7 +42,7 @@ while [ "$#" -gt 0 ]; do
     shift
     ;;
   -*) fail "unknown option $1. See: sh tools/init.sh --help" ;;
-  *) [ -z "$address" ] || fail 'give only one address.'; address=$(printf '%s' "$1" | tr A-Z a-z) ;;
+  *) [ -z "$address" ] || fail 'give only one address.'; address=$(printf '%s' "$1" | tr '[:upper:]' '[:lower:]') ;;
   esac
   shift
 done

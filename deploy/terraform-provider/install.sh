@@ -11,6 +11,6 @@ version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' ../../package.json)
 target="$mirror/quorate.local/quorate/quorate/$version/$(go env GOOS)_$(go env GOARCH)"
 export CGO_ENABLED=0
 # The generator runs here, whatever the target platform.
-GOOS= GOARCH= go generate ./...
+GOOS='' GOARCH='' go generate ./...
 go build -ldflags '-s -w' -o "$target/terraform-provider-quorate_v$version$(go env GOEXE)" .
 echo "Installed the provider in $target"

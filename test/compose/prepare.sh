@@ -7,6 +7,7 @@ mkdir -p "$cache"
 # Debian 12's Docker is too old for Compose 2. These packages run on it when they are only unpacked.
 fetch_docker() {
   local apt=$cache/apt mirror
+  # shellcheck disable=SC2016 # apt expands it.
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sort -u | sed -n 1p)
   mkdir -p "$apt/lists/partial"
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >"$apt/sources.list"

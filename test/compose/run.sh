@@ -53,6 +53,7 @@ export PATH=/run/bin:$cache/docker/usr/bin:$cache/docker/usr/sbin:$PATH DOCKER_C
 
 # Only images and the build cache are kept from an earlier run.
 rm -rf "$cache"/data/{containers,network,volumes}
+# shellcheck disable=SC2016 # The inner shell expands it.
 nsenter --net=/run/netns/host unshare --mount --propagation slave sh -c \
   'mount -t tmpfs opt /opt && exec dockerd --data-root "$1" --config-file /run/docker-config/daemon.json' sh "$cache/data" >"$cache/dockerd.log" 2>&1 &
 for _ in $(seq 60); do docker info >/dev/null 2>&1 && break || sleep 1; done

@@ -45,7 +45,7 @@ if [ "${INSTALL_TEST_PULL:-}" != true ]; then
   stand_in "localhost/stand-in-node:$node_major" debian_with_node
   stand_in localhost/stand-in-etcd installed_etcd
   flags+=(--pull-never --build-arg "NODE_IMAGE=localhost/stand-in-node:$node_major")
-  for name in $(grep -oP '^ARG \KETCD_\w+' Dockerfile); do flags+=(--build-arg "$name=localhost/stand-in-etcd"); done
+  while read -r name; do flags+=(--build-arg "$name=localhost/stand-in-etcd"); done < <(grep -oP '^ARG \KETCD_\w+' Dockerfile)
 fi
 buildah bud "${flags[@]}" --iidfile "$cache/built" --tag localhost/quorate .
 if ! cmp -s "$cache/built" "$cache/exported"; then

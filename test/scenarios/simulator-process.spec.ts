@@ -56,7 +56,7 @@ async function start(): Promise<void> {
   await until('the control API answers', async () => (await request('GET', '/')).status === 200);
 }
 
-// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- what the API answers is the caller's to know
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- what the API answers is the caller's to know
 async function request<T>(
   method: string,
   target: string,

@@ -41,7 +41,7 @@ export interface Answered {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly text: string;
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- a wrong shape fails in the assertion
+  // oxlint-disable-next-line typescript/no-explicit-any -- a wrong shape fails in the assertion
   readonly body: any;
 }
 

@@ -3,7 +3,7 @@
 export interface ReceivedFrame {
   readonly id: string | undefined;
   readonly event: string | undefined;
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- a wrong shape fails in the assertion
+  // oxlint-disable-next-line typescript/no-explicit-any -- a wrong shape fails in the assertion
   readonly data: any;
 }
 

@@ -21,7 +21,10 @@ const WORDS = [
   [['XX', 'X\\b'], 'fix it, or record it in docs/known-gaps.md'],
   [['\\b(it|test|describe)\\.(on', 'ly|skip)\\b'], 'do not skip or focus tests'],
   [['\\bx(it|describe)\\('], 'do not skip or focus tests'],
-  [['eslint-dis', 'able(?!-next-line [^\\n]+ -- )'], 'disable one rule on one line, and say why after --'],
+  [
+    ['(es|ox)lint-dis', 'able(?!-next-line [^\\n]+ -- )'],
+    'disable one rule on one line, and say why after --',
+  ],
   [['@ts-(ign', 'ore|nocheck)'], 'use @ts-expect-error with a reason'],
   [['(?<![\\w.])/(work|ro', 'ot)/'], 'remove the machine-specific path'],
   // The cases may lie beside a checkout; .ci/run looks there by itself.
@@ -30,14 +33,18 @@ const WORDS = [
 
 const TEXT = /\.(ts|tsx|mjs|cjs|js|json|ya?ml|md|sql|prisma|proto|sh)$|^(Dockerfile|\.ci\/run)$/;
 
-export async function checkWords(root) {
+/** Lists the checkout's files that Git does not ignore. */
+export function listFiles(root) {
   const listed = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
     cwd: root,
     encoding: 'utf8',
   });
-  const files = listed.split('\n').filter((file) => TEXT.test(file) && file !== 'package-lock.json');
-  const found = files
-    .filter((file) => fs.existsSync(path.join(root, file)))
+  return listed.split('\n').filter((file) => file !== '' && fs.existsSync(path.join(root, file)));
+}
+
+export async function checkWords(root) {
+  const found = listFiles(root)
+    .filter((file) => TEXT.test(file) && file !== 'package-lock.json')
     .flatMap((file) => findings(root, file));
   return { ok: found.length === 0, output: found.join('\n') };
 }

@@ -35,6 +35,7 @@ const DEBIAN = {
   jq: 'jq',
   pebble: 'pebble',
   certutil: 'libnss3-tools',
+  shellcheck: 'shellcheck',
 };
 
 /**

@@ -54,6 +54,7 @@ const SUITES = [
     stage: 'check',
     tier: 'gate',
     commands: ['node tools/check.mjs'],
+    needs: ['shellcheck'],
     seconds: 240,
     load: 'background',
   },

@@ -17,7 +17,7 @@ export function useUrlState<K extends string>(
 ): [UrlState<K>, (change: Partial<Record<K, string | undefined>>) => void] {
   const [params, setParams] = useSearchParams();
   const text = params.toString();
-  // eslint-disable-next-line react-hooks/exhaustive-deps -- callers pass a constant list of names
+  // oxlint-disable-next-line react/exhaustive-deps -- callers pass a constant list of names
   const state = useMemo(() => urlState(new URLSearchParams(text), names), [text]);
   const change = useCallback(
     (wanted: Partial<Record<K, string | undefined>>) =>

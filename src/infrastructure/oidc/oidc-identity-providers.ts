@@ -154,7 +154,7 @@ export class OidcIdentityProviders extends IdentityProviders {
     const configuration = oidc.discovery(new URL(url), clientId, undefined, authentication, {
       timeout: TIMEOUT_S,
       [oidc.customFetch]: fetchStandardized,
-      // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so that it stands out, as it should
+      // oxlint-disable-next-line typescript/no-deprecated -- marked so that it stands out, as it should
       ...(isPlain && { execute: [oidc.allowInsecureRequests] }),
     });
     return { at: Date.now(), configuration };

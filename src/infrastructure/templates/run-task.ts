@@ -8,7 +8,7 @@ export interface TaskRequest {
 
 /** Loads the rules on first use, because they include a large CEL parser. */
 export async function runTask({ task, input }: TaskRequest): Promise<unknown> {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- Jest cannot run import().
+  // oxlint-disable-next-line typescript/no-require-imports -- Jest cannot run import().
   const { TEMPLATE_TASKS } = require('../../modules/templates/template-tasks') as typeof tasks;
   return TEMPLATE_TASKS[task](input as never);
 }

@@ -34,8 +34,8 @@ test.each([
   ['has the wanted image', withClone({ schematicId: 'wanted' })],
   ['booted an ISO', withClone({ isInstalled: false })],
   ['has no boot loader', withClone({ lacksBootLoader: true })],
-  ['is not linked', withClone({}, { linked: undefined as never })],
-  ['needs no particular image', withClone({}, { wantedSchematic: undefined as never })],
+  ['is not linked', withClone({}, { linked: undefined })],
+  ['needs no particular image', withClone({}, { wantedSchematic: undefined })],
 ])('a machine that %s gets its config at once', (_, given) => {
   expect(typesOf(given)).toEqual(['ApplyConfig']);
 });
