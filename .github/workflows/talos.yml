@@ -33,10 +33,10 @@ jobs:
       LIBVIRT_IMAGES_DIR: /mnt/libvirt-images
       SUITE_DIR: /mnt/quorate
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 22
       - name: Install libvirt
@@ -88,7 +88,7 @@ jobs:
         run: |
           mkdir "$RUNNER_TEMP/logs"
           sudo find "$SUITE_DIR" -path '*/logs/*.log' -exec install -m 644 -t "$RUNNER_TEMP/logs" {} +
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
           name: logs
