@@ -125,7 +125,8 @@ x-agent: &agent
 
 services:
   postgres:
-    image: postgres:18
+    # Another major version cannot open the data, and another distribution may sort its indexes differently.
+    image: postgres:18.6-trixie
     restart: unless-stopped
     networks: [quorate]
     logging: *logging
@@ -139,7 +140,7 @@ services:
       { test: [CMD-SHELL, pg_isready -h 127.0.0.1 -U postgres -d quorate], interval: 2s, retries: 30 }
 
   redis:
-    image: redis:7
+    image: redis:7.4.11-bookworm
     restart: unless-stopped
     networks: [quorate]
     logging: *logging
@@ -195,7 +196,7 @@ services:
 
   # Terminates TLS for the API, the console, the link and discovery. See docs/how-to/https.md.
   https:
-    image: caddy:2.11
+    image: caddy:2.11.4
     restart: unless-stopped
     profiles: [https]
     networks:

@@ -30,6 +30,38 @@ updates:
       terraform-provider:
         patterns: ['*']
 
+  - package-ecosystem: docker-compose
+    directory: /
+    schedule: { interval: weekly }
+    groups:
+      compose:
+        patterns: ['*']
+    ignore:
+      # Built from this repository.
+      - dependency-name: quorate
+      - dependency-name: quorate-omni
+      # Existing installations keep their data in the format of these major versions.
+      - dependency-name: postgres
+        update-types: ['version-update:semver-major']
+      - dependency-name: redis
+        update-types: ['version-update:semver-major']
+
+  # See images/README.md.
+  - package-ecosystem: docker
+    directories: ['/.github/images/*']
+    schedule: { interval: weekly }
+    # These keep each folder on its release line.
+    ignore:
+      - dependency-name: library/node
+        update-types: ['version-update:semver-major']
+      - dependency-name: etcd
+        update-types: ['version-update:semver-major', 'version-update:semver-minor']
+      - dependency-name: autoscaling/cluster-autoscaler
+        update-types: ['version-update:semver-major', 'version-update:semver-minor']
+    groups:
+      konnectivity:
+        patterns: ['kas-network-proxy/*']
+
   - package-ecosystem: github-actions
     directory: /
     schedule: { interval: monthly }

@@ -35,11 +35,12 @@ jobs:
         stage: ${{ fromJSON(needs.stages.outputs.names) }}
         node: [22]
         include:
-          - { stage: test, node: 20 }
-          - { stage: test, node: 24 }
+          - { node: 22, image: 'docker.io/library/node:22.23.2-bookworm' }
+          - { stage: test, node: 20, image: 'docker.io/library/node:20.20.2-bookworm' }
+          - { stage: test, node: 24, image: 'docker.io/library/node:24.19.0-bookworm' }
     # .ci/run installs Debian packages. The contract and network suites need root, namespaces and IPv6.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: ${{ matrix.image }}
       options: --privileged --init --sysctl net.ipv6.conf.all.disable_ipv6=0
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

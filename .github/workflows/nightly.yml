@@ -63,7 +63,7 @@ jobs:
       NETWORK_TEST_LONG: 'true'
     # .ci/run installs Debian packages. The contract and network suites need root, namespaces and IPv6.
     container:
-      image: node:22-bookworm
+      image: docker.io/library/node:22.23.2-bookworm
       options: --privileged --init --sysctl net.ipv6.conf.all.disable_ipv6=0
       # The install and compose stages keep image layers there, and overlayfs cannot use the container's own overlay.
       volumes:

@@ -15,7 +15,7 @@ if [ "$$" -ne 1 ] || [ "${1:-}" != --inside ]; then
   done
   bash test/compose/prepare.sh "$cache" || fail 'Docker or the stand-in images could not be prepared.'
   # This also leaves the release's packages in npm's cache, from which its image is built.
-  node tools/previous-release.mjs 0e3a82c >/dev/null || fail 'release 0.4.0 could not be built.'
+  node tools/previous-release.mjs >/dev/null || fail 'the last release could not be built.'
   exec setpriv --pdeathsig KILL unshare --net --mount --ipc --uts --pid --mount-proc --kill-child bash test/compose/run.sh --inside "$@"
 fi
 
@@ -58,7 +58,9 @@ nsenter --net=/run/netns/host unshare --mount --propagation slave sh -c \
   'mount -t tmpfs opt /opt && exec dockerd --data-root "$1" --config-file /run/docker-config/daemon.json' sh "$cache/data" >"$cache/dockerd.log" 2>&1 &
 for _ in $(seq 60); do docker info >/dev/null 2>&1 && break || sleep 1; done
 docker info >/dev/null || fail "Docker did not start: see $cache/dockerd.log."
-bash test/compose/support/stand-ins.sh "$cache/root"
+LAST_RELEASE=$(sed -nE "s/^const LAST_RELEASE = '(.*)';/\1/p" tools/previous-release.mjs)
+export LAST_RELEASE
+bash test/compose/support/stand-ins.sh "$cache/root" "$LAST_RELEASE"
 
 if [ -n "${COMPOSE_TEST_COMMAND:-}" ]; then
   bash -c "$COMPOSE_TEST_COMMAND"

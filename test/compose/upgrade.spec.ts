@@ -1,4 +1,4 @@
-/** An installation that was made with the files of release 0.4.0. */
+/** An installation that was made with the files of the last release. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '../e2e/support/installation';
 import { Checkout, SETTLE_MS } from './support/checkout';
@@ -7,6 +7,8 @@ import { Site } from './support/site';
 
 jest.setTimeout(2 * WAIT_MS);
 
+/** Its commit, from run.sh. */
+const LAST_RELEASE = process.env['LAST_RELEASE'] ?? '';
 const DISCOVERY_URL = `http://${HOST}:8093/`;
 const SETTINGS = `COMPOSE_PROFILES=link,discovery
 PUBLISH_ON=0.0.0.0
@@ -22,10 +24,10 @@ const site = new Site(DISCOVERY_URL);
 
 afterAll(() => Promise.all([site.stop(), host.removeAll()]));
 
-const quorate = (args: string): Promise<string> =>
+const quorate = (token: string, args: string): Promise<string> =>
   host.run(`node ${ROOT}/bin/quorate.mjs ${args}`, {
     QUORATE_ENDPOINT: 'http://127.0.0.1:8080',
-    QUORATE_TOKEN: host.setting('DEMO_TOKEN'),
+    QUORATE_TOKEN: token,
   });
 
 const ports = (): Promise<string> =>
@@ -44,7 +46,7 @@ async function idleMemoryMiB(): Promise<number> {
 }
 
 test('upgrades in place with the same ports, and its cluster keeps its config and boot ID', async () => {
-  await host.check('0e3a82c');
+  await host.check(LAST_RELEASE);
   await host.run(`sh tools/generate-secrets.sh; echo '${SETTINGS}' >> .env; docker compose up -d`);
   await until('the API answers', SETTLE_MS, () =>
     host.run(`curl -sSf -o ${site.dir}/ca.pem http://127.0.0.1:8080/api/v1/provider-ca`),
@@ -52,17 +54,20 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
   site.startAgent('platform', host.setting('HIDDEN_PROVIDER_JOIN_TOKEN'), {
     AGENT_CA_FILE: `${site.dir}/ca.pem`,
   });
-  await quorate('cluster create old --wait --timeout 5m');
+  const operator = host.setting('OPERATOR_TOKEN');
+  await quorate(operator, 'tenant create acme');
+  const token = await quorate(operator, 'token create first --role admin --tenant acme');
+  await quorate(token, 'cluster create old --wait --timeout 5m');
   // A release's new platform config is rolled out in each cluster's maintenance window, which stays closed here.
   const day = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'][(new Date().getUTCDay() + 3) % 7];
-  await quorate(`cluster window set old --days ${day} --start 02:00 --time-zone UTC --yes --wait`);
+  await quorate(token, `cluster window set old --days ${day} --start 02:00 --time-zone UTC --yes --wait`);
   const before = { ports: await ports(), bootIds: bootIds(), configs: site.configs() };
   const releasedMiB = await idleMemoryMiB();
 
   await host.check();
   await host.run(commandsOf('docs/how-to/upgrade-quorate.md', 'With Compose')[0] ?? '');
   await host.waitForDoctor();
-  await quorate('cluster kubeconfig old --file kubeconfig');
+  await quorate(token, 'cluster kubeconfig old --file kubeconfig');
   await until('kubectl works', SETTLE_MS, () =>
     host.run('kubectl --kubeconfig kubeconfig --request-timeout 10s get namespaces'),
   );
@@ -71,6 +76,6 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
   expect(before.configs).toHaveLength(1);
   expect(before.bootIds.size).toBeGreaterThan(0);
   process.stdout.write(
-    `PSS without the databases: ${mib} MiB, ${(mib / releasedMiB).toFixed(2)}x the ${releasedMiB} MiB of 0.4.0\n`,
+    `PSS without the databases: ${mib} MiB, ${(mib / releasedMiB).toFixed(2)}x the ${releasedMiB} MiB of the last release\n`,
   );
 });

@@ -1,0 +1,1 @@
+FROM registry.k8s.io/etcd:3.7.1

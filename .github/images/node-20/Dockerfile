@@ -1,0 +1,1 @@
+FROM docker.io/library/node:20.20.2-bookworm

@@ -1,0 +1,1 @@
+FROM docker.io/library/node:24.19.0-bookworm
