@@ -125,7 +125,7 @@ function outcomeOf(kind: Kind, state: MemberState, given: Situation): string {
   return begin.length > 0 ? 'begins' : [after.state, after.message].filter(Boolean).join(': ');
 }
 
-const byKind = <T>(valueOf: (kind: Kind) => T): object =>
+const byKind = (valueOf: (kind: Kind) => unknown): object =>
   Object.fromEntries(KINDS.map((kind) => [kind, valueOf(kind)]));
 
 /** The result for each kind. `others` is that of the kinds which are not named. */
