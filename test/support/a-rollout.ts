@@ -4,7 +4,18 @@ import {
   type FleetUpgradePlan,
   type FleetUpgradeView,
 } from '../../src/domain/fleet-upgrades/plan-fleet-upgrade';
+import { rolloutOf, type StoredRollout } from '../../src/domain/fleet-upgrades/rollout';
 
-export type GivenRollout = FleetUpgradeView;
+export type GivenRollout = Omit<FleetUpgradeView, 'rollout'> & Partial<StoredRollout>;
 
-export const planRollout = (given: GivenRollout, now: Date): FleetUpgradePlan => planFleetUpgrade(given, now);
+const COLUMN_DEFAULTS: StoredRollout = {
+  talosVersion: null,
+  kubernetesVersion: null,
+  automatic: false,
+  overridesWindow: false,
+  platformConfigId: null,
+  drain: null,
+};
+
+export const planRollout = (given: GivenRollout, now: Date): FleetUpgradePlan =>
+  planFleetUpgrade({ ...given, rollout: rolloutOf({ ...COLUMN_DEFAULTS, ...given }) }, now);

@@ -2,11 +2,9 @@
  * The state of a cluster in the rollout of a platform config. The cluster has that config while it is `Upgrading` or
  * `Done`, and returns to its previous one in every other state.
  */
-import { earliestStart } from '../maintenance/upgrade-start';
 import { CONFIG_HALTS } from '../planner/config/config-conditions';
 import { DEFERRALS } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
-import { formatTime } from '../shared/format-time';
 import {
   hasOwnChange,
   hasTenantCause,
@@ -14,30 +12,33 @@ import {
   isLongDegraded,
   readyOf,
   unhealthy,
+  type MemberCheck,
   type MemberCluster,
-  type MemberState,
   type Outcome,
 } from './fleet-member';
+import { ANOTHER_CHANGE } from './member-waits';
 
 /** A config that cuts a machine off is never rolled back. Rebooting five machines in turn takes less than this. */
 const UNREADY_LIMIT_MS = 30 * 60_000;
 /** A cluster that takes this long makes room for others. */
 const STALLED_MS = 60 * 60_000;
 
-export function evaluateConfigMember(
-  { state: runState }: { readonly state: string },
-  state: MemberState,
-  cluster: MemberCluster,
-  now: Date,
-): Outcome {
-  if (runState === 'Aborted') {
+/** Undefined if the cluster still waits for its turn. */
+export function evaluateConfigMember({
+  state,
+  cluster,
+  isAborted,
+  isHalted,
+  now,
+}: MemberCheck): Outcome | undefined {
+  if (isAborted) {
     return { state: 'Skipped', message: 'the cluster keeps its previous config' };
   }
   if (state === 'Waiting') {
-    return { state, message: whyNotNow(cluster, now) ?? '' };
+    return undefined;
   }
   const outcome = checkRollout(cluster, now);
-  return outcome.state === 'Upgrading' && runState === 'Halted'
+  return outcome.state === 'Upgrading' && isHalted
     ? { state: 'Waiting', message: 'the rollout has halted' }
     : outcome;
 }
@@ -52,13 +53,8 @@ export const isFree = (cluster: MemberCluster): boolean =>
   !isBlockedByWebhook(cluster) &&
   pending(cluster).every(({ reason }) => reason === 'Locked');
 
-function whyNotNow(cluster: MemberCluster, now: Date): string | undefined {
-  if (!isFree(cluster)) {
-    return cluster.held ?? 'another change has not finished';
-  }
-  const start = earliestStart({}, cluster.timing ?? {}, now);
-  return start > now ? `not before ${formatTime(start)}` : undefined;
-}
+export const whyConfigWaits = (cluster: MemberCluster): string | undefined =>
+  isFree(cluster) ? undefined : (cluster.held ?? ANOTHER_CHANGE);
 
 function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   if (!cluster.isObserved || cluster.held !== undefined) {
@@ -80,7 +76,7 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
     // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
     // The platform's config reaches only managed machines, so it cannot have failed on others.
     if (hasTenantCause(cluster) || (!isUnhealthy && cluster.failedOn?.includes('managed') === false)) {
-      return { state: 'Waiting', message: 'another change has not finished' };
+      return { state: 'Waiting', message: ANOTHER_CHANGE };
     }
     return failure === undefined ? unhealthy(cluster) : { state: 'Failed', message: failure.message };
   }

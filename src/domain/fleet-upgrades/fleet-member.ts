@@ -59,6 +59,20 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly failedOn?: readonly ('managed' | 'offered' | 'tenant')[] | null;
 }
 
+/** A cluster that has not ended, with what its state depends on. */
+export interface MemberCheck {
+  readonly state: 'Waiting' | 'Upgrading';
+  readonly message: string;
+  readonly cluster: MemberCluster;
+  /** Once begun, it holds no place in the stage. */
+  readonly isParked: boolean;
+  /** These three describe the fleet upgrade. */
+  readonly isAborted: boolean;
+  readonly isHalted: boolean;
+  readonly startedAt: Date;
+  readonly now: Date;
+}
+
 export interface MemberChange {
   readonly clusterId: string;
   readonly state: MemberState;
@@ -101,4 +115,9 @@ export const hasTenantCause = (cluster: MemberCluster): boolean =>
 export const unhealthy = (cluster: MemberCluster): Outcome => ({
   state: 'Failed',
   message: `unhealthy since the upgrade: ${readyOf(cluster)?.message ?? ''}`,
+});
+
+export const degraded = (cluster: MemberCluster): Outcome => ({
+  ...unhealthy(cluster),
+  isTenantFailure: cluster.isSelfHosted === true || hasTenantCause(cluster),
 });

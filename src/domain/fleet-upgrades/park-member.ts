@@ -1,5 +1,4 @@
 /** Decides which begun upgrades are parked. A parked cluster keeps its target versions, and another takes its place. */
-import type { PlannedUpgrade } from '../maintenance/upgrade-start';
 import type { ConditionReason } from '../shared/condition-names';
 import { hasOwnChange, unfinishedUpgrades, type FleetMember, type MemberCluster } from './fleet-member';
 
@@ -14,26 +13,26 @@ const TENANT_WAITS: readonly ConditionReason[] = ['Locked', 'DroppedApisInUse', 
 export const hasStalled = ({ progressedAt }: FleetMember, now: Date): boolean =>
   now.getTime() - (progressedAt ?? now).getTime() >= NO_PROGRESS_MS;
 
-export function isParked(
-  run: PlannedUpgrade,
+export function isUpgradeParked(
+  overridesWindow: boolean,
   member: FleetMember,
   cluster: MemberCluster,
   now: Date,
 ): boolean {
   const isInTenantsHands = cluster.isSelfHosted === true || cluster.remainingWorkers === 'upgrading';
+  return waitsForTenant(overridesWindow, cluster) || (isInTenantsHands && hasStalled(member, now));
+}
+
+export function hasHadItsTurn(cluster: MemberCluster, now: Date): boolean {
   const starts = [cluster.begunAt ?? '', ...unfinishedUpgrades(cluster).map((c) => c.lastTransitionTime)];
-  return (
-    waitsForTenant(run, cluster) ||
-    (isInTenantsHands && hasStalled(member, now)) ||
-    (run.automatic === true && starts.some((at) => now.getTime() - Date.parse(at) >= LONGEST_TURN_MS))
-  );
+  return starts.some((at) => now.getTime() - Date.parse(at) >= LONGEST_TURN_MS);
 }
 
 /**
  * Only causes that the tenant controls count. If a failing backup store parked clusters, each in turn would get the
  * versions, and all would upgrade at once when the store returns.
  */
-const waitsForTenant = ({ overridesWindow }: PlannedUpgrade, cluster: MemberCluster): boolean =>
+const waitsForTenant = (overridesWindow: boolean, cluster: MemberCluster): boolean =>
   cluster.held !== undefined ||
   cluster.state === 'Scaling' ||
   cluster.isStartedByTenant === true ||
@@ -41,5 +40,5 @@ const waitsForTenant = ({ overridesWindow }: PlannedUpgrade, cluster: MemberClus
   cluster.remainingWorkers === 'blocked' ||
   hasOwnChange(cluster) ||
   unfinishedUpgrades(cluster).some(
-    ({ reason }) => TENANT_WAITS.includes(reason) || (reason === 'OutsideWindow' && overridesWindow !== true),
+    ({ reason }) => TENANT_WAITS.includes(reason) || (reason === 'OutsideWindow' && !overridesWindow),
   );

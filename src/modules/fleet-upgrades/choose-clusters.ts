@@ -1,9 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import type { Drain } from '../../domain/fleet-upgrades/evaluate-move-member';
-import { hasVersions, isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
-import { admitDrain } from '../../domain/providers/placement';
+import { hasVersions } from '../../domain/fleet-upgrades/evaluate-version-member';
+import { isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
+import type { VersionsRollout } from '../../domain/fleet-upgrades/rollout';
+import { admitDrain, type ProviderDrain } from '../../domain/moves/provider-drain';
 import { DomainError } from '../../domain/shared/errors';
 import { PlacementRepository } from '../providers/placement.repository';
 import { PlanUpgrade } from '../upgrades/plan-upgrade.query';
@@ -19,17 +20,6 @@ const TRIED = 3;
 const OF_CLUSTER = 'BACKUP_REQUIRED';
 const MOST_TRIED = 50;
 
-export const versionsOf = ({
-  talosVersion,
-  kubernetesVersion,
-}: Pick<FleetUpgradeRequest, 'talosVersion' | 'kubernetesVersion'>): {
-  talosVersion?: string;
-  kubernetesVersion?: string;
-} => ({
-  ...(talosVersion !== null && { talosVersion }),
-  ...(kubernetesVersion !== null && { kubernetesVersion }),
-});
-
 @Injectable()
 export class ClusterChoice {
   constructor(
@@ -40,11 +30,16 @@ export class ClusterChoice {
   ) {}
 
   /** Selects the clusters in rollout order. Throws FLEET_UPGRADE_EMPTY if there are none. */
-  choose(platformId: string, input: FleetUpgradeRequest): Promise<NewMember[]> {
-    return input.drain === null ? this.toUpgrade(input) : this.toMove(platformId, input.drain);
+  choose(platformId: string, { rollout, tenants }: FleetUpgradeRequest): Promise<NewMember[]> {
+    switch (rollout.kind) {
+      case 'versions':
+        return this.toUpgrade(rollout, tenants);
+      case 'drain':
+        return this.toMove(platformId, rollout.drain);
+    }
   }
 
-  private async toMove(platformId: string, { from, to }: Drain): Promise<NewMember[]> {
+  private async toMove(platformId: string, { from, to }: ProviderDrain): Promise<NewMember[]> {
     const [source, target] = await this.work.run(
       platformId,
       async (tx) => [await this.placements.use(tx, from), await this.placements.use(tx, to)] as const,
@@ -62,11 +57,12 @@ export class ClusterChoice {
   }
 
   /** Throws the refusal of the first clusters tried, if all of them refuse the versions. */
-  private async toUpgrade(input: FleetUpgradeRequest): Promise<NewMember[]> {
-    const versions = versionsOf(input);
-    const chosen = (await this.repository.candidates(input.tenants)).filter(
-      (one) =>
-        isBehind(versions, one) || (input.overridesWindow && one.awaitsWindow && hasVersions(versions, one)),
+  private async toUpgrade(
+    { versions, overridesWindow }: VersionsRollout,
+    tenants: readonly string[],
+  ): Promise<NewMember[]> {
+    const chosen = (await this.repository.candidates(tenants)).filter(
+      (one) => isBehind(versions, one) || (overridesWindow && one.awaitsWindow && hasVersions(versions, one)),
     );
     if (chosen.length === 0) {
       throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', 'no cluster is eligible for these versions');

@@ -8,6 +8,7 @@ import type { FleetUpgradeState, FleetUpgradeTerms } from '../../domain/fleet-up
 import { INITIAL_CONFIG_ID } from '../../domain/patch/platform-config';
 import type { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { rolloutColumns } from '../../database/statements/rollout-row';
 import { newId } from '../../platform/ids';
 
 /** The fleet upgrades that roll out platform configs. */
@@ -68,15 +69,17 @@ export class ConfigUpgradeRepository {
       if (openId === undefined) {
         await tx.fleetUpgrade.create({
           data: {
-            ...{
-              id: fleetUpgradeId,
-              tenantId,
-              platformConfigId: wanted.id,
-              automatic: true,
-              by: 'automatic',
-            },
-            ...{ stages: [...stages], soakSeconds: soakMs / 1000, atOnce, stopAfter, tenants: [] },
-            ...{ reason: "a change of the platform's machine config", startedAt: now },
+            ...rolloutColumns({ kind: 'config', platformConfigId: wanted.id }),
+            id: fleetUpgradeId,
+            tenantId,
+            by: 'automatic',
+            stages: [...stages],
+            soakSeconds: soakMs / 1000,
+            atOnce,
+            stopAfter,
+            tenants: [],
+            reason: "a change of the platform's machine config",
+            startedAt: now,
           },
         });
       }

@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import type { Drain } from '../../domain/fleet-upgrades/evaluate-move-member';
 import type { AskedVersions, FleetMember, MemberCluster } from '../../domain/fleet-upgrades/fleet-member';
 import type {
   FleetUpgradePlan,
@@ -13,6 +12,7 @@ import { clustersPlacedAt } from '../../database/statements/placed-clusters';
 import { Prisma } from '../../generated/prisma/client';
 import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
 import { moveClusters } from '../../database/statements/move-clusters';
+import { rolloutFrom } from '../../database/statements/rollout-row';
 import type { NewMember } from './fleet-upgrade.repository';
 
 export interface Candidate extends NewMember, Required<AskedVersions> {
@@ -106,15 +106,11 @@ export class FleetUpgradeRunRepository {
     if (run === undefined) {
       return undefined;
     }
-    const { talosVersion, kubernetesVersion, platformConfigId, drain, soakSeconds, state, ...rest } = run;
     return {
-      ...rest,
-      ...(talosVersion !== null && { talosVersion }),
-      ...(kubernetesVersion !== null && { kubernetesVersion }),
-      ...(platformConfigId !== null && { platformConfigId }),
-      ...(drain !== null && { drain: drain as unknown as Drain }),
-      soakMs: soakSeconds * 1000,
-      state: state as FleetUpgradeState,
+      ...run,
+      rollout: rolloutFrom(run),
+      soakMs: run.soakSeconds * 1000,
+      state: run.state as FleetUpgradeState,
       ...(await this.members(run.id)),
     };
   }
@@ -165,7 +161,7 @@ export class FleetUpgradeRunRepository {
    * with its state. The claim ends now, or at `restUntil`.
    */
   async record(
-    { id, state: before, platformConfigId }: ClaimedFleetUpgrade,
+    { id, state: before, rollout }: ClaimedFleetUpgrade,
     { state, message, isOver, isStalled, changes }: FleetUpgradePlan,
     now: Date,
     restUntil?: Date,
@@ -180,9 +176,9 @@ export class FleetUpgradeRunRepository {
         FROM jsonb_to_recordset(${JSON.stringify(changes)}::jsonb)
           AS given ("clusterId" uuid, state text, message text, "isTenantFailure" boolean)
         WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = given."clusterId"`,
-      ...(platformConfigId === undefined
-        ? []
-        : [this.prisma.$executeRaw(moveClusters(id, platformConfigId, now))]),
+      ...(rollout.kind === 'config'
+        ? [this.prisma.$executeRaw(moveClusters(id, rollout.platformConfigId, now))]
+        : []),
       this.prisma.fleetUpgrade.updateMany({
         where: { id, state: before },
         data: { state, message, stalled: isStalled, endedAt: isOver ? now : null },

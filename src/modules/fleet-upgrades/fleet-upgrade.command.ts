@@ -1,5 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { TRANSITIONS, type FleetUpgradeAction } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
+import { storedRollout } from '../../domain/fleet-upgrades/rollout';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
@@ -34,9 +35,9 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
     return this.work.run(invocation.tenantId, async (tx) => {
       const run = { ...input, by: invocation.actor, startedAt: new Date() };
       const id = await this.upgrades.create(tx, run, members);
-      const { reason, talosVersion, kubernetesVersion, overridesWindow, drain } = input;
+      const { talosVersion, kubernetesVersion, overridesWindow, drain } = storedRollout(input.rollout);
       await this.audit.allowed(tx, invocation, 'fleet-upgrade.start', `fleet-upgrade/${id}`, {
-        reason,
+        reason: input.reason,
         talosVersion,
         kubernetesVersion,
         clusters: members.length,

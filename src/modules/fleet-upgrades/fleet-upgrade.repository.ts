@@ -1,20 +1,24 @@
 import { Injectable } from '@nestjs/common';
-import type { Drain } from '../../domain/fleet-upgrades/evaluate-move-member';
 import { countTenants, type MemberState } from '../../domain/fleet-upgrades/fleet-member';
 import type { FleetUpgradeState } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
+import {
+  describeConflict,
+  type DrainRollout,
+  type OperatorRollout,
+  type Rollout,
+  type VersionsRollout,
+} from '../../domain/fleet-upgrades/rollout';
 import { DomainError } from '../../domain/shared/errors';
-import type { Prisma } from '../../generated/prisma/client';
+import type { FleetUpgrade } from '../../generated/prisma/client';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
+import { rolloutColumns, rolloutFrom } from '../../database/statements/rollout-row';
 import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 
-export interface FleetUpgradeRequest {
-  /** The target version without the `v` prefix; null leaves it unchanged. */
-  readonly talosVersion: string | null;
-  readonly kubernetesVersion: string | null;
+interface RequestedTerms {
   /** Tenant names; empty means all tenants. */
   readonly tenants: readonly string[];
   readonly stages: readonly string[];
@@ -22,17 +26,22 @@ export interface FleetUpgradeRequest {
   readonly atOnce: number;
   readonly stopAfter: number;
   readonly reason: string;
-  readonly overridesWindow: boolean;
-  /** Set if it moves control planes, and changes no version. */
-  readonly drain: Drain | null;
 }
 
-export interface FleetUpgradeRow extends FleetUpgradeRequest {
-  readonly id: string;
+export interface FleetUpgradeRequest extends RequestedTerms {
+  readonly rollout: VersionsRollout | DrainRollout;
+}
+
+interface NewFleetUpgrade extends RequestedTerms {
+  readonly rollout: OperatorRollout;
   readonly by: string;
-  readonly automatic: boolean;
-  /** It rolls out a platform config instead of versions. */
-  readonly platformConfig: boolean;
+  readonly startedAt: Date;
+}
+
+export interface FleetUpgradeRow extends RequestedTerms {
+  readonly id: string;
+  readonly rollout: Rollout;
+  readonly by: string;
   readonly state: FleetUpgradeState;
   readonly message: string;
   readonly startedAt: Date;
@@ -53,20 +62,11 @@ export interface NewMember {
   readonly name: string;
 }
 
-const SHOWN = {
-  ...{ id: true, talosVersion: true, kubernetesVersion: true, tenants: true, stages: true },
-  ...{ soakSeconds: true, atOnce: true, stopAfter: true, reason: true, by: true },
-  ...{ state: true, message: true, startedAt: true, endedAt: true, automatic: true, overridesWindow: true },
-  platformConfigId: true,
-  drain: true,
-} as const satisfies Prisma.FleetUpgradeSelect;
-
 @Injectable()
 export class FleetUpgradeRepository {
   /** Lists fleet upgrades, newest first. */
   async list(tx: TenantTx, { size, after }: PageRequest): Promise<Page<FleetUpgradeRow>> {
     const rows = await clientOf(tx).fleetUpgrade.findMany({
-      select: SHOWN,
       orderBy: [{ startedAt: 'desc' }, { id: 'desc' }],
       take: size + 1,
       ...(after?.[0] === undefined ? {} : { cursor: { id: after[0] }, skip: 1 }),
@@ -76,9 +76,7 @@ export class FleetUpgradeRepository {
   }
 
   async get(tx: TenantTx, id: string): Promise<FleetUpgradeRow> {
-    const found = isUuid(id)
-      ? await clientOf(tx).fleetUpgrade.findUnique({ select: SHOWN, where: { id } })
-      : null;
+    const found = isUuid(id) ? await clientOf(tx).fleetUpgrade.findUnique({ where: { id } }) : null;
     const [row] = found === null ? [] : await withCounts(tx, [found]);
     if (row === undefined) {
       throw new DomainError('not-found', 'FLEET_UPGRADE_NOT_FOUND', `there is no fleet upgrade ${id}`);
@@ -121,12 +119,7 @@ export class FleetUpgradeRepository {
   /** Throws FLEET_UPGRADE_OPEN if another fleet upgrade that an operator started is in progress. */
   async create(
     tx: TenantTx,
-    {
-      tenants,
-      stages,
-      drain,
-      ...input
-    }: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
+    { rollout, tenants, stages, ...input }: NewFleetUpgrade,
     members: readonly NewMember[],
   ): Promise<string> {
     const { tenantId } = tx;
@@ -137,17 +130,11 @@ export class FleetUpgradeRepository {
       tenantId,
       tenants: [...tenants],
       stages: [...stages],
-      ...(drain && { drain: { ...drain } }),
+      ...rolloutColumns(rollout),
     };
     await translateUnique(clientOf(tx).fleetUpgrade.create({ data, select: { id: true } }), {
       fleet_upgrades_one_open_key: () =>
-        new DomainError(
-          'refused',
-          'FLEET_UPGRADE_OPEN',
-          drain === null
-            ? 'another fleet upgrade is in progress'
-            : `provider ${drain.from} is already being drained`,
-        ),
+        new DomainError('refused', 'FLEET_UPGRADE_OPEN', describeConflict(rollout)),
     });
     await clientOf(tx).fleetUpgradeCluster.createMany({
       data: members.map(({ clusterId, name }, position) => ({
@@ -190,19 +177,25 @@ async function failuresOf(
   return { forgiven: failed.length - ofTenants.length, forgivenTenants: countTenants(ofTenants) };
 }
 
-async function withCounts(
-  tx: TenantTx,
-  rows: readonly Prisma.FleetUpgradeGetPayload<{ select: typeof SHOWN }>[],
-): Promise<FleetUpgradeRow[]> {
+async function withCounts(tx: TenantTx, rows: readonly FleetUpgrade[]): Promise<FleetUpgradeRow[]> {
   const groups = await clientOf(tx).fleetUpgradeCluster.groupBy({
     by: ['fleetUpgradeId', 'state'],
     where: { fleetUpgradeId: { in: rows.map(({ id }) => id) } },
     _count: true,
   });
-  return rows.map(({ platformConfigId, ...row }) => ({
-    ...row,
-    platformConfig: platformConfigId !== null,
-    drain: row.drain as Drain | null,
+  return rows.map((row) => ({
+    id: row.id,
+    rollout: rolloutFrom(row),
+    tenants: row.tenants,
+    stages: row.stages,
+    soakSeconds: row.soakSeconds,
+    atOnce: row.atOnce,
+    stopAfter: row.stopAfter,
+    reason: row.reason,
+    by: row.by,
+    message: row.message,
+    startedAt: row.startedAt,
+    endedAt: row.endedAt,
     state: row.state as FleetUpgradeState,
     clusters: Object.fromEntries(
       groups

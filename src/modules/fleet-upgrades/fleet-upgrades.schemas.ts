@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { MEMBER_STATES } from '../../domain/fleet-upgrades/fleet-member';
 import { FLEET_UPGRADE_STATES } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
+import { ROLLOUT_KINDS, storedRollout } from '../../domain/fleet-upgrades/rollout';
 import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -60,12 +61,14 @@ const StartBody = z
     error: 'or kubernetesVersion must be given',
   });
 
-export const toRequest = (body: z.output<typeof StartBody>): FleetUpgradeRequest => ({
-  ...body,
-  talosVersion: body.talosVersion ?? null,
-  kubernetesVersion: body.kubernetesVersion ?? null,
-  drain: null,
-});
+export function toRequest(body: z.output<typeof StartBody>): FleetUpgradeRequest {
+  const { talosVersion, kubernetesVersion, overridesWindow, ...terms } = body;
+  const versions = {
+    ...(talosVersion !== undefined && { talosVersion }),
+    ...(kubernetesVersion !== undefined && { kubernetesVersion }),
+  };
+  return { ...terms, rollout: { kind: 'versions', versions, overridesWindow } };
+}
 
 const DrainBody = z.strictObject({
   to: Name.describe('A provider of the platform without offered classes.'),
@@ -75,18 +78,21 @@ const DrainBody = z.strictObject({
 
 export const toDrainRequest = (
   from: string,
-  { to, ...terms }: z.output<typeof DrainBody>,
+  { to, overridesWindow, ...terms }: z.output<typeof DrainBody>,
 ): FleetUpgradeRequest => ({
   ...terms,
-  talosVersion: null,
-  kubernetesVersion: null,
   tenants: [],
-  drain: { from, to },
+  rollout: { kind: 'drain', drain: { from, to }, overridesWindow },
 });
 
 export const FleetUpgradeModel = z
   .strictObject({
     id: z.string(),
+    kind: z
+      .enum(ROLLOUT_KINDS)
+      .describe(
+        "What it rolls out: an operator's versions, a patch release, a platform config, the drain of a provider, or the restores of a lost site.",
+      ),
     talosVersion: z.string().nullable(),
     kubernetesVersion: z.string().nullable(),
     tenants: z.array(z.string()),
@@ -128,24 +134,24 @@ export const FleetUpgradeModel = z
   })
   .meta({ id: 'FleetUpgrade' });
 
-export const presentFleetUpgrade = ({
-  startedAt,
-  endedAt,
-  clusters,
-  tenants,
-  stages,
-  ...row
-}: FleetUpgradeRow): z.output<typeof FleetUpgradeModel> => ({
-  ...row,
-  tenants: [...tenants],
-  stages: [...stages],
-  startedAt: timeOf(startedAt),
-  endedAt: optionalTimeOf(endedAt),
-  clusters: MEMBER_STATES.flatMap((state) => {
-    const count = clusters[state] ?? 0;
-    return count === 0 ? [] : [{ state, count }];
-  }),
-});
+export function presentFleetUpgrade(upgrade: FleetUpgradeRow): z.output<typeof FleetUpgradeModel> {
+  const { rollout, startedAt, endedAt, clusters, tenants, stages, ...row } = upgrade;
+  const { platformConfigId: _, ...target } = storedRollout(rollout);
+  return {
+    ...row,
+    ...target,
+    kind: rollout.kind,
+    platformConfig: rollout.kind === 'config',
+    tenants: [...tenants],
+    stages: [...stages],
+    startedAt: timeOf(startedAt),
+    endedAt: optionalTimeOf(endedAt),
+    clusters: MEMBER_STATES.flatMap((state) => {
+      const count = clusters[state] ?? 0;
+      return count === 0 ? [] : [{ state, count }];
+    }),
+  };
+}
 
 export const FleetUpgradeClusterModel = z
   .strictObject({

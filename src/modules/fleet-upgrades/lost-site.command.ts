@@ -2,23 +2,20 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../database/audit-log';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { admitLoss } from '../../domain/providers/placement';
+import { admitLoss } from '../../domain/moves/provider-drain';
 import { DomainError } from '../../domain/shared/errors';
 import { PlacementRepository } from '../providers/placement.repository';
 import type { Invocation } from '../tenancy/invocation';
 import { FleetUpgradeRunRepository } from './fleet-upgrade-run.repository';
 import { FleetUpgradeRepository, type FleetUpgradeRow } from './fleet-upgrade.repository';
 
-/** The clusters are down, so none waits for another or for its window. */
+/** The clusters are down, so none waits for another. */
 const ALL_AT_ONCE = {
-  talosVersion: null,
-  kubernetesVersion: null,
   tenants: [],
   stages: [],
   soakSeconds: 0,
   atOnce: 1000,
   stopAfter: 1000,
-  overridesWindow: true,
 } as const;
 
 /** Declares a provider lost, and starts a rollout that restores its clusters at another. It can be repeated. */
@@ -49,16 +46,18 @@ export class DeclareProviderLostHandler implements ICommandHandler<DeclareProvid
       throw new DomainError('invalid', 'REQUEST_INVALID', `confirm must be the provider's name, ${name}`);
     }
     return this.work.run(invocation.tenantId, async (tx) => {
-      const [source, target] = [await this.placements.use(tx, name), await this.placements.use(tx, to)];
+      const source = await this.placements.use(tx, name);
+      const target = await this.placements.use(tx, to);
       admitLoss(source, target);
-      const [by, startedAt] = [invocation.actor, new Date()];
+      const by = invocation.actor;
+      const startedAt = new Date();
       const loss = { providerId: target.id, to, by, reason, at: startedAt.toISOString() };
       await this.placements.setLoss(tx, source.id, loss);
       await this.outbox.append(tx, { kind: 'Provider', objectId: source.id, change: 'updated' });
       await this.upgrades.endDrain(tx, name, startedAt);
       const members = await this.runs.placedAt(source.id);
-      const drain = { from: name, to, isLost: true };
-      const id = await this.upgrades.create(tx, { ...ALL_AT_ONCE, drain, reason, by, startedAt }, members);
+      const rollout = { kind: 'lost-site', drain: { from: name, to } } as const;
+      const id = await this.upgrades.create(tx, { ...ALL_AT_ONCE, rollout, reason, by, startedAt }, members);
       await this.audit.allowed(tx, invocation, 'provider.declare-lost', `provider/${name}`, {
         to,
         reason,

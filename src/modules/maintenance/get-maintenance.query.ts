@@ -1,6 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
-import { earliestStart } from '../../domain/maintenance/upgrade-start';
+import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { duePatch, VERSION_PARTS } from '../../domain/version/resolve-versions';
 import type { VersionContext } from '../../domain/version/version-verdict';
 import type { ClusterRow } from '../clusters/cluster-rows';
@@ -45,17 +45,22 @@ export class GetMaintenanceHandler implements IQueryHandler<GetMaintenance> {
       this.rules.contextForSpec(tenantId, spec),
     ]);
     // A fleet upgrade notices only a little later that a cluster no longer needs it.
-    const isDue = (one: QueuedUpgrade): boolean =>
-      one.automatic === true
-        ? VERSION_PARTS.some((part) => one[part] !== undefined && one[part] === duePatch(spec, part, context))
-        : isBehind(one, spec);
+    const isDue = ({ rollout: { kind, versions } }: QueuedUpgrade): boolean =>
+      kind === 'patch'
+        ? VERSION_PARTS.some(
+            (part) => versions[part] !== undefined && versions[part] === duePatch(spec, part, context),
+          )
+        : isBehind(versions, spec);
     const timing = { window: spec.maintenanceWindow, postponedUntil: maintenance.postponedUntil };
     return {
       cluster,
       context,
       planned: queued.filter(isDue).map((one) => ({
         ...one,
-        notBefore: earliestStart(one, { ...timing, noticeUntil: one.noticeUntil }, context.now),
+        notBefore: rulesOf(one.rollout).earliestStart(
+          { ...timing, noticeUntil: one.noticeUntil },
+          context.now,
+        ),
       })),
       waiting: awaitingWindow(cluster),
     };

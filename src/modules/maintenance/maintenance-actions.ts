@@ -19,7 +19,7 @@ const FORGOTTEN_MS = 30 * 86_400_000;
 
 export function refusePostponement({ cluster, planned, context }: ClusterMaintenance): Refusal | undefined {
   const { postponedUntil } = cluster.maintenance;
-  if (!planned.some(({ automatic }) => automatic)) {
+  if (!planned.some(({ rollout }) => rollout.kind === 'patch')) {
     return { code: 'NOTHING_PLANNED', reason: `no automatic upgrade of cluster ${cluster.name} is planned` };
   }
   return postponedUntil === undefined || context.now.getTime() - Date.parse(postponedUntil) >= FORGOTTEN_MS

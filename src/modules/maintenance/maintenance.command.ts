@@ -53,7 +53,7 @@ export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance
     if (planned.length > 0) {
       const newest = (part: VersionPart): string | undefined =>
         planned
-          .flatMap((one) => one[part] ?? [])
+          .flatMap(({ rollout }) => rollout.versions[part] ?? [])
           .sort(compareVersions)
           .at(-1);
       const versions = {
@@ -61,7 +61,7 @@ export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance
         kubernetesVersion: newest('kubernetesVersion'),
       };
       const platform = {
-        isPatch: planned.every(({ automatic }) => automatic),
+        isPatch: planned.every(({ rollout }) => rollout.kind === 'patch'),
         isImmediate: true,
         overrideReason: override?.reason,
       };
@@ -125,7 +125,7 @@ export class PostponeMaintenanceHandler implements ICommandHandler<PostponeMaint
       const cluster = existing(await this.clusters.lock(tx, name), name);
       // An upgrade that began meanwhile is no longer planned.
       const isSame = cluster.maintenance.patchedAt === maintenance.cluster.maintenance.patchedAt;
-      const planned = maintenance.planned.filter(({ automatic }) => isSame && automatic);
+      const planned = maintenance.planned.filter(({ rollout }) => isSame && rollout.kind === 'patch');
       refuse(refusePostponement({ ...maintenance, cluster, planned }));
       const window = cluster.spec.maintenanceWindow;
       const start = new Date(Math.min(...planned.map(({ notBefore }) => notBefore.getTime())));

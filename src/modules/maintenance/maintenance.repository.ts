@@ -1,10 +1,12 @@
 import { Injectable } from '@nestjs/common';
+import { NOT_DUE } from '../../domain/fleet-upgrades/evaluate-version-member';
 import type { AskedVersions } from '../../domain/fleet-upgrades/fleet-member';
-import { NOT_DUE, type FleetUpgradeTerms } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
-import type { PlannedUpgrade } from '../../domain/maintenance/upgrade-start';
+import type { FleetUpgradeTerms } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
+import type { PatchRollout, VersionsRollout } from '../../domain/fleet-upgrades/rollout';
 import type { Versions } from '../../domain/version/resolve-versions';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { rolloutColumns, rolloutFrom } from '../../database/statements/rollout-row';
 import { newId } from '../../platform/ids';
 import type { NewMember } from '../fleet-upgrades/fleet-upgrade.repository';
 
@@ -17,17 +19,23 @@ export interface RunningCluster extends NewMember, Versions {
   readonly warnedOf: readonly string[];
 }
 
-export interface QueuedUpgrade extends PlannedUpgrade {
+export interface QueuedUpgrade {
+  readonly rollout: VersionsRollout | PatchRollout;
   /** An operator paused the fleet upgrade, or it halted. */
   readonly onHold: boolean;
-  readonly noticeUntil?: string;
+  readonly noticeUntil: string | undefined;
 }
 
-export interface Enrolment extends Omit<FleetUpgradeTerms, keyof PlannedUpgrade> {
+export interface Enrolment extends FleetUpgradeTerms {
   readonly target: AskedVersions;
   readonly members: readonly NewMember[];
   readonly noticeUntil: Date;
 }
+
+type QueuedRow = Parameters<typeof rolloutFrom>[0] & {
+  readonly onHold: boolean;
+  readonly noticeUntil: Date | null;
+};
 
 const RETRY_MS = 24 * 3_600_000;
 
@@ -57,17 +65,21 @@ export class MaintenanceRepository {
       ORDER BY c.managed DESC, md5(c.id::text)`;
   }
 
-  /** The open fleet upgrades in which one cluster is still waiting. */
+  /** The open rollouts of versions and patches in which one cluster is still waiting. */
   async queued(clusterId: string): Promise<QueuedUpgrade[]> {
-    const rows = await this.prisma.$queryRaw<{ upgrade: QueuedUpgrade }[]>`
-      SELECT jsonb_strip_nulls(jsonb_build_object(
-               'talosVersion', u.talos_version, 'kubernetesVersion', u.kubernetes_version, 'automatic', u.automatic,
-               'overridesWindow', u.overrides_window, 'onHold', u.state <> 'Running', 'noticeUntil', m.notice_until)) AS upgrade
+    const rows = await this.prisma.$queryRaw<QueuedRow[]>`
+      SELECT u.talos_version AS "talosVersion", u.kubernetes_version AS "kubernetesVersion", u.automatic,
+             u.overrides_window AS "overridesWindow", u.platform_config_id AS "platformConfigId", u.drain,
+             u.state <> 'Running' AS "onHold", m.notice_until AS "noticeUntil"
       FROM fleet_upgrades u JOIN fleet_upgrade_clusters m ON m.fleet_upgrade_id = u.id
       WHERE u.ended_at IS NULL AND u.state <> 'Aborted' AND m.cluster_id = ${clusterId}::uuid AND m.state = 'Waiting'
-        AND u.platform_config_id IS NULL AND u.drain IS NULL
       ORDER BY u.started_at`;
-    return rows.map(({ upgrade }) => upgrade);
+    return rows.flatMap(({ onHold, noticeUntil, ...row }) => {
+      const rollout = rolloutFrom(row);
+      return rollout.kind === 'versions' || rollout.kind === 'patch'
+        ? [{ rollout, onHold, noticeUntil: noticeUntil?.toISOString() }]
+        : [];
+    });
   }
 
   /**
@@ -103,14 +115,15 @@ export class MaintenanceRepository {
         open ??
         (await tx.fleetUpgrade.create({
           data: {
-            ...{ ...versions, ...terms, stages: [...stages], soakSeconds: soakMs / 1000, tenants: [] },
-            ...{
-              id: newId(),
-              automatic: true,
-              by: 'automatic',
-              reason: 'a new patch release',
-              startedAt: now,
-            },
+            ...rolloutColumns({ kind: 'patch', versions: target }),
+            ...terms,
+            id: newId(),
+            stages: [...stages],
+            soakSeconds: soakMs / 1000,
+            tenants: [],
+            by: 'automatic',
+            reason: 'a new patch release',
+            startedAt: now,
             tenantId: (await tx.tenant.findFirstOrThrow({ where: { kind: 'platform' } })).id,
           },
         }));

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { roleOn } from '../../domain/access/principal';
 import { nextOpening, WEEKDAYS } from '../../domain/maintenance/maintenance-window';
 import { supportEndsOn, warnOfSupport } from '../../domain/maintenance/support-ends';
-import { describePlan } from '../../domain/maintenance/upgrade-start';
+import { describeUpgrade } from '../../domain/maintenance/upgrade-start';
 import type { VersionPart } from '../../domain/version/resolve-versions';
 import { Count, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
@@ -98,12 +98,14 @@ export function presentMaintenance(maintenance: ClusterMaintenance, viewer: View
     kubernetes: versionOf('kubernetesVersion'),
     window: presentWindow(maintenance),
     planned: planned.map((one) => ({
-      talosVersion: one.talosVersion ?? null,
-      kubernetesVersion: one.kubernetesVersion ?? null,
-      automatic: one.automatic === true,
+      talosVersion: one.rollout.versions.talosVersion ?? null,
+      kubernetesVersion: one.rollout.versions.kubernetesVersion ?? null,
+      automatic: one.rollout.kind === 'patch',
       notBefore: timeOf(one.notBefore),
       onHold: one.onHold,
-      message: describePlan(one, one.notBefore, context.now) + (one.onHold ? '; it is on hold' : ''),
+      message:
+        describeUpgrade(one.rollout.versions, one.notBefore, context.now) +
+        (one.onHold ? '; it is on hold' : ''),
     })),
     waiting: [...waiting],
     warnings: warnOfSupport(spec, context).map(({ message }) => message),

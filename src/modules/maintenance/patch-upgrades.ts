@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
+import type { AskedVersions, FleetMember } from '../../domain/fleet-upgrades/fleet-member';
 import { warnOfSupport } from '../../domain/maintenance/support-ends';
 import { duePatch, VERSION_PARTS } from '../../domain/version/resolve-versions';
 import type { VersionContext } from '../../domain/version/version-verdict';
 import { Config } from '../../platform/config/config';
-import type { ClaimedFleetUpgrade } from '../fleet-upgrades/fleet-upgrade-run.repository';
 import { VersionRules } from '../releases/version-rules';
 import { MaintenanceNotices } from './maintenance-notices';
 import { MaintenanceRepository, type RunningCluster } from './maintenance.repository';
@@ -44,20 +44,19 @@ export class PatchUpgrades {
   }
 
   /** Marks the clusters of an automatic upgrade that are no longer due its release. */
-  async markNotDue(run: ClaimedFleetUpgrade): Promise<ClaimedFleetUpgrade> {
+  async markNotDue(versions: AskedVersions, members: readonly FleetMember[]): Promise<FleetMember[]> {
     const followers = await this.withRules(await this.repository.followers());
     const due = new Set(
       followers
         .filter(([one, context]) =>
-          VERSION_PARTS.some((part) => run[part] && run[part] === duePatch(one, part, context)),
+          VERSION_PARTS.some((part) => versions[part] && versions[part] === duePatch(one, part, context)),
         )
         .map(([{ clusterId }]) => clusterId),
     );
-    const members = run.members.map(({ cluster, ...member }) => ({
+    return members.map(({ cluster, ...member }) => ({
       ...member,
       ...(cluster && { cluster: { ...cluster, isNotDue: !due.has(member.clusterId) } }),
     }));
-    return { ...run, members };
   }
 
   async warnOfSupport(now: Date): Promise<void> {

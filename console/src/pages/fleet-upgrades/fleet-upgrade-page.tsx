@@ -19,7 +19,7 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { State } from '../../ui/state';
 import { Age, Moment, formatDuration } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { versionsOf } from './fleet-upgrades-page';
+import { rolloutTitle } from './rollout-title';
 
 type Cluster = Schemas['FleetUpgradeCluster'];
 
@@ -56,7 +56,7 @@ export function FleetUpgradePage() {
   const { clusters, tenants, stages, endedAt } = upgrade;
   return (
     <Page
-      title={versionsOf(upgrade)}
+      title={rolloutTitle(upgrade)}
       lead={upgrade.message}
       back={back}
       actions={<Actions upgrade={upgrade} />}

@@ -5,29 +5,7 @@ import { relativeAge } from '../../output/relative-age';
 import { namesFlag, secondsFlag, type Session, countFlag } from '../session';
 import type { FleetUpgrade, FleetUpgradeCluster } from '../../api/api-types';
 import { type DryRunFlags, printForeseen } from '../templates/run-change';
-
-const describeDrain = ({ from, to, isLost }: NonNullable<FleetUpgrade['drain']>): string =>
-  isLost === true ? `loss of ${from}, restoring at ${to}` : `drain of ${from} to ${to}`;
-
-const shape = (now: number): ListShape<FleetUpgrade> => ({
-  noun: 'fleet-upgrade',
-  name: ({ id }) => id,
-  none: 'No fleet upgrades.',
-  columns: [
-    { title: 'ID', cell: ({ id }) => id },
-    { title: 'STATE', cell: ({ state }) => state },
-    { title: 'TALOS', cell: ({ talosVersion }) => talosVersion },
-    { title: 'KUBERNETES', cell: ({ kubernetesVersion }) => kubernetesVersion },
-    { title: 'STARTED', cell: ({ startedAt }) => relativeAge(startedAt, now) },
-    {
-      title: 'MESSAGE',
-      cell: ({ message, platformConfig, drain }) =>
-        `${platformConfig ? 'platform config: ' : ''}${drain ? `${describeDrain(drain)}: ` : ''}${message}`,
-    },
-    { title: 'REASON', cell: ({ reason }) => reason, wide: true },
-    { title: 'BY', cell: ({ by }) => by, wide: true },
-  ],
-});
+import { rolloutShape } from './rollout-shape';
 
 interface RolloutFlags extends DryRunFlags {
   readonly stages: string;
@@ -74,7 +52,7 @@ export async function drain(
   if (flags.dryRun === true) {
     return printForeseen(session, await session.api.dryRun('/fleet/providers/{name}:drain', input));
   }
-  await printOne(session, await session.api.post('/fleet/providers/{name}:drain', input), shape(session.now));
+  await printOne(session, await session.api.post('/fleet/providers/{name}:drain', input), rolloutShape(session.now));
 }
 
 interface LossFlags {
@@ -99,7 +77,7 @@ export async function declareLost(session: Session, name: string, flags: LossFla
   });
   const body = { to, reason, machinesAreOff, confirm: name };
   const rollout = await session.api.post('/fleet/providers/{name}:declare-lost', { name, body });
-  await printOne(session, rollout, shape(session.now));
+  await printOne(session, rollout, rolloutShape(session.now));
   session.terminal.err(`Next: quorate fleet upgrade clusters ${rollout.id}\n`);
 }
 
@@ -129,18 +107,18 @@ export async function start(
     return printForeseen(session, await session.api.dryRun('/fleet/upgrades', { body }));
   }
   const started = await session.api.post('/fleet/upgrades', { body });
-  await printOne(session, started, shape(session.now));
+  await printOne(session, started, rolloutShape(session.now));
 }
 
 export async function list(session: Session): Promise<void> {
-  await printList(session, await session.api.list('/fleet/upgrades'), shape(session.now));
+  await printList(session, await session.api.list('/fleet/upgrades'), rolloutShape(session.now));
 }
 
 export async function get(session: Session, id: string): Promise<void> {
   await printOne(
     session,
     await session.api.get('/fleet/upgrades/{upgrade}', { upgrade: id }),
-    shape(session.now),
+    rolloutShape(session.now),
   );
 }
 
@@ -174,6 +152,6 @@ export const turn =
     await printOne(
       session,
       await session.api.post(`/fleet/upgrades/{upgrade}:${verb}`, { upgrade }),
-      shape(session.now),
+      rolloutShape(session.now),
     );
   };

@@ -1,24 +1,25 @@
 /** Evaluates a cluster's progress while its provider is drained. Its latest move counts, even if the drain did not start it. */
 import { MINUTE_MS } from '../shared/units';
-import type { MemberCluster, MemberState, Outcome } from './fleet-member';
-
-/** The names of two providers of the platform. */
-export interface Drain {
-  readonly from: string;
-  readonly to: string;
-  /** The source was declared lost, so its clusters are restored instead of moved. */
-  readonly isLost?: boolean;
-}
+import type { MemberCheck, MemberCluster, Outcome } from '../fleet-upgrades/fleet-member';
+import type { ProviderDrain } from './provider-drain';
 
 /** A move that waits this long is held up by its cluster: a closed window, another change or a lost member. */
 const WAITING_LIMIT_MS = 30 * MINUTE_MS;
 
 /** Undefined if the cluster still waits for its turn. */
-export function evaluateMoveMember(
-  { from, to }: Drain,
-  state: MemberState,
-  { move, held }: MemberCluster,
-): Outcome | undefined {
+export function evaluateMoveMember(drain: ProviderDrain, check: MemberCheck): Outcome | undefined {
+  const begun = checkMove(drain, check);
+  if (!check.isAborted) {
+    return begun;
+  }
+  if (begun?.state === 'Upgrading' && check.isParked) {
+    return { state: 'Skipped', message: 'the control plane keeps its move, and finishes by itself' };
+  }
+  return begun ?? { state: 'Skipped', message: 'the move had not started' };
+}
+
+function checkMove({ from, to }: ProviderDrain, { state, cluster }: MemberCheck): Outcome | undefined {
+  const { move, held } = cluster;
   const isOfThePast = move?.state === 'halted' || (move?.state === 'done' && move.to === from);
   if (move === undefined || move === null || (state === 'Waiting' && isOfThePast)) {
     return undefined;

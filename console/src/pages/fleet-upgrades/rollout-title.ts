@@ -1,0 +1,20 @@
+import type { FleetUpgrade } from '../../api/fleet-upgrades';
+
+type Target = Pick<FleetUpgrade, 'kind' | 'talosVersion' | 'kubernetesVersion' | 'drain'>;
+
+/** Names what a fleet upgrade rolls out, such as `Talos 1.13.9, Kubernetes 1.36.4`. */
+export function rolloutTitle({ kind, talosVersion, kubernetesVersion, drain }: Target): string {
+  switch (kind) {
+    case 'versions':
+    case 'patch':
+      return [talosVersion && `Talos ${talosVersion}`, kubernetesVersion && `Kubernetes ${kubernetesVersion}`]
+        .filter(Boolean)
+        .join(', ');
+    case 'config':
+      return 'Platform config';
+    case 'drain':
+      return `Drain of ${drain?.from} to ${drain?.to}`;
+    case 'lost-site':
+      return `Loss of ${drain?.from}, restoring at ${drain?.to}`;
+  }
+}

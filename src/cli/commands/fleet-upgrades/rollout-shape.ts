@@ -1,0 +1,45 @@
+import type { FleetUpgrade } from '../../api/api-types';
+import type { ListShape } from '../../output/print-result';
+import { relativeAge } from '../../output/relative-age';
+
+/** A server of an older release sends no kind. Its patch releases are shown like other versions. */
+function kindOf({ kind, platformConfig, drain }: Partial<FleetUpgrade>): FleetUpgrade['kind'] {
+  if (kind !== undefined) {
+    return kind;
+  }
+  if (drain) {
+    return drain.isLost === true ? 'lost-site' : 'drain';
+  }
+  return platformConfig === true ? 'config' : 'versions';
+}
+
+function messageOf(upgrade: FleetUpgrade): string {
+  const { message, drain } = upgrade;
+  switch (kindOf(upgrade)) {
+    case 'versions':
+    case 'patch':
+      return message;
+    case 'config':
+      return `platform config: ${message}`;
+    case 'drain':
+      return `drain of ${drain?.from} to ${drain?.to}: ${message}`;
+    case 'lost-site':
+      return `loss of ${drain?.from}, restoring at ${drain?.to}: ${message}`;
+  }
+}
+
+export const rolloutShape = (now: number): ListShape<FleetUpgrade> => ({
+  noun: 'fleet-upgrade',
+  name: ({ id }) => id,
+  none: 'No fleet upgrades.',
+  columns: [
+    { title: 'ID', cell: ({ id }) => id },
+    { title: 'STATE', cell: ({ state }) => state },
+    { title: 'TALOS', cell: ({ talosVersion }) => talosVersion },
+    { title: 'KUBERNETES', cell: ({ kubernetesVersion }) => kubernetesVersion },
+    { title: 'STARTED', cell: ({ startedAt }) => relativeAge(startedAt, now) },
+    { title: 'MESSAGE', cell: messageOf },
+    { title: 'REASON', cell: ({ reason }) => reason, wide: true },
+    { title: 'BY', cell: ({ by }) => by, wide: true },
+  ],
+});

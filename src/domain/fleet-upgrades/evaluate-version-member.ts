@@ -1,0 +1,85 @@
+/** The state of a cluster in the rollout of versions or of a patch release. */
+import { HALTS } from '../planner/status/condition-queries';
+import {
+  degraded,
+  isBlockedByWebhook,
+  isLongDegraded,
+  isOutsideWindow,
+  unfinishedUpgrades,
+  type AskedVersions,
+  type MemberCheck,
+  type MemberCluster,
+  type Outcome,
+} from './fleet-member';
+import { IS_DEGRADED } from './member-waits';
+
+export const NOT_DUE = 'the cluster no longer needs this release';
+
+/** Undefined if the cluster still waits for its turn. */
+export function evaluateVersionMember(
+  versions: AskedVersions,
+  overridesWindow: boolean,
+  { state, message, cluster, isParked, isAborted, now }: MemberCheck,
+): Outcome | undefined {
+  const awaitsOverride = state === 'Waiting' && overridesWindow && isOutsideWindow(cluster);
+  if (hasVersions(versions, cluster) && !awaitsOverride) {
+    // The tenant started this upgrade on a degraded cluster, so it does not count as a failure.
+    if (state === 'Waiting' && message === IS_DEGRADED) {
+      return {
+        state: 'Skipped',
+        message: 'the cluster was already degraded, and its tenant is upgrading it',
+      };
+    }
+    const outcome = checkUpgrade(cluster, now);
+    return outcome.state === 'Upgrading' && isAborted && isParked
+      ? { state: 'Skipped', message: 'the cluster keeps the target versions, and finishes by itself' }
+      : outcome;
+  }
+  if (state === 'Upgrading') {
+    return { state: 'Skipped', message: 'the tenant has since requested other versions' };
+  }
+  if (cluster.isNotDue === true) {
+    return { state: 'Skipped', message: NOT_DUE };
+  }
+  return isAborted ? { state: 'Skipped', message: 'the upgrade had not started' } : undefined;
+}
+
+/** Evaluates a cluster whose spec has the target versions. */
+function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
+  const { isObserved, held } = cluster;
+  const missing = unfinishedUpgrades(cluster);
+  const failure = missing.find(({ reason }) => HALTS.includes(reason));
+  const aborted = missing.find(({ reason }) => reason === 'Aborted');
+  if (!isObserved) {
+    return { state: 'Upgrading', message: '' };
+  }
+  if (failure !== undefined) {
+    return {
+      state: 'Failed',
+      message: failure.message,
+      isTenantFailure: failsOnOwnMachines(cluster) || isBlockedByWebhook(cluster),
+    };
+  }
+  if (aborted !== undefined) {
+    return { state: 'Skipped', message: aborted.message };
+  }
+  if (isLongDegraded(cluster, now)) {
+    return degraded(cluster);
+  }
+  return missing.length === 0 && SERVING.includes(cluster.state)
+    ? { state: 'Done', message: '' }
+    : { state: 'Upgrading', message: held ?? missing[0]?.message ?? '' };
+}
+
+const SERVING: readonly string[] = ['Ready', 'Scaling'];
+
+/** Offered workers count as the tenant's, because its pods can break them. */
+const failsOnOwnMachines = ({ isSelfHosted, failedOn }: MemberCluster): boolean =>
+  isSelfHosted === true || failedOn?.includes('managed') === false;
+
+export const hasVersions = (
+  { talosVersion, kubernetesVersion }: AskedVersions,
+  cluster: Required<AskedVersions>,
+): boolean =>
+  (talosVersion ?? cluster.talosVersion) === cluster.talosVersion &&
+  (kubernetesVersion ?? cluster.kubernetesVersion) === cluster.kubernetesVersion;

@@ -1,0 +1,38 @@
+/** Why a cluster cannot begin an upgrade or a move. Only Ready clusters without a hold begin. */
+import { HOUR_MS } from '../shared/units';
+import { unfinishedUpgrades, type MemberCluster } from './fleet-member';
+
+/** A config change that takes longer than this may never finish, as with a dead worker. */
+const RECONFIGURING_MS = HOUR_MS;
+
+export const ANOTHER_CHANGE = 'another change has not finished';
+
+const describeState = (state: string): string => `it is ${state}`;
+/** This text is compared with stored messages: do not reword it. */
+export const IS_DEGRADED = describeState('Degraded');
+
+export function whyChangeWaits(
+  overridesWindow: boolean,
+  cluster: MemberCluster,
+  now: Date,
+): string | undefined {
+  if (cluster.held !== undefined || cluster.state !== 'Ready') {
+    return cluster.held ?? describeState(cluster.state);
+  }
+  return !overridesWindow && isReconfiguring(cluster, now) ? ANOTHER_CHANGE : undefined;
+}
+
+/** A patch release also waits for the cluster's other upgrades. */
+export function whyPatchWaits(cluster: MemberCluster, now: Date): string | undefined {
+  const isBusy = !cluster.isObserved || unfinishedUpgrades(cluster).some(({ reason }) => reason !== 'Locked');
+  return whyChangeWaits(false, cluster, now) ?? (isBusy ? ANOTHER_CHANGE : undefined);
+}
+
+/** An upgrade would make the rest of a tenant's config change wait for the window, so a recent one finishes first. */
+const isReconfiguring = ({ conditions }: MemberCluster, now: Date): boolean =>
+  conditions.some(
+    ({ type, reason, lastTransitionTime }) =>
+      type === 'ConfigUpToDate' &&
+      ['Applying', 'WaitingForReboot'].includes(reason) &&
+      now.getTime() - Date.parse(lastTransitionTime) < RECONFIGURING_MS,
+  );

@@ -1,0 +1,183 @@
+/** The rules and words in which the kinds of rollout differ. A kind or a rule without an entry does not compile. */
+import {
+  describeUpgrade,
+  describeStart,
+  earliestPatchStart,
+  earliestStart,
+  type UpgradeTiming,
+} from '../maintenance/upgrade-start';
+import { evaluateLostMember } from '../moves/evaluate-lost-member';
+import { evaluateMoveMember, isMoveParked } from '../moves/evaluate-move-member';
+import type { DomainError, ErrorKind } from '../shared/errors';
+import { DAY_MS } from '../shared/units';
+import {
+  evaluateConfigMember,
+  isConfigParked,
+  isFree,
+  mayBlameConfig,
+  whyConfigWaits,
+} from './evaluate-config-member';
+import { evaluateVersionMember, hasVersions } from './evaluate-version-member';
+import type { AskedVersions, FleetMember, MemberCheck, MemberCluster, Outcome } from './fleet-member';
+import { whyChangeWaits, whyPatchWaits } from './member-waits';
+import { hasHadItsTurn, isUpgradeParked } from './park-member';
+import type { Rollout, RolloutKind } from './rollout';
+
+/** The command that begins a rollout on one cluster. */
+export type ClusterStart =
+  | {
+      readonly type: 'upgrade';
+      readonly versions: AskedVersions;
+      readonly isPatch: boolean;
+      readonly overridesWindow: boolean;
+    }
+  | { readonly type: 'override-window' }
+  | { readonly type: 'move'; readonly to: string; readonly overridesWindow: boolean }
+  | { readonly type: 'restore'; readonly backupId: string; readonly reason: string };
+
+export interface TenantNotices {
+  readonly planned: (start: Date, now: Date) => string;
+  readonly skipped: (refusal: string) => string;
+}
+
+export interface RolloutRules {
+  /** The state of a cluster that has not ended. Undefined if it waits for its turn. */
+  readonly evaluate: (check: MemberCheck) => Outcome | undefined;
+  /** Why a waiting cluster cannot begin, apart from the time. */
+  readonly whyWaits: (cluster: MemberCluster, now: Date) => string | undefined;
+  readonly earliestStart: (timing: UpgradeTiming, now: Date) => Date;
+  /** Whether a cluster begins before its earliest start in the last stage, and then waits for its window by itself. */
+  readonly beginsEarly: (cluster: MemberCluster) => boolean;
+  /** Undefined if no command is needed, because storing the state `Upgrading` changes the cluster. */
+  readonly start: ((cluster: MemberCluster) => ClusterStart) | undefined;
+  /** Whether a cluster whose command was refused keeps waiting. Otherwise it is skipped. */
+  readonly retries: (refusal: DomainError) => boolean;
+  /** Whether a begun cluster gives its place in the stage to another. */
+  readonly isParked: (cluster: MemberCluster, now: Date, member: FleetMember) => boolean;
+  /** Whether a cluster that has been done for `doneMs`, and is degraded now, counts as a failure. */
+  readonly isBlamed: (cluster: MemberCluster, doneMs: number) => boolean;
+  /** The rollout is open for days, so it is advanced less often while nothing happens. */
+  readonly restsWhenIdle: boolean;
+  /** Completes "2 of 5 clusters …". */
+  readonly doneWord: string;
+  /** Whether that total includes skipped clusters. */
+  readonly countsSkipped: boolean;
+  /** Undefined if the rollout itself tells tenants nothing. */
+  readonly notices: TenantNotices | undefined;
+}
+
+/** An automatic rollout can stay open for weeks. Later trouble is not blamed on it. */
+const BLAMED_FOR_MS = DAY_MS;
+
+const TRANSIENT: readonly ErrorKind[] = ['stale', 'limited', 'unavailable'];
+const isTransient = ({ kind }: DomainError): boolean => TRANSIENT.includes(kind);
+
+const upgradeNotices = (versions: AskedVersions): TenantNotices => ({
+  planned: (start, now) => describeUpgrade(versions, start, now),
+  skipped: (refusal) => `the planned upgrade did not start: ${refusal}`,
+});
+
+/** A cluster that already has the versions only waits for its window. */
+const startUpgrade = (
+  cluster: MemberCluster,
+  upgrade: Omit<Extract<ClusterStart, { type: 'upgrade' }>, 'type'>,
+): ClusterStart =>
+  hasVersions(upgrade.versions, cluster) ? { type: 'override-window' } : { type: 'upgrade', ...upgrade };
+
+type RolloutOfKind = { readonly [K in RolloutKind]: Extract<Rollout, { kind: K }> };
+
+const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => RolloutRules } = {
+  versions: ({ versions, overridesWindow }) => ({
+    evaluate: (check) => evaluateVersionMember(versions, overridesWindow, check),
+    whyWaits: (cluster, now) => whyChangeWaits(overridesWindow, cluster, now),
+    earliestStart: (timing, now) => (overridesWindow ? now : earliestStart(timing, now)),
+    beginsEarly: () => false,
+    start: (cluster) => startUpgrade(cluster, { versions, isPatch: false, overridesWindow }),
+    retries: isTransient,
+    isParked: (cluster, now, member) => isUpgradeParked(overridesWindow, member, cluster, now),
+    isBlamed: (cluster) => hasVersions(versions, cluster),
+    restsWhenIdle: false,
+    doneWord: 'upgraded',
+    countsSkipped: false,
+    notices: upgradeNotices(versions),
+  }),
+
+  patch: ({ versions }) => ({
+    evaluate: (check) => evaluateVersionMember(versions, false, check),
+    whyWaits: whyPatchWaits,
+    earliestStart: earliestPatchStart,
+    beginsEarly: () => false,
+    start: (cluster) => startUpgrade(cluster, { versions, isPatch: true, overridesWindow: false }),
+    retries: isTransient,
+    isParked: (cluster, now, member) =>
+      isUpgradeParked(false, member, cluster, now) || hasHadItsTurn(cluster, now),
+    isBlamed: (cluster, doneMs) => hasVersions(versions, cluster) && doneMs < BLAMED_FOR_MS,
+    restsWhenIdle: true,
+    doneWord: 'upgraded',
+    countsSkipped: false,
+    notices: upgradeNotices(versions),
+  }),
+
+  config: () => ({
+    evaluate: evaluateConfigMember,
+    whyWaits: whyConfigWaits,
+    earliestStart,
+    // Once the cluster has the config, its tenant or an operator can start it before the window.
+    beginsEarly: isFree,
+    start: undefined,
+    retries: isTransient,
+    isParked: isConfigParked,
+    isBlamed: (cluster, doneMs) => mayBlameConfig(cluster) && doneMs < BLAMED_FOR_MS,
+    restsWhenIdle: true,
+    doneWord: 'upgraded',
+    countsSkipped: false,
+    // Tenants do not see the platform's config.
+    notices: undefined,
+  }),
+
+  drain: ({ drain, overridesWindow }) => ({
+    evaluate: (check) => evaluateMoveMember(drain, check),
+    whyWaits: (cluster, now) => whyChangeWaits(overridesWindow, cluster, now),
+    earliestStart: (timing, now) => (overridesWindow ? now : earliestStart(timing, now)),
+    beginsEarly: () => false,
+    start: () => ({ type: 'move', to: drain.to, overridesWindow }),
+    retries: isTransient,
+    isParked: isMoveParked,
+    isBlamed: () => true,
+    restsWhenIdle: false,
+    doneWord: 'moved',
+    countsSkipped: false,
+    // Tenants must not learn of providers, and the refusal of a move can name one.
+    notices: {
+      planned: (start, now) =>
+        `planned maintenance: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}`,
+      skipped: () => 'the planned maintenance does not take place',
+    },
+  }),
+
+  'lost-site': ({ drain }) => ({
+    evaluate: (check) => evaluateLostMember(drain, check),
+    whyWaits: () => undefined,
+    earliestStart: (_, now) => now,
+    beginsEarly: () => false,
+    start: ({ newestBackupId }) => ({
+      type: 'restore',
+      backupId: newestBackupId ?? '',
+      // The tenant reads this reason, and the operator's own may name a provider.
+      reason: 'the infrastructure of the control plane is lost',
+    }),
+    // The cluster's outage may not be confirmed yet.
+    retries: () => true,
+    isParked: isMoveParked,
+    isBlamed: () => false,
+    restsWhenIdle: false,
+    doneWord: 'restored',
+    // A skipped cluster may still be down.
+    countsSkipped: true,
+    notices: undefined,
+  }),
+};
+
+export const rulesOf = <K extends RolloutKind>(
+  rollout: RolloutOfKind[K] & { readonly kind: K },
+): RolloutRules => ROLLOUTS[rollout.kind](rollout);

@@ -1,0 +1,102 @@
+/** What a fleet upgrade rolls out. Its row has no kind, so `rolloutOf` derives one for all other code. */
+import type { ProviderDrain } from '../moves/provider-drain';
+import type { AskedVersions } from './fleet-member';
+
+export const ROLLOUT_KINDS = ['versions', 'patch', 'config', 'drain', 'lost-site'] as const;
+export type RolloutKind = (typeof ROLLOUT_KINDS)[number];
+
+/** An operator upgrades clusters (ADR 25). */
+export interface VersionsRollout {
+  readonly kind: 'versions';
+  readonly versions: AskedVersions;
+  readonly overridesWindow: boolean;
+}
+
+/** The platform patches the clusters that follow a minor version (ADR 35). */
+export interface PatchRollout {
+  readonly kind: 'patch';
+  readonly versions: AskedVersions;
+}
+
+/** The platform gives managed clusters another platform config (ADR 36). */
+export interface ConfigRollout {
+  readonly kind: 'config';
+  readonly platformConfigId: string;
+}
+
+/** An operator moves the control planes of one provider to another. */
+export interface DrainRollout {
+  readonly kind: 'drain';
+  readonly drain: ProviderDrain;
+  readonly overridesWindow: boolean;
+}
+
+/** An operator has declared a provider lost, so its clusters are restored at another. */
+export interface LostSiteRollout {
+  readonly kind: 'lost-site';
+  readonly drain: ProviderDrain;
+}
+
+export type OperatorRollout = VersionsRollout | DrainRollout | LostSiteRollout;
+export type Rollout = OperatorRollout | PatchRollout | ConfigRollout;
+
+export interface StoredDrain extends ProviderDrain {
+  readonly isLost?: boolean;
+}
+
+/** The columns that say what a fleet upgrade rolls out. */
+export interface StoredRollout {
+  readonly talosVersion: string | null;
+  readonly kubernetesVersion: string | null;
+  readonly automatic: boolean;
+  readonly overridesWindow: boolean;
+  readonly platformConfigId: string | null;
+  readonly drain: StoredDrain | null;
+}
+
+export function rolloutOf(stored: StoredRollout): Rollout {
+  const { talosVersion, kubernetesVersion, automatic, overridesWindow, platformConfigId } = stored;
+  if (platformConfigId !== null) {
+    return { kind: 'config', platformConfigId };
+  }
+  if (stored.drain !== null) {
+    const { isLost, ...drain } = stored.drain;
+    return isLost === true ? { kind: 'lost-site', drain } : { kind: 'drain', drain, overridesWindow };
+  }
+  const versions = {
+    ...(talosVersion !== null && { talosVersion }),
+    ...(kubernetesVersion !== null && { kubernetesVersion }),
+  };
+  return automatic ? { kind: 'patch', versions } : { kind: 'versions', versions, overridesWindow };
+}
+
+const UNSET: StoredRollout = {
+  talosVersion: null,
+  kubernetesVersion: null,
+  automatic: false,
+  overridesWindow: false,
+  platformConfigId: null,
+  drain: null,
+};
+
+/** The inverse of `rolloutOf`. */
+export function storedRollout(rollout: Rollout): StoredRollout {
+  switch (rollout.kind) {
+    case 'versions':
+      return { ...UNSET, ...rollout.versions, overridesWindow: rollout.overridesWindow };
+    case 'patch':
+      return { ...UNSET, ...rollout.versions, automatic: true };
+    case 'config':
+      return { ...UNSET, platformConfigId: rollout.platformConfigId, automatic: true };
+    case 'drain':
+      return { ...UNSET, drain: rollout.drain, overridesWindow: rollout.overridesWindow };
+    case 'lost-site':
+      return { ...UNSET, drain: { ...rollout.drain, isLost: true }, overridesWindow: true };
+  }
+}
+
+/** Operators can have one upgrade open at a time, and one drain or loss for each provider. */
+export const describeConflict = (rollout: OperatorRollout): string =>
+  rollout.kind === 'versions'
+    ? 'another fleet upgrade is in progress'
+    : `provider ${rollout.drain.from} is already being drained`;
