@@ -23,6 +23,7 @@ import { LogsModule } from '../modules/logs/logs.module';
 import { MachinesModule } from '../modules/machines/machines.module';
 import { MaintenanceModule } from '../modules/maintenance/maintenance.module';
 import { MonitoringModule } from '../modules/monitoring/monitoring.module';
+import { MovesModule } from '../modules/moves/moves.module';
 import { NotificationsModule } from '../modules/notifications/notifications.module';
 import { OfferedClassesModule } from '../modules/offered-classes/offered-classes.module';
 import { OperationsModule } from '../modules/operations/operations.module';
@@ -76,6 +77,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     StuckModule,
     FleetModule,
     FleetUpgradesModule,
+    MovesModule,
     MaintenanceModule,
     FreezeModule,
     RemediationModule,

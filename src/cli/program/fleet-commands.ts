@@ -1,8 +1,9 @@
 import type { Command, Option } from 'commander';
 import type * as planeActions from '../commands/clusters/control-plane-actions';
-import type * as moveAction from '../commands/clusters/move-action';
 import type * as actions from '../commands/fleet/fleet-actions';
 import type * as upgrades from '../commands/fleet-upgrades/fleet-upgrade-actions';
+import type * as moveAction from '../commands/moves/move-action';
+import type * as retirement from '../commands/moves/retirement-actions';
 import { group, leaf, option, required } from './declare-leaf';
 import { declareFleetMetricsCommand, declareUsageCommand } from './monitoring-commands';
 import { WAIT } from './template-commands';
@@ -167,11 +168,12 @@ function declareMoveCommand(fleet: Command): void {
       ...WAIT(),
     ],
     asOperator: true,
-    run: () => (require('../commands/clusters/move-action') as typeof moveAction).move,
+    run: () => (require('../commands/moves/move-action') as typeof moveAction).move,
   });
 }
 
 export function declareRetirementCommands(provider: Command): void {
+  const load = (): typeof retirement => require('../commands/moves/retirement-actions') as typeof retirement;
   leaf(provider, {
     usage: 'drain <name>',
     about: 'Operators only: move all control planes of a provider to another, in stages',
@@ -183,7 +185,7 @@ export function declareRetirementCommands(provider: Command): void {
       option('--dry-run', 'only show which clusters would move, and in which order'),
     ],
     asOperator: true,
-    run: () => (require('../commands/fleet-upgrades/fleet-upgrade-actions') as typeof upgrades).drain,
+    run: () => load().drain,
   });
   leaf(provider, {
     usage: 'declare-lost <name>',
@@ -197,13 +199,13 @@ export function declareRetirementCommands(provider: Command): void {
       option('--confirm <name>', "the provider's name, instead of typing it"),
     ],
     asOperator: true,
-    run: () => (require('../commands/fleet-upgrades/fleet-upgrade-actions') as typeof upgrades).declareLost,
+    run: () => load().declareLost,
   });
   leaf(provider, {
     usage: 'withdraw-loss <name>',
     about: 'Operators only: use a provider again that was declared lost',
     examples: ['quorate provider withdraw-loss rack-1'],
     asOperator: true,
-    run: () => (require('../commands/fleet-upgrades/fleet-upgrade-actions') as typeof upgrades).withdrawLoss,
+    run: () => load().withdrawLoss,
   });
 }

@@ -2,7 +2,7 @@ import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { AutoscaleRange, ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { MarkKind } from '../../domain/machines/machine-marks';
 import { aliasesOf } from '../../domain/providers/placement';
-import type { AbandonedMachines } from '../../domain/providers/lost-site';
+import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import { resourcesOf, type ChosenSize, type MachineShape } from '../../domain/sizes/size-tiers';
 import type { MachineSetView, RemediationView, SetSupply } from '../../domain/planner/model/cluster-snapshot';
 import type {

@@ -12,8 +12,6 @@ import { BackUpClusterHandler } from './commands/back-up-cluster.command';
 import { DeleteClusterHandler } from './commands/delete-cluster.command';
 import { ForceEndHandler } from './commands/force-end.command';
 import { IssueKubeconfigHandler } from './commands/issue-kubeconfig.command';
-import { PlacementRepository } from '../providers/placement.repository';
-import { MoveControlPlaneHandler } from './commands/move.command';
 import { DefragmentEtcdHandler, RepairMachineHandler } from './commands/maintenance.command';
 import { MarkMachineHandler } from './commands/mark-machine.command';
 import { ReplaceMachineHandler } from './commands/replace-machine.command';
@@ -80,12 +78,10 @@ import { WindowOverrides } from './window-overrides';
     GetControlPlaneHandler,
     RepairMachineHandler,
     DefragmentEtcdHandler,
-    MoveControlPlaneHandler,
-    PlacementRepository,
     OperatorNotices,
     WindowOverrides,
     ListClusterMachinesHandler,
   ],
-  exports: [ClusterOperations, ClusterRepository, WindowOverrides],
+  exports: [ClusterOperations, ClusterRepository, OperatorNotices, WindowOverrides],
 })
 export class ClustersModule {}

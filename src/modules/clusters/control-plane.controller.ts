@@ -7,8 +7,7 @@ import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
 import { callerOf } from './admit-to-machine';
 import { DefragmentEtcd } from './commands/maintenance.command';
-import { MoveControlPlane } from './commands/move.command';
-import { defragmentEtcd, getControlPlane, moveControlPlane } from './control-plane.schemas';
+import { defragmentEtcd, getControlPlane } from './control-plane.schemas';
 import { presentDryRun } from './dry-run.schemas';
 import { presentControlPlane } from './present-control-plane';
 import { GetControlPlane } from './queries/control-plane.query';
@@ -25,18 +24,6 @@ export class ControlPlaneController {
   async get(@Checked() call: Call<typeof getControlPlane>): Promise<ResponseOf<typeof getControlPlane>> {
     const query = new GetControlPlane(call.tenant.id, callerOf(call), call.params.cluster);
     return presentControlPlane(await this.queries.execute(query), call);
-  }
-
-  @Route(moveControlPlane)
-  async move(@Checked() call: Call<typeof moveControlPlane>): Promise<ResponseOf<typeof moveControlPlane>> {
-    const request = { ...call.body, cluster: call.params.cluster, isDryRun: call.query.dryRun === 'true' };
-    const command = new MoveControlPlane(
-      invocationOf(call),
-      callerOf(call),
-      call.principal.tenantId,
-      request,
-    );
-    return presentDryRun(await this.commands.execute(command));
   }
 
   @Route(defragmentEtcd)

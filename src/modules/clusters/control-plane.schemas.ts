@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { MOVE_STATES } from '../../domain/planner/model/move-view';
 import { REQUESTED_REPAIRS } from '../../domain/machines/repair';
 import { WAYS_OUT } from '../../domain/planner/status/ways-out';
-import { Count, Name, Time } from '../../platform/http/names';
+import { Count, Time } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { BackupView } from '../backups/backups.schemas';
 import { OperationView } from '../operations/operations.schemas';
@@ -121,23 +121,4 @@ export const defragmentEtcd = declareRoute({
   status: 202,
   response: OperationView,
   alternatives: { 200: DryRunView },
-});
-
-export const moveControlPlane = declareRoute({
-  id: 'moveControlPlane',
-  method: 'POST',
-  path: 'tenants/{tenant}/clusters/{cluster}:move',
-  tag: 'Fleet',
-  summary: 'Operators only: moves a managed control plane to another provider while it serves',
-  description:
-    "It replaces an earlier move, and returns what will happen. The control plane's `move` shows the progress. The tenant sees neither the provider nor the reason.",
-  access: { resource: 'control-plane', verb: 'move' },
-  params: ClusterParams,
-  query: DryRun,
-  body: WithReason.extend({
-    to: Name.describe('A provider of the platform without offered classes.'),
-    overrideWindow: z.boolean().default(false).describe('Do not wait for the maintenance window.'),
-  }),
-  status: 200,
-  response: DryRunView,
 });

@@ -1,21 +1,12 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { HttpResponse } from '../../platform/http/http-response';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { presentDryRun } from '../clusters/dry-run.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
-import { ControlFleetUpgrade, StartFleetUpgrade } from './fleet-upgrade.command';
-import {
-  GetFleetUpgrade,
-  ListFleetUpgradeClusters,
-  ListFleetUpgrades,
-  PreviewFleetUpgrade,
-} from './fleet-upgrade.query';
-import type { FleetUpgradeRequest } from './fleet-upgrade.repository';
+import { ControlFleetUpgrade } from './fleet-upgrade.command';
+import { GetFleetUpgrade, ListFleetUpgradeClusters, ListFleetUpgrades } from './fleet-upgrade.query';
 import {
   abortFleetUpgrade,
-  drainProvider,
   getFleetUpgrade,
   listFleetUpgradeClusters,
   listFleetUpgrades,
@@ -24,14 +15,11 @@ import {
   presentFleetUpgradeCluster,
   resumeFleetUpgrade,
   startFleetUpgrade,
-  toDrainRequest,
   toRequest,
 } from './fleet-upgrades.schemas';
-import { DeclareProviderLost, WithdrawProviderLoss } from './lost-site.command';
-import { declareProviderLost, withdrawProviderLoss } from './lost-site.schemas';
+import { startOrPreview, type Started } from './start-or-preview';
 
 type Upgrade = ResponseOf<typeof getFleetUpgrade>;
-type Started = HttpResponse<ResponseOf<typeof startFleetUpgrade>>;
 
 @Controller()
 export class FleetUpgradesController {
@@ -51,35 +39,7 @@ export class FleetUpgradesController {
 
   @Route(startFleetUpgrade)
   start(@Checked() call: Call<typeof startFleetUpgrade>): Promise<Started> {
-    return this.startOrPreview(call, toRequest(call.body));
-  }
-
-  @Route(drainProvider)
-  drain(@Checked() call: Call<typeof drainProvider>): Promise<Started> {
-    return this.startOrPreview(call, toDrainRequest(call.params.name, call.body));
-  }
-
-  @Route(declareProviderLost)
-  async declareLost(@Checked() call: Call<typeof declareProviderLost>): Promise<Upgrade> {
-    const command = new DeclareProviderLost(invocationOf(call), call.params.name, call.body);
-    return presentFleetUpgrade(await this.commands.execute(command));
-  }
-
-  @Route(withdrawProviderLoss)
-  async withdrawLoss(@Checked() call: Call<typeof withdrawProviderLoss>): Promise<void> {
-    await this.commands.execute(new WithdrawProviderLoss(invocationOf(call), call.params.name));
-  }
-
-  private async startOrPreview(
-    call: Call<typeof startFleetUpgrade> | Call<typeof drainProvider>,
-    input: FleetUpgradeRequest,
-  ): Promise<Started> {
-    if (call.query.dryRun === 'true') {
-      const foreseen = await this.queries.execute(new PreviewFleetUpgrade(call.tenant.id, input));
-      return new HttpResponse(presentDryRun(foreseen), { status: 200 });
-    }
-    const started = await this.commands.execute(new StartFleetUpgrade(invocationOf(call), input));
-    return new HttpResponse(presentFleetUpgrade(started), {});
+    return startOrPreview(this.commands, this.queries, call, toRequest(call.body));
   }
 
   @Route(getFleetUpgrade)

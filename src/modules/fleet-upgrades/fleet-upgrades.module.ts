@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { FreezeModule } from '../freeze/freeze.module';
 import { MaintenanceModule } from '../maintenance/maintenance.module';
+import { MovesModule } from '../moves/moves.module';
 import { PlacementRepository } from '../providers/placement.repository';
 import { ClusterChoice } from './choose-clusters';
 import { ConfigUpgradeRepository } from './config-upgrade.repository';
@@ -15,11 +16,11 @@ import {
 } from './fleet-upgrade.query';
 import { FleetUpgradeRepository } from './fleet-upgrade.repository';
 import { FleetUpgradesController } from './fleet-upgrades.controller';
-import { DeclareProviderLostHandler, WithdrawProviderLossHandler } from './lost-site.command';
 import { FleetUpgradeRunner } from './run-fleet-upgrades';
 
 @Module({
-  imports: [FreezeModule, MaintenanceModule],
+  // A drain needs the handler of moves, also in a worker.
+  imports: [FreezeModule, MaintenanceModule, MovesModule],
   controllers: [FleetUpgradesController],
   providers: [
     ConfigUpgradeRepository,
@@ -32,8 +33,6 @@ import { FleetUpgradeRunner } from './run-fleet-upgrades';
     StartFleetUpgradeHandler,
     PreviewFleetUpgradeHandler,
     ControlFleetUpgradeHandler,
-    DeclareProviderLostHandler,
-    WithdrawProviderLossHandler,
     GetFleetUpgradeHandler,
     ListFleetUpgradesHandler,
     ListFleetUpgradeClustersHandler,

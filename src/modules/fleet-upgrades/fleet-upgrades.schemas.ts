@@ -20,7 +20,7 @@ const Version = z
   .pipe(VersionText);
 const MOST_SOAK_SECONDS = 30 * 86_400;
 
-const TERMS = {
+export const ROLLOUT_TERMS = {
   stages: z
     .array(
       z.string().regex(/^([1-9]\d{0,5}|[1-9]\d?%)$/, 'must be a number of clusters, or a share such as 10%'),
@@ -48,7 +48,7 @@ const StartBody = z
       .max(1000)
       .default([])
       .describe('Only clusters of these tenants. Empty means all tenants.'),
-    ...TERMS,
+    ...ROLLOUT_TERMS,
     overridesWindow: z
       .boolean()
       .default(false)
@@ -69,21 +69,6 @@ export function toRequest(body: z.output<typeof StartBody>): FleetUpgradeRequest
   };
   return { ...terms, rollout: { kind: 'versions', versions, overridesWindow } };
 }
-
-const DrainBody = z.strictObject({
-  to: Name.describe('A provider of the platform without offered classes.'),
-  ...TERMS,
-  overridesWindow: z.boolean().default(false).describe('Ignores maintenance windows.'),
-});
-
-export const toDrainRequest = (
-  from: string,
-  { to, overridesWindow, ...terms }: z.output<typeof DrainBody>,
-): FleetUpgradeRequest => ({
-  ...terms,
-  tenants: [],
-  rollout: { kind: 'drain', drain: { from, to }, overridesWindow },
-});
 
 export const FleetUpgradeModel = z
   .strictObject({
@@ -194,19 +179,6 @@ export const startFleetUpgrade = declareRoute({
   access: { resource: 'fleet-upgrade', verb: 'start' },
   query: DryRun,
   body: StartBody,
-  status: 201,
-  response: z.union([FleetUpgradeModel, DryRunView]),
-});
-
-export const drainProvider = declareRoute({
-  ...{ id: 'drainProvider', method: 'POST', path: 'fleet/providers/{name}:drain', tag },
-  summary: 'Moves all control planes of a provider to another, in stages',
-  description:
-    'No alias may name the provider. The drain is listed, paused, resumed and aborted as a fleet upgrade. Use dryRun to preview the clusters and their order.',
-  access: { resource: 'placement', verb: 'update' },
-  params: z.strictObject({ name: PathName }),
-  query: DryRun,
-  body: DrainBody,
   status: 201,
   response: z.union([FleetUpgradeModel, DryRunView]),
 });

@@ -5,7 +5,7 @@ import type { MemberChange } from '../../domain/fleet-upgrades/fleet-member';
 import { planFleetUpgrade, type FleetUpgradePlan } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { rulesOf, type ClusterStart } from '../../domain/fleet-upgrades/rollout-rules';
 import { DomainError } from '../../domain/shared/errors';
-import { MoveControlPlane } from '../clusters/commands/move.command';
+import { MoveControlPlane } from '../moves/move.command';
 import { RestoreCluster } from '../clusters/commands/restore-cluster.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
 import { MaintenanceNotices } from '../maintenance/maintenance-notices';
@@ -153,12 +153,20 @@ export class FleetUpgradeRunner {
       case 'upgrade': {
         const { versions, isPatch, overridesWindow: isImmediate } = start;
         const platform = { isPatch, isImmediate, overrideReason: isImmediate ? reason : undefined };
-        return this.commands.execute(new StartUpgrade(invocation, cluster, versions, { ...NO_TERMS, platform }));
+        return this.commands.execute(
+          new StartUpgrade(invocation, cluster, versions, { ...NO_TERMS, platform }),
+        );
       }
       case 'override-window':
         return this.waitingWork.overrideWindow(invocation, cluster, reason);
       case 'move': {
-        const request = { cluster, to: start.to, reason, overrideWindow: start.overridesWindow, isDryRun: false };
+        const request = {
+          cluster,
+          to: start.to,
+          reason,
+          overrideWindow: start.overridesWindow,
+          isDryRun: false,
+        };
         return this.commands.execute(new MoveControlPlane(invocation, OPERATOR, platformId, request));
       }
       case 'restore': {

@@ -4,7 +4,7 @@ import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { json } from '../../database/statements/json-columns';
 import { clustersPlacedAt } from '../../database/statements/placed-clusters';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import type { SiteLoss } from '../../domain/providers/lost-site';
+import type { SiteLoss } from '../../domain/moves/lost-site';
 import { aliasesOf, type ProviderUse } from '../../domain/providers/placement';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';

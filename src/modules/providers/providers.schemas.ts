@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { PROVIDER_HEALTH, evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
-import type { SiteLoss } from '../../domain/providers/lost-site';
+import type { SiteLoss } from '../../domain/moves/lost-site';
 import { aliasesOf } from '../../domain/providers/placement';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';

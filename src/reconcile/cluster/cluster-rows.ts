@@ -33,7 +33,7 @@ import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition } from '../../domain/shared/condition';
-import type { AbandonedMachines } from '../../domain/providers/lost-site';
+import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import type { MoveView } from '../../domain/planner/model/move-view';
 import type { Hold } from '../../domain/shared/hold';
 import type { YamlVersion } from '../../domain/manifest/manifest-json';

@@ -4,8 +4,8 @@ import { api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { DeclareLost } from './provider-loss';
-import { ProviderSelect } from './provider-select';
+import { DrainProvider } from '../moves/provider-drain';
+import { DeclareLost } from '../moves/provider-loss';
 
 export function PlacementButtons({ provider }: { provider: string }) {
   const refused = useRefusals(PLATFORM);
@@ -34,27 +34,7 @@ export function PlacementButtons({ provider }: { provider: string }) {
           />
         )}
       </ConfirmButton>
-      <ConfirmButton
-        look="section"
-        refused={refused('placement', 'update')}
-        title={`Drain the provider ${provider}`}
-        label="Drain"
-        needsReason
-        initial={{ to: '' }}
-        act={({ reason, values }) =>
-          api.POST('/api/v1/fleet/providers/{name}:drain', {
-            params: { path: { name: provider } },
-            body: { ...values, reason },
-          })
-        }
-      >
-        {({ field }) => (
-          <ProviderSelect
-            description="One control plane moves first, then a tenth, then the rest, each in its maintenance window. Follow the drain under Upgrades."
-            {...field('to')}
-          />
-        )}
-      </ConfirmButton>
+      <DrainProvider provider={provider} />
       <DeclareLost provider={provider} />
       <ConfirmButton
         look="section"

@@ -16,7 +16,7 @@ import { Moment } from '../../ui/time';
 import { JoinTokens } from './join-tokens';
 import { PlacementButtons } from './placement-buttons';
 import { ProviderAgents } from './provider-agents';
-import { LossNotice } from './provider-loss';
+import { LossNotice } from '../moves/provider-loss';
 
 export function ProviderPage() {
   const { provider: name = '' } = useParams();

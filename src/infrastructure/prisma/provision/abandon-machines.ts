@@ -2,7 +2,7 @@ import { json } from '../../../database/statements/json-columns';
 import { forgetMachineOf } from '../../../database/statements/write-cluster-state';
 import { replaceRestore } from '../../../database/statements/write-restore';
 import type { StoredMove } from '../../../domain/planner/model/move-view';
-import { withAbandoned, type SiteLoss } from '../../../domain/providers/lost-site';
+import { withAbandoned, type SiteLoss } from '../../../domain/moves/lost-site';
 import { DomainError } from '../../../domain/shared/errors';
 import { Prisma, type MachineRequest } from '../../../generated/prisma/client';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';

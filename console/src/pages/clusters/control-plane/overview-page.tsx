@@ -11,7 +11,7 @@ import { Marks } from '../machines/machine-marks';
 import { toneOfMachine } from '../machines/machine-tone';
 import { usePlane } from './control-plane-frame';
 import classes from './control-plane.module.css';
-import { MoveButton, MoveNotice } from './move';
+import { MoveButton, MoveNotice } from '../../moves/move';
 import { MACHINE_ACTIONS, MachineButton, OverrideButton, PlaneButton } from './plane-actions';
 
 const ACTIONS = Object.keys(MACHINE_ACTIONS) as (keyof typeof MACHINE_ACTIONS)[];

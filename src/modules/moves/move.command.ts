@@ -1,18 +1,18 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { AuditLog } from '../../../database/audit-log';
-import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
-import type { Consequence } from '../../../domain/preview/list-consequences';
-import { previewMove } from '../../../domain/preview/preview-move';
-import { admitControlPlanes } from '../../../domain/providers/placement';
-import { PlacementRepository } from '../../providers/placement.repository';
-import type { Invocation } from '../../tenancy/invocation';
-import { admitToCluster, type Caller } from '../admit-to-machine';
-import { refuseMaintenance } from '../check-machine-end';
-import { ClusterOperations } from '../cluster-operations';
-import { ClusterRepository } from '../cluster.repository';
-import { refuse } from '../evaluate-cluster-actions';
-import { existing } from '../existing-cluster';
-import { OperatorNotices } from '../operator-notices';
+import { AuditLog } from '../../database/audit-log';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
+import type { Consequence } from '../../domain/preview/list-consequences';
+import { previewMove } from '../../domain/moves/preview-move';
+import { admitControlPlanes } from '../../domain/providers/placement';
+import { PlacementRepository } from '../providers/placement.repository';
+import type { Invocation } from '../tenancy/invocation';
+import { admitToCluster, type Caller } from '../clusters/admit-to-machine';
+import { refuseMaintenance } from '../clusters/check-machine-end';
+import { ClusterOperations } from '../clusters/cluster-operations';
+import { ClusterRepository } from '../clusters/cluster.repository';
+import { refuse } from '../clusters/evaluate-cluster-actions';
+import { existing } from '../clusters/existing-cluster';
+import { OperatorNotices } from '../clusters/operator-notices';
 
 export interface MoveRequest {
   readonly cluster: string;

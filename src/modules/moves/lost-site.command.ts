@@ -6,8 +6,8 @@ import { admitLoss } from '../../domain/moves/provider-drain';
 import { DomainError } from '../../domain/shared/errors';
 import { PlacementRepository } from '../providers/placement.repository';
 import type { Invocation } from '../tenancy/invocation';
-import { FleetUpgradeRunRepository } from './fleet-upgrade-run.repository';
-import { FleetUpgradeRepository, type FleetUpgradeRow } from './fleet-upgrade.repository';
+import { FleetUpgradeRunRepository } from '../fleet-upgrades/fleet-upgrade-run.repository';
+import { FleetUpgradeRepository, type FleetUpgradeRow } from '../fleet-upgrades/fleet-upgrade.repository';
 
 /** The clusters are down, so none waits for another. */
 const ALL_AT_ONCE = {

@@ -1,13 +1,13 @@
 /** The latest move of a control plane to another provider, and the form that starts one. */
 import { Checkbox } from '@mantine/core';
-import { api, unwrap } from '../../../api/client';
-import type { ControlPlane } from '../../../api/control-plane';
-import { useRefusals } from '../../../api/permissions';
-import { PLATFORM } from '../../../api/platform';
-import { ConfirmButton } from '../../../ui/forms/confirm-dialog';
-import { DRY_RUN, DryRun } from '../../../ui/forms/dry-run';
-import { Notice } from '../../../ui/notice';
-import { ProviderSelect } from '../../providers/provider-select';
+import { api, unwrap } from '../../api/client';
+import type { ControlPlane } from '../../api/control-plane';
+import { useRefusals } from '../../api/permissions';
+import { PLATFORM } from '../../api/platform';
+import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { DRY_RUN, DryRun } from '../../ui/forms/dry-run';
+import { Notice } from '../../ui/notice';
+import { ProviderSelect } from './provider-select';
 
 const ROUTE = '/api/v1/tenants/{tenant}/clusters/{cluster}:move';
 

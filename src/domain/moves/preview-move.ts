@@ -4,7 +4,7 @@ import type { MoveView } from '../planner/model/move-view';
 import { DomainError } from '../shared/errors';
 import { formatTime } from '../shared/format-time';
 import { resourcesOf } from '../sizes/size-tiers';
-import type { Consequence } from './list-consequences';
+import type { Consequence } from '../preview/list-consequences';
 
 /** What a move does, in order. Throws ACTION_REFUSED if a failure could lose the cluster. */
 export function previewMove(

@@ -1,0 +1,34 @@
+/** The flags that every staged rollout takes. */
+import type { FleetUpgrade } from '../../api/api-types';
+import { countFlag, namesFlag, secondsFlag } from '../session';
+import type { DryRunFlags } from '../templates/run-change';
+
+export interface RolloutFlags extends DryRunFlags {
+  readonly stages: string;
+  readonly soak: string;
+  readonly atOnce: string;
+  readonly stopAfter: string;
+  readonly overrideWindows?: boolean;
+  readonly reason: string;
+}
+
+interface RolloutTerms
+  extends Pick<FleetUpgrade, 'stages' | 'soakSeconds' | 'atOnce' | 'stopAfter' | 'reason'> {
+  readonly overridesWindow?: boolean;
+}
+
+export const termsOf = ({
+  stages,
+  soak,
+  atOnce,
+  stopAfter,
+  reason,
+  overrideWindows,
+}: RolloutFlags): RolloutTerms => ({
+  stages: namesFlag(stages),
+  soakSeconds: secondsFlag('--soak', soak, '30d'),
+  atOnce: countFlag('--at-once', atOnce, 1),
+  stopAfter: countFlag('--stop-after', stopAfter, 1),
+  reason,
+  ...(overrideWindows === true && { overridesWindow: true }),
+});

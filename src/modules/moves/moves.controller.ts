@@ -1,0 +1,55 @@
+import { Controller } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { callerOf } from '../clusters/admit-to-machine';
+import { presentDryRun } from '../clusters/dry-run.schemas';
+import { presentFleetUpgrade } from '../fleet-upgrades/fleet-upgrades.schemas';
+import { startOrPreview, type Started } from '../fleet-upgrades/start-or-preview';
+import { invocationOf } from '../tenancy/invocation-of';
+import { DeclareProviderLost, WithdrawProviderLoss } from './lost-site.command';
+import { MoveControlPlane } from './move.command';
+import {
+  declareProviderLost,
+  drainProvider,
+  moveControlPlane,
+  toDrainRequest,
+  withdrawProviderLoss,
+} from './moves.schemas';
+
+@Controller()
+export class MovesController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+  ) {}
+
+  @Route(moveControlPlane)
+  async move(@Checked() call: Call<typeof moveControlPlane>): Promise<ResponseOf<typeof moveControlPlane>> {
+    const request = { ...call.body, cluster: call.params.cluster, isDryRun: call.query.dryRun === 'true' };
+    const command = new MoveControlPlane(
+      invocationOf(call),
+      callerOf(call),
+      call.principal.tenantId,
+      request,
+    );
+    return presentDryRun(await this.commands.execute(command));
+  }
+
+  @Route(drainProvider)
+  drain(@Checked() call: Call<typeof drainProvider>): Promise<Started> {
+    return startOrPreview(this.commands, this.queries, call, toDrainRequest(call.params.name, call.body));
+  }
+
+  @Route(declareProviderLost)
+  async declareLost(
+    @Checked() call: Call<typeof declareProviderLost>,
+  ): Promise<ResponseOf<typeof declareProviderLost>> {
+    const command = new DeclareProviderLost(invocationOf(call), call.params.name, call.body);
+    return presentFleetUpgrade(await this.commands.execute(command));
+  }
+
+  @Route(withdrawProviderLoss)
+  async withdrawLoss(@Checked() call: Call<typeof withdrawProviderLoss>): Promise<void> {
+    await this.commands.execute(new WithdrawProviderLoss(invocationOf(call), call.params.name));
+  }
+}

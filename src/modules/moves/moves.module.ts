@@ -1,0 +1,23 @@
+import { Module } from '@nestjs/common';
+import { ClustersModule } from '../clusters/clusters.module';
+import { FleetUpgradeRunRepository } from '../fleet-upgrades/fleet-upgrade-run.repository';
+import { FleetUpgradeRepository } from '../fleet-upgrades/fleet-upgrade.repository';
+import { PlacementRepository } from '../providers/placement.repository';
+import { DeclareProviderLostHandler, WithdrawProviderLossHandler } from './lost-site.command';
+import { MoveControlPlaneHandler } from './move.command';
+import { MovesController } from './moves.controller';
+
+/** Moves control planes between providers: one at a time, by a drain, or by restores from a lost site. */
+@Module({
+  imports: [ClustersModule],
+  controllers: [MovesController],
+  providers: [
+    FleetUpgradeRepository,
+    FleetUpgradeRunRepository,
+    PlacementRepository,
+    MoveControlPlaneHandler,
+    DeclareProviderLostHandler,
+    WithdrawProviderLossHandler,
+  ],
+})
+export class MovesModule {}
