@@ -22,7 +22,7 @@ import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
 import { SharedRates } from '../modules/access/shared-rates';
 import { LinkKeyRepository } from '../modules/link/link-keys';
-import { ProviderCa } from '../modules/providers/provider-ca';
+import { ProviderCa } from '../modules/providers/agents/provider-ca';
 import { TalosProxyCa } from '../modules/talos-access/talos-proxy-ca';
 import { AuditLog } from '../database/audit-log';
 import { InstallationRepository } from '../modules/tenancy/installation.repository';

@@ -1,7 +1,7 @@
 /** Keeps a listener's certificate valid, although the process may outlive it and the clock may step. */
 import { isFromFuture } from '../domain/shared/clock-skew';
 import { DAY_MS } from '../domain/shared/units';
-import type { CertificateWithKey } from '../modules/providers/provider-ca';
+import type { CertificateWithKey } from '../modules/providers/agents/provider-ca';
 
 const CHECK_MS = 10_000;
 

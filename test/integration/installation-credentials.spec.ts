@@ -9,7 +9,7 @@ import { checkExampleCredentials } from '../../src/app/example-credentials';
 import { seedInstallation } from '../../src/app/seed-installation';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { InstallationRepository } from '../../src/modules/tenancy/installation.repository';
-import { ProviderRepository } from '../../src/modules/providers/provider.repository';
+import { ProviderRepository } from '../../src/modules/providers/agents/provider.repository';
 import { hashToken } from '../../src/modules/access/api-token';
 import { loadConfig } from '../../src/platform/config/config';
 import { newId } from '../../src/platform/ids';

@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { checkTalosCall, TalosCall } from '../../src/domain/talos-access/check-talos-call';
 import type { TalosNode } from '../../src/domain/talos-access/find-nodes';
 import type { authenticateAgent } from '../../src/gateways/provider/authenticate-agent';
-import { MachineRequestRepository } from '../../src/modules/providers/machine-request.repository';
+import { MachineRequestRepository } from '../../src/modules/providers/machines/machine-request.repository';
 import { TalosCallers, type TalosCaller } from '../../src/modules/talos-access/talos-callers';
 import { newId } from '../../src/platform/ids';
 import { createTestApi } from '../support/api';
@@ -182,7 +182,7 @@ const GUARDS: Readonly<Record<string, string>> = {
   'modules/templates/restore-admission.ts': 'isolation/exports.spec.ts',
   'modules/identity/create-login.command.ts': 'integration/api-login.spec.ts',
   'modules/identity/sign-in.ts': 'integration/api-login.spec.ts',
-  'modules/providers/agent-registration.ts': 'isolation/provider-rpc.spec.ts',
+  'modules/providers/agents/agent-registration.ts': 'isolation/provider-rpc.spec.ts',
   'domain/support/check-kubernetes-read.ts': 'isolation/support-access.spec.ts',
   'gateways/talos-proxy/kubernetes-reads.ts': 'isolation/support-access.spec.ts',
   'modules/talos-access/issue-support-access.command.ts': 'isolation/support-access.spec.ts',

@@ -1,7 +1,7 @@
 /** Calls every provider RPC without a certificate, with a forged one, and as another provider's agent. */
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
-import { agentUri } from '../../src/modules/providers/provider-ca';
+import { agentUri } from '../../src/modules/providers/agents/provider-ca';
 import { newId } from '../../src/platform/ids';
 import {
   createProviderFixture,

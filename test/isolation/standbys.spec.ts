@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { Client } from 'pg';
 import { STANDBY_TENANT_ID } from '../../src/domain/standbys/standby';
-import { MachineRequestRepository } from '../../src/modules/providers/machine-request.repository';
+import { MachineRequestRepository } from '../../src/modules/providers/machines/machine-request.repository';
 import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { PoolKeeper } from '../../src/modules/standbys/pool-keeper';
 import { StandbyRepository } from '../../src/modules/standbys/standby.repository';

@@ -82,7 +82,7 @@ module.exports = [
   'modules/notifications/notification.repository.ts',
   'modules/offered-classes/offered-class.repository.ts',
   'modules/providers/placement.repository.ts',
-  'modules/providers/provider.repository.ts',
+  'modules/providers/agents/provider.repository.ts',
   'modules/releases/release-catalog.repository.ts',
   'modules/remediation/breaker.repository.ts',
   'modules/sizes/size.repository.ts',

@@ -1,9 +1,9 @@
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
 import { DAY_MS } from '../../domain/shared/units';
 import { DomainError } from '../../domain/shared/errors';
-import type { ProviderAgent } from '../../modules/providers/provider-agent';
-import { readAgentUri } from '../../modules/providers/provider-ca';
-import type { ProviderRepository } from '../../modules/providers/provider.repository';
+import type { ProviderAgent } from '../../modules/providers/agents/provider-agent';
+import { readAgentUri } from '../../modules/providers/agents/provider-ca';
+import type { ProviderRepository } from '../../modules/providers/agents/provider.repository';
 import { lapsedUri, verifiedUri, type AnyCall } from './verify-client';
 
 /** One message for all causes, so that unauthenticated clients learn nothing. */

@@ -1,7 +1,7 @@
 import type { PowerAction, PowerState } from '../../domain/providers/power';
 import * as wire from '../../generated/proto/quorate/provider/v1/provider';
-import type { DeliveredOperation } from '../../modules/providers/agent-power';
-import type { PowerReport } from '../../modules/providers/power-operation.repository';
+import type { DeliveredOperation } from '../../modules/providers/machines/agent-power';
+import type { PowerReport } from '../../modules/providers/machines/power-operation.repository';
 import { readTime, readUuid } from './read-fields';
 
 const ACTIONS: Readonly<Record<PowerAction, wire.PowerAction>> = {

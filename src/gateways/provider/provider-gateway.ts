@@ -3,7 +3,7 @@ import { experimental, Server, type ServerCredentials } from '@grpc/grpc-js';
 import { createServer, type AddressInfo, type Server as NetServer } from 'node:net';
 import { ServerCertificate, type ServerCertificateSource } from '../server-certificate';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
-import type { CertificateWithKey } from '../../modules/providers/provider-ca';
+import type { CertificateWithKey } from '../../modules/providers/agents/provider-ca';
 import { createProviderService, type ProviderServiceParts } from './provider-service';
 import {
   CloudProviderService,

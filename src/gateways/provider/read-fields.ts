@@ -7,8 +7,8 @@ import type {
   ProviderPatch,
   WriteStateRequest,
 } from '../../generated/proto/quorate/provider/v1/provider';
-import { MAX_STATE_VALUE_BYTES, type StateWrite } from '../../modules/providers/agent-state';
-import { warningOf } from '../../modules/providers/inventory-warning';
+import { MAX_STATE_VALUE_BYTES, type StateWrite } from '../../modules/providers/state/agent-state';
+import { warningOf } from '../../modules/providers/machines/inventory-warning';
 import { linkAddressOf, linkEndpoints } from '../../domain/link/link-addresses';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;

@@ -15,7 +15,7 @@ import { ServerCertificate, type ServerIdentity } from '../server-certificate';
 import { DomainError } from '../../domain/shared/errors';
 import type { TalosRole } from '../../domain/talos-access/check-talos-call';
 import { PROBLEM_CODES } from '../../platform/http/problem-codes';
-import type { CertificateWithKey } from '../../modules/providers/provider-ca';
+import type { CertificateWithKey } from '../../modules/providers/agents/provider-ca';
 import type { TalosAdmission } from '../../modules/talos-access/talos-admission';
 import type { TalosMachine } from '../../modules/talos-access/talos-cluster.repository';
 import { toServiceError } from '../grpc-status';

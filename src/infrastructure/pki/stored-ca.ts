@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { CertificateAndKey } from '../../domain/machine-config/secrets/secrets-bundle';
-import type { CertificateWithKey } from '../../modules/providers/provider-ca';
+import type { CertificateWithKey } from '../../modules/providers/agents/provider-ca';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { CertificateAuthority } from './certificate-authority';
 

@@ -4,7 +4,7 @@ import {
   ProviderCa,
   type AgentCertificate,
   type CertificateWithKey,
-} from '../../modules/providers/provider-ca';
+} from '../../modules/providers/agents/provider-ca';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { StoredCa } from './stored-ca';
 

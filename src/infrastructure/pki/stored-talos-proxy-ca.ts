@@ -1,4 +1,4 @@
-import type { CertificateWithKey } from '../../modules/providers/provider-ca';
+import type { CertificateWithKey } from '../../modules/providers/agents/provider-ca';
 import { callerUri, TalosProxyCa, type TalosCallerId } from '../../modules/talos-access/talos-proxy-ca';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { StoredCa } from './stored-ca';

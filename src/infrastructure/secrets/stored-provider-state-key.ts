@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { ProviderStateKey } from '../../modules/providers/provider-state-key';
+import { ProviderStateKey } from '../../modules/providers/state/provider-state-key';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 
 export class StoredProviderStateKey extends ProviderStateKey {

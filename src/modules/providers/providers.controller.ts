@@ -4,11 +4,11 @@ import { Config } from '../../platform/config/config';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
-import { CreateJoinToken } from './create-join-token.command';
+import { CreateJoinToken } from './agents/create-join-token.command';
 import { CreateProvider } from './create-provider.command';
 import { GetProvider } from './get-provider.query';
-import { ListAgents } from './list-agents.query';
-import { ListJoinTokens } from './list-join-tokens.query';
+import { ListAgents } from './agents/list-agents.query';
+import { ListJoinTokens } from './agents/list-join-tokens.query';
 import { ListProviders } from './list-providers.query';
 import {
   createJoinToken,
@@ -26,8 +26,8 @@ import {
 } from './providers.schemas';
 import { DeleteProvider, PointAlias } from './placement.command';
 import { getProvider, presentProviderDetails } from './provider-details.schemas';
-import { RevokeAgent } from './revoke-agent.command';
-import { RevokeJoinToken } from './revoke-join-token.command';
+import { RevokeAgent } from './agents/revoke-agent.command';
+import { RevokeJoinToken } from './agents/revoke-join-token.command';
 
 @Controller()
 export class ProvidersController {

@@ -1,16 +1,16 @@
 import { Module } from '@nestjs/common';
-import { CreateJoinTokenHandler } from './create-join-token.command';
+import { CreateJoinTokenHandler } from './agents/create-join-token.command';
 import { CreateProviderHandler } from './create-provider.command';
 import { GetProviderHandler } from './get-provider.query';
-import { ListAgentsHandler } from './list-agents.query';
-import { ListJoinTokensHandler } from './list-join-tokens.query';
+import { ListAgentsHandler } from './agents/list-agents.query';
+import { ListJoinTokensHandler } from './agents/list-join-tokens.query';
 import { ListProvidersHandler } from './list-providers.query';
 import { DeleteProviderHandler, PointAliasHandler } from './placement.command';
 import { PlacementRepository } from './placement.repository';
-import { ProviderCaController } from './provider-ca.controller';
+import { ProviderCaController } from './agents/provider-ca.controller';
 import { ProvidersController } from './providers.controller';
-import { RevokeAgentHandler } from './revoke-agent.command';
-import { RevokeJoinTokenHandler } from './revoke-join-token.command';
+import { RevokeAgentHandler } from './agents/revoke-agent.command';
+import { RevokeJoinTokenHandler } from './agents/revoke-join-token.command';
 import { TenantProviderRepository } from './tenant-provider.repository';
 
 @Module({

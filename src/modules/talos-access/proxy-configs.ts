@@ -1,6 +1,6 @@
 /** Client configs whose certificate only the Talos API proxy accepts. */
 import { stringify } from 'yaml';
-import type { CertificateWithKey } from '../providers/provider-ca';
+import type { CertificateWithKey } from '../providers/agents/provider-ca';
 
 export interface ProxyAccess extends CertificateWithKey {
   readonly cluster: string;

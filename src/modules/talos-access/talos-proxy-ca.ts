@@ -1,4 +1,4 @@
-import type { CertificateWithKey } from '../providers/provider-ca';
+import type { CertificateWithKey } from '../providers/agents/provider-ca';
 
 /** A certificate's identity: one token and one cluster. Permissions are checked on each call. */
 export interface TalosCallerId {

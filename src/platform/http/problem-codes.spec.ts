@@ -19,7 +19,7 @@ const SPELLED_IN: Readonly<Record<string, string>> = {
   'modules/clusters/commands/terminate-cluster.command.ts': 'modules/clusters/evaluate-cluster-actions.ts',
   'platform/http/framework-error.ts': 'platform/http/framework-error.ts',
   'modules/templates/gateway-port-check.ts': 'modules/templates/gateway-port-check.ts',
-  'modules/providers/agent-reports.ts': 'domain/providers/check-machine-claim.ts',
+  'modules/providers/machines/agent-reports.ts': 'domain/providers/check-machine-claim.ts',
 };
 const CODE = /'([A-Z][A-Z_]{2,})'/g;
 

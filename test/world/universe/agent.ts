@@ -1,10 +1,10 @@
 /** An agent of a provider: the server's own rules for agents (src/modules/providers) on one side, machines on the other. */
 import type { PowerState } from '../../../src/domain/providers/power';
-import type { AgentPower, DeliveredOperation } from '../../../src/modules/providers/agent-power';
-import type { AgentReports, Held } from '../../../src/modules/providers/agent-reports';
-import type { AgentWork } from '../../../src/modules/providers/agent-work';
-import type { ClaimedRequest } from '../../../src/modules/providers/machine-request.repository';
-import type { ProviderAgent } from '../../../src/modules/providers/provider-agent';
+import type { AgentPower, DeliveredOperation } from '../../../src/modules/providers/machines/agent-power';
+import type { AgentReports, Held } from '../../../src/modules/providers/machines/agent-reports';
+import type { AgentWork } from '../../../src/modules/providers/machines/agent-work';
+import type { ClaimedRequest } from '../../../src/modules/providers/machines/machine-request.repository';
+import type { ProviderAgent } from '../../../src/modules/providers/agents/provider-agent';
 import { newId } from '../../../src/platform/ids';
 import type { Actor } from './clock';
 import { Machine } from './machine';

@@ -2,7 +2,7 @@
 import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import type { MachineFacts } from '../../../src/domain/machines/machine-facts';
-import type { ClaimedRequest } from '../../../src/modules/providers/machine-request.repository';
+import type { ClaimedRequest } from '../../../src/modules/providers/machines/machine-request.repository';
 import type { Clock } from './clock';
 import type { Etcd } from './etcd';
 import { KubernetesParts, type Period } from './kubernetes-parts';

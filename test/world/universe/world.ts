@@ -1,13 +1,13 @@
 /** One simulation: tenants, providers, machines, a database and servers, under one clock and one seed. */
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
-import { MachineRequestRepository } from '../../../src/modules/providers/machine-request.repository';
+import { MachineRequestRepository } from '../../../src/modules/providers/machines/machine-request.repository';
 import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
-import { ProviderMachineRepository } from '../../../src/modules/providers/provider-machine.repository';
+import { ProviderMachineRepository } from '../../../src/modules/providers/machines/provider-machine.repository';
 import { PrismaTenantUnitOfWork } from '../../../src/database/prisma/prisma-tenant-unit-of-work';
-import { PowerOperationRepository } from '../../../src/modules/providers/power-operation.repository';
-import { AgentPower } from '../../../src/modules/providers/agent-power';
-import { AgentReports } from '../../../src/modules/providers/agent-reports';
-import { AgentLeaseSettings, AgentWork } from '../../../src/modules/providers/agent-work';
+import { PowerOperationRepository } from '../../../src/modules/providers/machines/power-operation.repository';
+import { AgentPower } from '../../../src/modules/providers/machines/agent-power';
+import { AgentReports } from '../../../src/modules/providers/machines/agent-reports';
+import { AgentLeaseSettings, AgentWork } from '../../../src/modules/providers/machines/agent-work';
 import { newId } from '../../../src/platform/ids';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { MemoryDatabase } from '../database/memory-database';

@@ -1,4 +1,4 @@
-import type { ProviderWorkSignal, WorkKind } from '../../../modules/providers/provider-work-signal';
+import type { ProviderWorkSignal, WorkKind } from '../../../modules/providers/machines/provider-work-signal';
 import { batched } from '../../../platform/batching';
 import { PgNotifications } from '../pg-notifications';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';

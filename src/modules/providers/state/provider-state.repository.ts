@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
-import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { inMs } from '../../database/statements/machine-request-statements';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import { inMs } from '../../../database/statements/machine-request-statements';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 
 export interface StateHolder {
   readonly providerId: string;

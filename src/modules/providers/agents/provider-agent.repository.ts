@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
-import { POWER_SUPPORT_TTL_MS } from '../../domain/providers/power';
-import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { newId } from '../../platform/ids';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { POWER_SUPPORT_TTL_MS } from '../../../domain/providers/power';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import { newId } from '../../../platform/ids';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 
 export interface NewAgent {
   readonly providerId: string;

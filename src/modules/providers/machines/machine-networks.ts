@@ -1,6 +1,6 @@
-import { DomainError } from '../../domain/shared/errors';
-import type { InventoryItem } from '../../domain/providers/evaluate-inventory';
-import { OpenNetworks } from '../../platform/network/open-networks';
+import { DomainError } from '../../../domain/shared/errors';
+import type { InventoryItem } from '../../../domain/providers/evaluate-inventory';
+import { OpenNetworks } from '../../../platform/network/open-networks';
 
 const ENDPOINT = /^(?:\[(.+)\]|([^:]+)):\d+$/;
 

@@ -1,16 +1,16 @@
 import { Injectable } from '@nestjs/common';
-import { CONTROL_PLANE_SET } from '../../domain/clusters/cluster-spec';
-import { linkAddressOf } from '../../domain/link/link-addresses';
-import type { MachineFacts } from '../../domain/machines/machine-facts';
-import type { RequestPhase } from '../../domain/planner/model/cluster-snapshot';
-import type { RequestAction } from '../../domain/providers/choose-action';
-import type { IdentityEvidence } from '../../domain/providers/confirm-identity';
-import type { DeprovisionTerms } from '../../domain/providers/deprovision-terms';
-import type { HeldView, Holder } from '../../domain/providers/evaluate-report';
-import { PLAIN_SCHEMATIC } from '../../domain/schematic/schematic';
-import type { MachineShape } from '../../domain/sizes/size-tiers';
-import { Prisma } from '../../generated/prisma/client';
-import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { CONTROL_PLANE_SET } from '../../../domain/clusters/cluster-spec';
+import { linkAddressOf } from '../../../domain/link/link-addresses';
+import type { MachineFacts } from '../../../domain/machines/machine-facts';
+import type { RequestPhase } from '../../../domain/planner/model/cluster-snapshot';
+import type { RequestAction } from '../../../domain/providers/choose-action';
+import type { IdentityEvidence } from '../../../domain/providers/confirm-identity';
+import type { DeprovisionTerms } from '../../../domain/providers/deprovision-terms';
+import type { HeldView, Holder } from '../../../domain/providers/evaluate-report';
+import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
+import type { MachineShape } from '../../../domain/sizes/size-tiers';
+import { Prisma } from '../../../generated/prisma/client';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
 import {
   ACTION,
   CLAIM,
@@ -21,8 +21,8 @@ import {
   inMs,
   isSafeFor,
   OPEN,
-} from '../../database/statements/machine-request-statements';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
+} from '../../../database/statements/machine-request-statements';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 
 export interface PendingWork {
   readonly requestId: string;

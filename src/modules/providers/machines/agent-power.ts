@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
-import { startLimitMs } from '../../domain/providers/power';
-import { Outbox } from '../../database/outbox';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { startLimitMs } from '../../../domain/providers/power';
+import { Outbox } from '../../../database/outbox';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { requestNotFound } from './agent-work';
 import { longPoll } from './long-poll';
 import { MachineRequestRepository } from './machine-request.repository';
@@ -10,7 +10,7 @@ import {
   type PowerOperation,
   type PowerReport,
 } from './power-operation.repository';
-import type { AgentCall } from './provider-agent';
+import type { AgentCall } from '../agents/provider-agent';
 import { ProviderWorkSignal } from './provider-work-signal';
 
 export interface DeliveredOperation extends PowerOperation {

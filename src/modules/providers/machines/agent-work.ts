@@ -1,14 +1,14 @@
 import { Injectable } from '@nestjs/common';
-import { isIdentityConfirmed } from '../../domain/providers/confirm-identity';
-import { DomainError } from '../../domain/shared/errors';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { isIdentityConfirmed } from '../../../domain/providers/confirm-identity';
+import { DomainError } from '../../../domain/shared/errors';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { longPoll } from './long-poll';
 import {
   MachineRequestRepository,
   type ClaimedRequest,
   type PendingWork,
 } from './machine-request.repository';
-import type { AgentCall } from './provider-agent';
+import type { AgentCall } from '../agents/provider-agent';
 import { ProviderWorkSignal } from './provider-work-signal';
 
 /** The lease is long enough for a slow infrastructure API, and short enough to replace a dead agent quickly. */

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
-import type { TenantRef } from '../../domain/access/principal';
-import { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { readTenantRef } from '../../database/statements/read-tenant-ref';
-import { batched } from '../../platform/batching';
+import type { TenantRef } from '../../../domain/access/principal';
+import { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { readTenantRef } from '../../../database/statements/read-tenant-ref';
+import { batched } from '../../../platform/batching';
 import type { ProviderAgent } from './provider-agent';
 
 export interface ProviderOwner {

@@ -1,9 +1,9 @@
 /** Keeps opaque state for a provider's agents. Only the holder of its lease reads or writes it. */
 import { Injectable } from '@nestjs/common';
-import { DomainError } from '../../domain/shared/errors';
-import { openBox, sealBox } from '../../platform/sealed-box';
-import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
-import type { AgentCall } from './provider-agent';
+import { DomainError } from '../../../domain/shared/errors';
+import { openBox, sealBox } from '../../../platform/sealed-box';
+import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
+import type { AgentCall } from '../agents/provider-agent';
 import { ProviderStateKey } from './provider-state-key';
 import { ProviderStateRepository, type StateLease } from './provider-state.repository';
 

@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { existingProvider } from './existing-provider';
-import { TenantProviderRepository, type AgentRow } from './tenant-provider.repository';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { existingProvider } from '../existing-provider';
+import { TenantProviderRepository, type AgentRow } from '../tenant-provider.repository';
 
 export class ListAgents extends Query<readonly AgentRow[]> {
   constructor(

@@ -4,9 +4,9 @@ import {
   POWER_REQUEST_TTL_MS,
   type PowerAction,
   type PowerState,
-} from '../../domain/providers/power';
-import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
+} from '../../../domain/providers/power';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 
 export interface PowerOperation {
   readonly requestId: string;

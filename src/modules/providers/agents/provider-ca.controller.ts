@@ -1,7 +1,7 @@
 import { Controller, Header } from '@nestjs/common';
-import { Route, type ResponseOf } from '../../platform/http/route';
+import { Route, type ResponseOf } from '../../../platform/http/route';
 import { ProviderCa } from './provider-ca';
-import { getProviderCa } from './providers.schemas';
+import { getProviderCa } from '../providers.schemas';
 
 @Controller()
 export class ProviderCaController {

@@ -1,4 +1,4 @@
-import { DomainError } from '../../domain/shared/errors';
+import { DomainError } from '../../../domain/shared/errors';
 
 /** Turns the validation error of one machine into a warning. Rethrows any other error. */
 export function warningOf(error: unknown): string {

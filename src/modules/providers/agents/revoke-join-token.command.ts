@@ -1,11 +1,11 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { lockAccess } from '../../database/access-lock';
-import { DomainError } from '../../domain/shared/errors';
-import { AuditLog } from '../../database/audit-log';
-import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { existingProvider } from './existing-provider';
-import { TenantProviderRepository } from './tenant-provider.repository';
+import { lockAccess } from '../../../database/access-lock';
+import { DomainError } from '../../../domain/shared/errors';
+import { AuditLog } from '../../../database/audit-log';
+import type { Invocation } from '../../tenancy/invocation';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { existingProvider } from '../existing-provider';
+import { TenantProviderRepository } from '../tenant-provider.repository';
 
 /** Stops new registrations. Agents that already registered keep their certificates. */
 export class RevokeJoinToken extends Command<void> {

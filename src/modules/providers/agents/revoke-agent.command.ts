@@ -1,11 +1,11 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { lockAccess } from '../../database/access-lock';
-import { DomainError } from '../../domain/shared/errors';
-import { AuditLog } from '../../database/audit-log';
-import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { existingProvider } from './existing-provider';
-import { TenantProviderRepository } from './tenant-provider.repository';
+import { lockAccess } from '../../../database/access-lock';
+import { DomainError } from '../../../domain/shared/errors';
+import { AuditLog } from '../../../database/audit-log';
+import type { Invocation } from '../../tenancy/invocation';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { existingProvider } from '../existing-provider';
+import { TenantProviderRepository } from '../tenant-provider.repository';
 
 /** Invalidates the agent's certificate. Other agents take over its work when its leases expire. */
 export class RevokeAgent extends Command<void> {

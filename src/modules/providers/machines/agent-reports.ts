@@ -1,24 +1,27 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { RequestPhase } from '../../domain/planner/model/cluster-snapshot';
+import type { RequestPhase } from '../../../domain/planner/model/cluster-snapshot';
 import {
   checkMachineClaim,
   isSuperseded,
   type ClaimRefusal,
-} from '../../domain/providers/check-machine-claim';
-import { checkProviderPatches, type ProviderPatchText } from '../../domain/providers/check-provider-patches';
+} from '../../../domain/providers/check-machine-claim';
+import {
+  checkProviderPatches,
+  type ProviderPatchText,
+} from '../../../domain/providers/check-provider-patches';
 import {
   evaluateInventory,
   hasAddress,
   type InventoryItem,
   type ListedMachine,
-} from '../../domain/providers/evaluate-inventory';
-import { evaluateReport } from '../../domain/providers/evaluate-report';
-import { planRetry } from '../../domain/providers/plan-retry';
-import { actionOfPhase, type ReportKind } from '../../domain/providers/request-phases';
-import { DomainError } from '../../domain/shared/errors';
-import { AuditLog } from '../../database/audit-log';
-import { Outbox } from '../../database/outbox';
-import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
+} from '../../../domain/providers/evaluate-inventory';
+import { evaluateReport } from '../../../domain/providers/evaluate-report';
+import { planRetry } from '../../../domain/providers/plan-retry';
+import { actionOfPhase, type ReportKind } from '../../../domain/providers/request-phases';
+import { DomainError } from '../../../domain/shared/errors';
+import { AuditLog } from '../../../database/audit-log';
+import { Outbox } from '../../../database/outbox';
+import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { leaseStale, requestNotFound } from './agent-work';
 import { warningOf } from './inventory-warning';
 import { MachineNetworks } from './machine-networks';
@@ -28,7 +31,7 @@ import {
   type ProgressStep,
   type RequestRow,
 } from './machine-request.repository';
-import type { AgentCall } from './provider-agent';
+import type { AgentCall } from '../agents/provider-agent';
 import { ProviderMachineRepository } from './provider-machine.repository';
 
 /** Overlapping inventories within this time count once. */

@@ -1,17 +1,20 @@
 import { Injectable } from '@nestjs/common';
-import type { PatchTarget } from '../../domain/patch/reserved-fields';
-import type { MachineClaim } from '../../domain/providers/check-machine-claim';
-import { PROVIDER_PATCH_WEIGHT, type ProviderPatchText } from '../../domain/providers/check-provider-patches';
+import type { PatchTarget } from '../../../domain/patch/reserved-fields';
+import type { MachineClaim } from '../../../domain/providers/check-machine-claim';
+import {
+  PROVIDER_PATCH_WEIGHT,
+  type ProviderPatchText,
+} from '../../../domain/providers/check-provider-patches';
 import {
   hasAddress,
   type InventoryItem,
   type InventoryRow,
   type InventoryVerdict,
   type ListedMachine,
-} from '../../domain/providers/evaluate-inventory';
-import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { newId } from '../../platform/ids';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
+} from '../../../domain/providers/evaluate-inventory';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import { newId } from '../../../platform/ids';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 import type { HeldRequest } from './machine-request.repository';
 
 export interface MachineOwner {

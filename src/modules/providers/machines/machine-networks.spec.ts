@@ -1,4 +1,4 @@
-import { loadConfig } from '../../platform/config/config';
+import { loadConfig } from '../../../platform/config/config';
 import { MachineNetworks } from './machine-networks';
 
 const ENVIRONMENT = {

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { lockAccess } from '../../database/access-lock';
-import { hashToken } from '../access/api-token';
-import { AuditLog } from '../../database/audit-log';
-import type { Invocation } from '../tenancy/invocation';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { existingProvider } from './existing-provider';
-import { TenantProviderRepository } from './tenant-provider.repository';
+import { lockAccess } from '../../../database/access-lock';
+import { hashToken } from '../../access/api-token';
+import { AuditLog } from '../../../database/audit-log';
+import type { Invocation } from '../../tenancy/invocation';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { existingProvider } from '../existing-provider';
+import { TenantProviderRepository } from '../tenant-provider.repository';
 
 /** The plaintext token is returned once and never stored. */
 export class CreateJoinToken extends Command<{

@@ -1,8 +1,8 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import type { Page, PageRequest } from '../../platform/http/paging';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { existingProvider } from './existing-provider';
-import { TenantProviderRepository, type JoinTokenRow } from './tenant-provider.repository';
+import type { Page, PageRequest } from '../../../platform/http/paging';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { existingProvider } from '../existing-provider';
+import { TenantProviderRepository, type JoinTokenRow } from '../tenant-provider.repository';
 
 export class ListJoinTokens extends Query<Page<JoinTokenRow>> {
   constructor(
