@@ -2,6 +2,7 @@
 import type { RedisOptions } from 'ioredis';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { ConfigError } from '../../platform/config/config';
 
 /** A URL with a list of hosts is invalid, so the hosts are cut out before parsing. */
@@ -52,7 +53,7 @@ const addressOf = ({ hostname, port }: URL, defaultPort: number): { host: string
   port: Number(port || defaultPort),
 });
 
-function tlsOf({ protocol, searchParams }: URL): RedisOptions['tls'] {
+function tlsOf({ protocol, searchParams }: URL): ConnectionOptions | undefined {
   const [ca, servername] = [searchParams.get('ca'), searchParams.get('servername')];
   return protocol.startsWith('rediss')
     ? { ...(ca !== null && { ca: readFileSync(ca, 'utf8') }), ...(servername !== null && { servername }) }

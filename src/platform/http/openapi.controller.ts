@@ -4,7 +4,7 @@ import { describeApi } from './openapi';
 import { Route, declareRoute } from './route';
 import { RouteRegistry } from './route-registry';
 
-export const API_VERSION = '0.5.0';
+export const API_VERSION = '0.6.0';
 
 const getOpenApi = declareRoute({
   id: 'getOpenApi',

@@ -3,6 +3,7 @@ import { execFile, spawn } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { compareWithLockFile } from './compare-with-lock-file';
 import { clusterPorts, freeBasePort, READY_MS, until } from './installation';
 
 export const CHECKOUT = path.resolve(__dirname, '../../..');
@@ -105,6 +106,13 @@ export function describeInstalledPackage(name: string, install: string): void {
       rmSync(temp, { recursive: true, force: true });
     });
 
+    test('the dependencies have the versions of the lock file', () => {
+      expect(compareWithLockFile(cwd, process.platform, process.arch)).toEqual({
+        notLocked: [],
+        notInstalled: [],
+      });
+    });
+
     test('the commands that start prints create a cluster', async () => {
       const output = await server.prints('npx quorate cluster create');
       await sh(output.match(/^ {2}(npx|alias) .*/gm)!.join('\n'));
@@ -156,6 +164,14 @@ export function describeInstalledPackage(name: string, install: string): void {
       expect(await server.stop()).toBe(0);
       expect(existsSync(path.join(cwd, '.data/secrets.json'))).toBe(true);
       expect(await sh('find node_modules/quorate -newer installed')).toBe('');
+    });
+
+    test.each([
+      ['darwin', 'arm64'],
+      ['linux', 'arm64'],
+    ])('on %s-%s, npm adds the binaries of that platform', async (platform, arch) => {
+      await sh(`npm install --os=${platform} --cpu=${arch} --ignore-scripts`);
+      expect(compareWithLockFile(cwd, platform, arch)).toEqual({ notLocked: [], notInstalled: [] });
     });
   });
 }
