@@ -139,6 +139,46 @@ test('a drain cordons the Node, and evicts budgeted pods only once the budget al
   expect(await isCordoned()).toBe(false);
 });
 
+test('a drain that awaits volumes reports pods first, and then the attached volumes until they detach', async () => {
+  const VOLUME = 'kubernetes.io/csi/disk^db';
+  const attach = (volumesAttached: readonly object[] | null): Promise<unknown> =>
+    registry.modify(resourceKind('nodes'), undefined, 'db-1', (node) => ({
+      ...node,
+      status: { volumesAttached },
+    }));
+  const metadata = { name: 'db', namespace: 'default', labels: { app: 'db' } };
+  const budgets = resourceKind('poddisruptionbudgets');
+  await registry.create(resourceKind('nodes'), {
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: 'db-1' },
+  });
+  await attach([{ name: VOLUME, devicePath: '' }]);
+  await registry.create(resourceKind('pods'), {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata,
+    spec: { nodeName: 'db-1' },
+    status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
+  });
+  await registry.create(budgets, {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata,
+    spec: { maxUnavailable: 0, selector: { matchLabels: metadata.labels } },
+  });
+  expect((await nodes.drain(via, 'db-1', true)).left).toEqual(['default/db']);
+
+  await registry.remove(budgets, 'default', 'db');
+  expect(await nodes.drain(via, 'db-1', true)).toEqual({ left: [`volume ${VOLUME}`], budgets: [] });
+  expect((await nodes.drain(via, 'db-1', true)).left).toEqual([`volume ${VOLUME}`]);
+  expect((await nodes.drain(via, 'db-1')).left).toEqual([]);
+
+  await attach(null);
+  expect((await nodes.drain(via, 'db-1', true)).left).toEqual([]);
+  await nodes.delete(via, 'db-1');
+});
+
 test('a Node that somebody else cordoned stays cordoned', async () => {
   await cordon(true);
   await nodes.drain(via, 'cp-1');

@@ -38,6 +38,19 @@ test.each([
   expect(parseTemplate({ text }).violations.map((one) => one.code)).toEqual([code]);
 });
 
+test('the template Node of a pool without labels has those that every worker gets', () => {
+  const spec = parseTemplate({ text: template(RANGE, { more: 'name: batch' }) }).spec!;
+  const shape = { cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
+  const { name, labels } = templateNode(spec, spec.workers[0]!, { shape, contractVersion: '1.11.6' });
+  expect(name).toBe('batch-template');
+  expect(labels).toEqual({
+    'kubernetes.io/arch': 'amd64',
+    'kubernetes.io/os': 'linux',
+    'kubernetes.io/hostname': 'batch-template',
+    'quorate.dev/pool': 'batch',
+  });
+});
+
 test("the template Node has the labels, taints and pod limit of the pool's kubelet flags", () => {
   const flags =
     "{node-labels: 'a=b,c=d', register-with-taints: 'gpu=yes:NoSchedule,spot:NoExecute', max-pods: '30'}";

@@ -171,3 +171,12 @@ test('a waiting drain names the remaining pods', () => {
     message: 'waiting to evict a/1, a/2, a/3 and 1 more',
   });
 });
+
+test.each([
+  ['leaves waits', living('abcd').leaving('d', leaving), true],
+  ['reboots into a config does not wait', living('abc').marked('b', reboot), undefined],
+  ['is upgraded does not wait', living('a').seen('w', { ...registered, ...OLD }), undefined],
+])('the drain of a machine that %s for its volumes to detach', (_, given, expected) => {
+  const drains = planCluster(given.build()).steps.filter((step) => step.type === 'DrainNode');
+  expect(drains.map(({ awaitsVolumes }) => awaitsVolumes)).toEqual([expected]);
+});
