@@ -28,6 +28,9 @@ const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 /** The CLI and the console share the labels of the API's names. */
 const LABELS = '^src/domain/shared/display-labels\\.ts$';
 
+/** Facts about Node and its gRPC library, which every program needs. */
+const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';
+
 module.exports = {
   forbidden: [
     {
@@ -124,7 +127,7 @@ module.exports = {
     {
       name: 'agent-knows-the-contract',
       comment:
-        'An agent may import only src/generated/proto, process supervision, the unary gRPC handler and the YAML reader. Its simulated provider may also import the types of the simulator.',
+        'An agent may import only src/generated/proto, process supervision, network helpers and the YAML reader. Its simulated provider may also import the types of the simulator.',
       severity: 'error',
       from: { path: '^src/agent/', pathNot: ['^src/agent/providers/simulated/', TEST] },
       to: {
@@ -134,6 +137,7 @@ module.exports = {
           '^src/generated/proto/',
           '^src/platform/(supervised-process|serve-unary)',
           '^src/domain/yaml/',
+          BLOCKED_PORTS,
         ],
       },
     },
@@ -179,7 +183,7 @@ module.exports = {
     {
       name: 'simulator-judges-by-itself',
       comment:
-        'The simulator is an independent model of Talos: it shares no code with the server except process supervision.',
+        'The simulator is an independent model of Talos: it shares no code with the server except process supervision and network helpers.',
       severity: 'error',
       from: { path: '^src/simulator/', pathNot: TEST },
       to: {
@@ -189,6 +193,7 @@ module.exports = {
           '^src/generated/proto/',
           '^src/platform/supervised-process',
           '^src/platform/network/wireguard-go',
+          BLOCKED_PORTS,
         ],
       },
     },
@@ -205,7 +210,7 @@ module.exports = {
         'The supervisor runs the server and agents as child processes. Configure them through their environment.',
       severity: 'error',
       from: { path: '^src/embedded/', pathNot: TEST },
-      to: { path: '^src/', pathNot: '^src/(embedded|simulator)/' },
+      to: { path: '^src/', pathNot: ['^src/(embedded|simulator)/', BLOCKED_PORTS] },
     },
     {
       name: 'no-circular',

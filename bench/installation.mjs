@@ -2,30 +2,13 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { progress } from './measure.mjs';
+import { clusterPorts, freeBasePort } from './ports.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-
-async function freeBase() {
-  for (let base = Number(process.env.QUORATE_PORT ?? 21000); base < 40000; base += 10) {
-    const free = await Promise.all(
-      [0, 1, 2, 3, 4, 5].map(
-        (i) =>
-          new Promise((resolve) => {
-            const server = createServer()
-              .once('error', () => resolve(false))
-              .listen(base + i, '127.0.0.1', () => server.close(() => resolve(true)));
-          }),
-      ),
-    );
-    if (free.every(Boolean)) return base;
-  }
-  throw new Error('no free ports');
-}
 
 /** Keys cost seconds of CPU each and are made ahead in production: the pool is filled before the clock starts. */
 export async function startInstallation(keys, settings = {}) {
@@ -33,10 +16,12 @@ export async function startInstallation(keys, settings = {}) {
   const dir = mkdtempSync(path.join(tmpdir(), 'quorate-bench-'));
   // PostgreSQL may be another user here, and must get in.
   chmodSync(dir, 0o711);
+  const port = await freeBasePort();
   const env = {
     ...process.env,
     QUORATE_DATA_DIR: dir,
-    QUORATE_PORT: String(await freeBase()),
+    QUORATE_PORT: String(port),
+    KUBE_GATEWAY_CLUSTER_PORTS: clusterPorts(port),
     LOG_LEVEL: 'warn',
     METRICS_TOKEN: randomUUID(),
     SIMULATOR_LATENCY_MS: '0',

@@ -1,15 +1,15 @@
 // An installation for the fleet benchmarks: PostgreSQL, servers, one agent, and simulated machines that answer instantly.
 //   BENCH_PROFILE_DIR  receives the logs, a CPU profile of each process and the SQL statistics
 import { execFile } from 'node:child_process';
-import { generateKeyPairSync, randomBytes, randomInt } from 'node:crypto';
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { startPostgres } from '../../dist/embedded/database/postgres.js';
+import { freePort } from '../ports.mjs';
 import { Processes } from './processes.mjs';
 import { cpuMs, memoryMb } from './usage.mjs';
 
@@ -32,20 +32,9 @@ const SERVERS = {
 };
 const secret = (prefix = '') => `${prefix}${randomBytes(24).toString('base64url')}`;
 
-const isFree = (port) =>
-  new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false));
-    server.listen(port, HOST, () => server.close(() => resolve(true)));
-  });
-
-/** Below the ports of simulated machines and of outgoing connections. */
 async function freePorts(names) {
   const ports = {};
-  let next = randomInt(6_000, 7_900);
-  for (const name of names) {
-    while (!(await isFree(next))) next += 1;
-    ports[name] = next++;
-  }
+  for (const name of names) ports[name] = await freePort();
   return ports;
 }
 

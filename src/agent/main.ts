@@ -6,7 +6,7 @@ import { MachineTemplate } from './providers/omni/machine-template';
 import { OmniBridge } from './providers/omni/omni-bridge';
 import { ProxmoxProvider } from './providers/proxmox/proxmox-provider';
 import { SimulatedProvider } from './providers/simulated/simulated-provider';
-import { readMainOptions, type MainOptions } from './read-main-options';
+import { checkFactoryPort, readMainOptions, type MainOptions } from './read-main-options';
 import type { AgentLog } from './sdk/agent-log';
 import type { BaseProvider } from './sdk/infra-provider';
 import { reportStartFailure, startAgent } from './sdk/run-agent';
@@ -48,6 +48,10 @@ async function main(): Promise<void> {
 }
 
 async function providerOf({ provider, site, link }: MainOptions, log: AgentLog): Promise<BaseProvider> {
+  const blocked = checkFactoryPort(provider);
+  if (blocked !== undefined) {
+    log.warn(blocked);
+  }
   switch (provider.kind) {
     case 'simulated':
       return new SimulatedProvider({ ...provider, site, link });

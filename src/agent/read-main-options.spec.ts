@@ -1,4 +1,4 @@
-import { readMainOptions } from './read-main-options';
+import { checkFactoryPort, readMainOptions } from './read-main-options';
 
 const env = {
   AGENT_ENDPOINT: 'localhost:8443',
@@ -42,6 +42,25 @@ describe(readMainOptions.name, () => {
     ['IMAGE_FACTORY_URL', 'http://factory.example.com', 'an https:// URL or a loopback http:// URL'],
   ])('refuses %s=%s: it must be %s', (key, value, expected) => {
     expect(() => readMainOptions({ ...onLibvirt, [key]: value })).toThrow(`${key} must be ${expected}`);
+  });
+
+  it('refuses a SIMULATOR_URL whose port fetch cannot reach', () => {
+    expect(() => readMainOptions({ ...env, SIMULATOR_URL: 'http://127.0.0.1:6679' })).toThrow(
+      /SIMULATOR_URL names port 6679, .*use another port/,
+    );
+  });
+
+  it('accepts an Image Factory whose port fetch cannot reach, and warns only if the agent calls it', () => {
+    const imageFactory = 'https://factory.test:10080';
+    const { provider } = readMainOptions({ ...onLibvirt, IMAGE_FACTORY_URL: imageFactory });
+    expect(checkFactoryPort(provider)).toContain('IMAGE_FACTORY_URL names port 10080');
+    expect(checkFactoryPort({ kind: 'omni', command: [], templateFile: '', imageFactory })).toContain(
+      '10080',
+    );
+    expect(checkFactoryPort(readMainOptions(onLibvirt).provider)).toBeUndefined();
+    expect(
+      checkFactoryPort(readMainOptions({ ...env, IMAGE_FACTORY_URL: imageFactory }).provider),
+    ).toBeUndefined();
   });
 
   it('reads the CA from a file, or downloads it', () => {

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { checkUrlPort } from '../domain/shared/blocked-ports';
 import { readKubeVirtOptions, type KubeVirtOptions } from './providers/kubevirt/kubevirt-options';
 import { readOmniOptions, type OmniOptions } from './providers/omni/omni-options';
 import { readProxmoxOptions, type ProxmoxOptions } from './providers/proxmox/proxmox-options';
@@ -36,14 +37,18 @@ export function readMainOptions(env: Environment): MainOptions {
   return { provider, ...readAgentSettings(reader) };
 }
 
+/**
+ * Only a warning, because cached images still work. KubeVirt and Proxmox download their images themselves, from any port.
+ */
+export const checkFactoryPort = (provider: MainOptions['provider']): string | undefined =>
+  provider.kind === 'libvirt' || provider.kind === 'omni'
+    ? checkUrlPort('IMAGE_FACTORY_URL', provider.imageFactory)
+    : undefined;
+
 function readProvider(reader: Reader): MainOptions['provider'] {
   switch (reader.optional('AGENT_PROVIDER', 'simulated')) {
     case 'simulated':
-      return {
-        kind: 'simulated',
-        url: reader.required('SIMULATOR_URL', isHttpUrl, HTTP_URL),
-        token: reader.required('SIMULATOR_TOKEN'),
-      };
+      return readSimulated(reader);
     case 'libvirt':
       return readLibvirt(reader);
     case 'kubevirt':
@@ -57,6 +62,15 @@ function readProvider(reader: Reader): MainOptions['provider'] {
       reader.problems.push('AGENT_PROVIDER must be simulated, libvirt, kubevirt, proxmox or omni');
       return { kind: 'simulated', url: '', token: '' };
   }
+}
+
+function readSimulated(reader: Reader): SimulatedOptions {
+  const url = reader.required('SIMULATOR_URL', isHttpUrl, HTTP_URL);
+  const blocked = checkUrlPort('SIMULATOR_URL', url);
+  if (blocked !== undefined) {
+    reader.problems.push(blocked);
+  }
+  return { kind: 'simulated', url, token: reader.required('SIMULATOR_TOKEN') };
 }
 
 /** The site is part of the names of libvirt's domains and Proxmox's ISOs. */

@@ -1,6 +1,7 @@
 import { Logger, type DynamicModule, type INestApplicationContext, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { findBlockedUrls } from '../platform/config/blocked-urls';
 import type { Config } from '../platform/config/config';
 import {
   answerHealth,
@@ -38,6 +39,9 @@ export async function runServer(parts: ServerParts): Promise<void> {
   const logger = new NestJsonLogger(createJsonLogger({ level: parts.config.values.LOG_LEVEL }));
   Logger.overrideLogger(logger);
   exitOnCrash(logger);
+  for (const problem of findBlockedUrls(parts.config.values)) {
+    logger.warn(problem, 'Main');
+  }
   const pending = await parts.prepare?.((message) => logger.warn(message, 'Main'));
   const app = await createApplication(parts);
   const lifecycle = app.get(Lifecycle);

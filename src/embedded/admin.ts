@@ -48,7 +48,7 @@ async function withNewDatabase(postgres: Postgres, secrets: Secrets, work: () =>
 
 async function run(args: readonly string[], dir: string): Promise<number> {
   const secrets = loadSecrets(dir);
-  const ports = readPorts();
+  const ports = readPorts(process.env);
   const options = { dir: path.join(dir, 'pg'), id: secrets.installation, port: ports.postgres };
   const postgres = await startPostgres(options);
   const databaseUrl = postgres.url('quorate');

@@ -1,5 +1,6 @@
 /** All ports derive from QUORATE_PORT, so one variable moves the whole installation. */
 import net from 'node:net';
+import { describeBlockedPort, isBlockedPort } from '../domain/shared/blocked-ports';
 import { errorCode, StartError } from './messages';
 
 /** PostgreSQL is not checked: it falls back to a free port. */
@@ -19,23 +20,35 @@ export interface Ports extends Readonly<Record<Listener, number>> {
   readonly clusters: string;
 }
 
-export function readPorts(): Ports {
-  const text = process.env.QUORATE_PORT || '8080';
+export function readPorts(env: NodeJS.ProcessEnv): Ports {
+  const text = env.QUORATE_PORT || '8080';
   const base = Number(text);
   if (!Number.isInteger(base) || base < 1 || base > 65_529) {
     throw new StartError(`QUORATE_PORT must be a port number from 1 to 65529, not ${JSON.stringify(text)}`);
+  }
+  if (isBlockedPort(base)) {
+    throw new StartError(describeBlockedPort('QUORATE_PORT', base));
   }
   return {
     http: base,
     providers: base + 1,
     kube: base + 2,
-    simulator: base + 3,
+    simulator: simulatorPort(base),
     discovery: base + 4,
     postgres: base + 5,
     talos: base + 6,
     dialer: base + 7,
     clusters: base + 199 <= 65_535 ? `${base + 100}-${base + 199}` : `${base - 100}-${base - 1}`,
   };
+}
+
+/** Only the simulator and the HTTP port are called with `fetch`. If its port is blocked, the simulator takes a later one. */
+function simulatorPort(base: number): number {
+  let port = base + 3;
+  while (isBlockedPort(port)) {
+    port = Math.max(port + 1, base + 8);
+  }
+  return port;
 }
 
 /** Returns the error code if this process cannot listen on the address. */

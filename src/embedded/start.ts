@@ -28,7 +28,7 @@ async function run(supervisor: Supervisor): Promise<void> {
 /** Resolves when the installation is ready, which then runs until a signal. Data defaults to `parent`/.data. */
 export async function start(parent: string): Promise<void> {
   try {
-    await run(new Supervisor(dataDirectory(parent), readPorts()));
+    await run(new Supervisor(dataDirectory(parent), readPorts(process.env)));
   } catch (error) {
     logFailure(error);
     process.exit(1);

@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { freeBasePort } from './support/installation';
+import { freeBasePort } from '../support/free-port';
 
 const root = path.resolve(__dirname, '../..');
 
@@ -102,6 +102,15 @@ describe('a failing start', () => {
       code: 1,
       said: `quorate: QUORATE_PORT must be a port number from 1 to 65529, not "${port}"\n`,
     });
+  });
+
+  it('refuses a QUORATE_PORT that fetch cannot reach, before it creates anything', async () => {
+    const ended = await start({ QUORATE_DATA_DIR: dir, QUORATE_PORT: '10080' });
+    expect(ended).toEqual({
+      code: 1,
+      said: "quorate: QUORATE_PORT names port 10080, which browsers and Node's fetch refuse to connect to; use another port\n",
+    });
+    expect(existsSync(path.join(dir, 'secrets.json'))).toBe(false);
   });
 
   it('names a directory that it cannot write to', async () => {

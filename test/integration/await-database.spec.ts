@@ -86,6 +86,27 @@ test('a server with every role stays alive, answers 503, and starts when the dat
   }
 });
 
+test('a server whose PUBLIC_URL has a port that browsers refuse warns of it, and starts', async () => {
+  const env = {
+    ...through(Number(new URL(database.appUrl).port)),
+    ROLES: 'kube-gateway',
+    HTTP_PORT: String(await freePort()),
+    KUBE_GATEWAY_PORT: String(await freePort()),
+    PUBLIC_URL: 'http://127.0.0.1:10080',
+  };
+  const server = spawn(process.execPath, ['dist/main.js'], { env });
+  const exited = once(server, 'exit');
+  let output = '';
+  server.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  try {
+    await until('it serves', () => output.includes('"serving"'), START_MS);
+    expect(output).toContain('PUBLIC_URL names port 10080');
+  } finally {
+    server.kill('SIGKILL');
+    await exited;
+  }
+});
+
 test('a gateway without other roles starts at once, and is unready', async () => {
   const { values } = loadConfig({ ...through(await freePort()), ROLES: 'kube-gateway' });
   const check = await awaitDatabase(values, () => undefined);

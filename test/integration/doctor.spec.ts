@@ -87,6 +87,17 @@ it('with a server whose pools exceed max_connections it warns with both numbers'
   await until('its connections have ended', async () => (await doctor(env)) === '');
 });
 
+it.each([
+  ['PUBLIC_URL', 'http://127.0.0.1:6000'],
+  ['IMAGE_FACTORY_URL', 'https://factory.test:6000'],
+  ['KUBERNETES_RELEASES_URL', 'https://releases.test:6000/release'],
+  ['OIDC_ISSUERS', JSON.stringify([{ name: 'dex', url: 'https://dex.test:6000', clientId: 'quorate' }])],
+])('warns that browsers and fetch refuse the port in %s', async (setting, value) => {
+  expect(await doctor({ ...env, [setting]: value })).toMatch(
+    new RegExp(`^warn {2}ports: .*${setting} names port 6000, .*use another port$`),
+  );
+});
+
 it('warns of a misspelled setting, and not of other variables', async () => {
   const others = {
     HTTP_PROXY: 'a',

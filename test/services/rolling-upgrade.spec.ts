@@ -3,7 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
-import { freeBasePort, READY_MS, until } from '../e2e/support/installation';
+import { READY_MS, until } from '../e2e/support/installation';
+import { freeBasePort } from '../support/free-port';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { CURRENT_RELEASE, ReplicatedInstallation, ROLES, run } from './support/replicated-installation';
 

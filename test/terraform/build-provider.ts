@@ -4,7 +4,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { holdPort, until } from '../e2e/support/installation';
+import { until } from '../e2e/support/installation';
+import { holdPort } from '../support/free-port';
 
 const ROOT = resolve(__dirname, '../..');
 export const PROVIDER_DIR = join(ROOT, 'deploy/terraform-provider');

@@ -69,6 +69,18 @@ it('does not download the CA again once it is stored', async () => {
   expect(asked).toBe(1);
 });
 
+it('names a port that fetch cannot reach instead of retrying, unless the CA is already stored', async () => {
+  const source = {
+    caUrl: 'http://127.0.0.1:10080/api/v1/provider-ca',
+    caFile: path.join(dir, 'ca.pem'),
+    log: new AgentLog((line) => lines.push(line)),
+    signal: AbortSignal.timeout(30_000),
+  };
+  await expect(fetchCa(source)).rejects.toThrow(/AGENT_CA_URL names port 10080, .*or set AGENT_CA_FILE/);
+  await fetchInto('ca.pem');
+  await expect(fetchCa(source)).resolves.toBeUndefined();
+});
+
 it('stops retrying when the agent stops', async () => {
   const stopping = new AbortController();
   answers = [() => stopping.abort()];

@@ -4,8 +4,10 @@
  */
 import { mkdir, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { checkUrlPort } from '../../domain/shared/blocked-ports';
 import { certificatesOf } from './agent-identity';
 import type { AgentLog } from './agent-log';
+import { SettingsError } from './agent-settings';
 import { BackOff } from './back-off';
 import { messageOf } from './provider-connection';
 import { isAborted, limitTime, pause } from './wait';
@@ -21,7 +23,10 @@ export interface CaSource {
   readonly backOff?: BackOff;
 }
 
-/** Downloads the CA, retrying until the file exists or the signal is aborted. */
+/**
+ * Downloads the CA, retrying until the file exists or the signal is aborted.
+ * @throws SettingsError if the file is missing, and no retry can reach the URL.
+ */
 export async function fetchCa({
   caUrl,
   caFile,
@@ -29,6 +34,10 @@ export async function fetchCa({
   signal,
   backOff = new BackOff({ firstMs: 500, maxMs: 10_000 }),
 }: CaSource): Promise<void> {
+  const blocked = checkUrlPort('AGENT_CA_URL', caUrl);
+  if (blocked !== undefined && !(await exists(caFile))) {
+    throw new SettingsError(`the agent cannot start:\n  ${blocked}, or set AGENT_CA_FILE instead`);
+  }
   let said = '';
   while (!signal.aborted && !(await exists(caFile))) {
     try {

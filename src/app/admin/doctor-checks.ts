@@ -8,6 +8,7 @@ import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { checkPooling, checkSchema, withClient } from '../../infrastructure/prisma/database-checks';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { InstallationRepository } from '../../modules/tenancy/installation.repository';
+import { findBlockedUrls } from '../../platform/config/blocked-urls';
 import {
   ConfigError,
   DEFAULT_CLUSTER_DOMAIN,
@@ -114,6 +115,12 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     run: () => checkStore(values),
   },
   { name: 'addresses', fix: 'Check the environment.', run: async () => checkAddresses(values) },
+  {
+    name: 'ports',
+    fix: 'Check the environment.',
+    warns: true,
+    run: async () => findBlockedUrls(values).join('; ') || undefined,
+  },
   ...namesOf(values).map(([setting, host]) => ({
     name: `DNS ${host}`,
     fix: `Create a DNS record for ${host}, or correct ${setting}.`,

@@ -142,3 +142,10 @@ test('skips an old etcd, and unpacks the release with its restore tool', async (
 test('a malformed download URL is refused by name', () => {
   expect(() => readBinarySettings({ ETCD_DOWNLOAD_URL: 'no' })).toThrow('ETCD_DOWNLOAD_URL must be');
 });
+
+test('a download from a port that fetch cannot reach names its setting', async () => {
+  const url = 'http://127.0.0.1:10080';
+  const binaries = resolver({ downloadUrls: { kubernetes: url, etcd: url } });
+  await expect(binaries.kubernetes('1.34.3')).rejects.toThrow('KUBERNETES_DOWNLOAD_URL names port 10080');
+  await expect(binaries.etcd()).rejects.toThrow('ETCD_DOWNLOAD_URL names port 10080');
+});

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { checkUrlPort } from '../../domain/shared/blocked-ports';
 import { promisify } from 'node:util';
 import type { BinarySettings } from './binary-settings';
 import type { Transfer } from './download-file';
@@ -83,6 +84,10 @@ export class BinaryResolver {
     const url = downloadUrls[wanted.project];
     if (url === undefined) {
       throw new Error('turned off');
+    }
+    const blocked = checkUrlPort(`${wanted.project.toUpperCase()}_DOWNLOAD_URL`, url);
+    if (blocked !== undefined) {
+      throw new Error(blocked);
     }
     if (os !== 'linux') {
       throw new Error('the Kubernetes servers are released for Linux only');

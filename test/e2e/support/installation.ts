@@ -1,10 +1,10 @@
 /** Runs one embedded installation as real processes, with its own data directory and ports. */
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { createServer, type Server } from 'node:net';
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { clusterPorts, freeBasePort } from '../../support/free-port';
 import { NO_DOWNLOADS } from '../../support/real-kubernetes';
 
 const root = resolve(__dirname, '../../..');
@@ -33,42 +33,6 @@ export interface CloudMachine {
   readonly kubernetesEndpoint: string;
   /** The machine's Talos stage. */
   readonly stage: string;
-}
-
-/** Finds a block of free ports below the ephemeral range, so that outgoing connections do not take them. */
-export async function freeBasePort(): Promise<number> {
-  for (let attempt = 0; attempt < 50; attempt++) {
-    // Stay above the ports of simulated machines, which may be assigned long before anything listens on them.
-    const base = 32_000 + Math.floor(Math.random() * 76) * 10;
-    const free = await Promise.all(Array.from({ length: 7 }, (_, i) => isFree(base + i)));
-    // Hold the block's unused last port, because other suites look before the block is in use.
-    if (free.every(Boolean) && (await holdPort(base + 9)) !== undefined) {
-      return base;
-    }
-  }
-  throw new Error('no seven neighboring ports are free');
-}
-
-/** Ten ports of its own, below those of simulated machines. The default would overlap other test installations. */
-export const clusterPorts = (base: number): string => `${base - 20_000}-${base - 19_991}`;
-
-/** Listens on a port until the server is closed or this process ends. Returns undefined if the port is in use. */
-export function holdPort(port: number): Promise<Server | undefined> {
-  return new Promise((answer) => {
-    const server = createServer().unref();
-    server.once('error', () => answer(undefined));
-    server.listen(port, '127.0.0.1', () => answer(server));
-  });
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((answer) => {
-    const server = createServer();
-    server.once('error', () => {
-      answer(false);
-    });
-    server.listen(port, '127.0.0.1', () => server.close(() => answer(true)));
-  });
 }
 
 /** Polls until there is a result. On timeout, the error includes the last answer. */

@@ -4,7 +4,8 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { compareWithLockFile } from './compare-with-lock-file';
-import { clusterPorts, freeBasePort, READY_MS, until } from './installation';
+import { clusterPorts, freeBasePort } from '../../support/free-port';
+import { READY_MS, until } from './installation';
 
 export const CHECKOUT = path.resolve(__dirname, '../../..');
 const TIMEOUT_MS = 15 * 60_000;
