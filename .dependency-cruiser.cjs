@@ -30,6 +30,7 @@ const LABELS = '^src/domain/shared/display-labels\\.ts$';
 
 /** Facts about Node and its gRPC library, which every program needs. */
 const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';
+const GRPC_TLS = '^src/platform/network/grpc-tls\\.ts$';
 
 module.exports = {
   forbidden: [
@@ -138,6 +139,7 @@ module.exports = {
           '^src/platform/(supervised-process|serve-unary)',
           '^src/domain/yaml/',
           BLOCKED_PORTS,
+          GRPC_TLS,
         ],
       },
     },
@@ -194,6 +196,7 @@ module.exports = {
           '^src/platform/supervised-process',
           '^src/platform/network/wireguard-go',
           BLOCKED_PORTS,
+          GRPC_TLS,
         ],
       },
     },

@@ -1,5 +1,5 @@
 /** Calls the Talos proxy without credentials, with invalid or forged ones, and as a tenant with a same-named cluster. */
-import { credentials } from '@grpc/grpc-js';
+import { createTls } from '../../src/platform/network/grpc-tls';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 import { callerUri, TalosProxyCa, type TalosCallerId } from '../../src/modules/talos-access/talos-proxy-ca';
 import { newId } from '../../src/platform/ids';
@@ -43,8 +43,8 @@ describe('isolation at the Talos proxy', () => {
       new TalosconfigClient(theirs, {}, ({ ca }) => {
         const root = Buffer.from(ca, 'base64');
         return pair === undefined
-          ? credentials.createSsl(root)
-          : credentials.createSsl(root, Buffer.from(pair.keyPem), Buffer.from(pair.certificatePem));
+          ? createTls(root)
+          : createTls(root, Buffer.from(pair.keyPem), Buffer.from(pair.certificatePem));
       }),
     );
   const issue = (id: TalosCallerId, ttlSeconds = 600) =>

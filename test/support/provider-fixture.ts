@@ -1,6 +1,5 @@
 /** The provider gateway on its own database: real TLS and gRPC, tenants with providers, and registered agents. */
 import {
-  credentials,
   makeGenericClientConstructor,
   Metadata,
   status,
@@ -9,6 +8,7 @@ import {
 } from '@grpc/grpc-js';
 import { randomBytes } from 'node:crypto';
 import { Client, Pool } from 'pg';
+import { createTls } from '../../src/platform/network/grpc-tls';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { authenticateAgent } from '../../src/gateways/provider/authenticate-agent';
 import { ProviderGateway } from '../../src/gateways/provider/provider-gateway';
@@ -198,8 +198,8 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
       const root = Buffer.from(await ca.caPem());
       const secure =
         key === undefined
-          ? credentials.createSsl(root)
-          : credentials.createSsl(root, Buffer.from(key.keyPem), Buffer.from(key.certificatePem));
+          ? createTls(root)
+          : createTls(root, Buffer.from(key.keyPem), Buffer.from(key.certificatePem));
       const client = new GenericClient(endpoint, secure, { 'grpc.use_local_subchannel_pool': 1 });
       clients.push(client);
       return new TestAgent(client, agentId, providerId);

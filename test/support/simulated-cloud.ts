@@ -3,8 +3,9 @@ import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { ChannelCredentials, credentials, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
+import type { ChannelCredentials, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import { parse } from 'yaml';
+import { createTls } from '../../src/platform/network/grpc-tls';
 import type { MachineConfigInput } from '../../src/domain/machine-config/machine-config-input';
 import { renderMachineConfig } from '../../src/domain/machine-config/render/render-machine-config';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
@@ -111,7 +112,7 @@ export class TalosCaller {
   }
 
   static insecure(view: MachineView): TalosCaller {
-    const channel = ChannelCredentials.createSsl(null, null, null, { rejectUnauthorized: false });
+    const channel = createTls(null, null, null, { rejectUnauthorized: false });
     return new TalosCaller(view.talosEndpoint, channel);
   }
 
@@ -123,7 +124,7 @@ export class TalosCaller {
   ): Promise<TalosCaller> {
     const ca = await CertificateAuthority.load(secrets.certs.os);
     const pair = await ca.issue({ organizations: roles, usage, now: new Date(), ttlMs: DAY_MS });
-    const channel = credentials.createSsl(
+    const channel = createTls(
       Buffer.from(secrets.certs.os.crt),
       Buffer.from(toStandardLabel(pair.key)),
       Buffer.from(pair.crt),

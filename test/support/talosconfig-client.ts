@@ -1,8 +1,7 @@
 /** What talosctl sends, byte for byte, with nothing known of the server but a talosconfig. */
 import {
-  ChannelCredentials,
+  type ChannelCredentials,
   Client,
-  credentials,
   Metadata,
   status,
   type ClientOptions,
@@ -10,6 +9,7 @@ import {
   type ServiceError,
 } from '@grpc/grpc-js';
 import { parse } from 'yaml';
+import { createTls } from '../../src/platform/network/grpc-tls';
 
 interface Context {
   readonly endpoints: readonly string[];
@@ -38,7 +38,7 @@ export class TalosconfigClient {
     talosconfig: string,
     private readonly always: Sent = {},
     channel: (context: Context) => ChannelCredentials = ({ ca, crt, key }) =>
-      credentials.createSsl(pem(ca), pem(key), pem(crt)),
+      createTls(pem(ca), pem(key), pem(crt)),
     options: ClientOptions = {},
   ) {
     const context = contextOf(talosconfig);
@@ -49,7 +49,7 @@ export class TalosconfigClient {
   static withToken(talosconfig: string, token: string, cluster: string): TalosconfigClient {
     const authorization = `Basic ${Buffer.from(`token:${token}`).toString('base64')}`;
     return new TalosconfigClient(talosconfig, { authorization, context: cluster }, ({ ca }) =>
-      credentials.createSsl(pem(ca)),
+      createTls(pem(ca)),
     );
   }
 

@@ -1,5 +1,6 @@
 /** One channel to the server; every call on it has a deadline and can be aborted. */
-import { Client, credentials, Metadata, status, type ChannelOptions, type ServiceError } from '@grpc/grpc-js';
+import { Client, Metadata, status, type ChannelOptions, type ServiceError } from '@grpc/grpc-js';
+import { createTls } from '../../platform/network/grpc-tls';
 import { reasonOf } from './wait';
 
 /** Reconnect quickly, and detect a dead peer within a minute. */
@@ -39,8 +40,8 @@ export class ProviderConnection {
     const ca = Buffer.from(caPem);
     const secure =
       key === undefined
-        ? credentials.createSsl(ca)
-        : credentials.createSsl(ca, Buffer.from(key.keyPem), Buffer.from(key.certificatePem));
+        ? createTls(ca)
+        : createTls(ca, Buffer.from(key.keyPem), Buffer.from(key.certificatePem));
     this.client = new Client(endpoint, secure, OPTIONS);
   }
 

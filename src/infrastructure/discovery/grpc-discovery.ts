@@ -1,4 +1,5 @@
 import { ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
+import { createTls } from '../../platform/network/grpc-tls';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterClient, ClusterService } from '../../generated/proto/talos/discovery/discovery';
 import { Discovery, type Affiliate } from '../../reconcile/ports/discovery';
@@ -86,7 +87,7 @@ function dial(url: string): { target: string; credentials: ChannelCredentials } 
   const isPlain = protocol === 'http:';
   return {
     target: `${hostname}:${port === '' ? (isPlain ? '80' : '443') : port}`,
-    credentials: isPlain ? ChannelCredentials.createInsecure() : ChannelCredentials.createSsl(),
+    credentials: isPlain ? ChannelCredentials.createInsecure() : createTls(),
   };
 }
 

@@ -1,7 +1,8 @@
 /** The root CAs that a machine has been given, as Talos finds them. It knows no others besides the public ones. */
 import { rootCertificates } from 'node:tls';
-import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
+import type { ChannelCredentials } from '@grpc/grpc-js';
 import { parseAllDocuments } from 'yaml';
+import { createTls } from '../../platform/network/grpc-tls';
 import type { NodeConfig } from './node-config';
 
 /** The header of a Zstandard frame without optional fields (RFC 8878). */
@@ -36,4 +37,4 @@ function inlineDocuments(kernelArgs: readonly string[]): Content[] {
 }
 
 export const trusting = (roots: readonly string[]): ChannelCredentials =>
-  credentials.createSsl(roots.length === 0 ? null : Buffer.from([...roots, ...rootCertificates].join('\n')));
+  createTls(roots.length === 0 ? null : Buffer.from([...roots, ...rootCertificates].join('\n')));

@@ -1,11 +1,12 @@
 import { Client, credentials, Metadata, type ChannelCredentials, type MethodDefinition } from '@grpc/grpc-js';
+import { createTls } from '../../platform/network/grpc-tls';
 import type { Machine } from '../machine/machine-environment';
 import { pause, unlessAborted } from '../machine/notifier';
 
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2_000;
 
-export function dial({ protocol, host }: URL, tls: ChannelCredentials = credentials.createSsl()): Client {
+export function dial({ protocol, host }: URL, tls: ChannelCredentials = createTls()): Client {
   const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.enable_http_proxy': 0 };
   return new Client(host, protocol === 'https:' ? tls : credentials.createInsecure(), options);
 }

@@ -1,11 +1,6 @@
-import {
-  credentials,
-  makeClientConstructor,
-  Server,
-  type sendUnaryData,
-  type ServiceError,
-} from '@grpc/grpc-js';
+import { makeClientConstructor, Server, type sendUnaryData, type ServiceError } from '@grpc/grpc-js';
 import { setTimeout as after } from 'node:timers/promises';
+import { createTls } from '../../../platform/network/grpc-tls';
 import { freePort } from '../../../../test/support/free-port';
 import { maintenanceCertificate } from '../../pki/certificates';
 import { Apid, DRAIN_MS } from './apid';
@@ -33,7 +28,7 @@ test('draining before a reboot does not end calls that arrive after it', async (
   open.push(() => apid.dispose());
   const Client = makeClientConstructor(ECHO, 'Echo');
   const call = (): Promise<string> => {
-    const trust = credentials.createSsl(null, null, null, { rejectUnauthorized: false });
+    const trust = createTls(null, null, null, { rejectUnauthorized: false });
     const client = new Client(`127.0.0.1:${apid.port}`, trust);
     open.push(() => client.close());
     return new Promise((resolve) => {
