@@ -2,7 +2,7 @@
 import { Test } from '@nestjs/testing';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { randomBytes } from 'node:crypto';
-import { Client } from 'pg';
+import type { Client } from 'pg';
 import { ApiModule } from '../../src/app/api.module';
 import { PlatformModule } from '../../src/app/platform.module';
 import type { AccessRole } from '../../src/domain/access/roles';
@@ -17,7 +17,7 @@ import { createFastifyAdapter } from '../../src/platform/http/fastify-adapter';
 import { newId } from '../../src/platform/ids';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { Metrics } from '../../src/platform/metrics/metrics';
-import { createTestDatabase, type TestDatabase } from './database';
+import { connectAdmin, createTestDatabase, type TestDatabase } from './database';
 
 /** The name of the hidden provider: no answer to a tenant may hold it. */
 export const HIDDEN_PROVIDER = 'secret-metal-fleet';
@@ -70,9 +70,8 @@ export async function createTestApi(
   template?: string,
 ): Promise<TestApi> {
   const database = await createTestDatabase(template);
-  const sql = new Client(database.adminUrl);
+  const sql = await connectAdmin(database);
   sql.on('error', () => undefined);
-  await sql.connect();
   const tenantIds = await seed(sql);
   const app = await startApi(database, environment);
   return {

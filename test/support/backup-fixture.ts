@@ -3,7 +3,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Client } from 'pg';
+import type { Client } from 'pg';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { PrismaBackupScheduleRepository } from '../../src/infrastructure/prisma/backups/prisma-backup-schedule.repository';
@@ -18,7 +18,7 @@ import type { BackupStore } from '../../src/reconcile/ports/backup-store';
 import type { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import type { EtcdSnapshots } from '../../src/reconcile/ports/etcd-snapshots';
 import { A_SPEC } from './a-cluster';
-import { createTestDatabase, type TestDatabase } from './database';
+import { connectAdmin, createTestDatabase, type TestDatabase } from './database';
 
 const PLATFORM = newId();
 const BUNDLE = { certs: { k8sServiceAccountKey: 'key' }, secretboxEncryptionSecret: 'box' };
@@ -52,8 +52,7 @@ export class BackupFixture {
 
   static async start(): Promise<BackupFixture> {
     const database = await createTestDatabase();
-    const sql = new Client(database.adminUrl);
-    await sql.connect();
+    const sql = await connectAdmin(database);
     await sql.query(
       `INSERT INTO tenants (id, name, display_name, kind) VALUES ($1, 'platform', 'Platform', 'platform')`,
       [PLATFORM],

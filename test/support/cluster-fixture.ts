@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Client } from 'pg';
+import type { Client } from 'pg';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
@@ -17,7 +17,7 @@ import { PollLimit } from '../../src/reconcile/runtime/reconcile-loop';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
 import { A_SPEC } from './a-cluster';
-import { createTestDatabase, type TestDatabase } from './database';
+import { connectAdmin, createTestDatabase, type TestDatabase } from './database';
 import { queueBackend } from './queue-backend';
 import { DiscoveryModule } from '../../src/app/discovery.module';
 import { freePort } from './free-port';
@@ -97,8 +97,7 @@ export class ClusterFixture {
     { partitions = false } = {},
   ): Promise<ClusterFixture> {
     const database = await createTestDatabase();
-    const sql = new Client(database.adminUrl);
-    await sql.connect();
+    const sql = await connectAdmin(database);
     await sql.query(
       `INSERT INTO tenants (id, name, display_name, kind) VALUES ($1, 'platform', 'Platform', 'platform'), ($2, 'acme', 'Acme', 'tenant')`,
       [PLATFORM, TENANT],
@@ -147,8 +146,7 @@ export class ClusterFixture {
     this.database = await createTestDatabase();
     this.env = { ...this.env, ...loginsOf(this.database) };
     await fill(this.env);
-    this.connection = new Client(this.database.adminUrl);
-    await this.connection.connect();
+    this.connection = await connectAdmin(this.database);
     this.worker = await startWorker(this.env, WORKER_OPTIONS);
     this.startProvider();
   }

@@ -41,3 +41,10 @@ export async function createTestDatabase(template = 'quorate_template'): Promise
     },
   };
 }
+
+/** A superuser's session that a fixture and its tests share. Their queries overlap, which pg allows only in a pipeline. */
+export async function connectAdmin({ adminUrl }: TestDatabase): Promise<Client> {
+  const client = new Client({ connectionString: adminUrl, pipeline: true });
+  await client.connect();
+  return client;
+}

@@ -19,6 +19,13 @@ function createGlobal() {
   return installCommonGlobals(global, {}, 'off');
 }
 
+/** Deprecations that our own calls cause. Node reports each only once in a process, so only the first test with one fails. */
+const FORBIDDEN = /TLS ServerName to an IP address|client is already executing a query/;
+const deprecations = [];
+process.on('warning', (warning) => {
+  if (FORBIDDEN.test(warning.message)) deprecations.push(warning);
+});
+
 const global = createGlobal();
 const { exit, env } = global.process;
 
@@ -33,6 +40,11 @@ module.exports = class SharedEnvironment {
   }
 
   async setup() {}
+
+  handleTestEvent(event, state) {
+    if (event.name === 'test_fn_success') event.test.errors.push(...deprecations.splice(0));
+    if (event.name === 'run_finish') state.unhandledErrors.push(...deprecations.splice(0));
+  }
 
   /** Removes what Jest keeps on the global object for one suite. */
   async teardown() {
