@@ -1,90 +1,12 @@
 /** Pools change and heal under a workload, with real Kubernetes servers and simulated machines. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { AutoscalerClient } from './support/autoscaler-client';
-import {
-  cluster,
-  eventually,
-  installation,
-  instances,
-  named,
-  nodes,
-  sh,
-  startShop,
-  target,
-} from './support/autoscaling-fixture';
+import { eventually, installation, instances, named, nodes, sh, target } from './support/autoscaling-fixture';
+import { count, extremesOf, inPool, names, pool, startWeb, sync, workers } from './support/pool-fixture';
 
-const pool = (name: string, machineClass: string, more = ''): string =>
-  `---\nkind: Workers\nname: ${name}\nmachineClass: { name: ${machineClass}, size: 3 }\ndrainTimeout: 30s\n${more}`;
+startWeb(3);
 
-startShop(pool('web', 'small'));
-
-const WORKLOAD = `apiVersion: apps/v1
-kind: Deployment
-metadata: { name: web }
-spec:
-  replicas: 3
-  selector: { matchLabels: { app: web } }
-  template:
-    metadata: { labels: { app: web } }
-    spec: { containers: [{ name: web, image: web }] }
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: { name: web }
-spec: { minAvailable: 2, selector: { matchLabels: { app: web } } }
-`;
-
-interface Item {
-  readonly kind: string;
-  readonly metadata: { readonly name: string; readonly deletionTimestamp?: string };
-  readonly spec: { readonly unschedulable?: boolean };
-  readonly status: { readonly conditions?: readonly { type: string; status: string }[] };
-}
-
-const workers = () => installation.cloudMachines('workers');
-const names = async (selector: string): Promise<string[]> =>
-  (await nodes(selector)).map(({ metadata }) => metadata.name);
-const inPool = (name: string): Promise<string[]> => names(`quorate.dev/pool=${name}`);
-const sync = (pools: string, flags = '--wait'): Promise<string> =>
-  sh(`quorate template sync -f shop --yes ${flags} 2>&1`, { shop: cluster('shop', pools) });
 const setBudget = (minAvailable: number): Promise<string> =>
   sh(`kubectl patch pdb web --type=merge -p '{"spec":{"minAvailable":${minAvailable}}}'`);
-
-async function count(): Promise<{ nodes: number; pods: number; machines: number }> {
-  const { items } = JSON.parse(await sh('kubectl get nodes,pods -o json 2>/dev/null')) as { items: Item[] };
-  const serving = items.filter(
-    ({ metadata, spec, status }) =>
-      !metadata.deletionTimestamp &&
-      !spec.unschedulable &&
-      status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True'),
-  );
-  const of = (kind: string): number => serving.filter((one) => one.kind === kind).length;
-  return { nodes: of('Node'), pods: of('Pod'), machines: (await workers()).length };
-}
-
-/** Samples the cluster during `work`. It has no samples while the server, and so its gateway, is down. */
-async function extremesOf(
-  work: () => Promise<unknown>,
-): Promise<{ nodes: number; pods: number; machines: number }> {
-  const samples = [await count()];
-  const over = new AbortController();
-  const done = work().finally(() => over.abort());
-  done.catch(() => undefined);
-  while (!over.signal.aborted) {
-    await count().then(
-      (sample) => samples.push(sample),
-      () => undefined,
-    );
-    await sleep(300);
-  }
-  await done;
-  const all = (key: 'nodes' | 'pods' | 'machines'): number[] => samples.map((sample) => sample[key]);
-  return {
-    nodes: Math.min(...all('nodes')),
-    pods: Math.min(...all('pods')),
-    machines: Math.max(...all('machines')),
-  };
-}
 
 /** Kills the server once the first old Node is cordoned or gone, and waits until only three new ones are left. */
 async function rollAcrossKill(pools: string, name: string): Promise<void> {
@@ -101,14 +23,6 @@ async function rollAcrossKill(pools: string, name: string): Promise<void> {
     expect([(await names('quorate.dev/pool')).length, (await workers()).length]).toEqual([3, 3]);
   });
 }
-
-beforeAll(async () => {
-  await sh(
-    'quorate offered-class create large --provider workers --cpus 4 --memory-gib 8 --default-quota 10 --accept-shared-network',
-  );
-  await sh('kubectl apply --validate=false -f workload', { workload: WORKLOAD });
-  await eventually('three pods are ready', async () => expect((await count()).pods).toBe(3));
-});
 
 test('--no-destroy refuses a change of class', async () => {
   await expect(sync(pool('web', 'large'), '--no-destroy')).rejects.toThrow('wiped and replaced');
@@ -204,7 +118,7 @@ test('both workers are destroyed: the tenant is told once, and they come back un
     (await sh('quorate events --cluster shop --limit 500 -o json'))
       .match(/Workers(Lost|Recovered)/g)
       ?.sort() ?? [];
-  await sync(pool('v2', 'large', 'repair: { enabled: false }').replace('size: 3', 'size: 2'));
+  await sync(pool('v2', 'large', 2, 'repair: { enabled: false }'));
   const lost = await inPool('v2');
   for (const { ref } of await workers()) {
     await installation.simulator('DELETE', `/machines/${encodeURIComponent(ref)}`);

@@ -1,63 +1,32 @@
 /** A control plane of real API servers and etcd moves under constant writes: alone as `xs`, then as `m` in a drain. */
 import { join } from 'node:path';
-import { KubeconfigClient } from '../support/kubeconfig-client';
-import { READY_MS, until, type Installation } from './support/installation';
-import { shell, startRealInstallation, STEP_MS } from './support/real-installation';
-import { SiteAgent } from './support/site-agent';
-import { Writer } from './support/writer';
+import { until } from './support/installation';
+import { startRealInstallation, STEP_MS } from './support/real-installation';
+import {
+  addProvider,
+  installation,
+  lostWrites,
+  machinesAt,
+  sh,
+  startSites,
+  startWriter,
+  sync,
+} from './support/sites-fixture';
+import type { Writer } from './support/writer';
 
 jest.setTimeout(STEP_MS);
 
-let installation: Installation;
 let writer: Writer;
-const cleanups: (() => Promise<void>)[] = [];
-
-const sh = (script: string): Promise<string> => shell(installation, script);
-const machinesAt = (...sites: string[]): Promise<number[]> =>
-  Promise.all(sites.map(async (site) => (await installation.cloudMachines(site)).length));
-
-function sync(size: string): Promise<string> {
-  const template = `kind: Cluster
-name: shop
-kubernetes: { version: v1.34.3 }
-talos: { version: v1.13.9 }
----
-kind: ControlPlane
-managed: { enabled: true, size: ${size} }`;
-  return shell(installation, 'quorate template sync -f template --wait --timeout 12m', { template });
-}
-
-async function addProvider(name: string): Promise<void> {
-  const agent = await SiteAgent.add(installation, name);
-  cleanups.push(() => agent.stop());
-}
 
 async function killServerOnceAt(site: string): Promise<void> {
   await until(`a machine at ${site}`, STEP_MS, async () => (await machinesAt(site))[0] !== 0 || undefined);
   await installation.killAndAwaitRestart('server');
 }
 
-async function lostWrites(): Promise<string[]> {
-  const acknowledged = [...writer.acknowledged];
-  expect(acknowledged.length).toBeGreaterThan(10);
-  const stored = (await until('the list', READY_MS, () => sh('kubectl get configmaps -o name'))).split('\n');
-  return acknowledged.filter((name) => !stored.includes(`configmap/${name}`));
-}
-
+startSites(() => startRealInstallation());
 beforeAll(async () => {
-  installation = await startRealInstallation();
-  cleanups.push(() => installation.remove());
-  await Promise.all([addProvider('rack-2'), addProvider('rack-3'), sync('xs')]);
-  writer = new Writer(
-    new KubeconfigClient(await sh('quorate cluster kubeconfig shop | tee kubeconfig')),
-    200,
-  );
-  cleanups.push(() => writer.stop());
-});
-afterAll(async () => {
-  for (const cleanup of cleanups.reverse()) {
-    await cleanup();
-  }
+  await Promise.all([addProvider('rack-2'), addProvider('rack-3'), sync('shop', 'xs')]);
+  writer = await startWriter();
 });
 
 test('a control plane of one machine moves across a server kill, and keeps every acknowledged write', async () => {
@@ -66,11 +35,11 @@ test('a control plane of one machine moves across a server kill, and keeps every
     killServerOnceAt('rack-2'),
   ]);
   expect(await machinesAt('platform', 'rack-2')).toEqual([0, 1]);
-  expect(await lostWrites()).toEqual([]);
+  expect(await lostWrites(writer)).toEqual([]);
 });
 
 test('a moved control plane grows at its new provider, although its alias names the old one', async () => {
-  await sync('m');
+  await sync('shop', 'm');
   expect(await machinesAt('platform', 'rack-2')).toEqual([0, 3]);
 });
 
@@ -88,10 +57,10 @@ test('a drain moves three machines across a server kill, and keeps every acknowl
     return (body as { state: string }).state === 'Succeeded' || undefined;
   });
   expect(await machinesAt('rack-2', 'rack-3')).toEqual([0, 3]);
-  expect(await lostWrites()).toEqual([]);
-  expect(
-    await installation.cli('template', 'diff', '-f', join(installation.dir, 'home/template')),
-  ).toMatchObject({ code: 0, stdout: expect.not.stringMatching(/^[+-]/m) });
+  expect(await lostWrites(writer)).toEqual([]);
+  expect(await installation.cli('template', 'diff', '-f', join(installation.dir, 'home/shop'))).toMatchObject(
+    { code: 0, stdout: expect.not.stringMatching(/^[+-]/m) },
+  );
 });
 
 test('the emptied providers are deleted, and Quorate starts again without them', async () => {

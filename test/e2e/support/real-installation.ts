@@ -31,6 +31,7 @@ export function shell(
   files: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   const cwd = join(installation.dir, 'home');
+  mkdirSync(cwd, { recursive: true });
   Object.entries(files).forEach(([name, content]) => writeFileSync(join(cwd, name), content));
   const env = {
     PATH: process.env['PATH'],
