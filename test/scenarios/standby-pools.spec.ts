@@ -38,7 +38,9 @@ const settled = (): Promise<unknown> =>
 
 async function app(): Promise<NestFastifyApplication> {
   const { DATABASE_URL: appUrl = '', DATABASE_SYSTEM_URL: systemUrl = '' } = world.env;
-  return (api ??= await startApi({ appUrl, systemUrl }, world.env));
+  // Each of the racing tenants gets a connection. On a busy host, a wait for one would end in a 503.
+  const env = { ...world.env, DATABASE_POOL: String(TENANTS.length) };
+  return (api ??= await startApi({ appUrl, systemUrl }, env));
 }
 
 async function stopApi(): Promise<void> {
@@ -55,11 +57,9 @@ async function call(
 ): Promise<string> {
   const url = `/api/v1/${tenant === 'platform' ? '' : `tenants/${tenant}/`}${path}`;
   const headers = { authorization: `Bearer ${tokenOf(tenant)}` };
-  // Twenty syncs at once can wait too long for a connection on a busy host, and a client is then told to retry.
-  const { statusCode, body } = await until('the database is not busy', async () => {
-    const response = await (await app()).inject({ method, url, headers, ...(payload && { payload }) });
-    return response.statusCode !== 503 && response;
-  });
+  const { statusCode, body } = await (
+    await app()
+  ).inject({ method, url, headers, ...(payload && { payload }) });
   expect(statusCode < 300 || body).toBe(true);
   return body;
 }

@@ -35,13 +35,15 @@ describe('the platform in the console', () => {
     await row.getByRole('link', { name: 'visited' }).click();
     await page.getByRole('navigation', { name: 'Cluster visited' }).waitFor();
     expect(await page.getByRole('link', { name: 'Backups' }).count()).toBe(0);
-    await page.goto(`${page.url()}/backups`);
+    await Promise.all([page.waitForResponse(/\/watch\?/), page.goto(`${page.url()}/backups`)]);
     await page.getByText('You do not have permission to view backups').waitFor();
     expect(await barriersBehind(page, 'Pages')).toEqual([]);
     // The other side: the tenant reads who is there, and why, and shows them out.
     const { body } = await installation.api('/tenants/demo/support-sessions');
     const [session] = (body as { items: { id: string; reason: string }[] }).items;
     expect(session?.reason).toBe('etcd answers slowly');
+    // No further request gets an answer, so the page cannot learn it from a poll. Only the open watch can tell it.
+    await page.route('**/api/**', () => undefined);
     await installation.api(`/tenants/demo/support-sessions/${session?.id}`, { method: 'DELETE' });
     await page.getByRole('heading', { name: 'Support session ended' }).waitFor();
   });
