@@ -1,7 +1,8 @@
 /** Composes the feature planners into one plan for a cluster: the next steps, its status, and what it waits for. */
 import { counted } from '../shared/counted';
-import { joinContributions, type ClusterPlan } from './model/cluster-plan';
+import { joinContributions, type ClusterPlan, type Contribution } from './model/cluster-plan';
 import type { ClusterSnapshot } from './model/cluster-snapshot';
+import type { ClusterStep } from './model/cluster-step';
 import { chooseDisruption } from './disruption/choose-disruption';
 import { DISRUPTIONS } from './disruption-table';
 import { clusterConditions } from './status/cluster-conditions';
@@ -44,31 +45,31 @@ import { judgeHealth } from './status/verdict/judge-health';
 import { judgeWorkers } from './status/verdict/judge-workers';
 import { planPoolNodes } from './autoscaling/plan-pool-nodes';
 
+/** A plan without its diagnosis. */
+type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
+
 export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
-  const { name, deleteRequestedAt, pause, freeze, recovery } = snapshot.cluster;
-  const found = deleteRequestedAt === undefined ? planActive(snapshot) : planDeletion(snapshot);
-  const stuck = findStuck(snapshot, found.conditions);
-  const workers = judgeWorkers(snapshot);
-  const verdict = { ...judgeHealth(snapshot, found.state), ...(workers && { workers }) };
-  const plan = {
-    ...found,
-    stuck,
-    verdict,
-    explain: nameCommands(found.explain, name, stuck, found.conditions),
-  };
-  const held = pause === undefined ? plan : withholdPlan(plan, pause);
-  const frozen = freeze === undefined ? held : freezePlan(held, freeze);
-  return allowBackoff(
-    snapshot,
-    recovery === undefined ? frozen : withholdRecovered(frozen, snapshot, recovery, found.steps),
-  );
+  const isDeleting = snapshot.cluster.deleteRequestedAt !== undefined;
+  const draft = isDeleting ? planDeletion(snapshot) : planActive(snapshot);
+  const diagnosed = addDiagnosis(snapshot, draft);
+  const held = applyHolds(snapshot, diagnosed);
+  return allowBackoff(snapshot, held);
 }
 
-type PartialPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
+function planActive(snapshot: ClusterSnapshot): DraftPlan {
+  const planned = planFeatures(snapshot);
+  const overriding = findOverridingStep(snapshot);
+  const guarded = applyGuards(snapshot, overriding === undefined ? planned.steps : [overriding]);
+  return addStatus(snapshot, {
+    steps: guarded.steps,
+    waiting: [...guarded.waiting, ...planned.waiting],
+    refused: planned.refused,
+  });
+}
 
-function planActive(snapshot: ClusterSnapshot): PartialPlan {
+function planFeatures(snapshot: ClusterSnapshot): Contribution {
   // Request machines before generating the cluster's secrets, which takes seconds.
-  const parts = [
+  return joinContributions([
     planPowerChecks(snapshot),
     planSchematics(snapshot),
     planMove(snapshot),
@@ -90,17 +91,23 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
     planServingCertificates(snapshot),
     chooseDisruption(snapshot, snapshot.cluster.standby && snapshot.cluster.wasReady ? [] : DISRUPTIONS),
     explainNetworkPaths(snapshot),
-  ];
-  // Each of these steps makes the other plans obsolete.
-  const first =
-    dropEndedRestore(snapshot) ?? withdrawOperatorRestore(snapshot) ?? abandonLostMachines(snapshot);
-  const planned = first === undefined ? parts.flatMap((p) => p.steps) : [first];
-  const { steps, waiting: unrecorded } = awaitJournal(
-    snapshot,
-    skipBootstrapOnRemediated(withoutDataLoss(snapshot, configsAfterGatewayPort(snapshot, planned))),
-  );
-  const waiting = [...unrecorded, ...parts.flatMap((p) => p.waiting)];
-  const refused = parts.flatMap((p) => p.refused ?? []);
+  ]);
+}
+
+/** Each of these steps makes all other steps obsolete. */
+function findOverridingStep(snapshot: ClusterSnapshot): ClusterStep | undefined {
+  return dropEndedRestore(snapshot) ?? withdrawOperatorRestore(snapshot) ?? abandonLostMachines(snapshot);
+}
+
+/** Drops the steps that must not run now, whichever feature planned them. */
+function applyGuards(snapshot: ClusterSnapshot, planned: readonly ClusterStep[]): Contribution {
+  let steps = configsAfterGatewayPort(snapshot, planned);
+  steps = withoutDataLoss(snapshot, steps);
+  steps = skipBootstrapOnRemediated(steps);
+  return awaitJournal(snapshot, steps);
+}
+
+function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: Contribution): DraftPlan {
   const conditions = clusterConditions(snapshot);
   const state = stateOf(snapshot, conditions);
   const complete = state === 'Ready' && steps.length === 0 && isConverged(snapshot, conditions);
@@ -124,7 +131,7 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
   };
 }
 
-function planDeletion(snapshot: ClusterSnapshot): PartialPlan {
+function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
   const { waiting: backup, ...skipped } = awaitFinalBackup(snapshot);
   const { progress, ...teardown } = planTeardown(snapshot, skipped);
   const abandon = abandonLostMachines(snapshot);
@@ -142,4 +149,32 @@ function planDeletion(snapshot: ClusterSnapshot): PartialPlan {
     progress,
     machines: projectMachines(snapshot),
   };
+}
+
+/** Adds the health verdict, what is stuck, and the commands that help. */
+function addDiagnosis(snapshot: ClusterSnapshot, draft: DraftPlan): ClusterPlan {
+  const stuck = findStuck(snapshot, draft.conditions);
+  const workers = judgeWorkers(snapshot);
+  return {
+    ...draft,
+    stuck,
+    verdict: { ...judgeHealth(snapshot, draft.state), ...(workers && { workers }) },
+    explain: nameCommands(draft.explain, snapshot.cluster.name, stuck, draft.conditions),
+  };
+}
+
+/** Withholds the steps during a pause, during a freeze, and after a platform restore. */
+function applyHolds(snapshot: ClusterSnapshot, plan: ClusterPlan): ClusterPlan {
+  const { pause, freeze, recovery } = snapshot.cluster;
+  let held = plan;
+  if (pause !== undefined) {
+    held = withholdPlan(held, pause);
+  }
+  if (freeze !== undefined) {
+    held = freezePlan(held, freeze);
+  }
+  if (recovery !== undefined) {
+    held = withholdRecovered(held, snapshot, recovery, plan.steps);
+  }
+  return held;
 }

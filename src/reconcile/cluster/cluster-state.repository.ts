@@ -1,5 +1,5 @@
 /** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
-import type { ClusterStep } from '../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../domain/planner/model/cluster-step';
 import type { ServingApproval } from '../../domain/metrics-server/serving-certificates';
 import type { PortRange } from '../../domain/clusters/gateway-ports';
 import type { ConfigChange } from '../../domain/machines/config-change';
@@ -158,7 +158,7 @@ export abstract class ClusterStateRepository {
   abstract advanceMove(
     lease: Lease,
     cluster: ClusterRow,
-    step: Extract<ClusterStep, { type: 'AdvanceMove' }>,
+    step: StepOf<'AdvanceMove'>,
   ): Promise<void>;
 
   /** Removes machines of a lost site from the cluster, and places its control plane with that site's successor. */

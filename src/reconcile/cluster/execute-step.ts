@@ -1,7 +1,7 @@
 /** Executes one planned step. All decisions belong in the planner. */
 import { wantsGatewayPort } from '../../domain/clusters/gateway-ports';
 import { ROTATION_PHASES } from '../../domain/machine-config/secrets/rotate-cas';
-import type { ClusterStep } from '../../domain/planner/model/cluster-step';
+import type { ClusterStep, StepOf } from '../../domain/planner/model/cluster-step';
 import { assertNever } from '../../domain/shared/assert-never';
 import { DomainError } from '../../domain/shared/errors';
 import type { Lease } from '../runtime/lease';
@@ -254,7 +254,7 @@ export async function executeStep(
 /** Registers a schematic. An Image Factory error is recorded, not thrown, so only the work that needs the image waits. */
 async function registerSchematic(
   { store, schematics, now, settings }: StepTools,
-  { key, text }: Extract<ClusterStep, { type: 'RegisterSchematic' }>,
+  { key, text }: StepOf<'RegisterSchematic'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

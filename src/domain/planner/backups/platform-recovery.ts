@@ -9,7 +9,8 @@ import { isQuorate } from '../../quorum/etcd-membership';
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import type { ClusterPlan } from '../model/cluster-plan';
-import { step, type ClusterStep, type ClusterStepType } from '../model/cluster-step';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { findStepRules, STEP_RULES } from '../model/step-rules';
 import type { Explain } from '../model/plan';
 import {
   activeMachines,
@@ -25,29 +26,6 @@ import type { RecoveryView } from '../model/recovery-view';
 
 export const RECOVERED = 'MatchesItsRecords';
 const RECHECK_MS = 10_000;
-/** Steps that a cluster which matches its records also needs from time to time. */
-const ROUTINE: readonly ClusterStepType[] = [
-  'LookAtAffiliates',
-  'CheckPower',
-  'AskForBackup',
-  'EndRemediation',
-  'EndBlockedDrain',
-  'BeginEtcdUpkeep',
-  'DefragmentEtcd',
-  'EndEtcdUpkeep',
-  'SyncPoolNodes',
-  'ApproveServingCertificates',
-];
-/** What follows from a step whose name does not say that data is destroyed. */
-const CONSEQUENCES: Readonly<Partial<Record<string, string>>> = {
-  RequestDeprovision: 'the machine is then wiped and destroyed',
-  Remediate: 'the machine is then wiped and replaced',
-  MarkRemoval: 'the machine is then wiped',
-  ResetMachine: 'this wipes the machine',
-  OpenGate: 'the provider then destroys the machine',
-  BeginRestore: 'all control-plane machines are then wiped',
-  BeginTeardown: 'all machines are then wiped',
-} satisfies Partial<Record<ClusterStepType, string>>;
 const MAY_BE_CLAIMED = 'it was a standby, so a release deletes it, but a tenant may have claimed it since';
 const HOLDS: readonly string[] = ['PlatformRestored', 'Paused', 'PlatformFrozen'];
 
@@ -180,11 +158,11 @@ export function dropEndedRestore(snapshot: ClusterSnapshot): ClusterStep | undef
 /** Describes the steps that are on hold, for the operator who releases the cluster. */
 export const heldSteps = ({ refused }: Explain): string[] =>
   refused
-    .filter(({ action, reason }) => HOLDS.includes(reason) && !ROUTINE.some((type) => type === action))
-    .map(
-      ({ action, target }) =>
-        `${action} ${target}${action in CONSEQUENCES ? ` (${CONSEQUENCES[action]})` : ''}`,
-    );
+    .filter(({ action, reason }) => HOLDS.includes(reason) && findStepRules(action)?.isRoutine !== true)
+    .map(({ action, target }) => {
+      const warning = findStepRules(action)?.wipeWarning;
+      return warning ? `${action} ${target} (${warning})` : `${action} ${target}`;
+    });
 
 /** Lists the planned changes that no comparison covers. `full` manifests are compared, and applied again routinely. */
 function pendingChanges({ manifests }: ClusterSnapshot, planned: readonly ClusterStep[]): string[] {
@@ -192,7 +170,7 @@ function pendingChanges({ manifests }: ClusterSnapshot, planned: readonly Cluste
   const types = planned
     .filter(
       ({ type, target }) =>
-        !ROUTINE.includes(type) && !(type === 'ApplyManifest' && compared.includes(target)),
+        !STEP_RULES[type].isRoutine && !(type === 'ApplyManifest' && compared.includes(target)),
     )
     .map(({ type }) => type);
   return types.length === 0 ? [] : [`steps are pending: ${firstFew([...new Set(types)])}`];
@@ -213,9 +191,8 @@ export function withholdRecovered(
     ? 'the cluster matches the restored records; an operator must release it'
     : `the cluster does not match the restored records: ${differences.join('; ')}`;
   const reason = agrees ? 'AwaitsRelease' : 'Differs';
-  // Dropping a restore changes only the records.
   const mayRun = ({ type }: { readonly type: string }): boolean =>
-    type === 'AbandonRestore' || type === 'WithdrawRestore';
+    (findStepRules(type)?.runsDuring ?? 'noHold') !== 'noHold';
   const { next, refused } = plan.explain;
   return {
     ...plan,

@@ -4,7 +4,7 @@ import { counted } from '../../shared/counted';
 import type { Hold } from '../../shared/hold';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { type ClusterStep, step } from '../model/cluster-step';
+import { step, type StepOf } from '../model/cluster-step';
 
 /** A request that cannot start within this time is refused, so that it does not run unexpectedly hours later. */
 export const REQUEST_LIMIT_MS = 10 * 60_000;
@@ -50,7 +50,7 @@ export function describeQuorum({ n, healthy, quorum, after }: Arithmetic): strin
     : `${now}; without this machine ${after.healthy} of ${after.n} healthy, quorum is ${after.quorum}`;
 }
 
-type RequestEnd = Pick<Extract<ClusterStep, { type: 'EndRequest' }>, 'kind' | 'outcome' | 'markedId'>;
+type RequestEnd = Pick<StepOf<'EndRequest'>, 'kind' | 'outcome' | 'markedId'>;
 
 export const endRequest = (target: string, because: string, end: RequestEnd): Decision => ({
   ...NOTHING,

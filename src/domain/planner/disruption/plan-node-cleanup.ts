@@ -4,10 +4,9 @@
  */
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import { step, type ClusterStep } from '../model/cluster-step';
+import { step } from '../model/cluster-step';
+import { STEP_RULES } from '../model/step-rules';
 import { findApiServer } from '../observe/find-api-server';
-
-const LAST: readonly ClusterStep['type'][] = ['ForgetRequest', 'ReleaseMachine'];
 
 /** Adds the deletion of a machine's traces before its row is deleted. Its Node is skipped if no API server is available. */
 export function withNodeCleanup(
@@ -16,7 +15,7 @@ export function withNodeCleanup(
   end: Contribution,
 ): Contribution {
   const peer = findApiServer(snapshot, machine);
-  const isLast = end.steps.some((s) => LAST.includes(s.type));
+  const isLast = end.steps.some(({ type }) => STEP_RULES[type].effect === 'forgetsMachine');
   if (!isLast || machine.configAppliedAt === undefined) {
     return end;
   }

@@ -8,6 +8,7 @@ import type { ClusterPlan } from '../model/cluster-plan';
 import type { Hold } from '../../shared/hold';
 import { formatTime } from '../../shared/format-time';
 import type { Refusal } from '../model/plan';
+import { findStepRules } from '../model/step-rules';
 
 const HELD_MS = 10_000;
 
@@ -40,7 +41,7 @@ function withhold(
   refusal: Pick<Refusal, 'reason' | 'arithmetic'>,
 ): ClusterPlan {
   const { summary, next, refused } = plan.explain;
-  const goesAhead = ({ type }: { readonly type: string }): boolean => type === 'WithdrawRestore';
+  const goesAhead = ({ type }: { readonly type: string }): boolean => findStepRules(type)?.runsDuring === 'everyHold';
   const held = next
     .filter((one) => !goesAhead(one))
     .map(({ type, target }) => ({ action: type, target, ...refusal }));

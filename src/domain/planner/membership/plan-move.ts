@@ -10,7 +10,7 @@ import {
   machinesByRequest,
   type ClusterSnapshot,
 } from '../model/cluster-snapshot';
-import { step, type ClusterStep } from '../model/cluster-step';
+import { step, type StepOf } from '../model/cluster-step';
 import type { MoveView } from '../model/move-view';
 import { isMachineReady } from '../observe/machine-health';
 import {
@@ -25,7 +25,7 @@ import { hasPlannedWork } from '../observe/planned-work';
 
 const MAINTENANCE = 'planned maintenance of the control plane';
 
-type Change = Pick<Extract<ClusterStep, { type: 'AdvanceMove' }>, 'state' | 'message' | 'placeWith'>;
+type Change = Pick<StepOf<'AdvanceMove'>, 'state' | 'message' | 'placeWith'>;
 
 export function planMove(snapshot: ClusterSnapshot): Contribution {
   const { move } = snapshot.cluster;

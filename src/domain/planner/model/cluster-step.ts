@@ -9,9 +9,10 @@ import type { BlockedDrain } from './drain';
 import type { Step } from './plan';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
 import type { WantedNodes } from './autoscaling-view';
-import { DEADLINES, PARALLEL } from './step-limits';
+import { STEP_RULES, type ClusterStepType } from './step-rules';
 
-type Of<T extends string, Fields = unknown> = Step & { readonly type: T } & Fields;
+/** Only a step that has an entry in `STEP_RULES` compiles. */
+type Of<T extends ClusterStepType, Fields = unknown> = Step & { readonly type: T } & Fields;
 
 export interface WithoutBackup {
   /** Why the step goes ahead without the backup that normally precedes it. It is reported in an event. */
@@ -267,7 +268,7 @@ export type ClusterStep =
   | Of<'CleanAffiliates'>
   | Of<'DeleteCluster'>;
 
-export type ClusterStepType = ClusterStep['type'];
+export type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
 /** How a machine replacement ended. `Dropped` means that it was no longer needed. */
 export const REMEDIATION_OUTCOMES = ['Replaced', 'Failed', 'Dropped'] as const;
@@ -283,7 +284,7 @@ export const GATE_REASONS = [
 ] as const;
 export type GateReason = (typeof GATE_REASONS)[number];
 
-type Fields<T extends ClusterStepType> = Omit<Extract<ClusterStep, { type: T }>, keyof Step>;
+type Fields<T extends ClusterStepType> = Omit<StepOf<T>, keyof Step>;
 
 /** Builds a step. Steps that create or delete a whole cluster are not disruptive, because no etcd quorum is at risk. */
 export function step<T extends ClusterStepType>(
@@ -297,8 +298,8 @@ export function step<T extends ClusterStepType>(
     target,
     because,
     disruptive: false,
-    deadlineMs: DEADLINES[type],
-    parallel: PARALLEL.includes(type),
+    deadlineMs: STEP_RULES[type].deadlineMs,
+    parallel: STEP_RULES[type].isParallel,
   };
   return { ...base, ...fields } as ClusterStep;
 }

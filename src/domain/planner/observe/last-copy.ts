@@ -5,7 +5,8 @@
 import { hasOutage, hasOutageFor } from '../../machines/machine-outages';
 import { confirmedPower } from '../../machines/machine-presence';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import type { ClusterStep } from '../model/cluster-step';
+import type { ClusterStep, StepOf } from '../model/cluster-step';
+import { STEP_RULES, type StepTypeWith } from '../model/step-rules';
 import { LOST_AFTER_MS } from './quorum-loss';
 
 /** A provider's report of a machine's power state is ignored once it is older than this. */
@@ -71,11 +72,15 @@ export function withoutDataLoss(
   });
 }
 
+const discardsData = (step: ClusterStep): step is StepOf<StepTypeWith<'discardsData'>> =>
+  STEP_RULES[step.type].effect === 'discardsData';
+
+/** This compiles only if every step that discards data names its machine or its machine request. */
 function discardedBy({ machines }: ClusterSnapshot, step: ClusterStep): MachineView | undefined {
-  if (step.type === 'Remediate' || step.type === 'ResetMachine' || step.type === 'LeaveEtcd') {
-    return machines.find(({ id }) => id === step.machineId);
+  if (!discardsData(step)) {
+    return undefined;
   }
-  return step.type === 'OpenGate'
-    ? machines.find(({ requestId }) => requestId === step.requestId)
-    : undefined;
+  return 'machineId' in step
+    ? machines.find(({ id }) => id === step.machineId)
+    : machines.find(({ requestId }) => requestId === step.requestId);
 }

@@ -13,6 +13,7 @@ import {
 import { hasConfig } from '../observe/machine-health';
 import { leavingMachines } from '../observe/leaving-machines';
 import { step, type ClusterStep } from '../model/cluster-step';
+import { STEP_RULES } from '../model/step-rules';
 import { isRestoredEtcd, unwipedMachines } from '../observe/observe-restore';
 import { awaitsBootstrap } from '../observe/observe-bootstrap';
 
@@ -123,10 +124,8 @@ function pin(machines: readonly MachineView[], insteadOf: string | null): Contri
   };
 }
 
-const STARTS: readonly ClusterStep['type'][] = ['Bootstrap', 'Recover'];
-
 /** A machine that is being replaced is not bootstrapped again: a failing bootstrap would block its replacement. */
 export function skipBootstrapOnRemediated(steps: readonly ClusterStep[]): readonly ClusterStep[] {
   const leaving = steps.filter(({ type }) => type === 'Remediate').map(({ target }) => target);
-  return steps.filter(({ type, target }) => !STARTS.includes(type) || !leaving.includes(target));
+  return steps.filter(({ type, target }) => STEP_RULES[type].effect !== 'startsEtcd' || !leaving.includes(target));
 }

@@ -2,13 +2,13 @@
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
+import { STEP_RULES } from '../model/step-rules';
 import { findApiServer } from '../observe/find-api-server';
 import { isMachineReady } from '../observe/machine-health';
 
 const POLL_MS = 3_000;
 /** How long a passed health check stays valid. While other checks still run, its age counts up to their latest run. */
 const FRESH_MS = 5 * 60_000;
-const GATED: readonly string[] = ['DrainNode', 'UpgradeTalos', 'RebootIntoConfig', 'UpgradeComponent'];
 
 type Planner = (snapshot: ClusterSnapshot) => Decision;
 
@@ -58,7 +58,7 @@ export const afterHealthChecks =
 
 /** A drained or unhealthy machine is upgraded without the health checks, because it may be why one fails. */
 function beginsDisruption({ machines }: ClusterSnapshot, { type, target }: ClusterStep): boolean {
-  const machine = GATED.includes(type) ? machines.find(({ hostname }) => hostname === target) : undefined;
+  const machine = STEP_RULES[type].awaitsHealthChecks ? machines.find(({ hostname }) => hostname === target) : undefined;
   return (
     machine !== undefined &&
     isMachineReady(machine) &&

@@ -1,5 +1,5 @@
 import { json } from '../../../database/statements/json-columns';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { StoredMove } from '../../../domain/planner/model/move-view';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
@@ -8,7 +8,7 @@ import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
 export async function advanceMove(
   tx: Prisma.TransactionClient,
   { id, move }: ClusterRow,
-  { state, message, placeWith }: Extract<ClusterStep, { type: 'AdvanceMove' }>,
+  { state, message, placeWith }: StepOf<'AdvanceMove'>,
 ): Promise<void> {
   // This update changes nothing; it locks the cluster's row.
   const row = await tx.cluster.update({

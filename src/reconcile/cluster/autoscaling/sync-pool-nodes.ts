@@ -1,6 +1,6 @@
 /** Executes the step that updates the workers' Nodes. A failure is recorded, and blocks nothing else. */
 import { hasAutoscaledPool } from '../../../domain/autoscaling/autoscale-range';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
@@ -10,7 +10,7 @@ import type { StepTools } from '../step-tools';
 
 export async function syncPoolNodes(
   tools: StepTools,
-  step: Extract<ClusterStep, { type: 'SyncPoolNodes' }>,
+  step: StepOf<'SyncPoolNodes'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /** Executes the steps of an etcd restore. */
 import type { RestoreView } from '../../../domain/planner/model/restore-view';
-import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { isManaged } from '../../../domain/clusters/cluster-spec';
 import { isMachineHostname } from '../../../domain/clusters/machine-hostname';
 import { damageOf } from '../../../domain/backups/evaluate-damage';
@@ -18,8 +18,6 @@ import { findMachine, targetOf } from '../step-target';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import { bootstrap } from '../provision/execute-bootstrap';
 import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
-
-type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
 /** Begins a restore. The whole backup is verified before any machine is wiped. */
 export async function beginRestore(

@@ -1,5 +1,5 @@
 /** Executes the step that approves workers' serving certificates. A failure is recorded, and blocks nothing else. */
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
@@ -9,7 +9,7 @@ import type { StepTools } from '../step-tools';
 
 export async function approveServingCertificates(
   tools: StepTools,
-  { viaMachineId, requests }: Extract<ClusterStep, { type: 'ApproveServingCertificates' }>,
+  { viaMachineId, requests }: StepOf<'ApproveServingCertificates'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -2,7 +2,7 @@
 import { RESTART_STAGES } from '../../../domain/kubernetes/restart-stages';
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
 import type { StartedRestart } from '../../ports/kubernetes-objects';
@@ -52,7 +52,7 @@ const ROLLOUT_TIMEOUT_MS = 2 * 60_000;
 
 export async function restartSystemWorkloads(
   tools: StepTools,
-  { viaMachineId }: Extract<ClusterStep, { type: 'RestartSystemWorkloads' }>,
+  { viaMachineId }: StepOf<'RestartSystemWorkloads'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

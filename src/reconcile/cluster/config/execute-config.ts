@@ -1,7 +1,7 @@
 /** Renders configs, sends them to machines, and records the outcome. */
 import { isDeepStrictEqual } from 'node:util';
 import { baselineOf, type ConfigChange } from '../../../domain/machines/config-change';
-import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { isRetried } from '../../../domain/planner/observe/config-status';
 import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
@@ -17,8 +17,6 @@ import { findMachine, findSet } from '../step-target';
 import { normal, oneLine } from '../step-events';
 import { DomainError } from '../../../domain/shared/errors';
 import { upgradesKubeProxy } from '../../../domain/machine-config/render/kubernetes-images';
-
-type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
 /** The minimum time for which the reconcile lease stays valid after a write has checked it. */
 const LEASE_CERTAIN_MS = 20_000;

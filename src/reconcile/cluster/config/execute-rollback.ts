@@ -3,7 +3,7 @@ import { findFatalError } from '../../../domain/kubernetes/find-fatal-error';
 import { redactMessage } from '../../../domain/machine-config/secrets/redact-message';
 import { lacksPodStatuses, NO_POD_STATUSES } from '../../../domain/machines/config-change';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
@@ -14,7 +14,7 @@ import { openConfig } from './seal-config';
 import { sendConfig } from './send-config';
 import { findMachine, findSet, targetOf } from '../step-target';
 
-type RollBack = Extract<ClusterStep, { type: 'RollBackConfig' }>;
+type RollBack = StepOf<'RollBackConfig'>;
 
 /** Rolls a machine's config back. The rollout's halt is recorded first, and the step repeats until the machine accepts. */
 export async function rollBackConfig(
@@ -68,7 +68,7 @@ export async function rollBackConfig(
 
 export function revertPatches(
   { store, now }: StepTools,
-  { setId, rejectedAtOnce, because: message }: Extract<ClusterStep, { type: 'RevertPatches' }>,
+  { setId, rejectedAtOnce, because: message }: StepOf<'RevertPatches'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -84,7 +84,7 @@ export function revertPatches(
 /** Ends the verification of a config. After a timeout, a rollback that cured nothing clears the config of blame. */
 export function endConfigChange(
   { store }: StepTools,
-  { machineId, curedNothing, because }: Extract<ClusterStep, { type: 'EndConfigChange' }>,
+  { machineId, curedNothing, because }: StepOf<'EndConfigChange'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /** Executes the steps that drain and uncordon a Node. */
 import type { Drain } from '../../../domain/planner/model/drain';
-import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
@@ -8,8 +8,6 @@ import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 import { changeNode } from './execute-node-cleanup';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
-
-type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
 /** An unavailable API server does not fail the reconcile: the drain is retried or skipped. */
 function reasonOf(error: unknown): string {

@@ -1,6 +1,6 @@
 /** Changes Nodes, and keeps what the Kubernetes API refuses for a later attempt. */
 import { nodeNameOf } from '../../../domain/machines/reported-names';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
 import { DomainError } from '../../../domain/shared/errors';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
@@ -29,7 +29,7 @@ export async function changeNode(
 
 export async function retryNodeTask(
   tools: StepTools,
-  { target: node, viaMachineId }: Extract<ClusterStep, { type: 'CleanUpNode' }>,
+  { target: node, viaMachineId }: StepOf<'CleanUpNode'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -1,5 +1,5 @@
 /** Executes the steps of a round of etcd maintenance, and records its progress. */
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { EtcdUpkeep } from '../../../domain/planner/model/etcd-upkeep-view';
 import { DEFAULT_ETCD_QUOTA_BYTES } from '../../../domain/sizes/size-tiers';
 import type { Lease } from '../../runtime/lease';
@@ -8,7 +8,6 @@ import { normal } from '../step-events';
 import { findMachine, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 
-type StepOf<T> = Extract<ClusterStep, { type: T }>;
 
 export function beginEtcdUpkeep(
   { store, now }: StepTools,

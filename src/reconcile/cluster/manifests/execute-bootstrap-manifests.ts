@@ -3,7 +3,7 @@ import { hasAutoscaledPool } from '../../../domain/autoscaling/autoscale-range';
 import { AUTOSCALER_MANIFEST } from '../../../domain/autoscaling/autoscaler-manifest';
 import { ENDPOINTS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { firstFew } from '../../../domain/shared/first-few';
 import type { Renewal } from '../../ports/kubernetes-objects';
 import type { Lease } from '../../runtime/lease';
@@ -42,7 +42,7 @@ export function recordBootstrapped(
 /** Updates the bootstrap manifests. Errors from applying them are recorded, not thrown. */
 export async function syncBootstrapManifests(
   tools: StepTools,
-  { viaMachineId }: Extract<ClusterStep, { type: 'SyncBootstrapManifests' }>,
+  { viaMachineId }: StepOf<'SyncBootstrapManifests'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -9,7 +9,7 @@ import {
   type ObjectRef,
   type ReadManifest,
 } from '../../../domain/manifest/read-manifest';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { KubernetesObjects } from '../../ports/kubernetes-objects';
@@ -31,7 +31,7 @@ interface Tools {
   readonly now: () => Date;
 }
 
-type ManifestStep = Extract<ClusterStep, { type: 'ApplyManifest' | 'RemoveManifest' }>;
+type ManifestStep = StepOf<'ApplyManifest' | 'RemoveManifest'>;
 
 export async function applyManifest(
   tools: Tools,

@@ -1,6 +1,6 @@
 /** Creates a deleted DaemonSet of node-local DNS again. */
 import { DNS_DAEMON_SET, nodeLocalDns } from '../../../domain/konnectivity/node-local-dns';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import { reasonOf } from '../../runtime/reason-of';
 import type { ClusterRows } from '../cluster-rows';
@@ -11,7 +11,7 @@ import type { StepTools } from '../step-tools';
 /** Records an error instead of throwing it, which would skip the reconcile's later steps. */
 export async function restoreNodeLocalDns(
   tools: StepTools,
-  { viaMachineId }: Extract<ClusterStep, { type: 'RestoreNodeLocalDns' }>,
+  { viaMachineId }: StepOf<'RestoreNodeLocalDns'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -1,5 +1,5 @@
 /** Leaves the machines of a lost site behind. */
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
@@ -7,7 +7,7 @@ import { deleteRecordsOf } from './execute-discovery';
 
 export async function abandonMachines(
   tools: StepTools,
-  { requestIds, because }: Extract<ClusterStep, { type: 'AbandonMachines' }>,
+  { requestIds, because }: StepOf<'AbandonMachines'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

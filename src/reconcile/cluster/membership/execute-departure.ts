@@ -1,5 +1,5 @@
 /** Executes the steps that remove a machine from a running cluster. Each is recorded before it is sent. */
-import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
@@ -9,8 +9,6 @@ import type { StepTools } from '../step-tools';
 import { findMachine, findSet, targetOf } from '../step-target';
 import { nodeNameOf, reportedHostname } from '../../../domain/machines/reported-names';
 import { discoveryOf } from './execute-discovery';
-
-type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
 export async function leaveEtcd(
   tools: StepTools,

@@ -1,7 +1,7 @@
 /** Reads and deletes a cluster's discovery records. An unavailable service blocks nothing. */
 import { reportedHostname } from '../../../domain/machines/reported-names';
 import { findStaleAffiliates } from '../../../domain/planner/membership/find-stale-affiliates';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { counted } from '../../../domain/shared/counted';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
@@ -34,7 +34,7 @@ export async function checkAffiliates(tools: StepTools, rows: ClusterRows, lease
 
 export async function deleteAffiliates(
   tools: StepTools,
-  { affiliateIds }: Extract<ClusterStep, { type: 'DeleteAffiliates' }>,
+  { affiliateIds }: StepOf<'DeleteAffiliates'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /** Upgrades a machine in maintenance mode to the image that its template asks for. */
 import { upgradeInstaller } from '../../../domain/machine-config/render/upgrade-installer';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import { hideIpAddresses } from '../../../domain/shared/hide-ip-addresses';
 import type { Lease } from '../../runtime/lease';
@@ -14,7 +14,7 @@ import { readInstallerVariant } from './prepare-installer';
 /** The attempt is recorded first, so that a machine that is installing the image is not told again after a crash. */
 export async function replaceImage(
   tools: StepTools,
-  { machineId, schematicId, from, to }: Extract<ClusterStep, { type: 'ReplaceImage' }>,
+  { machineId, schematicId, from, to }: StepOf<'ReplaceImage'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -1,5 +1,5 @@
 /** Restarts a kubelet so that it registers its Node again. */
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import { normal } from '../step-events';
@@ -10,7 +10,7 @@ import { nodeNameOf } from '../../../domain/machines/reported-names';
 /** Restarts a kubelet whose Node is missing. Kubernetes is asked first, because Talos's Node status may be stale. */
 export async function restartKubelet(
   tools: StepTools,
-  { machineId, viaMachineId, target: hostname }: Extract<ClusterStep, { type: 'RestartKubelet' }>,
+  { machineId, viaMachineId, target: hostname }: StepOf<'RestartKubelet'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

@@ -1,5 +1,5 @@
 /** Executes one repair action on a machine. It is recorded first, so that a failed or hung action leads to the next. */
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
@@ -7,7 +7,7 @@ import { findMachine, targetOf } from '../step-target';
 
 export async function repairMachine(
   tools: StepTools,
-  { machineId, action, request, because, checkedAt }: Extract<ClusterStep, { type: 'RepairMachine' }>,
+  { machineId, action, request, because, checkedAt }: StepOf<'RepairMachine'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -28,7 +28,7 @@ export async function repairMachine(
 
 export function withdrawPowerCycle(
   { store }: StepTools,
-  { machineId, because }: Extract<ClusterStep, { type: 'WithdrawPowerCycle' }>,
+  { machineId, because }: StepOf<'WithdrawPowerCycle'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -41,7 +41,7 @@ export function withdrawPowerCycle(
 
 export function endRequest(
   { store }: StepTools,
-  { kind, outcome, markedId, because: message }: Extract<ClusterStep, { type: 'EndRequest' }>,
+  { kind, outcome, markedId, because: message }: StepOf<'EndRequest'>,
   { cluster }: ClusterRows,
   lease: Lease,
 ): Promise<void> {

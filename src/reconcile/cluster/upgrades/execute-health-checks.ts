@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { HealthCheckSpec } from '../../../domain/clusters/cluster-spec';
 import { readHealthCheck } from '../../../domain/manifest/read-health-check';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { HealthCheckResult } from '../../../domain/planner/model/health-check-round';
 import { DomainError } from '../../../domain/shared/errors';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
@@ -19,7 +19,7 @@ const KEEP_SECONDS = 3600;
 
 export async function runHealthChecks(
   tools: StepTools,
-  { round, names, viaMachineId, target }: Extract<ClusterStep, { type: 'RunHealthChecks' }>,
+  { round, names, viaMachineId, target }: StepOf<'RunHealthChecks'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

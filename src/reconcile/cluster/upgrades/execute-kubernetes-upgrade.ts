@@ -6,7 +6,7 @@ import {
   type ComponentImage,
 } from '../../../domain/machine-config/render/kubernetes-images';
 import { instancesOf } from '../../../domain/machines/component-instances';
-import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { MachineKubernetes, PulledImages } from '../../../domain/planner/model/cluster-snapshot';
 import { sentComponents, sentNames } from '../../../domain/planner/observe/verify-components';
 import { DomainError } from '../../../domain/shared/errors';
@@ -21,7 +21,6 @@ import { renderForMachine } from '../config/render-for-machine';
 import { sendConfig } from '../config/send-config';
 import { findMachine, findSet, targetOf } from '../step-target';
 
-type StepOf<T extends ClusterStep['type']> = Extract<ClusterStep, { type: T }>;
 
 const withVersions = (machine: MachineRow, versions: ComponentVersions): MachineRow => ({
   ...machine,

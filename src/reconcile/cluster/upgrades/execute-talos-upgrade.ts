@@ -1,6 +1,6 @@
 /** Upgrades Talos on one machine and records the outcome. */
 import { upgradeInstaller } from '../../../domain/machine-config/render/upgrade-installer';
-import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { whyNotInterrupt } from '../../../domain/planner/disruption/disruption-safety';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
@@ -12,8 +12,6 @@ import { machineConfigInput } from '../config/machine-config-inputs';
 import { probeMachines, withFacts } from '../observe/probe-machines';
 import { readInstallerVariant, registerOwnSchematic } from '../provision/prepare-installer';
 import { findMachine, findSet, targetOf } from '../step-target';
-
-type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
 /** Upgrades Talos on a machine. It is recorded first, so that after a crash no other control-plane machine is disrupted. */
 export async function upgradeTalos(
