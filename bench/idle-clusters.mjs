@@ -9,7 +9,7 @@ import { median, progress, report } from './measure.mjs';
 const require = createRequire(import.meta.url);
 const { v7 } = require('uuid');
 const { CertificateAuthority } = require('../dist/infrastructure/pki/certificate-authority.js');
-const { ClientIdentities } = require('../dist/infrastructure/talos/client-identities.js');
+const { ClientIdentities } = require('../dist/infrastructure/talos/connection/client-identities.js');
 const { GrpcMachineWatches } = require('../dist/infrastructure/talos/grpc-machine-watches.js');
 const { ReconcilePool } = require('../dist/infrastructure/prisma/reconcile/reconcile-pool.js');
 const { PgLeaseRepository } = require('../dist/infrastructure/prisma/reconcile/reconcile-leases.js');

@@ -12,7 +12,7 @@ import { startTunnelService, type TunnelService } from '../gateways/link/tunnel-
 import { ClusterWorkerCertificates } from '../infrastructure/pki/cluster-worker-certificates';
 import { PrismaEndpointRepository } from '../infrastructure/prisma/clusters/prisma-endpoint.repository';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
-import { ClientIdentities } from '../infrastructure/talos/client-identities';
+import { ClientIdentities } from '../infrastructure/talos/connection/client-identities';
 import { GrpcMaintenanceMachines } from '../infrastructure/talos/grpc-maintenance-machines';
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
 import { TalosRemovedMachines } from '../infrastructure/talos/talos-removed-machines';

@@ -3,7 +3,7 @@ import { BullmqCollectionQueue } from '../infrastructure/bullmq/bullmq-collectio
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
-import { ClientIdentities } from '../infrastructure/talos/client-identities';
+import { ClientIdentities } from '../infrastructure/talos/connection/client-identities';
 import { CollectionRepository } from '../modules/monitoring/collection.repository';
 import { ControlPlaneRepository } from '../modules/monitoring/control-plane.repository';
 import { MetricsCollector } from '../modules/monitoring/metrics-collector';

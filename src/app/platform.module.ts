@@ -19,7 +19,7 @@ import { PrismaSecretRepository } from '../infrastructure/secrets/prisma-secret.
 import { StoredClusterSecrets } from '../infrastructure/secrets/stored-cluster-secrets';
 import { StoredLinkKeys } from '../infrastructure/secrets/stored-link-keys';
 import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
-import { ClientIdentities } from '../infrastructure/talos/client-identities';
+import { ClientIdentities } from '../infrastructure/talos/connection/client-identities';
 import { SharedRates } from '../modules/access/shared-rates';
 import { LinkKeyRepository } from '../modules/link/link-keys';
 import { ProviderCa } from '../modules/providers/agents/provider-ca';

@@ -4,7 +4,7 @@ import { KubernetesReads } from '../gateways/talos-proxy/kubernetes-reads';
 import { TalosProxy } from '../gateways/talos-proxy/talos-proxy';
 import { readForSupport } from '../infrastructure/kubernetes/read-for-support';
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
-import { Http2NodeConnections } from '../infrastructure/talos/http2-node-connections';
+import { Http2NodeConnections } from '../infrastructure/talos/connection/http2-node-connections';
 import { Authenticator } from '../modules/access/authenticator';
 import { SupportTrail } from '../modules/access/support-trail';
 import { TokenLookupRepository } from '../modules/access/token-lookup.repository';

@@ -26,7 +26,7 @@ import { dueKeys } from '../infrastructure/prisma/reconcile/reconcile-sweep';
 import { WorkerStandby } from '../infrastructure/prisma/reconcile/worker-standby';
 import { PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
 import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
-import { ClientIdentities } from '../infrastructure/talos/client-identities';
+import { ClientIdentities } from '../infrastructure/talos/connection/client-identities';
 import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches';
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
 import { TalosEtcdMaintenance } from '../infrastructure/talos/talos-etcd-maintenance';

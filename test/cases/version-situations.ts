@@ -3,8 +3,8 @@
  * what its verdict comes down to, and what the rules say to it.
  */
 import { allAt, spanOf } from '../../src/domain/kubernetes/components';
-import { talosVersionState } from '../../src/domain/planner/observe/observe-talos-versions';
-import { UNHEALTHY_LIMIT_MS } from '../../src/domain/planner/observe/unhealthy-machines';
+import { talosVersionState } from '../../src/domain/planner/observe/changes/observe-talos-versions';
+import { UNHEALTHY_LIMIT_MS } from '../../src/domain/planner/observe/health/unhealthy-machines';
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../support/a-cluster';
 import { change, create, planned, written, type Answer } from './ask-rules';
 

@@ -7,7 +7,7 @@ import { json } from 'node:stream/consumers';
 import type { MachineFacts } from '../../src/domain/machines/machine-facts';
 import { etcdAt, requestComponent } from '../../src/infrastructure/monitoring/component-request';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { TalosEtcdMaintenance } from '../../src/infrastructure/talos/talos-etcd-maintenance';
 import { freePort } from '../support/free-port';
 import { newSecrets, temporaryDirectory, until } from '../support/simulated-cloud';

@@ -6,7 +6,7 @@ import { rowsOf } from '../../src/database/statements/read-cluster-state';
 import { step } from '../../src/domain/planner/model/cluster-step';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { newId } from '../../src/platform/ids';
-import { abandonMachines } from '../../src/reconcile/cluster/membership/execute-abandonment';
+import { abandonMachines } from '../../src/reconcile/cluster/moves/execute-abandonment';
 import { A_SPEC, later, T0 } from '../support/a-cluster';
 import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
 import { stepTools } from '../support/step-tools';

@@ -1,5 +1,5 @@
 /** The server's Talos client against a simulated machine that has a past: old containers, boots and installs. */
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
 import type { ConfiguredTarget } from '../../src/reconcile/ports/talos-machines';
 import type { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';

@@ -18,9 +18,9 @@ const VERSION = '/machine.MachineService/Version';
 
 /** The names of the guard functions that are currently disabled. */
 const mockAway = new Set<string>();
-jest.mock('../../src/modules/clusters/admit-to-machine', () => {
+jest.mock('../../src/modules/clusters/machines/admit-to-machine', () => {
   const { admitToMachine, ...others } = jest.requireActual<{ admitToMachine: (...all: unknown[]) => void }>(
-    '../../src/modules/clusters/admit-to-machine',
+    '../../src/modules/clusters/machines/admit-to-machine',
   );
   return {
     ...others,

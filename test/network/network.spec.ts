@@ -276,7 +276,7 @@ describe.each(checked)('a workload with $name control-plane nodes', (cluster) =>
 
 test('kubectl top works after the CA rotation, also for the worker that joined later', () => expectTop(2));
 
-test("the Service of the Talos suite's stage replace-pool answers through the API server", async () => {
+test('a web Service answers through the API server, and both workers have the label of their pool', async () => {
   for (const { path, body } of WEB_MANIFESTS) {
     await hidden.kubectl(`create --raw ${path} -f -`, JSON.stringify(body));
   }

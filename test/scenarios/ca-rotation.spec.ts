@@ -1,9 +1,9 @@
 /** Tests CA rotation on a running cluster. Certificates from the old CAs must be rejected afterwards. */
 import { Metadata } from '@grpc/grpc-js';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
-import { TalosConnection } from '../../src/infrastructure/talos/talos-connection';
+import { TalosConnection } from '../../src/infrastructure/talos/connection/talos-connection';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
 

@@ -5,7 +5,7 @@ import { Test, type TestingModule } from '@nestjs/testing';
 import { KubeGatewayModule } from '../../src/app/kube-gateway.module';
 import { PlatformModule } from '../../src/app/platform.module';
 import { parseConfigDocuments, valueAt } from '../../src/domain/machine-config/config-document';
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { loadConfig } from '../../src/platform/config/config';

@@ -1,7 +1,7 @@
 /** MANAGED_CONFIG_PATCH on a running cluster. */
 import { FleetUpgradeWorkerModule } from '../../src/app/fleet-upgrade-worker.module';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
 

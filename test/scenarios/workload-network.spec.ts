@@ -1,5 +1,5 @@
 /** What Quorate does with the networks that machines report: MTU, address clashes and KubeSpan peers. */
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';

@@ -9,7 +9,7 @@ import type { Client } from 'pg';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { newId } from '../../src/platform/ids';
 import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';

@@ -7,7 +7,7 @@ import {
 } from '../../src/generated/proto/talos/machine/machine';
 import { generateSecretsBundle } from '../../src/infrastructure/pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { resourceOf, startFakeTalos, type FakeTalos, type FakeTalosOptions } from '../fakes/talos-server';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
 

@@ -11,7 +11,7 @@ import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { KubernetesNodes } from '../../src/infrastructure/kubernetes/kubernetes-nodes';
 import { RestKubernetesObjects } from '../../src/infrastructure/kubernetes/rest-kubernetes-objects';
-import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import type { ConfiguredTarget } from '../../src/reconcile/ports/talos-machines';
 import { bootstrapManifests } from '../../src/simulator/kubernetes/bootstrap-manifests';
 import { fieldAt } from '../../src/simulator/kubernetes/kube-object';

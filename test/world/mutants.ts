@@ -4,11 +4,11 @@
  */
 import { COMPONENTS } from '../../src/domain/kubernetes/components';
 import * as machineEnd from '../../src/domain/planner/disruption/plan-machine-teardown';
-import * as departures from '../../src/domain/planner/observe/leaving-machines';
+import * as departures from '../../src/domain/planner/observe/etcd/leaving-machines';
 import * as table from '../../src/domain/planner/disruption-table';
-import * as membership from '../../src/domain/planner/observe/observe-membership';
+import * as membership from '../../src/domain/planner/observe/etcd/observe-membership';
 import * as bootstrap from '../../src/domain/planner/provision/plan-bootstrap';
-import * as restore from '../../src/domain/planner/observe/observe-restore';
+import * as restore from '../../src/domain/planner/observe/etcd/observe-restore';
 import {
   type ClusterSnapshot,
   type MachineRequestView,
@@ -17,24 +17,24 @@ import {
 } from '../../src/domain/planner/model/cluster-snapshot';
 import type { Decision } from '../../src/domain/planner/model/cluster-plan';
 import { step, type ClusterStep } from '../../src/domain/planner/model/cluster-step';
-import { awaitsBootstrap } from '../../src/domain/planner/observe/observe-bootstrap';
-import { observeKubernetes } from '../../src/domain/planner/observe/observe-kubernetes';
-import { observeRollout } from '../../src/domain/planner/observe/observe-talos-versions';
-import * as turnover from '../../src/domain/planner/observe/observe-turnover';
+import { awaitsBootstrap } from '../../src/domain/planner/observe/etcd/observe-bootstrap';
+import { observeKubernetes } from '../../src/domain/planner/observe/changes/observe-kubernetes';
+import { observeRollout } from '../../src/domain/planner/observe/changes/observe-talos-versions';
+import * as turnover from '../../src/domain/planner/observe/supply/observe-turnover';
 import * as counting from '../../src/domain/quorum/etcd-membership';
 import type { EtcdMember, Membership } from '../../src/domain/quorum/etcd-membership';
 import * as lastWord from '../../src/domain/version/check-upgrade-call';
 import * as departure from '../../src/reconcile/cluster/membership/execute-departure';
 import * as history from '../../src/domain/machines/machine-history';
 import * as presence from '../../src/domain/machines/machine-presence';
-import * as lastCopy from '../../src/domain/planner/observe/last-copy';
-import * as backups from '../../src/domain/planner/observe/observe-backups';
+import * as lastCopy from '../../src/domain/planner/observe/etcd/last-copy';
+import * as backups from '../../src/domain/planner/observe/etcd/observe-backups';
 import * as health from '../../src/domain/machines/evaluate-machine-health';
 import type { MachineFacts } from '../../src/domain/machines/machine-facts';
 import * as outages from '../../src/domain/machines/machine-outages';
 import * as awaitBackup from '../../src/domain/planner/disruption/await-backup';
-import * as availability from '../../src/domain/planner/observe/is-available';
-import * as window from '../../src/domain/planner/observe/observe-window';
+import * as availability from '../../src/domain/planner/observe/health/is-available';
+import * as window from '../../src/domain/planner/observe/changes/observe-window';
 import * as repair from '../../src/domain/planner/remediation/plan-repair';
 import * as requestedRepair from '../../src/domain/planner/remediation/plan-requested-repair';
 import * as recheck from '../../src/domain/planner/remediation/recheck-power-cycle';
@@ -44,7 +44,7 @@ import * as backupStatus from '../../src/database/statements/backup-status';
 import * as protection from '../../src/domain/planner/autoscaling/protect-machine';
 import * as scaling from '../../src/domain/planner/autoscaling/scale-pool';
 import * as operatorRestore from '../../src/domain/planner/backups/operator-restore';
-import * as platformWork from '../../src/domain/planner/observe/platform-work';
+import * as platformWork from '../../src/domain/planner/observe/changes/platform-work';
 
 interface Change {
   readonly module: object;

@@ -9,7 +9,7 @@ import {
   type MachineView,
 } from '../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
-import { isMachineReady } from '../../src/domain/planner/observe/machine-health';
+import { isMachineReady } from '../../src/domain/planner/observe/health/machine-health';
 import { rollKeepsWorkers } from './roll-invariant';
 import type { Machine } from './universe/machine';
 import type { Surroundings } from './universe/talos-api';

@@ -118,6 +118,6 @@ describe('an agent that', () => {
   });
 });
 
-it('is flawed exists for each check, so every check can fail', () => {
+it('the list of flaws has one for each check, so every check can fail', () => {
   expect(new Set(BREAKS.map(([, promise]) => promise))).toEqual(new Set(PROMISE_NAMES));
 });

@@ -7,7 +7,7 @@ import { PrismaRecoveredClusters } from '../../infrastructure/prisma/platform-ba
 import { PrismaTenantUnitOfWork } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { PrismaSecretRepository } from '../../infrastructure/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../../infrastructure/secrets/stored-cluster-secrets';
-import { ClientIdentities } from '../../infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../infrastructure/talos/grpc-talos-machines';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { ConfigError, loadConfig, sessionUrls } from '../../platform/config/config';

@@ -1,5 +1,5 @@
 import type { MachineFacts } from '../../domain/machines/machine-facts';
-import { hasConfig } from '../../domain/planner/observe/machine-health';
+import { hasConfig } from '../../domain/planner/observe/health/machine-health';
 import { historyFrom } from './json-columns';
 
 export const CONFIG_MARKS = { configAppliedAt: true, kubernetes: true, facts: true, history: true } as const;

@@ -2,26 +2,11 @@
 import type { Prisma } from '../../generated/prisma/client';
 import type { MachineHistory } from '../../domain/machines/machine-history';
 import type { Outage } from '../../domain/machines/machine-outages';
-import type {
-  BackupView,
-  BootstrapManifests,
-  MembershipChange,
-  Removal,
-  ResetAttempts,
-  StrayMember,
-} from '../../domain/planner/model/cluster-snapshot';
-import type { RestoreView } from '../../domain/planner/model/restore-view';
-import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
+import type { BackupView, BlockedDrain, BootstrapManifests, CaRotationView, DiscoveryCheck, NodeDrain, EtcdUpkeep, MaintenanceView, MembershipChange, RecoveryView, Removal, ResetAttempts, RestoreView, StrayMember, UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
 import { platformVersionsOf, type MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
-import type { MaintenanceView } from '../../domain/planner/model/maintenance-view';
-import type { BlockedDrain, Drain } from '../../domain/planner/model/drain';
-import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
-import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Hold } from '../../domain/shared/hold';
 import type { ClusterRow, ManifestRecord } from '../../reconcile/cluster/cluster-rows';
-import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
-import type { RecoveryView } from '../../domain/planner/model/recovery-view';
 
 export const json = (value: unknown): Prisma.InputJsonValue =>
   JSON.parse(JSON.stringify(value)) as Prisma.InputJsonValue;
@@ -120,9 +105,9 @@ export function schematicsFrom(stored: unknown): ClusterRow['schematics'] {
   );
 }
 
-export function drainFrom(stored: unknown): Drain {
+export function drainFrom(stored: unknown): NodeDrain {
   const { startedAt, triedAt, left, endedAt, blockedAt, ...rest } = stored as Record<
-    Exclude<keyof Drain, 'budgets'>,
+    Exclude<keyof NodeDrain, 'budgets'>,
     string
   > & {
     left: string[];

@@ -4,7 +4,7 @@ import type { MarkKind } from '../../domain/machines/machine-marks';
 import { aliasesOf } from '../../domain/providers/placement';
 import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import { resourcesOf, type ChosenSize, type MachineShape } from '../../domain/sizes/size-tiers';
-import type { MachineSetView, RemediationView, SetSupply } from '../../domain/planner/model/cluster-snapshot';
+import type { HealthCheckRound, MachineSetView, RemediationView, SetSupply } from '../../domain/planner/model/cluster-snapshot';
 import type {
   ClusterRow,
   ClusterRows,
@@ -38,7 +38,6 @@ import {
 import type { Turnover } from '../../domain/clusters/turnover';
 import { requestsOf, wasReshaped } from './request-rows';
 import { resolveSelectors } from './resolve-selectors';
-import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 import type { StoredMove } from '../../domain/planner/model/move-view';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';

@@ -1,6 +1,9 @@
 /**
- * Gives a control-plane machine the autoscaler's files, and with hidden nodes its static pod. Talos writes `machine.files`
- * only at boot, but the files of an ExtensionServiceConfig at once, also if no extension has its name.
+ * The config patch that puts the autoscaler's kubeconfig and certificates on a control-plane machine. If the cluster
+ * hides its control-plane Nodes, the patch also adds the autoscaler as a static pod.
+ *
+ * The files are declared in an ExtensionServiceConfig, although there is no such extension. Talos writes that
+ * document's files at once, whereas `machine.files` would need a reboot.
  */
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { MANAGED_PATCH_WEIGHT } from '../patch/managed-patches';

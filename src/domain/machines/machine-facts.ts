@@ -3,7 +3,6 @@ import type { BlockingWebhook } from '../kubernetes/blocking-webhooks';
 import type { ComponentVersions } from '../kubernetes/components';
 import type { ObservedLink } from '../link/link-state';
 import type { ServingRequest } from '../metrics-server/serving-certificates';
-import type { MachineNetwork } from '../network/machine-network';
 import type { Overlay } from '../schematic/schematic';
 
 export const MACHINE_STAGES = [
@@ -152,4 +151,21 @@ export interface MachineFacts {
   readonly isCordoned?: true;
   /** Why the probe failed. For operators only; may contain addresses. */
   readonly error?: string;
+}
+
+/** A machine's network, as Talos reports it. */
+export interface MachineNetwork {
+  /** The addresses that KubeSpan routes to this machine from all others, without prefix lengths. */
+  readonly addresses: readonly string[];
+  /** The default gateways and the resolvers. */
+  readonly dependsOn: readonly string[];
+  /** The smallest MTU among the links that have a default route. */
+  readonly mtu?: number;
+}
+
+/** What a machine reports about itself in maintenance mode. */
+export interface MachineHardware {
+  readonly cpus: number;
+  readonly memoryBytes: number;
+  readonly disks: readonly { readonly path: string; readonly sizeBytes: number; readonly model: string }[];
 }

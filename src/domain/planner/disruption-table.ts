@@ -6,7 +6,7 @@ import { planConfigReboots } from './config/plan-config-reboots';
 import { planConfigRollout } from './config/plan-config-rollout';
 import { afterPatchBackup } from './disruption/await-backup';
 import type { DisruptionRow } from './disruption/choose-disruption';
-import { kubernetesHoldOf, rebootHoldOf, talosHoldOf } from './observe/upgrade-hold';
+import { kubernetesHoldOf, rebootHoldOf, talosHoldOf } from './observe/changes/upgrade-hold';
 import { afterHealthChecks } from './upgrades/gate-on-health-checks';
 import { unlessHeld } from './upgrades/hold-upgrades';
 import { planKubernetesUpgrade } from './upgrades/plan-kubernetes-upgrade';

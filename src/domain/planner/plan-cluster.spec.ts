@@ -1,7 +1,7 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import { BOOTSTRAP_SETTLE_MS } from './provision/plan-bootstrap';
-import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './observe/config-status';
-import { poolRequests } from './observe/observe-turnover';
+import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './observe/changes/config-status';
+import { poolRequests } from './observe/supply/observe-turnover';
 import { planCluster } from './plan-cluster';
 import { RESET_DEADLINE_MS, RESET_RETRY_MS } from './disruption/plan-machine-teardown';
 

@@ -7,12 +7,12 @@ import { chooseDisruption } from './disruption/choose-disruption';
 import { DISRUPTIONS } from './disruption-table';
 import { clusterConditions } from './status/cluster-conditions';
 import { findStuck } from './status/find-stuck';
-import { nameCommands } from './status/name-commands';
-import { abandonLostMachines } from './backups/plan-abandonment';
+import { addCommandsToWaits } from './status/add-commands-to-waits';
+import { abandonLostMachines } from './moves/plan-abandonment';
 import { awaitJournal } from './backups/await-journal';
 import { withdrawOperatorRestore } from './backups/operator-restore';
 import { dropEndedRestore, withholdRecovered } from './backups/platform-recovery';
-import { withoutDataLoss } from './observe/last-copy';
+import { withoutDataLoss } from './observe/etcd/last-copy';
 import { planAffiliateCleanup } from './membership/plan-affiliate-cleanup';
 import { awaitFinalBackup } from './disruption/await-backup';
 import { planBootstrap, skipBootstrapOnRemediated } from './provision/plan-bootstrap';
@@ -23,7 +23,7 @@ import { planNodeCleanup } from './disruption/plan-node-cleanup';
 import { planBlockEnd, planUncordon } from './disruption/plan-drain';
 import { configsAfterGatewayPort, planGatewayPort } from './provision/plan-gateway-port';
 import { planMachineConfigs } from './config/plan-machine-configs';
-import { planMove } from './membership/plan-move';
+import { planMove } from './moves/plan-move';
 import { planMachineSupply } from './provision/plan-machine-supply';
 import { planManifests } from './manifests/plan-manifests';
 import { planNodeReturn } from './remediation/plan-node-return';
@@ -159,7 +159,7 @@ function addDiagnosis(snapshot: ClusterSnapshot, draft: DraftPlan): ClusterPlan 
     ...draft,
     stuck,
     verdict: { ...judgeHealth(snapshot, draft.state), ...(workers && { workers }) },
-    explain: nameCommands(draft.explain, snapshot.cluster.name, stuck, draft.conditions),
+    explain: addCommandsToWaits(draft.explain, snapshot.cluster.name, stuck, draft.conditions),
   };
 }
 

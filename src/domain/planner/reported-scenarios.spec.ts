@@ -2,7 +2,7 @@
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import type { EtcdMemberFact } from '../machines/machine-facts';
 import { STARTUP_LIMIT_MS } from '../machines/startup-progress';
-import { UNHEALTHY_LIMIT_MS } from './observe/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from './observe/health/unhealthy-machines';
 import { planCluster } from './plan-cluster';
 import { STRAY_AFTER_MS, JOINING_LIMIT_MS } from './membership/plan-membership-repair';
 

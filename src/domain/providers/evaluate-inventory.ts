@@ -64,7 +64,10 @@ export interface Inventory {
   readonly now: Date;
   /** How long ago the inventory listing began. Older agents do not report this. */
   readonly ageMs?: number | undefined;
-  /** Inventory results more recent than this do not count twice, because listings can be delayed or concurrent. */
+  /**
+   * How long after a machine was last seen, or first missed, a listing must begin in order to count as new evidence.
+   * Otherwise two concurrent or delayed listings could report the same absence twice, and the machine would be gone.
+   */
   readonly settleMs: number;
 }
 

@@ -3,7 +3,7 @@ import { createTls } from '../../platform/network/grpc-tls';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterClient, ClusterService } from '../../generated/proto/talos/discovery/discovery';
 import { Discovery, type Affiliate } from '../../reconcile/ports/discovery';
-import { unary } from '../talos/talos-connection';
+import { unary } from '../talos/connection/talos-connection';
 import { openAffiliateRecord } from './affiliate-record';
 
 export interface GrpcDiscoveryOptions {

@@ -1,6 +1,6 @@
 import { request, type Agent, type RequestOptions } from 'node:https';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
-import { contextOf, type ClientIdentity } from '../talos/talos-connection';
+import { contextOf, type ClientIdentity } from '../talos/connection/talos-connection';
 import { MachineAgent } from './machine-agent';
 
 export interface KubernetesTarget {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ClusterNodes, type DrainResult } from '../../reconcile/ports/cluster-nodes';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
-import type { ClientIdentities } from '../talos/client-identities';
+import type { ClientIdentities } from '../talos/connection/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { blockingBudget } from './blocking-budget';
 import {

@@ -12,7 +12,7 @@ import {
   type StartedRestart,
 } from '../../reconcile/ports/kubernetes-objects';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
-import type { ClientIdentities } from '../talos/client-identities';
+import type { ClientIdentities } from '../talos/connection/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { applyObjects, serverSideApply } from './apply-objects';
 import { parseJson } from './kubernetes-response';

@@ -4,7 +4,7 @@ import { pipeline, type Readable } from 'node:stream';
 import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { dialMachine, splitEndpoint, type Target } from '../../platform/network/machine-dialer';
-import { type ClientIdentity, contextOf } from '../talos/talos-connection';
+import { type ClientIdentity, contextOf } from '../talos/connection/talos-connection';
 import { talosHas } from '../../domain/version/talos-capabilities';
 
 export interface ComponentTarget extends Target {

@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
 import type { ControlPlane } from '../../modules/monitoring/control-planes';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
-import { ClientIdentities } from '../talos/client-identities';
-import type { ClientIdentity } from '../talos/talos-connection';
+import { ClientIdentities } from '../talos/connection/client-identities';
+import type { ClientIdentity } from '../talos/connection/talos-connection';
 
 export interface PlaneCredentials {
   readonly talos: ClientIdentity;

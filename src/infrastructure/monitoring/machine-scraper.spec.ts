@@ -11,7 +11,7 @@ import { etcdAt } from './component-request';
 import { ControlPlaneCredentials } from './control-plane-credentials';
 import { MachineScraper } from './machine-scraper';
 import type { TLSSocket } from 'node:tls';
-import { ClientIdentities } from '../talos/client-identities';
+import { ClientIdentities } from '../talos/connection/client-identities';
 
 const METRICS = `# TYPE apiserver_request_total counter
 apiserver_request_total{code="200",verb="GET"} 1e+02

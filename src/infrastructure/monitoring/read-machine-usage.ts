@@ -1,7 +1,7 @@
 import type { MachineReading } from '../../domain/monitoring/derive-sample';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
-import { type ClientIdentity, type TalosConnection, unary } from '../talos/talos-connection';
-import { withConnection } from '../talos/shared-connections';
+import { type ClientIdentity, type TalosConnection, unary } from '../talos/connection/talos-connection';
+import { withConnection } from '../talos/connection/shared-connections';
 
 type Part = Partial<MachineReading>;
 

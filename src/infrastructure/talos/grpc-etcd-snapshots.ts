@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { DomainError } from '../../domain/shared/errors';
 import { EtcdSnapshots } from '../../reconcile/ports/etcd-snapshots';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
-import { commandFailure, isServiceError } from './call-failures';
-import { ClientIdentities } from './client-identities';
-import { TalosConnection } from './talos-connection';
+import { commandFailure, isServiceError } from './connection/call-failures';
+import { ClientIdentities } from './connection/client-identities';
+import { TalosConnection } from './connection/talos-connection';
 
 /** The upload chunk size, far below Talos's message size limit. */
 const PART_BYTES = 256 * 1024;

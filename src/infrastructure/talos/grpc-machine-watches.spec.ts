@@ -2,7 +2,7 @@ import { EtcdMemberAlarm_AlarmType } from '../../generated/proto/talos/machine/m
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { generateSecretsBundle } from '../pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../pki/rsa-key-pool';
-import { ClientIdentities } from './client-identities';
+import { ClientIdentities } from './connection/client-identities';
 import { resourceOf, startFakeTalos } from '../../../test/fakes/talos-server';
 import { GrpcMachineWatches } from './grpc-machine-watches';
 

@@ -16,20 +16,20 @@ import {
   type TalosUpgrade,
   type TalosTarget,
 } from '../../reconcile/ports/talos-machines';
-import { commandFailure, isServiceError, messageOf } from './call-failures';
-import type { ClientIdentities } from './client-identities';
+import { commandFailure, isServiceError, messageOf } from './connection/call-failures';
+import type { ClientIdentities } from './connection/client-identities';
 import { reboot, upgradeAtOnce, writeTalos } from './install-talos';
 import { listBootstrapManifests } from './list-bootstrap-manifests';
 import { listDedicatedVolumes } from './list-dedicated-volumes';
 import { listDisks } from './list-disks';
 import { applyConfig, readConfig } from './machine-config-calls';
-import { probeMachine } from './probe-machine';
+import { probeMachine } from './probe/probe-machine';
 import { pullFailure, pullImage } from './pull-image';
 import { readLog } from './read-log';
 import { readRunningImage } from './read-running-image';
 import { verifyMachine } from './verify-machine';
-import { TalosConnection, unary } from './talos-connection';
-import { closeConnections, withConnection } from './shared-connections';
+import { TalosConnection, unary } from './connection/talos-connection';
+import { closeConnections, withConnection } from './connection/shared-connections';
 import { wantsStaging } from '../../domain/version/wants-staging';
 import { talosHas } from '../../domain/version/talos-capabilities';
 

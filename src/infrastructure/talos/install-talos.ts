@@ -10,7 +10,7 @@ import {
   UpgradeRequest_RebootMode,
 } from '../../generated/proto/talos/machine/machine';
 import { NAMESPACES, pullFailure, pullImage } from './pull-image';
-import { collect, MESSAGE_BYTES, unary, type TalosConnection } from './talos-connection';
+import { collect, MESSAGE_BYTES, unary, type TalosConnection } from './connection/talos-connection';
 
 /** Returns once the machine has pulled the image and accepted the call. */
 export async function upgradeAtOnce(

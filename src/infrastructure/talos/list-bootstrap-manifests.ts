@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import { toObjects, type KubernetesObject } from '../../domain/manifest/read-manifest';
 import { listResources } from './read-resource';
-import { MESSAGE_BYTES, type TalosConnection } from './talos-connection';
+import { MESSAGE_BYTES, type TalosConnection } from './connection/talos-connection';
 
 /** Lists manifests in the order that Talos applies them, by name. Each holds a list of objects. */
 export async function listBootstrapManifests(

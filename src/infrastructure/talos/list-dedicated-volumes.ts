@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { listResources, parseSpec } from './read-resource';
-import type { TalosConnection } from './talos-connection';
+import type { TalosConnection } from './connection/talos-connection';
 
 const Spec = z.object({ location: z.string().default('') });
 

@@ -2,7 +2,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import type { MachineDisk } from '../../domain/disk/choose-install-disk';
 import { listResources } from './read-resource';
-import type { TalosConnection } from './talos-connection';
+import type { TalosConnection } from './connection/talos-connection';
 
 const text = z.string().default('');
 const flag = z.boolean().default(false);

@@ -9,11 +9,11 @@ import {
   type ApplyConfiguration,
 } from '../../generated/proto/talos/machine/machine';
 import type { ConfigMode, ConfigVerdict } from '../../reconcile/ports/talos-machines';
-import { isServiceError, messageOf } from './call-failures';
-import { talosVersion } from './gather-machine-facts';
+import { isServiceError, messageOf } from './connection/call-failures';
+import { talosVersion } from './probe/gather-machine-facts';
 import { reboot } from './install-talos';
 import { readResourceYaml } from './read-resource';
-import { unary, type TalosConnection } from './talos-connection';
+import { unary, type TalosConnection } from './connection/talos-connection';
 import { talosHas } from '../../domain/version/talos-capabilities';
 
 export async function readConfig(connection: TalosConnection, deadline: number): Promise<string> {

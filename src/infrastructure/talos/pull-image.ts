@@ -5,8 +5,8 @@ import { ContainerDriver, ContainerdNamespace } from '../../generated/proto/talo
 import { ImageServiceService } from '../../generated/proto/talos/machine/lifecycle';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import type { MachineImage } from '../../reconcile/ports/talos-machines';
-import { isServiceError, messageOf } from './call-failures';
-import { collect, MESSAGE_BYTES, unary, type TalosConnection } from './talos-connection';
+import { isServiceError, messageOf } from './connection/call-failures';
+import { collect, MESSAGE_BYTES, unary, type TalosConnection } from './connection/talos-connection';
 import { talosHas } from '../../domain/version/talos-capabilities';
 
 export const NAMESPACES = {

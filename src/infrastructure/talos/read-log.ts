@@ -1,8 +1,8 @@
 import { DomainError } from '../../domain/shared/errors';
 import { ContainerDriver, type Data } from '../../generated/proto/talos/common/common';
 import type { LogSource } from '../../reconcile/ports/talos-machines';
-import { containersOf, KUBERNETES, listContainers, RUNNING } from './list-containers';
-import type { TalosConnection } from './talos-connection';
+import { containersOf, KUBERNETES, listContainers, RUNNING } from './probe/list-containers';
+import type { TalosConnection } from './connection/talos-connection';
 
 const TAIL_LINES = 30;
 const MAX_BYTES = 512 * 1024;

@@ -2,7 +2,7 @@ import { ComponentLogs } from '../../modules/logs/component-logs';
 import type { ControlPlane, ControlPlaneMachine } from '../../modules/monitoring/control-planes';
 import type { ControlPlaneCredentials } from '../monitoring/control-plane-credentials';
 import { readLog } from './read-log';
-import { TalosConnection } from './talos-connection';
+import { TalosConnection } from './connection/talos-connection';
 
 const READ_MS = 5_000;
 

@@ -14,9 +14,9 @@ import {
   requestMetrics,
 } from '../monitoring/component-request';
 import { readEtcdCounters } from '../monitoring/read-counters';
-import { commandFailure } from './call-failures';
-import type { ClientIdentities } from './client-identities';
-import { TalosConnection, unary } from './talos-connection';
+import { commandFailure } from './connection/call-failures';
+import type { ClientIdentities } from './connection/client-identities';
+import { TalosConnection, unary } from './connection/talos-connection';
 
 const CALL_MS = 15_000;
 /** The timeout for calls that rewrite the etcd database. */

@@ -1,8 +1,8 @@
 import { isSameMachine } from '../../domain/machines/refuse-impostor';
 import { DomainError } from '../../domain/shared/errors';
 import type { TalosTarget } from '../../reconcile/ports/talos-machines';
-import { hardware } from './gather-machine-facts';
-import type { TalosConnection } from './talos-connection';
+import { hardware } from './probe/gather-machine-facts';
+import type { TalosConnection } from './connection/talos-connection';
 
 /**
  * An unconfigured machine is unauthenticated, and a config holds cluster secrets. So the machine's identity is checked on

@@ -6,7 +6,7 @@ import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
-import { callerOf } from './admit-to-machine';
+import { callerOf } from './machines/admit-to-machine';
 import { backUpCluster, restoreCluster } from './cluster-backup.schemas';
 import { BackUpCluster } from './commands/back-up-cluster.command';
 import { RestoreCluster } from './commands/restore-cluster.command';

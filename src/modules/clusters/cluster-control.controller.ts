@@ -5,7 +5,7 @@ import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
-import { callerOf } from './admit-to-machine';
+import { callerOf } from './machines/admit-to-machine';
 import {
   pauseCluster,
   protectCluster,

@@ -4,10 +4,9 @@ import type { ClusterSpec, ManifestSpec } from '../../domain/clusters/cluster-sp
 import type { MachineSetDraft } from '../../domain/clusters/list-machine-sets';
 import type { TenantPatchDraft } from '../../domain/clusters/list-tenant-patches';
 import { newClusterDefaults } from '../../domain/machine-config/render/new-cluster-defaults';
-import type { MachineMark, MarkKind } from '../../domain/machines/machine-marks';
 import type { MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
 import { handOverManifests } from '../../domain/manifest/hand-over-manifests';
-import { Prisma } from '../../generated/prisma/client';
+import { Prisma, type Cluster } from '../../generated/prisma/client';
 import { findOverview, listOverviews } from './cluster-overview.repository';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { OLDER_SESSIONS, OLDER_WORKERS } from '../../database/statements/worker-sessions';
@@ -23,10 +22,8 @@ import type { TenantReader, TenantTx } from '../../database/tenant-unit-of-work'
 import type {
   ClusterFilter,
   ClusterGroup,
-  ClusterMachineRow,
   ClusterOverview,
   ClusterRow,
-  ReplacementRow,
   StoredCaRotation,
   StoredHold,
   StoredRestore,
@@ -64,11 +61,7 @@ export type SpecUpdate = SpecWrite & {
   readonly maintenance?: MaintenanceRecord;
 };
 
-const REPLACEMENTS_SHOWN = 20;
-
-const rowOf = (row: unknown): ClusterRow | undefined => (row as ClusterRow | null) ?? undefined;
-const json = (value: ClusterSpec | MaintenanceRecord | WriterRecord): object => value;
-
+/** The rows of a tenant's clusters. `ClusterMachineRepository` has their machines. */
 @Injectable()
 export class ClusterRepository {
   /** Locks this cluster name until the transaction ends, even if no such cluster exists. */
@@ -81,14 +74,15 @@ export class ClusterRepository {
   }
 
   async find(tx: TenantTx, name: string): Promise<ClusterRow | undefined> {
-    return rowOf(await clientOf(tx).cluster.findFirst({ where: { name } }));
+    const row = await clientOf(tx).cluster.findFirst({ where: { name } });
+    return row === null ? undefined : toClusterRow(row);
   }
 
   /** A row has the stored verdict, which may be stale. Call this before showing it. */
   async withCurrentVerdict(tx: TenantTx, row: ClusterRow): Promise<ClusterRow> {
-    const [shown] = await clientOf(tx).$queryRaw<Pick<ClusterRow, 'verdict'>[]>`
+    const [current] = await clientOf(tx).$queryRaw<Pick<ClusterRow, 'verdict'>[]>`
       SELECT ${currentVerdict()} AS verdict FROM clusters WHERE id = ${row.id}::uuid`;
-    return { ...row, ...shown };
+    return { ...row, ...current };
   }
 
   findOverview(
@@ -102,6 +96,7 @@ export class ClusterRepository {
     return listOverviews(reader, page, input);
   }
 
+  /** Counts the clusters by state, versions and verdict. `OFFSET 0` makes PostgreSQL compute each verdict only once. */
   count(tx: TenantTx): Promise<readonly ClusterGroup[]> {
     return clientOf(tx).$queryRaw<ClusterGroup[]>`
       SELECT CASE WHEN delete_requested_at IS NULL THEN state ELSE 'Deleting' END AS state,
@@ -117,7 +112,7 @@ export class ClusterRepository {
       orderBy: { name: 'asc' },
       take: size + 1,
     });
-    return cutPage(rows as unknown as ClusterRow[], size, (row) => [row.name]);
+    return cutPage(rows.map(toClusterRow), size, (row) => [row.name]);
   }
 
   async create(tx: TenantTx, write: NewCluster): Promise<ClusterRow> {
@@ -127,9 +122,9 @@ export class ClusterRepository {
       id: newId(),
       tenantId: tx.tenantId,
       name: spec.name,
-      spec: json(spec),
+      spec: asJson(spec),
       templateText,
-      writers: json(write.writers ?? {}),
+      writers: asJson(write.writers ?? {}),
       managed,
       hiddenNodes,
       konnectivityDefault,
@@ -149,7 +144,7 @@ export class ClusterRepository {
       });
     }
     await this.writeParts(tx, row.id, write);
-    return row as unknown as ClusterRow;
+    return toClusterRow(row);
   }
 
   /** Replaces a cluster's spec, machine sets and tenant patches, and increments its generation. */
@@ -160,17 +155,17 @@ export class ClusterRepository {
       readonly spec: ClusterSpec;
       readonly manifests: Record<string, Pick<ManifestSpec, 'mode'>>;
     };
-    const row = await change(tx, id, {
+    const row = await updateRow(tx, id, {
       manifests: handOverManifests(before.manifests, [...before.spec.manifests, ...write.spec.manifests]),
-      spec: json(write.spec),
+      spec: asJson(write.spec),
       templateText: write.templateText,
-      writers: json(write.writers ?? {}),
+      writers: asJson(write.writers ?? {}),
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       ...(write.deletionProtection !== undefined && { deletionProtection: write.deletionProtection }),
       ...(write.configRevision !== undefined && { configRevision: write.configRevision }),
       unprotectedUpgrade: write.unprotectedUpgrade,
-      upgradeHold: stored(write.upgradeHold),
-      ...(write.maintenance && { maintenance: json(write.maintenance) }),
+      upgradeHold: asNullableJson(write.upgradeHold),
+      ...(write.maintenance && { maintenance: asJson(write.maintenance) }),
       generation: { increment: 1 },
     });
     await this.writeParts(tx, id, write);
@@ -183,106 +178,15 @@ export class ClusterRepository {
 
   /** Updates only a cluster's template text and its writers, which needs no reconcile. */
   async updateText(tx: TenantTx, id: string, templateText: string, writers: WriterRecord): Promise<void> {
-    await clientOf(tx).cluster.update({ where: { id }, data: { templateText, writers: json(writers) } });
+    await clientOf(tx).cluster.update({ where: { id }, data: { templateText, writers: asJson(writers) } });
   }
 
   restore(tx: TenantTx, id: string, restore: StoredRestore): Promise<ClusterRow> {
-    return change(tx, id, { restore: { ...restore, formerNodes: [...restore.formerNodes] } });
+    return updateRow(tx, id, { restore: { ...restore, formerNodes: [...restore.formerNodes] } });
   }
 
   requestDelete(tx: TenantTx, id: string, deleteRequestedAt: Date): Promise<ClusterRow> {
-    return change(tx, id, { deleteRequestedAt });
-  }
-
-  async listMachines(
-    tx: TenantTx,
-    clusterId: string,
-    { size, after }: PageRequest,
-  ): Promise<Page<ClusterMachineRow>> {
-    const rows = await clientOf(tx).clusterMachine.findMany({
-      where: { clusterId, ...(after === undefined ? {} : { name: { gt: after[0] ?? '' } }) },
-      orderBy: { name: 'asc' },
-      take: size + 1,
-    });
-    const page = cutPage(rows, size, (row) => [row.name]);
-    return { ...page, items: await withMarks(tx, page.items) };
-  }
-
-  /** Returns the last 20 machine replacements, newest first. */
-  async lastReplacements(tx: TenantTx, clusterId: string): Promise<readonly ReplacementRow[]> {
-    const rows = await clientOf(tx).remediation.findMany({
-      where: { clusterId },
-      orderBy: { startedAt: 'desc' },
-      take: REPLACEMENTS_SHOWN,
-    });
-    return rows as unknown as ReplacementRow[];
-  }
-
-  findMachine(tx: TenantTx, id: string): Promise<ClusterMachineRow | undefined> {
-    return findMachine(tx, { id });
-  }
-
-  findMachineByName(tx: TenantTx, clusterId: string, name: string): Promise<ClusterMachineRow | undefined> {
-    return findMachine(tx, { clusterId, name });
-  }
-
-  /** Sets a machine's lock, exclusion from replacement or replacement request. Null removes it. */
-  async mark(
-    tx: TenantTx,
-    machine: ClusterMachineRow,
-    kind: MarkKind,
-    mark: Omit<MachineMark, 'kind'> | null,
-  ): Promise<ClusterMachineRow> {
-    const { tenantId } = tx;
-    const { clusterId, id: machineId } = machine;
-    const key = { tenantId, clusterId, machineId, kind };
-    const { machineMark } = clientOf(tx);
-    await (mark === null
-      ? machineMark.deleteMany({ where: key })
-      : machineMark.upsert({
-          where: { tenantId_clusterId_machineId_kind: key },
-          create: { ...key, ...mark },
-          update: { isOverride: null, ...mark },
-        }));
-    const others = machine.marks.filter((one) => one.kind !== kind);
-    return { ...machine, marks: mark === null ? others : [...others, { kind, ...mark }] };
-  }
-
-  /** Returns those of the given names that are machine classes of the tenant. */
-  async knownClasses(
-    tx: TenantTx,
-    names: readonly string[],
-  ): Promise<ReadonlyMap<string, 'provider' | 'selector'>> {
-    const rows = await clientOf(tx).machineClass.findMany({
-      where: { name: { in: [...names] } },
-      select: { name: true, selector: true },
-    });
-    return new Map(rows.map(({ name, selector }) => [name, selector === null ? 'provider' : 'selector']));
-  }
-
-  /** Returns those of the given machines that are registered, and whether each is available to the cluster. */
-  async seenMachines(
-    tx: TenantTx,
-    ids: readonly string[],
-    clusterId: string | undefined,
-  ): Promise<ReadonlyMap<string, { readonly isFree: boolean }>> {
-    const rows = await clientOf(tx).machine.findMany({
-      where: { id: { in: [...ids] }, goneAt: null },
-      select: { id: true, clusterId: true, requestId: true },
-    });
-    const isFree = (row: (typeof rows)[number]): boolean =>
-      row.clusterId === null ? row.requestId === null : row.clusterId === clusterId;
-    return new Map(rows.map((row) => [row.id, { isFree: isFree(row) }]));
-  }
-
-  /** The Talos versions that the cluster's machines last reported, without the `v` prefix. */
-  async observedTalosVersions(tx: TenantTx, clusterId: string): Promise<readonly string[]> {
-    const rows = await clientOf(tx).clusterMachine.findMany({
-      where: { clusterId, talosVersion: { not: null } },
-      distinct: ['talosVersion'],
-      select: { talosVersion: true },
-    });
-    return rows.flatMap(({ talosVersion }) => talosVersion ?? []);
+    return updateRow(tx, id, { deleteRequestedAt });
   }
 
   /** Lets a halted upgrade continue, by clearing its earlier failures and any abort. */
@@ -295,7 +199,7 @@ export class ClusterRepository {
   }
 
   async setMaintenance(tx: TenantTx, id: string, record: MaintenanceRecord): Promise<void> {
-    await change(tx, id, { maintenance: json(record) });
+    await updateRow(tx, id, { maintenance: asJson(record) });
   }
 
   /** Lets the pending upgrades and config changes run to their end, whatever the maintenance window. */
@@ -312,37 +216,27 @@ export class ClusterRepository {
   }
 
   rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {
-    return change(tx, id, { caRotation: { ...rotation } });
+    return updateRow(tx, id, { caRotation: { ...rotation } });
   }
 
   setDeletionProtection(tx: TenantTx, id: string, deletionProtection: boolean): Promise<ClusterRow> {
-    return change(tx, id, { deletionProtection });
+    return updateRow(tx, id, { deletionProtection });
   }
 
   requestDefragmentation(tx: TenantTx, id: string, request: StoredHold): Promise<ClusterRow> {
-    return change(tx, id, { defragmentRequest: stored(request) });
+    return updateRow(tx, id, { defragmentRequest: asNullableJson(request) });
   }
 
   setMove(tx: TenantTx, id: string, move: StoredMove): Promise<ClusterRow> {
-    return change(tx, id, { move: stored(move) });
+    return updateRow(tx, id, { move: asNullableJson(move) });
   }
 
   setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow> {
-    return change(tx, id, { pause: stored(pause) });
+    return updateRow(tx, id, { pause: asNullableJson(pause) });
   }
 
   setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow> {
-    return change(tx, id, { upgradeHold: stored(hold) });
-  }
-
-  /** The names of the cluster's machine sets that currently have machines. */
-  async occupiedSets(tx: TenantTx, clusterId: string): Promise<readonly string[]> {
-    const rows = await clientOf(tx).clusterMachine.findMany({
-      where: { clusterId },
-      distinct: ['setName'],
-      select: { setName: true },
-    });
-    return rows.map((row) => row.setName);
+    return updateRow(tx, id, { upgradeHold: asNullableJson(hold) });
   }
 
   private async writeParts(
@@ -355,37 +249,18 @@ export class ClusterRepository {
   }
 }
 
-const stored = (hold: StoredHold | null): Prisma.InputJsonObject | typeof Prisma.DbNull =>
+/** Prisma types the JSON columns as any JSON, and `ClusterRow` as what Quorate writes into them. */
+const toClusterRow = (row: Cluster): ClusterRow => row as unknown as ClusterRow;
+
+/** Prisma accepts a plain object as JSON, but not an interface. */
+const asJson = (value: ClusterSpec | MaintenanceRecord | WriterRecord): object => value;
+
+/** Null clears the column. */
+const asNullableJson = (hold: StoredHold | null): Prisma.InputJsonObject | typeof Prisma.DbNull =>
   hold === null ? Prisma.DbNull : { ...hold };
 
-async function findMachine(
-  tx: TenantTx,
-  where: Prisma.ClusterMachineWhereInput,
-): Promise<ClusterMachineRow | undefined> {
-  const row = await clientOf(tx).clusterMachine.findFirst({ where });
-  return row === null ? undefined : (await withMarks(tx, [row]))[0];
-}
-
-type StoredMachine = Omit<ClusterMachineRow, 'marks' | 'conditions'> & { readonly conditions: unknown };
-
-async function withMarks(tx: TenantTx, rows: readonly StoredMachine[]): Promise<ClusterMachineRow[]> {
-  const marks = await clientOf(tx).machineMark.findMany({
-    where: { machineId: { in: rows.map(({ id }) => id) } },
-    orderBy: { kind: 'asc' },
-  });
-  return rows.map((row) => ({
-    ...row,
-    conditions: row.conditions as ClusterMachineRow['conditions'],
-    marks: marks
-      .filter((m) => m.machineId === row.id && m.clusterId === row.clusterId)
-      .map(({ kind, by, at, reason, isOverride }) => ({
-        ...{ kind: kind as MarkKind, by, at, reason },
-        ...(isOverride === true && { isOverride }),
-      })),
-  }));
-}
-
-async function change(tx: TenantTx, id: string, values: Prisma.ClusterUpdateInput): Promise<ClusterRow> {
+/** Writes the values and increments the row's version. */
+async function updateRow(tx: TenantTx, id: string, values: Prisma.ClusterUpdateInput): Promise<ClusterRow> {
   const data = { ...values, updatedAt: new Date(), version: { increment: 1 } };
-  return (await clientOf(tx).cluster.update({ where: { id }, data })) as unknown as ClusterRow;
+  return toClusterRow(await clientOf(tx).cluster.update({ where: { id }, data }));
 }

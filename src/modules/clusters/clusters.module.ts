@@ -21,7 +21,7 @@ import { SetClusterPauseHandler } from './commands/set-cluster-pause.command';
 import { SetDeletionProtectionHandler } from './commands/set-deletion-protection.command';
 import { TerminateClusterHandler } from './commands/terminate-cluster.command';
 import { ControlPlaneController } from './control-plane.controller';
-import { MachineControlController } from './machine-control.controller';
+import { MachineControlController } from './machines/machine-control.controller';
 import { OperatorNotices } from './operator-notices';
 import {
   CountClustersHandler,
@@ -38,6 +38,7 @@ import {
   PreviewResumeHandler,
 } from './queries/preview-change.query';
 import { PreviewRestoreHandler } from './queries/preview-restore.query';
+import { ClusterMachineRepository } from './machines/cluster-machine.repository';
 import { RestoreChecks } from './restore-checks';
 import { WindowOverrides } from './window-overrides';
 
@@ -53,6 +54,7 @@ import { WindowOverrides } from './window-overrides';
   providers: [
     BackupRepository,
     ClusterRepository,
+    ClusterMachineRepository,
     ClusterOperations,
     DeleteClusterHandler,
     IssueKubeconfigHandler,
@@ -82,6 +84,6 @@ import { WindowOverrides } from './window-overrides';
     WindowOverrides,
     ListClusterMachinesHandler,
   ],
-  exports: [ClusterOperations, ClusterRepository, OperatorNotices, WindowOverrides],
+  exports: [ClusterOperations, ClusterRepository, ClusterMachineRepository, OperatorNotices, WindowOverrides],
 })
 export class ClustersModule {}

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { isPlatformRole } from '../../domain/access/roles';
 import { EventRepository } from '../events/event.repository';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import type { Caller } from './admit-to-machine';
+import type { Caller } from './machines/admit-to-machine';
 
 /** Tells a tenant, in the cluster's timeline, what a platform operator did and why. */
 @Injectable()

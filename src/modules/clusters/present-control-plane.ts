@@ -2,8 +2,8 @@
 import { confirmedPower } from '../../domain/machines/machine-presence';
 import type { Objection } from '../../domain/planner/disruption/operator-requests';
 import type { ClusterSnapshot, MachineView } from '../../domain/planner/model/cluster-snapshot';
-import { isLeader } from '../../domain/planner/observe/machine-health';
-import { observeMembership } from '../../domain/planner/observe/observe-membership';
+import { isLeader } from '../../domain/planner/observe/health/machine-health';
+import { observeMembership } from '../../domain/planner/observe/etcd/observe-membership';
 import {
   checkDefragmentation,
   checkMachineAction,
@@ -16,7 +16,7 @@ import { optionalTimeOf } from '../../platform/http/names';
 import { presentBackup } from '../backups/backups.schemas';
 import { isVisibleToStaff, type OperationKind, type OperationRow } from '../operations/operation.repository';
 import { presentOperation } from '../operations/operations.schemas';
-import { refuseMaintenance, refuseSecondReplacement } from './check-machine-end';
+import { refuseMaintenance, refuseSecondReplacement } from './machines/check-machine-end';
 import type { ClusterMachineRow } from './cluster-rows';
 import { presentCluster, presentClusterMachine } from './clusters.schemas';
 import { PLANE_ACTIONS, PLANE_MACHINE_ACTIONS, type ControlPlaneView } from './control-plane.schemas';
@@ -31,7 +31,7 @@ import {
 } from './evaluate-cluster-actions';
 import { presentExplain } from './explain.schemas';
 import type { ControlPlaneState } from './queries/control-plane.query';
-import { servingMembers } from '../../domain/planner/observe/observe-etcd-space';
+import { servingMembers } from '../../domain/planner/observe/etcd/observe-etcd-space';
 
 const ACCESS = {
   defragment: { resource: 'control-plane', verb: 'defragment' },

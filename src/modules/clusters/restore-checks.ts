@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import { isPlatformRole } from '../../domain/access/roles';
 import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
-import { REBUILD_ACTOR } from '../../domain/planner/observe/observe-restore';
+import { REBUILD_ACTOR } from '../../domain/planner/observe/etcd/observe-restore';
 import { checkOperatorRestore } from '../../domain/planner/status/check-actions';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupRepository, type BackupRow } from '../backups/backup.repository';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
-import { admitToCluster, type Caller } from './admit-to-machine';
+import { admitToCluster, type Caller } from './machines/admit-to-machine';
 import type { ClusterRow } from './cluster-rows';
 import { ClusterRepository } from './cluster.repository';
 import { refuse, refuseWhileDeleting, refuseWhilePaused } from './evaluate-cluster-actions';

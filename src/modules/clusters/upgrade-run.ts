@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
-import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
-import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/upgrade-hold';
+import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
+import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/changes/upgrade-hold';
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterOverview } from './cluster-rows';

@@ -5,7 +5,7 @@ import type {
   FleetUpgradeState,
   FleetUpgradeView,
 } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
-import { describeHold } from '../../domain/planner/observe/upgrade-hold';
+import { describeHold } from '../../domain/planner/observe/changes/upgrade-hold';
 import { holdFrom, upgradeHoldFrom } from '../../database/statements/json-columns';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clustersPlacedAt } from '../../database/statements/placed-clusters';

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
-import { WAITS_FOR_DISCOVERY } from '../../domain/planner/observe/observe-discovery';
-import { REBUILD_ACTOR } from '../../domain/planner/observe/observe-restore';
-import { DISRUPTION_BUDGET } from '../../domain/planner/observe/platform-work';
+import { WAITS_FOR_DISCOVERY } from '../../domain/planner/observe/health/observe-discovery';
+import { REBUILD_ACTOR } from '../../domain/planner/observe/etcd/observe-restore';
+import { DISRUPTION_BUDGET } from '../../domain/planner/observe/changes/platform-work';
 import { NOT_MACHINE_FAULT } from '../../domain/planner/remediation/replacement-rules';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';

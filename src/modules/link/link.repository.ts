@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { TenantRef } from '../../domain/access/principal';
 import type { JoinClaim } from '../../domain/link/decide-join';
 import { linkAddressOf, linkEndpoints } from '../../domain/link/link-addresses';
-import type { MachineHardware } from '../../domain/link/machine-hardware';
+import type { MachineHardware } from '../../domain/machines/machine-facts';
 import { REMEMBER_REMOVED_MS, RETURN_VALID_MS, type LinkRemoval } from '../../domain/link/removed-machine';
 import type { Labels } from '../../domain/machines/select-machines';
 import { Prisma } from '../../generated/prisma/client';

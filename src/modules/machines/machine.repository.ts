@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { linkStateOf, type LinkState } from '../../domain/link/link-state';
-import type { MachineHardware } from '../../domain/link/machine-hardware';
+import type { MachineHardware } from '../../domain/machines/machine-facts';
 import type { Labels } from '../../domain/machines/select-machines';
 import { DomainError } from '../../domain/shared/errors';
 import type { MachineShape } from '../../domain/sizes/size-tiers';

@@ -1,9 +1,9 @@
 import { Command, CommandBus, CommandHandler, QueryBus, type ICommandHandler } from '@nestjs/cqrs';
 import { nextOpening, weekLater } from '../../domain/maintenance/maintenance-window';
-import { DISRUPTION_BUDGET } from '../../domain/planner/observe/platform-work';
+import { DISRUPTION_BUDGET } from '../../domain/planner/observe/changes/platform-work';
 import { compareVersions } from '../../domain/version/parse-version';
 import type { VersionPart } from '../../domain/version/resolve-versions';
-import { admitToCluster, type Caller } from '../clusters/admit-to-machine';
+import { admitToCluster, type Caller } from '../clusters/machines/admit-to-machine';
 import { ClusterOperations } from '../clusters/cluster-operations';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { refuse } from '../clusters/evaluate-cluster-actions';

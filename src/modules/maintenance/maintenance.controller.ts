@@ -1,7 +1,7 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Checked, Route, type Call } from '../../platform/http/route';
-import { callerOf } from '../clusters/admit-to-machine';
+import { callerOf } from '../clusters/machines/admit-to-machine';
 import { invocationOf } from '../tenancy/invocation-of';
 import { GetMaintenance } from './get-maintenance.query';
 import { PostponeMaintenance, StartMaintenance } from './maintenance.command';

@@ -1,7 +1,7 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { callerOf } from '../clusters/admit-to-machine';
+import { callerOf } from '../clusters/machines/admit-to-machine';
 import { presentDryRun } from '../clusters/dry-run.schemas';
 import { presentFleetUpgrade } from '../fleet-upgrades/fleet-upgrades.schemas';
 import { startOrPreview, type Started } from '../fleet-upgrades/start-or-preview';

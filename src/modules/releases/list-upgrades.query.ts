@@ -5,6 +5,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { listUpgrades, type Upgrades, type UpgradeTarget } from '../../domain/version/list-upgrades';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
+import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { VersionRules } from './version-rules';
 
@@ -27,6 +28,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly rules: VersionRules,
   ) {}
 
@@ -34,7 +36,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
     const { cluster, observedTalos } = await this.work.run(tenantId, async (tx) => {
       const found = await this.clusters.find(tx, name);
       const alive = refuseUnlessAlive(found, name);
-      return { cluster: alive, observedTalos: await this.clusters.observedTalosVersions(tx, alive.id) };
+      return { cluster: alive, observedTalos: await this.machines.observedTalosVersions(tx, alive.id) };
     });
     const { spec } = cluster;
     const { talosVersion, kubernetesVersion } = spec;

@@ -7,7 +7,7 @@ import { starterTemplate } from '../../domain/templates/starter-template';
 import { chooseStarterVersions } from '../../domain/version/choose-starter-versions';
 import { VersionRules } from '../releases/version-rules';
 import type { TemplateSource } from '../templates/ports/template-compiler';
-import { CheckTemplate } from '../templates/queries/template.query';
+import { CheckTemplate } from '../templates/queries/check-template.query';
 import type { PoolKey } from './standby.repository';
 
 /** A standby has no data, so its backups start with the claim. These lines become part of the Cluster document. */

@@ -4,7 +4,7 @@ import { DEFAULT_PROVIDER } from '../../domain/templates/read/read-managed';
 import { resourcesOf } from '../../domain/sizes/size-tiers';
 import { Count, Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
-import { ForceEndBody } from '../clusters/machine-control.schemas';
+import { ForceEndBody } from '../clusters/machines/machine-control.schemas';
 import type { PoolRow } from './standby.repository';
 
 const Version = z.strictObject({

@@ -6,7 +6,7 @@ import { isOfferSafe } from '../../domain/providers/check-offer';
 import { countMachines, withWanted, type ClassHolding } from '../../domain/quota/offered-machines';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
-import { ClusterRepository } from '../clusters/cluster.repository';
+import { TemplateReferencesRepository } from './template-references.repository';
 import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
 import { visibleOffers, type VisibleOffer } from '../offered-classes/visible-offers';
 import { TenantProviderRepository } from '../providers/tenant-provider.repository';
@@ -34,7 +34,7 @@ export interface ClassVerdict {
 export class ClassAdmission {
   constructor(
     private readonly config: Config,
-    private readonly clusters: ClusterRepository,
+    private readonly references: TemplateReferencesRepository,
     private readonly offered: OfferedClassRepository,
     private readonly providers: TenantProviderRepository,
   ) {}
@@ -53,7 +53,7 @@ export class ClassAdmission {
     if (hold) {
       await this.offered.hold(tx);
     }
-    const own = await this.clusters.knownClasses(
+    const own = await this.references.knownClasses(
       tx,
       uses.map(({ className }) => className),
     );

@@ -8,7 +8,8 @@ import { SyncTemplate } from './commands/sync-template.command';
 import { createCluster } from './create-cluster.schemas';
 import { previewToken, unlessRefused } from './preview-sync';
 import { DraftTemplate } from './queries/draft-template.query';
-import { CompileTemplate, PreviewTemplate } from './queries/template.query';
+import { CompileTemplate } from './queries/compile-template.query';
+import { PreviewTemplate } from './queries/preview-template.query';
 import { presentPreview, presentSynced, type previewTemplate } from './templates.schemas';
 
 const TERMS = { allowDowngrade: false, allowUnprotected: false };

@@ -19,6 +19,8 @@ import { PUBLIC_DISCOVERY_HOST } from '../../platform/config/discovery-settings'
 import { BackupRepository, type BackupRow } from '../backups/backup.repository';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
+import { TemplateReferencesRepository } from './template-references.repository';
+import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { checkSource } from '../clusters/restore-source';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
@@ -28,14 +30,7 @@ import { checkWriters } from './check-writers';
 import { ClassAdmission } from './class-admission';
 import { GatewayPortCheck } from './gateway-port-check';
 import { InstallationChecks, MANAGED_DISABLED } from './installation-checks';
-import {
-  TemplateCompiler,
-  type ChangeTerms,
-  type CompiledTemplate,
-  type TemplateReview,
-  type TemplateSource,
-  type TemplateVerdict,
-} from './ports/template-compiler';
+import { TemplateCompiler, type ChangeTerms, type CompiledTemplate, type TemplateReview, type TemplateSource, type TemplateVerdict } from './ports/template-compiler';
 import { previewToken } from './preview-sync';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
@@ -70,6 +65,8 @@ export class SyncPlanner {
     private readonly compiler: TemplateCompiler,
     private readonly installation: InstallationChecks,
     private readonly clusters: ClusterRepository,
+private readonly references: TemplateReferencesRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly backups: BackupRepository,
     private readonly quotas: QuotaRepository,
     private readonly classes: ClassAdmission,
@@ -259,17 +256,17 @@ export class SyncPlanner {
       before,
       after: compiled,
       createdWithTalos: existing.createdWithTalos,
-      observedTalos: await this.clusters.observedTalosVersions(tx, existing.id),
+      observedTalos: await this.machines.observedTalosVersions(tx, existing.id),
       kubernetesSpan: existing.kubernetesSpan ?? undefined,
       allowDowngrade: terms.allowDowngrade,
     });
     // A field that could not be read would look like a change.
     const isWhole = errors.length === 0;
-    const occupiedSets = await this.clusters.occupiedSets(tx, existing.id);
+    const occupiedSets = await this.machines.occupiedSets(tx, existing.id);
     const classNames = [...before.workers, ...spec.workers].flatMap(({ source }) =>
       source.kind === 'class' ? source.className : [],
     );
-    const ownClasses = await this.clusters.knownClasses(tx, classNames);
+    const ownClasses = await this.references.knownClasses(tx, classNames);
     const immutable = isWhole ? refuseImmutableChange({ before, after: spec, occupiedSets, ownClasses }) : [];
     // A cluster with backups needs no consent to an unprotected upgrade, because a fresh backup is taken first.
     const allowUnprotected = terms.allowUnprotected || existing.backup?.newest !== undefined;
@@ -306,7 +303,7 @@ export class SyncPlanner {
     const ids = named.map(({ id }) => id);
     return named.length === 0
       ? []
-      : warnOfAwaited(named, await this.clusters.seenMachines(tx, ids, clusterId), compiled.locate);
+      : warnOfAwaited(named, await this.references.seenMachines(tx, ids, clusterId), compiled.locate);
   }
 }
 

@@ -5,6 +5,7 @@ import { requireRemovable } from '../../domain/clusters/worker-pools';
 import type { SizeTier } from '../../domain/sizes/size-tiers';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
+import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { existing } from '../clusters/existing-cluster';
 import { SizeRepository } from '../sizes/size.repository';
 import type { Invocation } from '../tenancy/invocation';
@@ -13,7 +14,7 @@ import { SyncTemplate, type SyncedTemplate, type SyncTerms } from './commands/sy
 import { TemplateCompiler, type ChangeTerms, type TemplateSource } from './ports/template-compiler';
 import { TemplateRunner } from './ports/template-runner';
 import { previewToken, type SyncPreview } from './preview-sync';
-import { PreviewTemplate } from './queries/template.query';
+import { PreviewTemplate } from './queries/preview-template.query';
 
 /** Edits a cluster spec. Throws DomainError if the change is not possible. */
 export interface Revision {
@@ -35,6 +36,7 @@ export class StoredTemplate {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly compiler: TemplateCompiler,
     private readonly sizes: SizeRepository,
     private readonly runner: TemplateRunner,
@@ -73,7 +75,7 @@ export class StoredTemplate {
     if (removeFirst !== undefined) {
       const page = { size: 10_000, after: undefined };
       const { items } = await this.work.run(tenantId, (tx) =>
-        this.clusters.listMachines(tx, cluster.id, page),
+        this.machines.list(tx, cluster.id, page),
       );
       requireRemovable(spec, items, removeFirst);
     }

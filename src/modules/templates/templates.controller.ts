@@ -13,23 +13,11 @@ import { TemplateRunner } from './ports/template-runner';
 import { unlessRefused } from './preview-sync';
 import { ConvertTemplate } from './queries/convert-template.query';
 import { ListRevisions } from './queries/list-revisions.query';
-import { CheckTemplate, CompileTemplate, GetTemplateStatus, PreviewTemplate } from './queries/template.query';
-import {
-  convertTemplate,
-  deleteTemplate,
-  exportTemplate,
-  listRevisions,
-  presentCheck,
-  presentPreview,
-  presentRevision,
-  presentStatus,
-  presentSynced,
-  previewTemplate,
-  renderTemplate,
-  syncTemplate,
-  templateStatus,
-  validateTemplate,
-} from './templates.schemas';
+import { CheckTemplate } from './queries/check-template.query';
+import { CompileTemplate } from './queries/compile-template.query';
+import { GetTemplateStatus } from './queries/template-status.query';
+import { PreviewTemplate } from './queries/preview-template.query';
+import { convertTemplate, deleteTemplate, exportTemplate, listRevisions, presentCheck, presentPreview, presentRevision, presentStatus, presentSynced, previewTemplate, renderTemplate, syncTemplate, templateStatus, validateTemplate } from './templates.schemas';
 
 const termsOf = ({
   query,

@@ -30,12 +30,11 @@ import { ConvertTemplateHandler } from './queries/convert-template.query';
 import { DraftTemplateHandler } from './queries/draft-template.query';
 import { ListRevisionsHandler } from './queries/list-revisions.query';
 import { PreviewScaleHandler } from './queries/preview-scale.query';
-import {
-  CheckTemplateHandler,
-  CompileTemplateHandler,
-  GetTemplateStatusHandler,
-  PreviewTemplateHandler,
-} from './queries/template.query';
+import { CheckTemplateHandler } from './queries/check-template.query';
+import { CompileTemplateHandler } from './queries/compile-template.query';
+import { GetTemplateStatusHandler } from './queries/template-status.query';
+import { PreviewTemplateHandler } from './queries/preview-template.query';
+import { TemplateReferencesRepository } from './template-references.repository';
 import { RestoreAdmission } from './restore-admission';
 import { ScaleClusterController } from './scale-cluster.controller';
 import { StoredTemplate } from './stored-template';
@@ -65,6 +64,7 @@ import { TemplatesController } from './templates.controller';
     ManagedCatalogue,
     { provide: TemplateCompiler, useClass: DomainTemplateCompiler },
     SyncPlanner,
+    TemplateReferencesRepository,
     InstallationChecks,
     ClassAdmission,
     CreationDefaults,

@@ -10,7 +10,7 @@ import { OperationView, presentOperation } from '../operations/operations.schema
 import type { ClusterRevision } from './cluster-revision.repository';
 import type { SyncedTemplate } from './commands/sync-template.command';
 import type { SyncPreview } from './preview-sync';
-import type { TemplateStatus } from './queries/template.query';
+import type { TemplateStatus } from './queries/template-status.query';
 import { shownChanges } from './shown-changes';
 import type { SyncPlan } from './sync-plan';
 

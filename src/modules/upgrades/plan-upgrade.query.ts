@@ -1,13 +1,9 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import {
-  preflightUpgrade,
-  upgradeOrder,
-  type PreflightCheck,
-  type PreflightMachine,
-} from '../../domain/preview/preflight-upgrade';
+import { preflightUpgrade, upgradeOrder, type PreflightCheck, type PreflightMachine } from '../../domain/preview/preflight-upgrade';
 import type { Hold } from '../../domain/shared/hold';
 import type { StoredHold } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
+import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { existing } from '../clusters/existing-cluster';
 import { upgradeHoldOf, upgradeKinds } from '../clusters/upgrade-run';
 import type { OperationKind } from '../operations/operation.repository';
@@ -43,13 +39,14 @@ export class PlanUpgradeHandler implements IQueryHandler<PlanUpgrade> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly own: StoredTemplate,
   ) {}
 
   async execute({ tenantId, cluster: name, input, terms }: PlanUpgrade): Promise<UpgradePlan> {
     const { cluster, machines } = await this.work.run(tenantId, async (tx) => {
       const found = existing(await this.clusters.find(tx, name), name);
-      const page = await this.clusters.listMachines(tx, found.id, { size: MACHINES, after: undefined });
+      const page = await this.machines.list(tx, found.id, { size: MACHINES, after: undefined });
       return { cluster: found, machines: page.items };
     });
     const preview = await this.own.preview(tenantId, name, withVersions(input), terms);

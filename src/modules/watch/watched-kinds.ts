@@ -4,6 +4,7 @@ import { assertNever } from '../../domain/shared/assert-never';
 import type { Cursor } from '../../platform/http/paging';
 import type { ClusterOverview } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
+import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { presentCluster, presentClusterMachine } from '../clusters/clusters.schemas';
 import type { Viewer } from '../clusters/evaluate-cluster-actions';
 import { EventRepository } from '../events/event.repository';
@@ -60,6 +61,7 @@ const PAGE = 200;
 export class WatchedObjects {
   constructor(
     private readonly clusters: ClusterRepository,
+private readonly clusterMachines: ClusterMachineRepository,
     private readonly operations: OperationRepository,
     private readonly events: EventRepository,
     private readonly machines: MachineRepository,
@@ -77,7 +79,7 @@ export class WatchedObjects {
       case 'Cluster':
         return as(await this.clusters.findOverview(tx, { id }), (row) => presentCluster(row, viewer));
       case 'ClusterMachine':
-        return as(await this.clusters.findMachine(tx, id), (row) => presentClusterMachine(row, viewer));
+        return as(await this.clusterMachines.find(tx, id), (row) => presentClusterMachine(row, viewer));
       case 'Operation':
         return as(await this.operations.find(tx, id), presentOperation);
       case 'Event':

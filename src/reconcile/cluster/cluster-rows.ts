@@ -9,27 +9,8 @@ import type { PlatformConfig } from '../../domain/patch/platform-config';
 import type { MachineProjection, StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Presence } from '../../domain/machines/machine-presence';
 import type { Repair } from '../../domain/machines/repair';
-import type {
-  BackupView,
-  BootstrapManifests,
-  MachineKubernetes,
-  MachineRequestView,
-  MachineSetView,
-  MembershipChange,
-  RemediationView,
-  Removal,
-  ResetAttempts,
-  SentUpgrade,
-  StrayMember,
-} from '../../domain/planner/model/cluster-snapshot';
+import type { BackupView, BootstrapManifests, CaRotationView, ConfigRejection, DiscoveryCheck, NodeDrain, EtcdUpkeep, HealthCheckRound, ImageReplacement, MachineKubernetes, MachineRequestView, MachineSetView, MaintenanceView, ManifestView, MembershipChange, NodeCleanup, RecoveryView, RemediationView, Removal, ResetAttempts, RestoreView, SentUpgrade, StrayMember, UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
 import type { ConfigFeatures } from '../../domain/patch/config-features';
-import type { ImageReplacement } from '../../domain/planner/model/image-replacement';
-import type { ConfigRejection } from '../../domain/planner/model/config-rejection';
-import type { RestoreView } from '../../domain/planner/model/restore-view';
-import type { UpgradeHold } from '../../domain/planner/model/upgrade-hold-view';
-import type { Drain } from '../../domain/planner/model/drain';
-import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
-import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view';
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition } from '../../domain/shared/condition';
@@ -38,12 +19,6 @@ import type { MoveView } from '../../domain/planner/model/move-view';
 import type { Hold } from '../../domain/shared/hold';
 import type { YamlVersion } from '../../domain/manifest/manifest-json';
 import type { ObjectRef } from '../../domain/manifest/read-manifest';
-import type { ManifestView } from '../../domain/planner/model/manifest-view';
-import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
-import type { RecoveryView } from '../../domain/planner/model/recovery-view';
-import type { MaintenanceView } from '../../domain/planner/model/maintenance-view';
-import type { NodeCleanup } from '../../domain/planner/model/node-cleanup';
-import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-view';
@@ -168,7 +143,7 @@ export interface MachineRow extends Presence {
   /** When the machine last reported a status change. */
   readonly eventAt?: Date;
   readonly removal?: Removal;
-  readonly drain?: Drain;
+  readonly drain?: NodeDrain;
 }
 
 export interface OperationRow {

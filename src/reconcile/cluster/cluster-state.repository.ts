@@ -8,24 +8,10 @@ import type { MachineHistory } from '../../domain/machines/machine-history';
 import type { Repair } from '../../domain/machines/repair';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { GateReason, RemediationOutcome } from '../../domain/planner/model/cluster-step';
-import type {
-  BackupView,
-  BootstrapManifests,
-  MachineKubernetes,
-  MachineSetView,
-  MembershipChange,
-  ResetAttempts,
-  SentUpgrade,
-} from '../../domain/planner/model/cluster-snapshot';
-import type { ConfigRejection } from '../../domain/planner/model/config-rejection';
-import type { SentComponent } from '../../domain/planner/model/sent-component';
-import type { BlockedDrain, Drain } from '../../domain/planner/model/drain';
-import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
-import type { WorkloadRestart } from '../../domain/planner/model/ca-rotation-view';
+import type { BackupView, BlockedDrain, BootstrapManifests, ConfigRejection, DiscoveryCheck, NodeDrain, EtcdUpkeep, HealthCheckRound, ImageReplacement, MachineKubernetes, MachineSetView, MembershipChange, NodeTask, ResetAttempts, SentComponent, SentUpgrade, WorkloadRestart } from '../../domain/planner/model/cluster-snapshot';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition, ConditionDraft } from '../../domain/shared/condition';
-import type { ImageReplacement } from '../../domain/planner/model/image-replacement';
 import type { Lease } from '../runtime/lease';
 import type { BackupReason } from '../backup/backup-schedule.repository';
 import type {
@@ -36,9 +22,6 @@ import type {
   OperationRow,
   ProjectionRow,
 } from './cluster-rows';
-import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
-import type { NodeTask } from '../../domain/planner/model/node-cleanup';
-import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-view';
@@ -271,7 +254,7 @@ export abstract class ClusterStateRepository {
     outdated: readonly string[],
   ): Promise<void>;
   abstract recordBlockedDrain(lease: Lease, block: BlockedDrain | null): Promise<void>;
-  abstract recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void>;
+  abstract recordDrain(lease: Lease, machineId: string, drain: NodeDrain | null): Promise<void>;
   /** Stores the record of an applied manifest. An undefined record deletes it. */
   abstract recordManifest(
     lease: Lease,

@@ -19,7 +19,7 @@ import { restartSystemWorkloads, advanceCaRotation } from './config/execute-ca-r
 import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
 import { normal, oneLine } from './step-events';
-import { abandonMachines } from './membership/execute-abandonment';
+import { abandonMachines } from './moves/execute-abandonment';
 import { cleanAffiliates, deleteAffiliates, checkAffiliates } from './membership/execute-discovery';
 import { deferDrain, drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
 import { restartKubelet } from './remediation/execute-node-return';

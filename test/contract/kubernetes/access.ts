@@ -8,7 +8,7 @@ import type { AccessRole } from '../../../src/domain/access/roles';
 import { DEPRECATED_APIS, findRemovedApis } from '../../../src/domain/kubernetes/removed-apis';
 import { BundleKubeconfigIssuer } from '../../../src/infrastructure/kubernetes/bundle-kubeconfig-issuer';
 import { isKubernetesReady } from '../../../src/infrastructure/kubernetes/kubernetes-readiness';
-import { ClientIdentities } from '../../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../../src/infrastructure/talos/connection/client-identities';
 import type { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
 import { newSecrets, temporaryDirectory, until } from '../../support/simulated-cloud';
 import type { TestCluster } from './test-cluster';

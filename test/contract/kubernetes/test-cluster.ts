@@ -5,7 +5,7 @@ import {
 } from '../../../src/infrastructure/kubernetes/kubernetes-call';
 import { KubernetesNodes } from '../../../src/infrastructure/kubernetes/kubernetes-nodes';
 import { RestKubernetesObjects } from '../../../src/infrastructure/kubernetes/rest-kubernetes-objects';
-import { ClientIdentities } from '../../../src/infrastructure/talos/client-identities';
+import { ClientIdentities } from '../../../src/infrastructure/talos/connection/client-identities';
 import { splitEndpoint } from '../../../src/platform/network/machine-dialer';
 import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
 import { fieldAt } from '../../../src/simulator/kubernetes/kube-object';

@@ -1,8 +1,8 @@
 /** The stage that rotates the cluster's CAs. */
 import assert from 'node:assert/strict';
 import { callKubernetes } from '../../../src/infrastructure/kubernetes/kubernetes-call';
-import { talosVersion } from '../../../src/infrastructure/talos/gather-machine-facts';
-import { TalosConnection } from '../../../src/infrastructure/talos/talos-connection';
+import { talosVersion } from '../../../src/infrastructure/talos/probe/gather-machine-facts';
+import { TalosConnection } from '../../../src/infrastructure/talos/connection/talos-connection';
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import { assertSecret, assertSucceeded, SECRETS } from '../assertions';
 import { waitForWorkloadNetwork } from '../managed-stages';

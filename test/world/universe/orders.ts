@@ -3,14 +3,11 @@ import { autoscaledSource } from '../../../src/domain/autoscaling/autoscale-rang
 import type { AutoscaleRange, ClusterSpec } from '../../../src/domain/clusters/cluster-spec';
 import { listMachineSets } from '../../../src/domain/clusters/list-machine-sets';
 import { listTenantPatches } from '../../../src/domain/clusters/list-tenant-patches';
-import {
-  changesMachines,
-  recordChange,
-  type PlatformUpgrade,
-} from '../../../src/domain/maintenance/maintenance-record';
+import { changesMachines, recordChange, type PlatformUpgrade } from '../../../src/domain/maintenance/maintenance-record';
 import type { RequestedRepair } from '../../../src/domain/machines/repair';
 import { NEWEST_CONFIG_REVISION } from '../../../src/domain/patch/config-revisions';
 import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
+import { ClusterMachineRepository } from '../../../src/modules/clusters/machines/cluster-machine.repository';
 import type { ClusterRow } from '../../../src/modules/clusters/cluster-rows';
 import { OperationRepository } from '../../../src/modules/operations/operation.repository';
 import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
@@ -27,6 +24,7 @@ const WORKERS = { name: 'workers', role: 'worker', patches: [], labels: {}, anno
 export class Orders {
   private readonly work: PrismaTenantUnitOfWork;
   private readonly clusters = new ClusterRepository();
+private readonly machines = new ClusterMachineRepository();
   private readonly running = new OperationRepository();
   private readonly operations = new ClusterOperations(this.running, new PrismaOutbox());
 
@@ -159,13 +157,13 @@ export class Orders {
   /** Requests the replacement of the named machine, by default one of the control plane. */
   replace(tenant: Tenant, name: string, hostname?: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
-      const { items } = await this.clusters.listMachines(tx, cluster.id, { size: 50, after: undefined });
+      const { items } = await this.machines.list(tx, cluster.id, { size: 50, after: undefined });
       const machine = items.find((m) =>
         hostname === undefined ? m.role === 'control-plane' : m.name === hostname,
       );
       if (machine !== undefined) {
         this.replaced(machine.name);
-        await this.clusters.mark(tx, machine, 'replace', { by: 'tenant', at: new Date(), reason: 'asked' });
+        await this.machines.mark(tx, machine, 'replace', { by: 'tenant', at: new Date(), reason: 'asked' });
         await this.operations.start(tx, cluster, 'remediate', 'tenant');
       }
     });
@@ -180,13 +178,13 @@ export class Orders {
     terms: { readonly isOverride?: true } = {},
   ): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
-      const { items } = await this.clusters.listMachines(tx, cluster.id, { size: 50, after: undefined });
+      const { items } = await this.machines.list(tx, cluster.id, { size: 50, after: undefined });
       const machine = choose(items.filter((m) => m.managed && refuseRepair(m) === undefined));
       if (
         machine !== undefined &&
         (await this.running.findUnfinished(tx, cluster.id, 'repair')) === undefined
       ) {
-        await this.clusters.mark(tx, machine, kind, {
+        await this.machines.mark(tx, machine, kind, {
           by: 'operator',
           at: new Date(),
           reason: 'asked',

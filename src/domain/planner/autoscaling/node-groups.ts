@@ -10,7 +10,7 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { nodeNameOf } from '../../machines/reported-names';
-import { countQueued, poolRequests } from '../observe/observe-turnover';
+import { countQueued, poolRequests } from '../observe/supply/observe-turnover';
 import { whyHeld } from './protect-machine';
 
 /** How many more machines a tenant may have. */

@@ -10,7 +10,7 @@ import type { PoolNode, PoolNodesRecord, WantedNodes } from '../model/autoscalin
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { findApiServer } from '../observe/find-api-server';
+import { findApiServer } from '../observe/health/find-api-server';
 import { whyProtected } from './protect-machine';
 
 /** The delay after a failure, or while no autoscaler runs. */

@@ -1,7 +1,7 @@
 /** Which machines the autoscaler must leave alone. */
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import { isMachineReady } from '../observe/machine-health';
-import { isUpgrading } from '../observe/observe-talos-versions';
+import { isMachineReady } from '../observe/health/machine-health';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
 
 /** Why the autoscaler must not remove the machine; undefined if it may. */
 export function whyProtected({ remediations }: ClusterSnapshot, machine: MachineView): string | undefined {

@@ -2,7 +2,7 @@ import type { SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { ago, healthy, living, word } from '../../../../test/support/a-running-control-plane';
 import type { MachineFacts } from '../../machines/machine-facts';
 import { remember } from '../../machines/machine-history';
-import { AGENT_NOTICE_MS } from '../observe/await-agents';
+import { AGENT_NOTICE_MS } from '../observe/changes/await-agents';
 import { planCluster } from '../plan-cluster';
 import { CURRENT_CA_LIMIT_MS } from './await-current-ca';
 

@@ -3,7 +3,7 @@
  * controller manager publishes the current one again, and the konnectivity agents cannot connect with it.
  */
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { AGENT_NOTICE_MS } from '../observe/await-agents';
+import { AGENT_NOTICE_MS } from '../observe/changes/await-agents';
 
 /** A broken worker or a disabled controller manager must not keep a restore from ending. */
 export const CURRENT_CA_LIMIT_MS = 10 * 60_000;

@@ -1,10 +1,9 @@
 /** Backs up a healthy etcd before a requested restore wipes it, so that the restore can be undone. */
 import { hasOutage } from '../../machines/machine-outages';
 import type { Decision } from '../model/cluster-plan';
-import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import type { RestoreView } from '../model/restore-view';
+import type { ClusterSnapshot, RestoreView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { REBUILD_ACTOR } from '../observe/observe-restore';
+import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 
 /** A restore is often urgent, so it goes ahead without the backup after this time or this many failures in a row. */
 const LIMIT_MS = 10 * 60_000;

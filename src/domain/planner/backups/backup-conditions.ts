@@ -6,7 +6,7 @@ import type { ConditionDraft } from '../../shared/condition';
 import { formatTime } from '../../shared/format-time';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { ConditionReason } from '../../shared/condition-names';
-import { backupAgeOf } from '../observe/observe-backups';
+import { backupAgeOf } from '../observe/etcd/observe-backups';
 
 const REASONS: Readonly<
   Record<Exclude<BackupFreshness, 'Off'>, readonly [ConditionDraft['status'], ConditionReason]>

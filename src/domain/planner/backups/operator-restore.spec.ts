@@ -1,7 +1,6 @@
 import type { SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { ago, failing, LATE, living, stepsOf, word } from '../../../../test/support/a-running-control-plane';
-import type { ClusterView } from '../model/cluster-snapshot';
-import type { RestoreView } from '../model/restore-view';
+import type { ClusterView, RestoreView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { checkOperatorRestore } from '../status/check-actions';
 

@@ -5,13 +5,12 @@
 import { confirmedPower } from '../../machines/machine-presence';
 import { quorumOf } from '../../quorum/etcd-membership';
 import type { Objection } from '../disruption/operator-requests';
-import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import type { RestoreView } from '../model/restore-view';
+import type { ClusterSnapshot, MachineView, RestoreView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { mayServe } from '../observe/is-available';
-import { hasConfig } from '../observe/machine-health';
-import { unwipedMachines } from '../observe/observe-restore';
-import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/quorum-loss';
+import { mayServe } from '../observe/health/is-available';
+import { hasConfig } from '../observe/health/machine-health';
+import { unwipedMachines } from '../observe/etcd/observe-restore';
+import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 import { mayEtcdBeHealthy } from './await-undo-backup';
 
 /** Explains why an operator must not restore this backup now; undefined if they may. */

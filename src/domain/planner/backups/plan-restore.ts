@@ -7,9 +7,9 @@ import { formatTime } from '../../shared/format-time';
 import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { stayingMachines } from '../observe/leaving-machines';
+import { stayingMachines } from '../observe/etcd/leaving-machines';
 import { nodeNameOf } from '../../machines/reported-names';
-import { unwipedMachines } from '../observe/observe-restore';
+import { unwipedMachines } from '../observe/etcd/observe-restore';
 import { CURRENT_CA_LIMIT_MS, whoLacksCurrentCa } from './await-current-ca';
 import { awaitUndoBackup } from './await-undo-backup';
 

@@ -12,17 +12,11 @@ import type { ClusterPlan } from '../model/cluster-plan';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { findStepRules, STEP_RULES } from '../model/step-rules';
 import type { Explain } from '../model/plan';
-import {
-  activeMachines,
-  controlPlaneSet,
-  type ClusterSnapshot,
-  type MachineView,
-} from '../model/cluster-snapshot';
-import { observeMembership } from '../observe/observe-membership';
-import { talosVersionState } from '../observe/observe-talos-versions';
-import { isPlatformUpgradeOpen } from '../observe/platform-work';
-import { isDeferral, kubernetesHoldOf, talosHoldOf } from '../observe/upgrade-hold';
-import type { RecoveryView } from '../model/recovery-view';
+import { activeMachines, controlPlaneSet, type ClusterSnapshot, type MachineView, type RecoveryView } from '../model/cluster-snapshot';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { talosVersionState } from '../observe/changes/observe-talos-versions';
+import { isPlatformUpgradeOpen } from '../observe/changes/platform-work';
+import { isDeferral, kubernetesHoldOf, talosHoldOf } from '../observe/changes/upgrade-hold';
 
 export const RECOVERED = 'MatchesItsRecords';
 const RECHECK_MS = 10_000;

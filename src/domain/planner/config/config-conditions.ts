@@ -14,18 +14,18 @@ import {
   isHeldByLock,
   isRollingBack,
   waitsForReboot,
-} from '../observe/config-status';
-import { observeRollout } from '../observe/observe-talos-versions';
-import { awaitedWindow, describeWindow } from '../observe/observe-window';
+} from '../observe/changes/config-status';
+import { observeRollout } from '../observe/changes/observe-talos-versions';
+import { awaitedWindow, describeWindow } from '../observe/changes/observe-window';
 import type { ConditionReason } from '../../shared/condition-names';
-import { budgetHoldOf } from '../observe/platform-work';
+import { budgetHoldOf } from '../observe/changes/platform-work';
 import {
   awaitsUpgrade,
   heldReason,
   describeHold,
   isRebootDeferred,
   upgradeHoldOf,
-} from '../observe/upgrade-hold';
+} from '../observe/changes/upgrade-hold';
 
 /** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
 export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];

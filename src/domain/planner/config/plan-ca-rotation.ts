@@ -9,9 +9,9 @@ import { formatTime } from '../../shared/format-time';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { findApiServer } from '../observe/find-api-server';
-import { isMachineReady, mayReturn } from '../observe/machine-health';
-import { observeRollout } from '../observe/observe-talos-versions';
+import { findApiServer } from '../observe/health/find-api-server';
+import { isMachineReady, mayReturn } from '../observe/health/machine-health';
+import { observeRollout } from '../observe/changes/observe-talos-versions';
 
 export const CA_ROTATION = 'AuthoritiesReplaced';
 

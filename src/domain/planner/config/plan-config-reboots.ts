@@ -12,12 +12,12 @@ import {
 } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';
-import { isLeader, isMachineReady } from '../observe/machine-health';
-import { isUpgrading } from '../observe/observe-talos-versions';
-import { awaitsUpgrade, isRebootDeferred } from '../observe/upgrade-hold';
+import { isLeader, isMachineReady } from '../observe/health/machine-health';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
+import { awaitsUpgrade, isRebootDeferred } from '../observe/changes/upgrade-hold';
 import { begunFirst, drainFirst } from '../disruption/plan-drain';
-import { haltedRollouts, waitsForReboot } from '../observe/config-status';
-import { isRemediable } from '../observe/unhealthy-machines';
+import { haltedRollouts, waitsForReboot } from '../observe/changes/config-status';
+import { isRemediable } from '../observe/health/unhealthy-machines';
 import { isStuckBooting } from './plan-machine-configs';
 
 const waitingFor = ({ hostname }: MachineView, message: string): Contribution => ({

@@ -8,8 +8,8 @@ import {
 } from '../../machines/config-change';
 import type { MachineFacts } from '../../machines/machine-facts';
 import type { MachineView } from '../model/cluster-snapshot';
-import { INSTALL_ATTEMPTS, REJECTED_RETRY_MS } from '../observe/config-status';
-import { CONFIG_CHANGE_LIMIT_MS as LIMIT_MS } from '../observe/observe-config-change';
+import { INSTALL_ATTEMPTS, REJECTED_RETRY_MS } from '../observe/changes/config-status';
+import { CONFIG_CHANGE_LIMIT_MS as LIMIT_MS } from '../observe/changes/observe-config-change';
 import { planCluster } from '../plan-cluster';
 import { SUPERSEDE_AFTER_MS } from './plan-config-rollout';
 import { BOOT_STUCK_MS } from './plan-machine-configs';

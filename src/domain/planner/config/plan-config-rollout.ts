@@ -29,18 +29,18 @@ import {
   haltedRollouts,
   needsLiveConfig,
   workersAwaitIssuers,
-} from '../observe/config-status';
-import { whyWorkersAwaitAgents } from '../observe/await-agents';
-import { talosVersionState } from '../observe/observe-talos-versions';
-import { awaitedWindow, describeWindow } from '../observe/observe-window';
+} from '../observe/changes/config-status';
+import { whyWorkersAwaitAgents } from '../observe/changes/await-agents';
+import { talosVersionState } from '../observe/changes/observe-talos-versions';
+import { awaitedWindow, describeWindow } from '../observe/changes/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
-import { isMachineReady } from '../observe/machine-health';
+import { isMachineReady } from '../observe/health/machine-health';
 import {
   isChangeInFlight,
   isUnverifiable,
   observeConfigChange,
   unreadyApiServer,
-} from '../observe/observe-config-change';
+} from '../observe/changes/observe-config-change';
 
 /** How long an unhealthy machine keeps an unverified config before a corrected one may replace it. */
 export const SUPERSEDE_AFTER_MS = 2 * 60_000;

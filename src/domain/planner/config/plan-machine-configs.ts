@@ -24,11 +24,11 @@ import {
   needsLiveConfig,
   waitsForReboot,
   workersAwaitIssuers,
-} from '../observe/config-status';
-import { awaitsUpgrade } from '../observe/upgrade-hold';
+} from '../observe/changes/config-status';
+import { awaitsUpgrade } from '../observe/changes/upgrade-hold';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { planImageReplacement } from './plan-image-replacement';
-import { mayOldEtcdRun } from '../observe/observe-restore';
+import { mayOldEtcdRun } from '../observe/etcd/observe-restore';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;

@@ -10,8 +10,8 @@ import { MINUTE_MS } from '../../shared/units';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { findApiServer } from '../observe/find-api-server';
-import { platformAddresses } from '../observe/platform-addresses';
+import { findApiServer } from '../observe/health/find-api-server';
+import { platformAddresses } from '../observe/health/platform-addresses';
 
 /** The delay after a failure. It also outlasts a probe result that still lists an approved request. */
 const RETRY_MS = MINUTE_MS;

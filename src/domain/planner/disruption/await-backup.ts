@@ -5,8 +5,8 @@ import { formatTime } from '../../shared/format-time';
 import { waitingFor, type Contribution, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type WithoutBackup } from '../model/cluster-step';
-import { hasConfig } from '../observe/machine-health';
-import { hasFreshBackup } from '../observe/observe-backups';
+import { hasConfig } from '../observe/health/machine-health';
+import { hasFreshBackup } from '../observe/etcd/observe-backups';
 
 /** How long to wait for a requested backup before requesting it again. */
 const ASK_AGAIN_MS = 10 * 60_000;

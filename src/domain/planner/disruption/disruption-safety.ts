@@ -8,10 +8,10 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { isLeader, isMachineReady } from '../observe/machine-health';
-import { observeMembership } from '../observe/observe-membership';
-import { isRemediable } from '../observe/unhealthy-machines';
-import { hasFreshBackup } from '../observe/observe-backups';
+import { isLeader, isMachineReady } from '../observe/health/machine-health';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { isRemediable } from '../observe/health/unhealthy-machines';
+import { hasFreshBackup } from '../observe/etcd/observe-backups';
 
 /**
  * Explains why a control-plane machine must not go down now; undefined if it may. `action` is a step name such as

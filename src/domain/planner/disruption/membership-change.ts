@@ -2,7 +2,7 @@
 import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
 import type { Refusal as QuorumRefusal, Verdict } from '../../quorum/check-membership-change';
 import type { ClusterSnapshot, MachineView, MembershipChange } from '../model/cluster-snapshot';
-import { isLeader } from '../observe/machine-health';
+import { isLeader } from '../observe/health/machine-health';
 import type { Refusal } from '../model/plan';
 
 /** An etcd membership change that does not show within this time is considered lost, and is planned again. */

@@ -1,5 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import type { Drain } from '../model/drain';
+import type { NodeDrain } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { DRAIN_RETRY_MS, DRAIN_LIMIT_MS, NO_API_LIMIT_MS } from './plan-drain';
 
@@ -11,7 +11,7 @@ const reboot = {
   desiredConfigHash: 'new',
   configRejection: { hash: 'new', message: '', at: ago(1000), needsReboot: true },
 } as const;
-const begun = (ms: number, over: Partial<Drain> = {}): { drain: Drain } => ({
+const begun = (ms: number, over: Partial<NodeDrain> = {}): { drain: NodeDrain } => ({
   drain: { startedAt: ago(ms), triedAt: ago(ms), left: ['shop/db-0'], ...over },
 });
 const done = begun(1000, { left: [], endedAt: NOW });

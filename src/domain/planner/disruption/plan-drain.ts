@@ -7,17 +7,11 @@
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
-import {
-  activeMachines,
-  controlPlaneSet,
-  type ClusterSnapshot,
-  type MachineView,
-} from '../model/cluster-snapshot';
+import { activeMachines, controlPlaneSet, type BlockedDrain, type ClusterSnapshot, type NodeDrain, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import type { BlockedDrain, Drain } from '../model/drain';
-import { findApiServer } from '../observe/find-api-server';
-import { hasReturned, isUpgrading, observeRollout } from '../observe/observe-talos-versions';
-import { haltedRollouts, waitsForReboot } from '../observe/config-status';
+import { findApiServer } from '../observe/health/find-api-server';
+import { hasReturned, isUpgrading, observeRollout } from '../observe/changes/observe-talos-versions';
+import { haltedRollouts, waitsForReboot } from '../observe/changes/config-status';
 import {
   areBudgetsOverridden,
   currentBlock,
@@ -25,9 +19,9 @@ import {
   goalOf,
   holdsTenantChange,
   isPlatformWork,
-} from '../observe/platform-work';
-import { isBeingReplaced } from '../observe/observe-turnover';
-import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/upgrade-hold';
+} from '../observe/changes/platform-work';
+import { isBeingReplaced } from '../observe/supply/observe-turnover';
+import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/changes/upgrade-hold';
 
 /** How long a drain may take, unless the machine's set has another limit. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -76,7 +70,7 @@ export function drainFirst(
   return { steps: [step('DrainNode', hostname, because, fields)], holds, waiting: [] };
 }
 
-const describeWait = (drain: Drain): string =>
+const describeWait = (drain: NodeDrain): string =>
   drain.failure === undefined
     ? `waiting to evict ${listed(drain.left)}${blockedBy(drain)}`
     : `cannot drain the node: ${drain.failure}`;
@@ -94,7 +88,7 @@ export const drainLimitOf = ({ sets }: ClusterSnapshot, { setId }: MachineView):
 function endDrain(
   snapshot: ClusterSnapshot,
   machine: MachineView,
-  drain: Drain,
+  drain: NodeDrain,
   reboot: BlockedDrain['kind'] | undefined,
 ): ClusterStep | undefined {
   const { id: machineId, hostname } = machine;
@@ -119,7 +113,7 @@ function endDrain(
   return deferDrain(snapshot, machine, { kind: reboot, budgets }, because);
 }
 
-function describeTimeout(drain: Drain, limitMs: number): string {
+function describeTimeout(drain: NodeDrain, limitMs: number): string {
   const cause = drain.failure === undefined ? '' : `: ${drain.failure}`;
   const limit = limitMs % 60_000 === 0 ? counted(limitMs / 60_000, 'minute') : `${limitMs / 1000} seconds`;
   return `${listed(drain.left)} could not be evicted within ${limit}${blockedBy(drain)}${cause}`;
@@ -158,7 +152,7 @@ export function planBlockEnd(snapshot: ClusterSnapshot): Contribution {
     : { steps: [step('EndBlockedDrain', name, 'no machine waits for a reboot', {})], waiting: [] };
 }
 
-export const blockedBy = ({ budgets = [] }: Drain): string =>
+export const blockedBy = ({ budgets = [] }: NodeDrain): string =>
   budgets.length === 0 ? '' : `, because of ${describeBudgets(budgets)}`;
 
 export const begunFirst = (a: MachineView, b: MachineView): number =>

@@ -3,8 +3,8 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../mode
 import { step, type ClusterStep } from '../model/cluster-step';
 import { whyNotJoin } from '../../machines/evaluate-join';
 import { findAddressClash } from '../../network/address-clash';
-import { clashingAddress } from '../observe/observe-move';
-import { platformAddresses } from '../observe/platform-addresses';
+import { clashingAddress } from '../observe/supply/observe-move';
+import { platformAddresses } from '../observe/health/platform-addresses';
 
 /** Talos reboots into maintenance mode when its installer fails before partitioning, and reports nothing. */
 export function installStep(

@@ -6,8 +6,8 @@ import { hasOutageFor } from '../../machines/machine-outages';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep, type GateReason } from '../model/cluster-step';
-import { hasConfig } from '../observe/machine-health';
-import { CONFIG_SETTLE_MS } from '../observe/config-status';
+import { hasConfig } from '../observe/health/machine-health';
+import { CONFIG_SETTLE_MS } from '../observe/changes/config-status';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
 export const RESET_DEADLINE_MS = 5 * 60_000;

@@ -6,7 +6,7 @@ import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { STEP_RULES } from '../model/step-rules';
-import { findApiServer } from '../observe/find-api-server';
+import { findApiServer } from '../observe/health/find-api-server';
 
 /** Adds the deletion of a machine's traces before its row is deleted. Its Node is skipped if no API server is available. */
 export function withNodeCleanup(

@@ -2,8 +2,7 @@ import { A_SPEC, aCluster, later, type SnapshotBuilder, T0 } from '../../../../t
 import type { EtcdFacts } from '../../machines/machine-facts';
 import { DISRUPTIONS } from '../disruption-table';
 import { chooseDisruption } from '../disruption/choose-disruption';
-import type { BackupView } from '../model/cluster-snapshot';
-import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
+import type { BackupView, EtcdUpkeep } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 
 const MIB = 2 ** 20;

@@ -2,7 +2,7 @@
 import { etcdQuotaOf } from '../../sizes/size-tiers';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { isOutOfSpace, servingMembers } from '../observe/observe-etcd-space';
+import { isOutOfSpace, servingMembers } from '../observe/etcd/observe-etcd-space';
 import { mebibytes, waitForEtcd } from './upkeep-round';
 
 export function holdForQuota(snapshot: ClusterSnapshot): Decision {

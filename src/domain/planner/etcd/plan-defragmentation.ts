@@ -3,10 +3,9 @@ import { DEFAULT_ETCD_QUOTA_BYTES } from '../../sizes/size-tiers';
 import { awaitBackup } from '../disruption/await-backup';
 import { whyNotHealthy, whyNotInterrupt } from '../disruption/disruption-safety';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import { type ClusterSnapshot, isInService } from '../model/cluster-snapshot';
-import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
-import { type ServingMember, servingMembers } from '../observe/observe-etcd-space';
-import { closedWindow } from '../observe/observe-window';
+import { isInService, type ClusterSnapshot, type EtcdUpkeep } from '../model/cluster-snapshot';
+import { type ServingMember, servingMembers } from '../observe/etcd/observe-etcd-space';
+import { closedWindow } from '../observe/changes/observe-window';
 import { planRequestedDefragmentation } from './plan-requested-defragmentation';
 import { ageMs, awaitResult, beginRound, defragment, endRound, nextMember, openRound } from './upkeep-round';
 

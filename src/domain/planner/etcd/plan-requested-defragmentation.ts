@@ -8,9 +8,8 @@ import {
   refuseOutOfService,
 } from '../disruption/operator-requests';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
-import { servingMembers } from '../observe/observe-etcd-space';
+import type { ClusterSnapshot, EtcdUpkeep } from '../model/cluster-snapshot';
+import { servingMembers } from '../observe/etcd/observe-etcd-space';
 import { awaitResult, beginRound, defragment, nextMember, openRound } from './upkeep-round';
 
 const BECAUSE = 'an operator requested it';

@@ -4,10 +4,9 @@
  */
 import { tryBackup } from '../disruption/await-backup';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, EtcdUpkeep } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
-import { isOutOfSpace, servingMembers } from '../observe/observe-etcd-space';
+import { isOutOfSpace, servingMembers } from '../observe/etcd/observe-etcd-space';
 import {
   ageMs,
   awaitResult,

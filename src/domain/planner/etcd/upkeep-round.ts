@@ -1,10 +1,9 @@
 /** Helpers shared by etcd NOSPACE recovery and routine defragmentation. */
 import { leaderLast } from '../disruption/disruption-safety';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, EtcdUpkeep, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
-import { type ServingMember, servingMembers } from '../observe/observe-etcd-space';
+import { type ServingMember, servingMembers } from '../observe/etcd/observe-etcd-space';
 
 /** How long an unconfirmed etcd defragmentation may block other disruptions. */
 export const DEFRAGMENT_LIMIT_MS = 10 * 60_000;

@@ -12,10 +12,10 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { isMachineReady } from '../observe/machine-health';
-import { talosVersionState } from '../observe/observe-talos-versions';
+import { isMachineReady } from '../observe/health/machine-health';
+import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import type { ConditionReason } from '../../shared/condition-names';
-import { heldReason, describeHold, rolloutHoldOf } from '../observe/upgrade-hold';
+import { heldReason, describeHold, rolloutHoldOf } from '../observe/changes/upgrade-hold';
 
 /** Bounds of the delay before bootstrap manifests are applied again. The delay equals the time since the first failure. */
 export const SOONEST_AGAIN_MS = 10_000;

@@ -1,5 +1,5 @@
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import type { ManifestView } from '../model/manifest-view';
+import type { ManifestView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { MANIFEST_RETRY_MS, MANIFEST_LATEST_MS, MANIFEST_STEP_MS } from './plan-manifests';
 

@@ -3,11 +3,10 @@ import { ACCESS_MANIFEST } from '../../access/access-manifest';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { controlPlaneSet, activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
-import type { ManifestView } from '../model/manifest-view';
+import { activeMachines, controlPlaneSet, type ClusterSnapshot, type ManifestView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST } from '../../konnectivity/agent-manifests';
-import { isUpgrading } from '../observe/observe-talos-versions';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
 
 /**
  * Bounds of the delay before a rejected manifest is retried, since another manifest may add the CRD it needs. The delay

@@ -1,8 +1,8 @@
 /** Holds other disruptions while a healthy etcd voter waits for the machine that replaces it. */
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { awaitsReplacement, leavingMachines } from '../observe/leaving-machines';
-import { observeMembership } from '../observe/observe-membership';
+import { awaitsReplacement, leavingMachines } from '../observe/etcd/leaving-machines';
+import { observeMembership } from '../observe/etcd/observe-membership';
 
 /** The departing machine gets no upgrades or new configs, so the other machines must not move ahead of it. */
 export function holdForReplacement(snapshot: ClusterSnapshot): Decision {

@@ -6,11 +6,11 @@ import { mayAdd } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import { isInService, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { stayingMachines } from '../observe/leaving-machines';
-import { observeMembership } from '../observe/observe-membership';
-import { isSettling, mayTryConfig } from '../observe/config-status';
+import { stayingMachines } from '../observe/etcd/leaving-machines';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { isSettling, mayTryConfig } from '../observe/changes/config-status';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
-import { joiningMachines } from '../observe/joining-machines';
+import { joiningMachines } from '../observe/etcd/joining-machines';
 import { planPromotion } from './plan-promotion';
 
 export function planJoins(snapshot: ClusterSnapshot): Decision {

@@ -9,7 +9,7 @@ import {
   type Row,
   check,
 } from '../../../../test/support/a-running-control-plane';
-import { leavingMachines } from '../observe/leaving-machines';
+import { leavingMachines } from '../observe/etcd/leaving-machines';
 import { RESET_DEADLINE_MS } from '../disruption/plan-machine-teardown';
 import { OUTAGE_LIMIT_MS } from '../../machines/machine-outages';
 import { LEAVE_LIMIT_MS } from './plan-machine-removal';

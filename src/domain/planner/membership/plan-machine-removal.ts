@@ -8,7 +8,7 @@ import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { hasConfig, isLeader } from '../observe/machine-health';
+import { hasConfig, isLeader } from '../observe/health/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import {
   awaitingWipe,
@@ -18,13 +18,13 @@ import {
   memberOf,
   leavingMachines,
   type LeavingMachine,
-} from '../observe/leaving-machines';
-import { observeMembership } from '../observe/observe-membership';
+} from '../observe/etcd/leaving-machines';
+import { observeMembership } from '../observe/etcd/observe-membership';
 import { planMachineTeardown, planRequestTeardown, planWipe } from '../disruption/plan-machine-teardown';
 import { drainFirst } from '../disruption/plan-drain';
 import { planScaleDown } from './plan-scale-down';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
-import { isBootstrapAbandoned } from '../observe/observe-bootstrap';
+import { isBootstrapAbandoned } from '../observe/etcd/observe-bootstrap';
 
 /** How long a machine may try to leave etcd by itself before a peer removes its member. */
 export const LEAVE_LIMIT_MS = 2 * 60_000;

@@ -8,11 +8,11 @@ import { counted } from '../../shared/counted';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { provesQuorum } from '../observe/is-available';
-import { hasConfig } from '../observe/machine-health';
+import { provesQuorum } from '../observe/health/is-available';
+import { hasConfig } from '../observe/health/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { knownMemberId, observeMembership } from '../observe/observe-membership';
-import { CONFIG_SETTLE_MS } from '../observe/config-status';
+import { knownMemberId, observeMembership } from '../observe/etcd/observe-membership';
+import { CONFIG_SETTLE_MS } from '../observe/changes/config-status';
 
 /** How long an etcd member must be seen without a machine to count as a stray. */
 export const STRAY_AFTER_MS = 60_000;

@@ -6,9 +6,9 @@
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { stayingMachines } from '../observe/leaving-machines';
-import { isLeader } from '../observe/machine-health';
-import { observeMembership } from '../observe/observe-membership';
+import { stayingMachines } from '../observe/etcd/leaving-machines';
+import { isLeader } from '../observe/health/machine-health';
+import { observeMembership } from '../observe/etcd/observe-membership';
 
 export function planPromotion(snapshot: ClusterSnapshot): Decision {
   const { managed, wasReady, bootstrappedAt } = snapshot.cluster;

@@ -1,7 +1,7 @@
 import { aCluster, later } from '../../../../test/support/a-cluster';
 import { ago, living, silent, also, type Row, check } from '../../../../test/support/a-running-control-plane';
 import { planCluster } from '../plan-cluster';
-import { UNHEALTHY_LIMIT_MS } from '../observe/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 
 describe('resizing', () => {
   const named = { id: 'cps', name: 'control-planes', replicas: 1, sourceKind: 'machines' } as const;

@@ -5,7 +5,7 @@
 import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
-import { scaleDownOrder } from '../observe/scale-down-order';
+import { scaleDownOrder } from '../observe/supply/scale-down-order';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import {
   controlPlaneSet,
@@ -15,11 +15,11 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { hasConfig, isLeader } from '../observe/machine-health';
+import { hasConfig, isLeader } from '../observe/health/machine-health';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { isVoter, memberOf } from '../observe/leaving-machines';
-import { isMoving } from '../observe/observe-move';
-import { aliveRequests } from '../observe/observe-requests';
+import { isVoter, memberOf } from '../observe/etcd/leaving-machines';
+import { isMoving } from '../observe/supply/observe-move';
+import { aliveRequests } from '../observe/supply/observe-requests';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
   const set = controlPlaneSet(snapshot);

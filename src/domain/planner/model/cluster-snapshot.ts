@@ -1,8 +1,4 @@
 /** The planner's input: a point-in-time view of one cluster, as plain data. */
-import type { ConfigRejection } from './config-rejection';
-import type { UndecidedDeletion } from './undecided-deletion';
-import type { CaRotationView } from './ca-rotation-view';
-import type { ManifestView } from './manifest-view';
 import type { AutoscaleRange, ClusterSpec, RepairPolicy } from '../../clusters/cluster-spec';
 import type { Turnover } from '../../clusters/turnover';
 import type { ComponentVersions } from '../../kubernetes/components';
@@ -12,21 +8,15 @@ import type { Presence } from '../../machines/machine-presence';
 import type { Repair, RepairRequest } from '../../machines/repair';
 import type { ServingApproval } from '../../metrics-server/serving-certificates';
 import type { ProviderHealth } from '../../providers/evaluate-heartbeat';
+import type { VersionPart } from '../../version/resolve-versions';
+import type { RestartStage } from '../../kubernetes/restart-stages';
+import type { KubernetesComponent } from '../../kubernetes/components';
+import type { ComponentInstances } from '../../machines/component-instances';
+import type { ObjectFault } from '../../manifest/object-error';
 import type { MoveView } from './move-view';
 import type { Hold } from '../../shared/hold';
 import type { MachineShape } from '../../sizes/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
-import type { DiscoveryCheck } from './discovery-check';
-import type { Drain } from './drain';
-import type { EtcdUpkeep } from './etcd-upkeep-view';
-import type { ImageReplacement } from './image-replacement';
-import type { MaintenanceView } from './maintenance-view';
-import type { UpgradeHold } from './upgrade-hold-view';
-import type { NodeCleanup } from './node-cleanup';
-import type { SentComponent } from './sent-component';
-import type { RestoreView } from './restore-view';
-import type { RecoveryView } from './recovery-view';
-import type { HealthCheckRound } from './health-check-round';
 import type { Alarm } from './verdict';
 import type { GrowthLimit, PoolNodesRecord } from './autoscaling-view';
 
@@ -91,6 +81,145 @@ export interface ClusterView {
   readonly poolNodes?: PoolNodesRecord | undefined;
   readonly servingApproval?: ServingApproval | undefined;
 }
+
+/** A paused or aborted upgrade: the current machine finishes, and no other is upgraded or rebooted. */
+export interface UpgradeHold extends Hold {
+  /** A pause applies to any target version. An abort applies only to the target versions at the time of the abort. */
+  readonly kind: 'paused' | 'aborted';
+  /** The upgrade's target versions at the time it was paused or aborted. */
+  readonly talosVersion: string;
+  readonly kubernetesVersion: string;
+}
+
+/** Whose work the pending upgrades and config changes are. Only the platform's waits for the maintenance window. */
+export interface MaintenanceView {
+  /** How often someone has asked for machines to be upgraded or reconfigured at once. */
+  readonly requested: number;
+  /** When someone last asked for that. */
+  readonly requestedAt?: Date;
+  /** The value of `requested` when such work last ended. */
+  readonly settled: number;
+  /** When the latest patch upgrade began. */
+  readonly patchedAt?: Date;
+  /** When the platform last began an upgrade that keeps to the window. */
+  readonly upgradedAt?: Date;
+  /** The versions in the spec that the platform chose. */
+  readonly platformVersions?: readonly VersionPart[];
+  /** The latest Talos target that all machines were seen to run. */
+  readonly reachedTalos?: string;
+  /** When someone last started the platform's waiting work. */
+  readonly startedAt?: Date;
+  /** When an operator last let the platform's blocked work ignore disruption budgets. */
+  readonly budgetsOverriddenAt?: Date;
+  readonly blockedDrain?: BlockedDrain;
+}
+
+/** The latest check of a cluster's records in the discovery service. */
+export interface DiscoveryCheck {
+  readonly lookedAt: Date;
+  /** Discovery records that belong to no machine. A failed check keeps the previous list. */
+  readonly stale: readonly StaleAffiliate[];
+  readonly failure?: string;
+}
+
+export interface StaleAffiliate {
+  readonly affiliateId: string;
+  readonly since: Date;
+}
+
+export interface RestoreView extends Hold {
+  readonly backupId: string;
+  readonly clusterId: string;
+  /** When the backup being restored was taken. Later writes to etcd are lost. */
+  readonly takenAt: Date;
+  /** When the restore began. Machine state from before then is ignored. */
+  readonly begunAt?: Date;
+  /** Hostnames of the control-plane machines from before the restore, whose Nodes are still in the backup. */
+  readonly formerNodes: readonly string[];
+  /** In an automatic rebuild, the request ID of the lost machine, which must be destroyed before the restore begins. */
+  readonly replaces?: string;
+  /** The automatic rebuild that this manual restore replaced. It resumes if the manual restore is refused. */
+  readonly superseded?: object;
+  /** The restore comes from a platform backup, so it may have run already. */
+  readonly mayHaveEnded?: true;
+  /** A platform operator requested it, so it is withdrawn if the cluster recovers before the wipe. */
+  readonly onlyIfDown?: true;
+  /** The restore creates a cluster and is no export, so the cluster may have its source's signing key. */
+  readonly sharesSigningKey?: true;
+}
+
+/** The latest round of etcd maintenance. */
+export interface EtcdUpkeep {
+  readonly cause: 'no-space' | 'fragmentation' | 'request';
+  readonly startedAt: Date;
+  /** When the latest etcd maintenance action ran. Earlier probes do not show its result. */
+  readonly updatedAt: Date;
+  /** etcd's effective quota, recorded when it is compacted. Only recovery from a NOSPACE alarm compacts. */
+  readonly quotaBytes?: number;
+  /** The etcd members that were asked to defragment. Recorded beforehand, so that a round tries each member once. */
+  readonly attempted: readonly string[];
+  /** The etcd member whose defragmentation is not confirmed yet. */
+  readonly pending?: string | undefined;
+  readonly compactionFailed?: boolean;
+  readonly outcome?: 'done' | 'full';
+}
+
+/** The state of a cluster whose records were restored from a platform backup. */
+export interface RecoveryView {
+  readonly at: Date;
+  /** The time that the platform was restored to: that of the last journal record, or else of the backup. */
+  readonly backupAt: Date;
+  /** How the machines' configs and the manifests' objects differ from the records. It is observed, not stored. */
+  readonly drift?: readonly string[];
+}
+
+export interface CaRotationView extends Hold {
+  /** How many phases of the CA rotation remain. Absent until the rotation starts. */
+  readonly turnsLeft?: number;
+  /** When the new CAs may start issuing. Until then, users can fetch kubeconfigs that trust both the old and new CAs. */
+  readonly issueAfter?: Date;
+  readonly restart?: WorkloadRestart;
+}
+
+export interface WorkloadRestart {
+  /** The current stage; absent for the first. */
+  readonly stage?: RestartStage;
+  /** When the current stage was first tried, or began to roll. */
+  readonly since: Date;
+  readonly triedAt: Date;
+  /** The restart of kube-system workloads succeeded or was abandoned. */
+  readonly done: boolean;
+  readonly failure?: string;
+  /** The workloads of the current stage that still replace their pods. */
+  readonly rolling?: readonly string[];
+  /** Why some workloads of the earlier stages were not restarted. */
+  readonly skipped?: readonly string[];
+}
+
+/** The results of a template's health checks before one step of a rollout. Times are epoch milliseconds. */
+export interface HealthCheckRound {
+  /** Identifies the rollout step that the health check results apply to. */
+  readonly round: string;
+  readonly results: readonly HealthCheckResult[];
+}
+
+export interface HealthCheckResult {
+  readonly name: string;
+  readonly state: 'running' | 'passed' | 'failed';
+  readonly message: string;
+  readonly startedAt: number;
+  readonly checkedAt: number;
+}
+
+/** A change of a Node that the Kubernetes API refused, for example because of a broken webhook. Times are ISO 8601. */
+export interface NodeTask {
+  readonly action: 'delete' | 'uncordon';
+  readonly triedAt: string;
+  readonly failure: string;
+}
+
+/** The tasks to try again, by Node name. */
+export type NodeCleanup = Readonly<Record<string, NodeTask>>;
 
 export interface BackupView {
   /** The newest verified backup of etcd's current history. Right after a restore, that is the restored one. */
@@ -230,6 +359,13 @@ export interface MachineRequestView {
   readonly isAtLostSite?: true;
 }
 
+export interface UndecidedDeletion {
+  /** The provider belongs to the platform, so the decision is a platform operator's. */
+  readonly ofPlatform: boolean;
+  /** The time of an approval that was not passed on to the provider yet. */
+  readonly approvedAt?: Date;
+}
+
 export interface MachineView extends Presence {
   readonly id: string;
   readonly setId: string;
@@ -280,7 +416,70 @@ export interface MachineView extends Presence {
   /** The machine would connect to the cluster's own gateway port, and the cluster has none. */
   readonly awaitsGatewayPort?: true;
   readonly removal?: Removal;
-  readonly drain?: Drain;
+  readonly drain?: NodeDrain;
+}
+
+/** Why the latest config failed on a machine. */
+export interface ConfigRejection {
+  /** A hash of the rejected config's inputs, which shows whether the desired config has changed since. */
+  readonly hash: string;
+  readonly message: string;
+  readonly at: Date;
+  /** The machine's new config is valid, but waits for a scheduled reboot. */
+  readonly needsReboot?: true;
+  /**
+   * Talos rejected the config at the first attempt since it changed or a retry was requested. Earlier releases did not
+   * record this, so upgrading Quorate lifts no halt.
+   */
+  readonly rejectedAtOnce?: true;
+  /** The machine became unhealthy with the new config, and was rolled back to its previous one. */
+  readonly rolledBack?: true;
+  /** The only evidence against the config was that it was not verified in time. */
+  readonly timedOut?: true;
+  /** After such a timeout, the machine stayed unhealthy with its previous config too. */
+  readonly curedNothing?: true;
+  /** How often this config has been rolled back on the machine. */
+  readonly rollbacks?: number;
+  /** How often installing Talos with this config failed, leaving the machine in maintenance mode. */
+  readonly failedInstalls?: number;
+}
+
+/** The latest attempt to upgrade a machine in maintenance mode to the image that its template asks for. */
+export interface ImageReplacement {
+  readonly schematicId: string;
+  readonly at: Date;
+  /** Why the machine refused the upgrade, or its installer failed. */
+  readonly failure?: string;
+}
+
+/** The progress of a drain: the machine's Node is cordoned and its pods are being evicted. */
+export interface NodeDrain {
+  readonly startedAt: Date;
+  readonly triedAt: Date;
+  /** The pods that remained after the latest eviction attempt, as `namespace/name`, or else the attached volumes. */
+  readonly left: readonly string[];
+  /** The PodDisruptionBudgets that refused the latest evictions, as `namespace/name`. */
+  readonly budgets?: readonly string[];
+  /** When a budget last refused an eviction. */
+  readonly blockedAt?: Date;
+  /** Why the latest attempt could not cordon the Node or list its pods. */
+  readonly failure?: string;
+  readonly endedAt?: Date;
+}
+
+/** The latest drain for the platform's own work that disruption budgets blocked until its time limit. */
+export interface BlockedDrain {
+  readonly machineId: string;
+  readonly kind: 'upgrade' | 'config';
+  /** The Talos version, or the hash of the machine's config, that needs the reboot. */
+  readonly goal: string;
+  readonly budgets: readonly string[];
+  /** The config also has a later change of the tenant, which no rollout has verified. */
+  readonly holdsTenantChange?: true;
+  /** When this work was first blocked. */
+  readonly since: Date;
+  /** When the latest attempt ended. */
+  readonly at: Date;
 }
 
 /** When the first and the latest call to reset a machine were made, including calls that failed. */
@@ -299,6 +498,22 @@ export interface MachineKubernetes {
   /** When the kubelet was last restarted to register its Node again. Recorded before the restart. */
   readonly kubeletRestartedAt?: Date;
 }
+
+/** An upgrade of Kubernetes components that was sent to a machine in one config. */
+export interface SentComponent {
+  readonly component: KubernetesComponent;
+  /** The other components that the same config upgrades. */
+  readonly others?: readonly KubernetesComponent[];
+  /** What ran before the upgrade. Absent if an earlier release sent it. */
+  readonly baseline?: ComponentInstances;
+  readonly target: string;
+  readonly sentAt: Date;
+  /** Identifies the kubelet process from before the upgrade, by when it became healthy. Absent if it is not restarted. */
+  readonly replaces?: string;
+  readonly failure?: ComponentFailure;
+}
+
+export type ComponentFailure = 'ComponentTimedOut' | 'ComponentRefused';
 
 export interface PulledImages {
   readonly version: string;
@@ -348,6 +563,22 @@ export interface WantedMachineView {
   readonly setId: string;
   readonly hostname: string;
   readonly availability: 'free' | 'allocated' | 'taken' | 'absent';
+}
+
+/** A manifest that is in the template, or was removed from it. */
+export interface ManifestView {
+  readonly name: string;
+  readonly mode: 'full' | 'one-time';
+  readonly need: 'application' | 'removal' | 'nothing';
+  readonly appliedAt?: Date;
+  /** Set while applying the manifest fails. A `final` failure means that the API server rejects the manifest as written. */
+  readonly failure?: Readonly<{
+    at: Date;
+    since?: Date;
+    message: string;
+    final: boolean;
+    fault?: ObjectFault;
+  }>;
 }
 
 export interface ClusterSnapshot {

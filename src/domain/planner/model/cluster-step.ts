@@ -4,10 +4,8 @@ import type { KubernetesComponent } from '../../kubernetes/components';
 import type { Repair } from '../../machines/repair';
 import type { MachineShape } from '../../sizes/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
-import type { ComponentFailure } from './sent-component';
-import type { BlockedDrain } from './drain';
+import type { BlockedDrain, ComponentFailure, EtcdUpkeep } from './cluster-snapshot';
 import type { Step } from './plan';
-import type { EtcdUpkeep } from './etcd-upkeep-view';
 import type { WantedNodes } from './autoscaling-view';
 import { STEP_RULES, type ClusterStepType } from './step-rules';
 

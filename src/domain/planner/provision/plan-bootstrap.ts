@@ -10,12 +10,12 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { hasConfig } from '../observe/machine-health';
-import { leavingMachines } from '../observe/leaving-machines';
+import { hasConfig } from '../observe/health/machine-health';
+import { leavingMachines } from '../observe/etcd/leaving-machines';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { STEP_RULES } from '../model/step-rules';
-import { isRestoredEtcd, unwipedMachines } from '../observe/observe-restore';
-import { awaitsBootstrap } from '../observe/observe-bootstrap';
+import { isRestoredEtcd, unwipedMachines } from '../observe/etcd/observe-restore';
+import { awaitsBootstrap } from '../observe/etcd/observe-bootstrap';
 
 /** The minimum time between two etcd Bootstrap calls. */
 export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;

@@ -11,8 +11,8 @@ import {
   type MachineRequestView,
   type MachineSetView,
 } from '../model/cluster-snapshot';
-import { mustSuspendMove } from '../observe/observe-move';
-import { aliveRequests, wantedRequests } from '../observe/observe-requests';
+import { mustSuspendMove } from '../observe/supply/observe-move';
+import { aliveRequests, wantedRequests } from '../observe/supply/observe-requests';
 import { chooseUnnamed, planRequestRemoval, wantedWorkers } from './plan-worker-removal';
 
 export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {

@@ -23,7 +23,7 @@ import {
   observeSwap,
   poolRequests,
   queuedWorkers,
-} from '../observe/observe-turnover';
+} from '../observe/supply/observe-turnover';
 
 const NO_SURGE = 'To remove an old worker first, set maxSurge: 0';
 

@@ -5,7 +5,7 @@
 import type { Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { startupLimitOf } from '../observe/unhealthy-machines';
+import { startupLimitOf } from '../observe/health/unhealthy-machines';
 
 /** Delay before a kubelet restart that did not bring back its Node is repeated. */
 export const RESTART_RETRY_MS = 60_000;

@@ -14,7 +14,7 @@ import {
 import { planCluster } from '../plan-cluster';
 import { MIN_HEALTHY_MS, RETRY_PERIOD_MS } from './replacement-rules';
 import { STARTUP_LIMIT_MS } from '../../machines/startup-progress';
-import { UNHEALTHY_LIMIT_MS } from '../observe/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 
 describe('remediation', () => {
   const dead = (ms: number): SnapshotBuilder =>

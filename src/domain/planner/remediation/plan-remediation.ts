@@ -15,10 +15,10 @@ import type {
   RemediationView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { memberOf } from '../observe/leaving-machines';
-import { lacksDiscovery } from '../observe/observe-discovery';
-import { observeMembership } from '../observe/observe-membership';
-import { hasPlannedWork } from '../observe/planned-work';
+import { memberOf } from '../observe/etcd/leaving-machines';
+import { lacksDiscovery } from '../observe/health/observe-discovery';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { hasPlannedWork } from '../observe/changes/planned-work';
 import { planRequestedRepair, refuseRequest } from './plan-requested-repair';
 import { mayPowerCycle, planRepair, restartingMachine } from './plan-repair';
 import { recheckPowerCycles } from './recheck-power-cycle';
@@ -30,8 +30,8 @@ import {
   requestOf,
   type No,
 } from './replacement-rules';
-import { healthProblems, needsRestartForWipe, type HealthProblem } from '../observe/unhealthy-machines';
-import { rebuildSource } from '../observe/observe-backups';
+import { healthProblems, needsRestartForWipe, type HealthProblem } from '../observe/health/unhealthy-machines';
+import { rebuildSource } from '../observe/etcd/observe-backups';
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
   const membership = observeMembership(snapshot);

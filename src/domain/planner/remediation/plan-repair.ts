@@ -7,13 +7,13 @@ import { MINUTE_MS } from '../../shared/units';
 import { type Contribution, waitingFor } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { holdsLastCopy } from '../observe/last-copy';
-import { memberOf } from '../observe/leaving-machines';
-import { observeMembership } from '../observe/observe-membership';
+import { holdsLastCopy } from '../observe/etcd/last-copy';
+import { memberOf } from '../observe/etcd/leaving-machines';
+import { observeMembership } from '../observe/etcd/observe-membership';
 import { awaitRunningBackup, tryBackup } from '../disruption/await-backup';
 import { hasHungTooLong, HUNG_LIMIT_MS, maySpareHungMachine, NODE_STILL_READY } from './hung-talos-api';
 import { NOT_MACHINE_FAULT } from './replacement-rules';
-import type { HealthProblem } from '../observe/unhealthy-machines';
+import type { HealthProblem } from '../observe/health/unhealthy-machines';
 
 /** How long to wait for a machine to recover after each repair action, before trying the next. */
 export const REPAIR_WAIT_MS: Readonly<Record<RepairAction, number>> = {

@@ -17,12 +17,12 @@ import {
 import { isProviderOffline } from '../disruption/plan-machine-teardown';
 import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { mayServe } from '../observe/is-available';
-import { joiningMachines } from '../observe/joining-machines';
-import { memberOf } from '../observe/leaving-machines';
-import { isChangeInFlight } from '../observe/observe-config-change';
-import { observeMembership } from '../observe/observe-membership';
-import { isUpgrading } from '../observe/observe-talos-versions';
+import { mayServe } from '../observe/health/is-available';
+import { joiningMachines } from '../observe/etcd/joining-machines';
+import { memberOf } from '../observe/etcd/leaving-machines';
+import { isChangeInFlight } from '../observe/changes/observe-config-change';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { REPAIR_WAIT_MS, REPAIR_WORDS, restartingMachine, sendRepair } from './plan-repair';
 import { requestOf } from './replacement-rules';
 

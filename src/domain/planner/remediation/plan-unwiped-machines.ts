@@ -2,8 +2,8 @@
 import { confirmedPower } from '../../machines/machine-presence';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { awaitingWipe } from '../observe/leaving-machines';
-import { needsRestartForWipe } from '../observe/unhealthy-machines';
+import { awaitingWipe } from '../observe/etcd/leaving-machines';
+import { needsRestartForWipe } from '../observe/health/unhealthy-machines';
 import { RELAPSE_MS, sendRepair } from './plan-repair';
 
 /** The machine gets no upgrades or new configs and may return, so the other machines must not move ahead of it. */

@@ -11,16 +11,16 @@ import {
   type MachineView,
   type RemediationView,
 } from '../model/cluster-snapshot';
-import { whyKeepData } from '../observe/last-copy';
+import { whyKeepData } from '../observe/etcd/last-copy';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { removalUnderWay, memberOf } from '../observe/leaving-machines';
+import { removalUnderWay, memberOf } from '../observe/etcd/leaving-machines';
 import type { Refusal } from '../model/plan';
-import { healthProblems, type HealthProblem } from '../observe/unhealthy-machines';
-import { hasConfig } from '../observe/machine-health';
-import { isAvailable } from '../observe/is-available';
-import { rebuildSource } from '../observe/observe-backups';
-import { REBUILD_ACTOR } from '../observe/observe-restore';
-import { joiningMachines } from '../observe/joining-machines';
+import { healthProblems, type HealthProblem } from '../observe/health/unhealthy-machines';
+import { hasConfig } from '../observe/health/machine-health';
+import { isAvailable } from '../observe/health/is-available';
+import { rebuildSource } from '../observe/etcd/observe-backups';
+import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
+import { joiningMachines } from '../observe/etcd/joining-machines';
 import { NODE_STILL_READY } from './hung-talos-api';
 
 /** How many times a replacement machine that fails early is itself replaced. */

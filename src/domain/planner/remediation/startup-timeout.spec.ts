@@ -3,7 +3,7 @@ import type { MachineFacts } from '../../machines/machine-facts';
 import { remember, type Known, type MachineHistory } from '../../machines/machine-history';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
-import { joiningMachines } from '../observe/joining-machines';
+import { joiningMachines } from '../observe/etcd/joining-machines';
 
 const minutesAgo = (minutes: number): Date => ago(minutes * 60_000);
 const down: MachineFacts = { contact: 'unreachable' };

@@ -2,7 +2,7 @@
 import type { BlockingWebhook } from '../../kubernetes/blocking-webhooks';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { blockingWebhooks, stalledControllers, webhookThatBlocks } from '../observe/observe-controllers';
+import { blockingWebhooks, stalledControllers, webhookThatBlocks } from '../observe/health/observe-controllers';
 
 export const EXCLUDE_SYSTEM = "exclude kube-system with the webhook's namespaceSelector";
 const SPREAD = 'run its pods on two Nodes with a PodDisruptionBudget, or exclude nodes and pods/eviction';
@@ -33,7 +33,8 @@ function leadersCondition(snapshot: ClusterSnapshot): ConditionDraft[] {
 }
 
 function webhooksCondition(webhooks: readonly BlockingWebhook[]): ConditionDraft[] {
-  // Certificate requests need no fix from the tenant, because a CA rotation waits for the konnectivity agents.
+  // A webhook on certificate requests is not reported. It could block kubelets only during a CA rotation, and the
+  // rotation avoids that by waiting until the konnectivity agents can reach the webhook again.
   const unsafe = webhooks
     .map(({ configuration, blocks }) => ({
       configuration,

@@ -1,6 +1,6 @@
 /** Quorate cannot start a machine whose provider has no power operations, so a person should try that before a restore. */
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { stayingMachines } from '../observe/leaving-machines';
+import { stayingMachines } from '../observe/etcd/leaving-machines';
 
 export const mayBeStopped = (snapshot: ClusterSnapshot): boolean =>
   stayingMachines(snapshot).some(

@@ -1,6 +1,6 @@
 import type { ConditionDraft } from '../../shared/condition';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { isAvailable } from '../observe/is-available';
+import { isAvailable } from '../observe/health/is-available';
 
 export const AVAILABLE = 'Available';
 

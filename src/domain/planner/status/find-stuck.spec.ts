@@ -3,7 +3,7 @@ import type { EtcdMemberFact } from '../../machines/machine-facts';
 import { RESET_LIMIT_MS } from './find-stuck';
 import { PROVIDER_LIMIT_MS } from './stuck-requests';
 import { planCluster } from '../plan-cluster';
-import { UNHEALTHY_LIMIT_MS } from '../observe/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 
 const word = { by: 'token:ann', at: T0, reason: 'why' };
 const { talosVersion, kubernetesVersion } = A_SPEC;

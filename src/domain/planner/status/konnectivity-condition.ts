@@ -3,8 +3,8 @@ import { AGENT } from '../../konnectivity/konnectivity';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
-import { isMachineReady } from '../observe/machine-health';
-import { webhookThatBlocks } from '../observe/observe-controllers';
+import { isMachineReady } from '../observe/health/machine-health';
+import { webhookThatBlocks } from '../observe/health/observe-controllers';
 import { EXCLUDE_SYSTEM } from './admission-conditions';
 
 const type = 'KonnectivityReady';

@@ -1,11 +1,11 @@
 /** Tests that a waiting cluster can be reconciled as rarely as once a minute without missing a deadline. */
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import { LOST_AFTER_MS } from '../observe/quorum-loss';
+import { LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 import { lookAhead } from './look-ahead';
 import { planCluster } from '../plan-cluster';
-import { REJECTED_RETRY_MS } from '../observe/config-status';
+import { REJECTED_RETRY_MS } from '../observe/changes/config-status';
 import { RESET_DEADLINE_MS } from '../disruption/plan-machine-teardown';
-import { UNHEALTHY_LIMIT_MS } from '../observe/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 
 const NOW = later(24 * 3_600_000);
 const ago = (ms: number): Date => new Date(NOW.getTime() - ms);

@@ -2,7 +2,7 @@
 import type { ObservedLink } from '../../link/link-state';
 import type { Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { lacksDiscovery, NO_DISCOVERY } from '../observe/observe-discovery';
+import { lacksDiscovery, NO_DISCOVERY } from '../observe/health/observe-discovery';
 import { isRunByPlatform } from './is-run-by-platform';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';

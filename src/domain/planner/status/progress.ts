@@ -7,7 +7,7 @@ import { CA_ROTATION } from '../config/plan-ca-rotation';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ConditionType } from '../../shared/condition-names';
 import { counted } from '../../shared/counted';
-import { poolRequests } from '../observe/observe-turnover';
+import { poolRequests } from '../observe/supply/observe-turnover';
 import { isTrue } from './condition-queries';
 
 export const TALOS_STAGE = 'Talos at its version';

@@ -10,7 +10,7 @@ import type {
   MachineSetView,
   MachineView,
 } from '../model/cluster-snapshot';
-import { isLeader, isMachineReady } from '../observe/machine-health';
+import { isLeader, isMachineReady } from '../observe/health/machine-health';
 import type { ConditionReason } from '../../shared/condition-names';
 
 export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] {

@@ -1,9 +1,9 @@
 /** Decides how long to wait before a cluster is reconciled again. */
 import type { ClusterPlan } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import { isMachineReady } from '../observe/machine-health';
-import { leavingMachines } from '../observe/leaving-machines';
-import { isUpgrading } from '../observe/observe-talos-versions';
+import { isMachineReady } from '../observe/health/machine-health';
+import { leavingMachines } from '../observe/etcd/leaving-machines';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import type { Explain } from '../model/plan';
 import type { ConditionDraft } from '../../shared/condition';
 import { isTrue } from './condition-queries';

@@ -9,12 +9,12 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { leavingMachines, stayingMachines } from '../observe/leaving-machines';
-import { isMachineReady } from '../observe/machine-health';
-import { observeMembership } from '../observe/observe-membership';
-import { healthProblems, isStartupOverdue } from '../observe/unhealthy-machines';
+import { leavingMachines, stayingMachines } from '../observe/etcd/leaving-machines';
+import { isMachineReady } from '../observe/health/machine-health';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { healthProblems, isStartupOverdue } from '../observe/health/unhealthy-machines';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
-import { aliveRequests } from '../observe/observe-requests';
+import { aliveRequests } from '../observe/supply/observe-requests';
 
 const draft = (
   type: ConditionType,

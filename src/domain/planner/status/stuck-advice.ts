@@ -4,7 +4,7 @@ import { oncePer } from '../../shared/once-per';
 import { compareVersions, minorOf, readVersion } from '../../version/parse-version';
 import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
-import { mayServe } from '../observe/is-available';
+import { mayServe } from '../observe/health/is-available';
 import { NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
 import { checkMachineAction } from './check-actions';
 import { adviseStarting, mayBeStopped } from './advise-starting';

@@ -3,8 +3,8 @@ import { confirmedPower } from '../../machines/machine-presence';
 import { quorumOf } from '../../quorum/etcd-membership';
 import { formatTime } from '../../shared/format-time';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { hasConfig } from '../observe/machine-health';
-import { detectQuorumLoss } from '../observe/quorum-loss';
+import { hasConfig } from '../observe/health/machine-health';
+import { detectQuorumLoss } from '../observe/etcd/quorum-loss';
 import { restartingMachine } from '../remediation/plan-repair';
 import { checkMachineAction, checkOperatorRestore } from './check-actions';
 

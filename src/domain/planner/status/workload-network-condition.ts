@@ -9,8 +9,8 @@ import type { ConditionDraft } from '../../shared/condition';
 import type { ConditionReason } from '../../shared/condition-names';
 import { firstFew } from '../../shared/first-few';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { isMachineReady } from '../observe/machine-health';
-import { platformAddresses } from '../observe/platform-addresses';
+import { isMachineReady } from '../observe/health/machine-health';
+import { platformAddresses } from '../observe/health/platform-addresses';
 import { isRunByPlatform } from './is-run-by-platform';
 
 type Addons = NonNullable<MachineFacts['networkAddons']>;

@@ -3,8 +3,8 @@ import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { STEP_RULES } from '../model/step-rules';
-import { findApiServer } from '../observe/find-api-server';
-import { isMachineReady } from '../observe/machine-health';
+import { findApiServer } from '../observe/health/find-api-server';
+import { isMachineReady } from '../observe/health/machine-health';
 
 const POLL_MS = 3_000;
 /** How long a passed health check stays valid. While other checks still run, its age counts up to their latest run. */

@@ -1,7 +1,6 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { formatTime } from '../../shared/format-time';
-import type { SentUpgrade } from '../model/cluster-snapshot';
-import type { UpgradeHold } from '../model/upgrade-hold-view';
+import type { SentUpgrade, UpgradeHold } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 
 const OLD = '1.12.11';

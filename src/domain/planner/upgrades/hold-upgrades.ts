@@ -5,7 +5,7 @@
  */
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { heldReason, describeHold, type RolloutHold } from '../observe/upgrade-hold';
+import { heldReason, describeHold, type RolloutHold } from '../observe/changes/upgrade-hold';
 
 /** Wraps an upgrade planner so that it starts nothing while it is held. Work in progress is still tracked. */
 export function unlessHeld(

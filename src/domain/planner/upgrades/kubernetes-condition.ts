@@ -2,11 +2,11 @@
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { observeKubernetes } from '../observe/observe-kubernetes';
-import { sentNames } from '../observe/verify-components';
+import { observeKubernetes } from '../observe/changes/observe-kubernetes';
+import { sentNames } from '../observe/changes/verify-components';
 import { whyDropped } from './prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
-import { heldReason, describeHold, kubernetesHoldOf } from '../observe/upgrade-hold';
+import { heldReason, describeHold, kubernetesHoldOf } from '../observe/changes/upgrade-hold';
 
 const draft = (status: 'True' | 'False', reason: ConditionReason, message: string): ConditionDraft => ({
   type: 'KubernetesUpToDate',

@@ -6,8 +6,8 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { isMachineReady } from '../observe/machine-health';
-import type { KubernetesRollout, OpenComponent } from '../observe/observe-kubernetes';
+import { isMachineReady } from '../observe/health/machine-health';
+import type { KubernetesRollout, OpenComponent } from '../observe/changes/observe-kubernetes';
 import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
 import { olderServer } from './version-skew';
 

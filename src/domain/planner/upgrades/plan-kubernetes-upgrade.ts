@@ -19,10 +19,10 @@ import {
   observeKubernetes,
   type KubernetesRollout,
   type OpenComponent,
-} from '../observe/observe-kubernetes';
-import { observeRollout } from '../observe/observe-talos-versions';
-import { budgetHoldOf } from '../observe/platform-work';
-import { sentNames, whyNotUpgraded } from '../observe/verify-components';
+} from '../observe/changes/observe-kubernetes';
+import { observeRollout } from '../observe/changes/observe-talos-versions';
+import { budgetHoldOf } from '../observe/changes/platform-work';
+import { sentNames, whyNotUpgraded } from '../observe/changes/verify-components';
 import { planKubelets } from './plan-kubelets';
 import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
 import { companionsOf, olderServer } from './version-skew';

@@ -2,7 +2,7 @@ import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../t
 import type { SentUpgrade } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { UPGRADE_LIMIT_MS, UPGRADE_LOST_MS } from './plan-talos-upgrade';
-import { UNHEALTHY_LIMIT_MS } from '../observe/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 
 const OLD = '1.12.11';
 const NEW = A_SPEC.talosVersion;

@@ -17,8 +17,8 @@ import {
 import { step } from '../model/cluster-step';
 import { awaitFreshBackup } from '../disruption/await-backup';
 import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';
-import { isLeader, isMachineReady } from '../observe/machine-health';
-import { observeMembership } from '../observe/observe-membership';
+import { isLeader, isMachineReady } from '../observe/health/machine-health';
+import { observeMembership } from '../observe/etcd/observe-membership';
 import { begunFirst, drainFirst } from '../disruption/plan-drain';
 import {
   hasReturned,
@@ -26,8 +26,8 @@ import {
   observeRollout,
   talosVersionState,
   type Rollout,
-} from '../observe/observe-talos-versions';
-import { isRemediable } from '../observe/unhealthy-machines';
+} from '../observe/changes/observe-talos-versions';
+import { isRemediable } from '../observe/health/unhealthy-machines';
 
 /** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;

@@ -4,9 +4,7 @@ import { ago, LATE, living, stepsOf, word } from '../../../../test/support/a-run
 import type { ClusterSpec } from '../../clusters/cluster-spec';
 import { WEEKDAYS } from '../../maintenance/maintenance-window';
 import { compareWithRecords } from '../backups/platform-recovery';
-import type { ClusterView } from '../model/cluster-snapshot';
-import type { BlockedDrain } from '../model/drain';
-import type { MaintenanceView } from '../model/maintenance-view';
+import type { BlockedDrain, ClusterView, MaintenanceView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { isSettled } from '../status/condition-queries';
 

@@ -4,8 +4,8 @@ import { minorsUp } from '../../version/parse-version';
 import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import type { OpenComponent } from '../observe/observe-kubernetes';
-import { currentRejection, waitsForReboot } from '../observe/config-status';
+import type { OpenComponent } from '../observe/changes/observe-kubernetes';
+import { currentRejection, waitsForReboot } from '../observe/changes/config-status';
 
 export const PULL_RETRY_MS = 60_000;
 /** The interval between checks for clients of removed Kubernetes APIs. Each check reads a large metrics response. */

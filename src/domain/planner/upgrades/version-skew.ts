@@ -2,7 +2,7 @@
 import type { KubernetesComponent } from '../../kubernetes/components';
 import { compareVersions, minorOf, minorsUp } from '../../version/parse-version';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import type { OpenComponent } from '../observe/observe-kubernetes';
+import type { OpenComponent } from '../observe/changes/observe-kubernetes';
 
 const olderServers = (snapshot: ClusterSnapshot, version: string): readonly MachineView[] =>
   activeMachines(snapshot).filter(

@@ -1,14 +1,5 @@
 import type { GateReason, RemediationOutcome } from '../../../domain/planner/model/cluster-step';
-import type {
-  BootstrapManifests,
-  MachineSetView,
-  MembershipChange,
-  ResetAttempts,
-  SentUpgrade,
-} from '../../../domain/planner/model/cluster-snapshot';
-import type { BlockedDrain, Drain } from '../../../domain/planner/model/drain';
-import type { DiscoveryCheck } from '../../../domain/planner/model/discovery-check';
-import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
+import type { BlockedDrain, BootstrapManifests, DiscoveryCheck, NodeDrain, EtcdUpkeep, HealthCheckRound, ImageReplacement, MachineSetView, MembershipChange, NodeTask, ResetAttempts, SentUpgrade, WorkloadRestart } from '../../../domain/planner/model/cluster-snapshot';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
 import type { Repair } from '../../../domain/machines/repair';
@@ -33,7 +24,6 @@ import type {
   StatusWrite,
 } from '../../../reconcile/cluster/cluster-state.repository';
 import type { BackupReason } from '../../../reconcile/backup/backup-schedule.repository';
-import type { ImageReplacement } from '../../../domain/planner/model/image-replacement';
 import type { Lease } from '../../../reconcile/runtime/lease';
 import { allocateMachine, pinBootstrap, recordMembershipChange, resizeRequestSet } from './write-membership';
 import { addRequests, addRequestSet } from '../provision/add-machine-requests';
@@ -76,9 +66,6 @@ import {
   requestPower,
   withdrawPowerCycle,
 } from '../remediation/write-remediation';
-import type { EtcdUpkeep } from '../../../domain/planner/model/etcd-upkeep-view';
-import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
-import type { HealthCheckRound } from '../../../domain/planner/model/health-check-round';
 
 export class PrismaClusterStateRepository extends FencedClusterWrites {
   withEvent(event: ClusterEvent): ClusterStateRepository {
@@ -330,7 +317,7 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.changeCluster(lease, lease.id, { blockedDrain });
   }
 
-  recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void> {
+  recordDrain(lease: Lease, machineId: string, drain: NodeDrain | null): Promise<void> {
     return this.changeMachine(lease, machineId, { drain });
   }
 

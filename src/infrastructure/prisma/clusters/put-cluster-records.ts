@@ -1,7 +1,6 @@
 /** Writes single entries of a cluster's JSON columns, and leaves the others unchanged. */
 import type { Prisma } from '../../../generated/prisma/client';
-import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
-import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
+import type { NodeTask, WorkloadRestart } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
 import { json } from '../../../database/statements/json-columns';
 

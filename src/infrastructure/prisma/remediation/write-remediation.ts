@@ -10,7 +10,7 @@ import type { RemediationStart } from '../../../reconcile/cluster/cluster-state.
 import { addRequests } from '../provision/add-machine-requests';
 import { json } from '../../../database/statements/json-columns';
 import { replaceRestore } from '../../../database/statements/write-restore';
-import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
+import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-restore';
 
 type Tx = Prisma.TransactionClient;
 

@@ -1,5 +1,4 @@
-import type { SentUpgrade } from '../../../domain/planner/model/cluster-snapshot';
-import type { ConfigRejection } from '../../../domain/planner/model/config-rejection';
+import type { ConfigRejection, SentUpgrade } from '../../../domain/planner/model/cluster-snapshot';
 import { Prisma } from '../../../generated/prisma/client';
 
 /** Records how a machine's Talos upgrade or config reboot ended. A null failure means success. */

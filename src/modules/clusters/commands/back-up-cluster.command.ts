@@ -5,7 +5,7 @@ import { BackupRepository } from '../../backups/backup.repository';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToCluster, type Caller } from '../admit-to-machine';
+import { admitToCluster, type Caller } from '../machines/admit-to-machine';
 import { ClusterRepository } from '../cluster.repository';
 import { refuse, refuseBackup } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';

@@ -2,11 +2,12 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import type { Caller } from '../admit-to-machine';
-import { admitToForcedEnd, refuseUnlessForceable } from '../check-machine-end';
+import type { Caller } from '../machines/admit-to-machine';
+import { admitToForcedEnd, refuseUnlessForceable } from '../machines/check-machine-end';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
+import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing, existingMachine } from '../existing-cluster';
 
 /**
@@ -31,6 +32,7 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
   ) {}
@@ -38,7 +40,7 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
   execute({ invocation, caller, reason, destroy, ...asked }: ForceEnd): Promise<ClusterMachineRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
-      const found = await this.clusters.findMachineByName(tx, cluster.id, asked.machine);
+      const found = await this.machines.findByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
       admitToForcedEnd(caller, cluster, machine);
       // An approval expires, so it can be repeated.
@@ -52,7 +54,7 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
         reason,
         ...(destroy && { isOverride: true as const }),
       };
-      const marked = await this.clusters.mark(tx, machine, 'end', mark);
+      const marked = await this.machines.mark(tx, machine, 'end', mark);
       await this.operations.announce(tx, cluster.id, machine.id);
       await this.audit.allowed(
         tx,

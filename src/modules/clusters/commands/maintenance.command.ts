@@ -7,10 +7,11 @@ import { OperationRepository, type OperationRow } from '../../operations/operati
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToCluster, admitToMachine, type Caller } from '../admit-to-machine';
-import { refuseMaintenance } from '../check-machine-end';
+import { admitToCluster, admitToMachine, type Caller } from '../machines/admit-to-machine';
+import { refuseMaintenance } from '../machines/check-machine-end';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
+import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseRepair } from '../evaluate-cluster-actions';
 import { existing, existingMachine } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
@@ -43,6 +44,7 @@ export class RepairMachineHandler implements ICommandHandler<RepairMachine> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
     private readonly repository: OperationRepository,
     private readonly notices: OperatorNotices,
@@ -57,7 +59,7 @@ export class RepairMachineHandler implements ICommandHandler<RepairMachine> {
     const no = override === undefined ? undefined : await this.checkOverride(command);
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
-      const found = await this.clusters.findMachineByName(tx, cluster.id, asked.machine);
+      const found = await this.machines.findByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb: 'repair' }, machine);
       const running = await this.repository.findUnfinished(tx, cluster.id, 'repair');
@@ -71,7 +73,7 @@ export class RepairMachineHandler implements ICommandHandler<RepairMachine> {
       if (no !== undefined && no.isOverridable !== true) {
         throw new DomainError('refused', 'ACTION_REFUSED', `this check cannot be overridden: ${no.message}`);
       }
-      await this.clusters.mark(tx, machine, kind, {
+      await this.machines.mark(tx, machine, kind, {
         by: invocation.actor,
         at,
         reason,

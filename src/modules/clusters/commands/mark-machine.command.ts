@@ -3,10 +3,11 @@ import { DomainError } from '../../../domain/shared/errors';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToMachine, type Caller } from '../admit-to-machine';
+import { admitToMachine, type Caller } from '../machines/admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow, ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
+import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseLock } from '../evaluate-cluster-actions';
 import { existing, existingMachine } from '../existing-cluster';
 
@@ -32,6 +33,7 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
   ) {}
@@ -40,7 +42,7 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
     const verb = VERBS[kind][reason === undefined ? 1 : 0];
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
-      const found = await this.clusters.findMachineByName(tx, cluster.id, asked.machine);
+      const found = await this.machines.findByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb }, machine);
       refuseUnlessPossible(cluster, machine, verb);
@@ -48,7 +50,7 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
         return machine;
       }
       const mark = reason === undefined ? null : { by: invocation.actor, at: new Date(), reason };
-      const marked = await this.clusters.mark(tx, machine, kind, mark);
+      const marked = await this.machines.mark(tx, machine, kind, mark);
       if (verb === 'unlock') {
         await this.clusters.requestChanges(tx, cluster.id);
       }

@@ -3,11 +3,12 @@ import { OperationRepository, type OperationRow } from '../../operations/operati
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToMachine, type Caller } from '../admit-to-machine';
-import { refuseUnlessReplaceable } from '../check-machine-end';
+import { admitToMachine, type Caller } from '../machines/admit-to-machine';
+import { refuseUnlessReplaceable } from '../machines/check-machine-end';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
+import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing, existingMachine } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
 
@@ -32,6 +33,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
     private readonly repository: OperationRepository,
     private readonly notices: OperatorNotices,
@@ -41,7 +43,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
   execute({ invocation, caller, reason, ...asked }: ReplaceMachine): Promise<OperationRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
-      const found = await this.clusters.findMachineByName(tx, cluster.id, asked.machine);
+      const found = await this.machines.findByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb: 'remediate' }, machine);
       const running = await this.repository.findUnfinished(tx, cluster.id, 'remediate');
@@ -49,7 +51,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
         return running;
       }
       refuseUnlessReplaceable(cluster, machine, running);
-      await this.clusters.mark(tx, machine, 'replace', { by: invocation.actor, at: new Date(), reason });
+      await this.machines.mark(tx, machine, 'replace', { by: invocation.actor, at: new Date(), reason });
       const operation = await this.operations.start(tx, cluster, 'remediate', invocation.actor);
       await this.notices.post(tx, caller, cluster.id, `requested the replacement of ${machine.name}`, reason);
       await this.audit.allowed(

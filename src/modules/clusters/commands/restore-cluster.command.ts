@@ -6,7 +6,7 @@ import type { OperationRow } from '../../operations/operation.repository';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import type { Caller } from '../admit-to-machine';
+import type { Caller } from '../machines/admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { existing } from '../existing-cluster';

@@ -4,7 +4,7 @@ import { isPlatformRole } from '../../../domain/access/roles';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToCluster, admitToPause, type Caller } from '../admit-to-machine';
+import { admitToCluster, admitToPause, type Caller } from '../machines/admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';

@@ -9,7 +9,7 @@ import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { TenantRepository } from '../../tenancy/tenant.repository';
-import type { Caller } from '../admit-to-machine';
+import type { Caller } from '../machines/admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';

@@ -2,15 +2,9 @@ import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page, PageRequest } from '../../../platform/http/paging';
 import { GetMaintenance, type ClusterMaintenance } from '../../maintenance/get-maintenance.query';
 import { TenantUnitOfWork, type TenantReader } from '../../../database/tenant-unit-of-work';
-import type {
-  ClusterFilter,
-  ClusterGroup,
-  ClusterMachineRow,
-  ClusterOverview,
-  ClusterRow,
-  ReplacementRow,
-} from '../cluster-rows';
+import type { ClusterFilter, ClusterGroup, ClusterMachineRow, ClusterOverview, ClusterRow, ReplacementRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
+import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing } from '../existing-cluster';
 
 const findCluster = async (
@@ -122,6 +116,7 @@ export class ExplainClusterHandler implements IQueryHandler<ExplainCluster> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly queries: QueryBus,
   ) {}
 
@@ -129,7 +124,7 @@ export class ExplainClusterHandler implements IQueryHandler<ExplainCluster> {
     const maintenance = await this.queries.execute(new GetMaintenance(tenantId, name));
     return this.work.run(tenantId, async (tx) => ({
       row: await this.clusters.withCurrentVerdict(tx, maintenance.cluster),
-      replacements: await this.clusters.lastReplacements(tx, maintenance.cluster.id),
+      replacements: await this.machines.lastReplacements(tx, maintenance.cluster.id),
       maintenance,
     }));
   }
@@ -150,12 +145,13 @@ export class ListClusterMachinesHandler implements IQueryHandler<ListClusterMach
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
   ) {}
 
   execute({ tenantId, cluster, page }: ListClusterMachines): Promise<Page<ClusterMachineRow>> {
     return this.work.run(tenantId, async (tx) => {
       const { id } = await findCluster(this.clusters, tx, cluster);
-      return this.clusters.listMachines(tx, id, page);
+      return this.machines.list(tx, id, page);
     });
   }
 }

@@ -2,15 +2,12 @@ import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { PageRequest } from '../../../platform/http/paging';
 import { BackupRepository, type ListedBackup } from '../../backups/backup.repository';
 import { GetMaintenance } from '../../maintenance/get-maintenance.query';
-import {
-  MAINTENANCE_KINDS,
-  OperationRepository,
-  type OperationRow,
-} from '../../operations/operation.repository';
+import { MAINTENANCE_KINDS, OperationRepository, type OperationRow } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToCluster, type Caller } from '../admit-to-machine';
+import { admitToCluster, type Caller } from '../machines/admit-to-machine';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
+import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing } from '../existing-cluster';
 import { ClusterInspector, type InspectedCluster } from '../ports/cluster-inspector';
 import type { ExplainedCluster } from './clusters.query';
@@ -39,6 +36,7 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly operations: OperationRepository,
     private readonly backups: BackupRepository,
     private readonly inspector: ClusterInspector,
@@ -49,7 +47,7 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
     const stored = await this.work.run(tenantId, async (tx) => {
       const row = existing(await this.clusters.find(tx, name), name);
       admitToCluster(caller, { resource: 'control-plane', verb: 'get' }, row);
-      const machines = await this.clusters.listMachines(tx, row.id, first(10_000));
+      const machines = await this.machines.list(tx, row.id, first(10_000));
       const operations = await this.operations.list(
         tx,
         { clusterId: row.id, kinds: [...MAINTENANCE_KINDS, 'restore'] },
@@ -58,7 +56,7 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
       const backups = await this.backups.list(tx, { cluster: name }, first(20));
       return {
         row: await this.clusters.withCurrentVerdict(tx, row),
-        replacements: await this.clusters.lastReplacements(tx, row.id),
+        replacements: await this.machines.lastReplacements(tx, row.id),
         machines: machines.items.filter(({ managed }) => managed),
         operations: operations.items,
         // A deleted cluster of the same name may have left backups.

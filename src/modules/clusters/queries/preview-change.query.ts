@@ -2,26 +2,14 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { RequestedRepair } from '../../../domain/machines/repair';
 import type { Objection } from '../../../domain/planner/disruption/operator-requests';
 import { checkDefragmentation, checkMachineAction } from '../../../domain/planner/status/check-actions';
-import {
-  previewDefragmentation,
-  previewApprovedDeletion,
-  previewForcedEnd,
-  previewOverride,
-  previewRepair,
-  previewReplacement,
-  previewResume,
-} from '../../../domain/preview/dry-run';
+import { previewDefragmentation, previewApprovedDeletion, previewForcedEnd, previewOverride, previewRepair, previewReplacement, previewResume } from '../../../domain/preview/dry-run';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToCluster, admitToMachine, admitToPause, type Caller } from '../admit-to-machine';
-import {
-  refuseMaintenance,
-  admitToForcedEnd,
-  refuseUnlessForceable,
-  refuseUnlessReplaceable,
-} from '../check-machine-end';
+import { admitToCluster, admitToMachine, admitToPause, type Caller } from '../machines/admit-to-machine';
+import { refuseMaintenance, admitToForcedEnd, refuseUnlessForceable, refuseUnlessReplaceable } from '../machines/check-machine-end';
 import { ClusterRepository } from '../cluster.repository';
+import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseRepair } from '../evaluate-cluster-actions';
 import { existing, existingMachine } from '../existing-cluster';
 import { ClusterInspector } from '../ports/cluster-inspector';
@@ -81,6 +69,7 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
+private readonly machines: ClusterMachineRepository,
     private readonly operations: OperationRepository,
     private readonly inspector: ClusterInspector,
   ) {}
@@ -89,7 +78,7 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
     const { cluster, machine, items } = await this.work.run(tenantId, async (tx) => {
       const row = existing(await this.clusters.find(tx, asked.cluster), asked.cluster);
       const found = existingMachine(
-        await this.clusters.findMachineByName(tx, row.id, asked.machine),
+        await this.machines.findByName(tx, row.id, asked.machine),
         asked.machine,
       );
       if (verb === 'force-end') {
@@ -105,7 +94,7 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
             refuseRepair(found),
         );
       }
-      return { cluster: row, machine: found, ...(await this.clusters.listMachines(tx, row.id, ALL)) };
+      return { cluster: row, machine: found, ...(await this.machines.list(tx, row.id, ALL)) };
     });
     if (verb === 'force-end' && asked.isOverride) {
       return { consequences: previewApprovedDeletion(machine.name) };

@@ -1,10 +1,10 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { isPlatformRole } from '../../../domain/access/roles';
 import { activeMachines } from '../../../domain/planner/model/cluster-snapshot';
-import { detectQuorumLoss } from '../../../domain/planner/observe/quorum-loss';
+import { detectQuorumLoss } from '../../../domain/planner/observe/etcd/quorum-loss';
 import { previewRestore } from '../../../domain/preview/dry-run';
 import type { Consequence } from '../../../domain/preview/list-consequences';
-import type { Caller } from '../admit-to-machine';
+import type { Caller } from '../machines/admit-to-machine';
 import { RestoreChecks } from '../restore-checks';
 
 export class PreviewRestore extends Query<readonly Consequence[]> {

@@ -46,10 +46,11 @@ export interface ClaimedRequest extends PendingWork, DeprovisionTerms {
   readonly leaseExpiresAt: Date;
 }
 
-/** While its provider has agents with power operations, an agent without them gets no conditional deprovision. */
+/** The agent that asks for machine requests. */
 export interface Claimant {
   readonly providerId: string;
   readonly agentId: string;
+  /** Whether the agent has power operations. Some deletions need them; see `fitsAgent`. */
   readonly supportsPower: boolean;
 }
 

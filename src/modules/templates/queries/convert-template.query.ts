@@ -1,18 +1,11 @@
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
-import type {
-  ConversionTarget,
-  MachineChoices,
-  TargetClass,
-} from '../../../domain/templates/convert/conversion-target';
-import {
-  similarSize,
-  type Conversion,
-  type ManagedOptions,
-} from '../../../domain/templates/convert/convert-to-managed';
+import type { ConversionTarget, MachineChoices, TargetClass } from '../../../domain/templates/convert/conversion-target';
+import { similarSize, type Conversion, type ManagedOptions } from '../../../domain/templates/convert/convert-to-managed';
 import { normalizeClassName } from '../../../domain/templates/read/read-machine-source';
 import { listOffers } from '../../../domain/version/offer-talos';
 import { ClusterRepository } from '../../clusters/cluster.repository';
+import { TemplateReferencesRepository } from '../template-references.repository';
 import type { MachineClassRow } from '../../machines/machine.repository';
 import { ListMachineClasses } from '../../machines/machines.query';
 import { OfferedClassRepository } from '../../offered-classes/offered-class.repository';
@@ -45,6 +38,7 @@ export class ConvertTemplateHandler implements IQueryHandler<ConvertTemplate> {
     private readonly work: TenantUnitOfWork,
     private readonly runner: TemplateRunner,
     private readonly clusters: ClusterRepository,
+private readonly references: TemplateReferencesRepository,
     private readonly offered: OfferedClassRepository,
     private readonly rules: VersionRules,
     private readonly queries: QueryBus,
@@ -59,7 +53,7 @@ export class ConvertTemplateHandler implements IQueryHandler<ConvertTemplate> {
     const ids = namedMachines(spec).map(({ id }) => id);
     const { stored, seen } = await this.work.run(tenantId, async (tx) => ({
       stored: (await this.clusters.find(tx, spec.name))?.spec,
-      seen: await this.clusters.seenMachines(tx, ids, undefined),
+      seen: await this.references.seenMachines(tx, ids, undefined),
     }));
     const rules = await this.rules.contextFor({
       tenantId,
@@ -94,7 +88,7 @@ export class ConvertTemplateHandler implements IQueryHandler<ConvertTemplate> {
       .flatMap(({ workers }) => workers)
       .map(({ source }) => (source.kind === 'class' ? source.className : ''));
     const names = [...used, ...Object.values(classes), defaultClass ?? ''].map(normalizeClassName);
-    const own = await this.work.run(tenantId, (tx) => this.clusters.knownClasses(tx, names));
+    const own = await this.work.run(tenantId, (tx) => this.references.knownClasses(tx, names));
     const offers = visibleOffers(await this.offered.offeredTo(tenantId));
     return {
       available: [

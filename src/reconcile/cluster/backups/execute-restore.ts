@@ -1,5 +1,5 @@
 /** Executes the steps of an etcd restore. */
-import type { RestoreView } from '../../../domain/planner/model/restore-view';
+import type { RestoreView } from '../../../domain/planner/model/cluster-snapshot';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { isManaged } from '../../../domain/clusters/cluster-spec';
 import { isMachineHostname } from '../../../domain/clusters/machine-hostname';
@@ -17,7 +17,7 @@ import type { StepTools, RestoreTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import { bootstrap } from '../provision/execute-bootstrap';
-import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
+import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-restore';
 
 /** Begins a restore. The whole backup is verified before any machine is wiped. */
 export async function beginRestore(

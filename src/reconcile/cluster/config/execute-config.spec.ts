@@ -7,7 +7,7 @@ import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { configAccepted } from '../../../domain/planner/config/config-conditions';
 import { planConfigRollout } from '../../../domain/planner/config/plan-config-rollout';
 import { step, type ClusterStep } from '../../../domain/planner/model/cluster-step';
-import { CONFIG_CHANGE_LIMIT_MS } from '../../../domain/planner/observe/observe-config-change';
+import { CONFIG_CHANGE_LIMIT_MS } from '../../../domain/planner/observe/changes/observe-config-change';
 import { findStuck } from '../../../domain/planner/status/find-stuck';
 import type { ConfigMode, ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';

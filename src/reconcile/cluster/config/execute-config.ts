@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { baselineOf, type ConfigChange } from '../../../domain/machines/config-change';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import { isRetried } from '../../../domain/planner/observe/config-status';
+import { isRetried } from '../../../domain/planner/observe/changes/config-status';
 import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';

@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { configFeaturesOf, withConfigFeatures } from '../../../domain/patch/config-features';
 import { sortKeys } from '../../../domain/shared/sort-keys';
-import type { ConfigRejection } from '../../../domain/planner/model/config-rejection';
-import { isRetried } from '../../../domain/planner/observe/config-status';
+import type { ConfigRejection } from '../../../domain/planner/model/cluster-snapshot';
+import { isRetried } from '../../../domain/planner/observe/changes/config-status';
 import type { ClusterRow, ClusterRows, PatchRow } from '../cluster-rows';
 
 /** Features count only while they differ from the last good ones, so that stored hashes stay valid. */

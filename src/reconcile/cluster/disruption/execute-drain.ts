@@ -1,5 +1,5 @@
 /** Executes the steps that drain and uncordon a Node. */
-import type { Drain } from '../../../domain/planner/model/drain';
+import type { NodeDrain } from '../../../domain/planner/model/cluster-snapshot';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
@@ -28,7 +28,7 @@ export async function drainNode(
   const machine = findMachine(rows, machineId);
   const before = machine.drain;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-  const begun: Drain = { startedAt: now(), left: [], ...before, triedAt: now() };
+  const begun: NodeDrain = { startedAt: now(), left: [], ...before, triedAt: now() };
   const event = {
     type: 'Normal',
     reason: 'Draining',

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { accessManifest } from '../../../domain/access/access-manifest';
 import type { YamlVersion } from '../../../domain/manifest/manifest-json';
-import type { ManifestView } from '../../../domain/planner/model/manifest-view';
+import type { ManifestView } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow, ClusterRows, ManifestRecord } from '../cluster-rows';
 import { withFeaturesInForce } from '../config/reverted-patches';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';

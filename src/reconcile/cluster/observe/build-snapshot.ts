@@ -4,7 +4,7 @@ import { machineHostname } from '../../../domain/clusters/machine-hostname';
 import type { MarkKind } from '../../../domain/machines/machine-marks';
 import { isRequestedRepair } from '../../../domain/machines/repair';
 import type { ClusterSnapshot, MachineView } from '../../../domain/planner/model/cluster-snapshot';
-import { isRetried } from '../../../domain/planner/observe/config-status';
+import { isRetried } from '../../../domain/planner/observe/changes/config-status';
 import { AVAILABLE } from '../../../domain/planner/status/available-condition';
 import type { Hold } from '../../../domain/shared/hold';
 import { STANDBY_TENANT_ID } from '../../../domain/standbys/standby';

@@ -4,7 +4,7 @@ import { stepTools } from '../../../../test/support/step-tools';
 import type { EtcdMemberFact, MachineFacts } from '../../../domain/machines/machine-facts';
 import { remember } from '../../../domain/machines/machine-history';
 import { planRemediation } from '../../../domain/planner/remediation/plan-remediation';
-import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/observe/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/observe/health/unhealthy-machines';
 import { probeMachines, type ProbeTerms } from './probe-machines';
 
 const NOW = new Date('2026-01-01T00:00:00Z');

@@ -8,7 +8,7 @@ import {
 import { instancesOf } from '../../../domain/machines/component-instances';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { MachineKubernetes, PulledImages } from '../../../domain/planner/model/cluster-snapshot';
-import { sentComponents, sentNames } from '../../../domain/planner/observe/verify-components';
+import { sentComponents, sentNames } from '../../../domain/planner/observe/changes/verify-components';
 import { DomainError } from '../../../domain/shared/errors';
 import { refuseIllegalComponent } from '../../../domain/version/check-upgrade-call';
 import type { MachineImage } from '../../ports/talos-machines';

@@ -3,7 +3,7 @@ import { isOperatorPause } from '../../../access/pause-owner';
 import { formatTime } from '../../../shared/format-time';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import type { Advice } from '../../model/verdict';
-import { webhookThatBlocks } from '../../observe/observe-controllers';
+import { webhookThatBlocks } from '../../observe/health/observe-controllers';
 import { planRemediation } from '../../remediation/plan-remediation';
 import { adviseStarting } from '../advise-starting';
 import { isRunByPlatform } from '../is-run-by-platform';

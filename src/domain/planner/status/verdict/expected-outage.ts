@@ -1,9 +1,9 @@
 /** Whether planned work explains a control-plane machine's outage. Each kind of work does so for a limited time. */
 import type { ConfigChange } from '../../../machines/config-change';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
-import { CONFIG_CHANGE_LIMIT_MS } from '../../observe/observe-config-change';
-import { isUpgrading } from '../../observe/observe-talos-versions';
-import { isStartupOverdue } from '../../observe/unhealthy-machines';
+import { CONFIG_CHANGE_LIMIT_MS } from '../../observe/changes/observe-config-change';
+import { isUpgrading } from '../../observe/changes/observe-talos-versions';
+import { isStartupOverdue } from '../../observe/health/unhealthy-machines';
 import { REPAIR_WAIT_MS } from '../../remediation/plan-repair';
 import { COMPONENT_LIMIT_MS } from '../../upgrades/plan-kubernetes-upgrade';
 import { UPGRADE_LIMIT_MS } from '../../upgrades/plan-talos-upgrade';

@@ -6,15 +6,14 @@ import { hasOutage, isLasting, servesKubernetes } from '../../../machines/machin
 import { counted } from '../../../shared/counted';
 import { formatTime } from '../../../shared/format-time';
 import type { ClusterState } from '../../model/cluster-plan';
-import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
-import type { RestoreView } from '../../model/restore-view';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView, type RestoreView } from '../../model/cluster-snapshot';
 import type { Advice, Alarm, Verdict, VerdictReason } from '../../model/verdict';
-import { leavingMachines } from '../../observe/leaving-machines';
-import { hasConfig } from '../../observe/machine-health';
-import { isCutOffFromWorkers, stalledControllers } from '../../observe/observe-controllers';
-import { isOutOfSpace } from '../../observe/observe-etcd-space';
-import { REBUILD_ACTOR } from '../../observe/observe-restore';
-import { detectQuorumLoss } from '../../observe/quorum-loss';
+import { leavingMachines } from '../../observe/etcd/leaving-machines';
+import { hasConfig } from '../../observe/health/machine-health';
+import { isCutOffFromWorkers, stalledControllers } from '../../observe/health/observe-controllers';
+import { isOutOfSpace } from '../../observe/etcd/observe-etcd-space';
+import { REBUILD_ACTOR } from '../../observe/etcd/observe-restore';
+import { detectQuorumLoss } from '../../observe/etcd/quorum-loss';
 import { PROVIDER_LIMIT_MS } from '../stuck-requests';
 import {
   adviseOnAgents,

@@ -5,9 +5,9 @@ import { MINUTE_MS } from '../../../shared/units';
 import { awaitedWorkers } from '../../autoscaling/autoscaling-condition';
 import { activeMachines, type ClusterSnapshot, type MachineSetView } from '../../model/cluster-snapshot';
 import type { Advice, WorkerHealth } from '../../model/verdict';
-import { isAvailable } from '../../observe/is-available';
-import { isMachineReady } from '../../observe/machine-health';
-import { healthProblems } from '../../observe/unhealthy-machines';
+import { isAvailable } from '../../observe/health/is-available';
+import { isMachineReady } from '../../observe/health/machine-health';
+import { healthProblems } from '../../observe/health/unhealthy-machines';
 import { planRemediation } from '../../remediation/plan-remediation';
 import { adviseOnHold } from './advise';
 

@@ -1,0 +1,169 @@
+/** Decides whether to wait for, accept or roll back an unverified config change. */
+import {
+  findChangeProblem,
+  isNodeMissingForOtherReasons,
+  lacksPodStatuses,
+  NO_EVIDENCE_WAIT_MS,
+  NO_POD_STATUSES,
+  type ChangeProblem,
+  type ConfigChange,
+} from '../../../machines/config-change';
+import { headcount } from '../../../quorum/etcd-membership';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import { isUpgrading } from './observe-talos-versions';
+import { isAvailable } from '../health/is-available';
+import { mayReturn } from '../health/machine-health';
+import { observeMembership } from '../etcd/observe-membership';
+
+/** How long a reachable machine may take to become healthy with a new config. */
+export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;
+
+export interface ChangeVerdict extends ChangeProblem {
+  /** What to do about a config change. A `stalled` one cannot be verified now, and must not block repairs. */
+  readonly outcome: 'pending' | 'stalled' | 'over' | 'roll-back';
+  /** The change was a rollback, and the machine is still unhealthy. */
+  readonly curedNothing?: true;
+}
+
+/** Evaluates a machine's unverified config change. Undefined if it has none. */
+export function observeConfigChange(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+): ChangeVerdict | undefined {
+  const { configChange: change, facts } = machine;
+  if (change === undefined) {
+    return undefined;
+  }
+  if (
+    facts?.contact === 'maintenance' ||
+    (machine.role === 'control-plane' && snapshot.cluster.bootstrappedAt === undefined)
+  ) {
+    return { outcome: 'over', message: 'the machine is being reinstalled' };
+  }
+  if (facts?.contact !== 'configured') {
+    return { outcome: 'stalled', message: 'the Talos API is unreachable' };
+  }
+  if (
+    isUpgrading(machine) &&
+    (machine.upgrade?.kind === 'upgrade' || machine.upgrade?.bootId === facts.bootId)
+  ) {
+    return { outcome: 'pending', message: 'the machine is rebooting' };
+  }
+  const verdict = verify(snapshot, machine, change);
+  // Undoing a change that needed a reboot takes another one.
+  const mayReboot = verdict.outcome === 'roll-back' && facts.bootId !== change.baseline.bootId;
+  return mayReboot && isNeededForQuorum(snapshot, machine)
+    ? { outcome: 'stalled', message: `${verdict.message}; a rollback now would cost etcd its quorum` }
+    : verdict;
+}
+
+/** Never true of an only member, whose downtime was accepted with the change. */
+function isNeededForQuorum(snapshot: ClusterSnapshot, { id }: MachineView): boolean {
+  const membership = observeMembership(snapshot);
+  if (!membership.known) {
+    return false;
+  }
+  const { n, healthy, quorum } = headcount(membership.members);
+  const others = headcount(membership.members.filter(({ machineId }) => machineId !== id));
+  return n > 1 && healthy >= quorum && others.healthy < quorum;
+}
+
+function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigChange): ChangeVerdict {
+  const { facts, factsAt = change.sentAt, role, configHash } = machine;
+  const isAcknowledged = configHash === change.hash;
+  if (change.isRollback === true && !isAcknowledged) {
+    return { outcome: 'roll-back', message: 'the rollback was not acknowledged' };
+  }
+  const ageMs = factsAt.getTime() - change.sentAt.getTime();
+  const found = findChangeProblem(change, facts, role, ageMs);
+  if (found === undefined && isUnverifiable(snapshot, machine)) {
+    return awaitPodStatuses(snapshot, machine, change);
+  }
+  return judge(snapshot, machine, change, found);
+}
+
+/** A managed control plane's config is not verified without pod statuses: a crashing scheduler would go unnoticed. */
+export const isUnverifiable = (
+  { cluster }: ClusterSnapshot,
+  { role, facts, configChange }: MachineView,
+): boolean =>
+  cluster.managed &&
+  role === 'control-plane' &&
+  configChange !== undefined &&
+  configChange.isRollback !== true &&
+  facts?.contact === 'configured' &&
+  lacksPodStatuses(facts);
+
+/** Only a config that made the statuses vanish is rolled back. */
+function awaitPodStatuses(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  change: ConfigChange,
+): ChangeVerdict {
+  const message = NO_POD_STATUSES;
+  const hadStatuses = change.baseline.components['kube-apiserver']?.ready === true;
+  if (hadStatuses && change.previous !== undefined) {
+    return judge(snapshot, machine, change, { message });
+  }
+  return { outcome: isOverdue(snapshot, machine, change) ? 'stalled' : 'pending', message };
+}
+
+function judge(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  change: ConfigChange,
+  problem: ChangeProblem | undefined,
+): ChangeVerdict {
+  const { facts, factsAt = change.sentAt, role, configHash } = machine;
+  if (problem === undefined) {
+    return configHash === change.hash || factsAt.getTime() - change.sentAt.getTime() >= NO_EVIDENCE_WAIT_MS
+      ? { outcome: 'over', message: 'the config is verified' }
+      : { outcome: 'pending', message: 'the config was not acknowledged' };
+  }
+  if (problem.isFinal !== true && !isOverdue(snapshot, machine, change)) {
+    return { ...problem, outcome: 'pending' };
+  }
+  if (change.previous === undefined || change.isRollback === true) {
+    return { ...problem, outcome: 'over', ...(change.isRollback && { curedNothing: true }) };
+  }
+  if (problem.component === undefined && isNodeMissingForOtherReasons(change, facts, role)) {
+    return { outcome: 'stalled', message: 'the Node is missing' };
+  }
+  const isConfigAtFault = problem.isFinal === true || isRestHealthy(snapshot, machine);
+  return { ...problem, outcome: isConfigAtFault ? 'roll-back' : 'stalled' };
+}
+
+/**
+ * Whether verifying a config change has timed out. The timeout restarts after a reboot, a missing Node or a
+ * control-plane outage, and is shorter for an old change.
+ */
+function isOverdue(
+  { now, cluster }: ClusterSnapshot,
+  { history }: MachineView,
+  { sentAt }: ConfigChange,
+): boolean {
+  const elapsedMs = (since: Date = sentAt): number => now.getTime() - since.getTime();
+  const starts = [sentAt, history.returnedAt, history.nodeReturnedAt, cluster.availableSince];
+  const limitMs = elapsedMs() >= 3 * CONFIG_CHANGE_LIMIT_MS ? NO_EVIDENCE_WAIT_MS : CONFIG_CHANGE_LIMIT_MS;
+  return starts.every((since) => elapsedMs(since) >= limitMs);
+}
+
+/** A config change is blamed for an unhealthy machine only if no wider outage explains it. */
+const isRestHealthy = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.role === 'worker'
+    ? isAvailable(snapshot)
+    : unreadyApiServer(snapshot, machine) === undefined && !snapshot.machines.some(isLostMember);
+
+const isLostMember = (machine: MachineView): boolean =>
+  machine.role === 'control-plane' && mayReturn(machine);
+
+export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView): MachineView | undefined =>
+  activeMachines(snapshot).find(
+    (m) => m.role === 'control-plane' && m !== except && m.facts?.kubernetesReady !== true,
+  );
+
+/** Whether a machine's config change is being verified or rolled back. Remediation and other disruptions wait for it. */
+export function isChangeInFlight(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const outcome = observeConfigChange(snapshot, machine)?.outcome;
+  return outcome !== undefined && outcome !== 'stalled';
+}

@@ -1,0 +1,30 @@
+/** The age of a cluster's newest backup, and what it allows. */
+import { effectiveBackupSeconds, wantedBackupSeconds } from '../../../backups/backup-interval';
+import { coversLoss, type BackupAge } from '../../../backups/evaluate-backup-age';
+import type { BackupView, ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+
+export function backupAgeOf({ now, cluster }: ClusterSnapshot): BackupAge {
+  const newestAt = cluster.backup?.newest?.takenAt;
+  return {
+    now,
+    intervalMs:
+      effectiveBackupSeconds(wantedBackupSeconds(cluster.spec), cluster.backup?.minIntervalSeconds) * 1000,
+    since: cluster.bootstrappedAt ?? now,
+    ...(newestAt && { newestAt }),
+  };
+}
+
+/** True when disrupting the only etcd member risks less than one backup interval of data. */
+export const hasFreshBackup = (snapshot: ClusterSnapshot): boolean => coversLoss(backupAgeOf(snapshot));
+
+/**
+ * Chooses the backup for an automatic rebuild of a one-machine control plane: the newest. If the machine is only
+ * stopped, that backup must have been fresh when the machine became unreachable.
+ */
+export function rebuildSource(
+  snapshot: ClusterSnapshot,
+  { gone, history: { silentSince } }: MachineView,
+): BackupView['newest'] {
+  const isCurrent = silentSince !== undefined && coversLoss({ ...backupAgeOf(snapshot), now: silentSince });
+  return gone || isCurrent ? snapshot.cluster.backup?.newest : undefined;
+}

@@ -1,0 +1,54 @@
+/**
+ * Detects permanent quorum loss: the etcd voters that may still return are not a majority. It is not repaired
+ * automatically, because only a person knows whether a machine will return.
+ */
+import { hasOutageFor } from '../../../machines/machine-outages';
+import { quorumOf, votersOf } from '../../../quorum/etcd-membership';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import { mayServe } from '../health/is-available';
+import { hasConfig } from '../health/machine-health';
+import { observeMembership } from './observe-membership';
+
+/** A machine unreachable for longer than this is not expected to return. */
+export const LOST_AFTER_MS = 15 * 60_000;
+
+export interface Loss {
+  readonly voters: number;
+  readonly lost: number;
+  readonly quorum: number;
+  /** When the last of the lost etcd voters became unavailable. */
+  readonly since: Date;
+}
+
+export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
+  const set = controlPlaneSet(snapshot);
+  if (set === undefined || snapshot.cluster.bootstrappedAt === undefined || mayServe(snapshot)) {
+    return undefined;
+  }
+  const membership = observeMembership(snapshot);
+  if (!membership.known && membership.reason === 'members-disagree') {
+    return undefined;
+  }
+  // Without an etcd member list, every configured control-plane machine counts as a voter.
+  const voters = membership.known
+    ? votersOf(membership.members).map(({ machineId }) => snapshot.machines.find((m) => m.id === machineId))
+    : snapshot.machines.filter((m) => m.setId === set.id && hasConfig(m));
+  const times = voters.flatMap((machine) => lostSince(snapshot, machine) ?? []);
+  const quorum = quorumOf(voters.length);
+  // A voter that was heard from recently may only be slow, and the silent ones may then be part of its quorum.
+  const mayHaveQuorum =
+    voters.filter((machine) => machine?.gone === false).length >= quorum &&
+    voters.some((m) => m?.facts?.contact === 'unreachable' && lostSince(snapshot, m) === undefined);
+  return times.length > 0 && voters.length - times.length < quorum && !mayHaveQuorum
+    ? { voters: voters.length, lost: times.length, quorum, since: new Date(Math.max(...times)) }
+    : undefined;
+}
+
+function lostSince({ now }: ClusterSnapshot, machine: MachineView | undefined): number | undefined {
+  const isLost =
+    machine === undefined || machine.gone || hasOutageFor(machine, 'silence', LOST_AFTER_MS, now);
+  return isLost ? (machine?.history.unhealthySince ?? now).getTime() : undefined;
+}
+
+export const describeLoss = ({ voters, lost, quorum }: Loss): string =>
+  `${lost} of ${voters} etcd members are lost, and quorum needs ${quorum}: restore from a backup`;

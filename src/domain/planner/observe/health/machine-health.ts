@@ -1,0 +1,32 @@
+/** Checks of a single machine's health and state. */
+import type { MachineView } from '../../model/cluster-snapshot';
+
+/** Whether the machine has or may have a config. Its response may have been lost, or the record in a platform restore. */
+export const hasConfig = ({
+  configAppliedAt,
+  configSent,
+  facts,
+  history,
+}: Pick<MachineView, 'configAppliedAt' | 'configSent' | 'facts' | 'history'>): boolean =>
+  configAppliedAt !== undefined ||
+  configSent === true ||
+  facts?.contact === 'configured' ||
+  history.memberId !== undefined;
+
+/** Whether a machine is ready. On a control plane its API server must be too: Talos reports `ready` before it has pods. */
+export function isMachineReady({ facts }: MachineView): boolean {
+  return (
+    facts?.contact === 'configured' &&
+    facts.stage === 'running' &&
+    facts.ready === true &&
+    facts.nodeReady !== false &&
+    facts.kubernetesReady !== false
+  );
+}
+
+export const isLeader = ({ facts }: MachineView): boolean =>
+  facts?.etcd?.leaderId !== undefined && facts.etcd.leaderId === facts.etcd.memberId;
+
+/** The machine is gone only by its provider's word, which may be wrong, and has not been removed from etcd. */
+export const mayReturn = ({ gone, destroyed, removal }: MachineView): boolean =>
+  gone && destroyed !== true && removal?.leftAt === undefined;

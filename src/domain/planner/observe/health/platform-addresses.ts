@@ -1,0 +1,9 @@
+import type { PlatformAddresses } from '../../../network/address-clash';
+import { activeMachines, type ClusterSnapshot } from '../../model/cluster-snapshot';
+
+export const platformAddresses = (snapshot: ClusterSnapshot): PlatformAddresses => ({
+  controlPlane: activeMachines(snapshot).flatMap((m) =>
+    m.role === 'control-plane' ? (m.facts?.network ?? []) : [],
+  ),
+  networks: snapshot.platformNetworks ?? [],
+});

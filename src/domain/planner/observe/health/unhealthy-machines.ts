@@ -1,0 +1,154 @@
+/** Finds a cluster's unhealthy machines, the cause, and whether each has been unhealthy for longer than allowed. */
+import { evaluateMachineHealth, hasMachineFault } from '../../../machines/evaluate-machine-health';
+import { hasOutageFor } from '../../../machines/machine-outages';
+import { STARTUP_LIMIT_MS } from '../../../machines/startup-progress';
+import {
+  unnamedWorkers,
+  type ClusterSnapshot,
+  type MachineSetView,
+  type MachineView,
+} from '../../model/cluster-snapshot';
+import { awaitingWipe, isVoter, stayingMachines } from '../etcd/leaving-machines';
+import { observeMembership } from '../etcd/observe-membership';
+import { isChangeInFlight } from '../changes/observe-config-change';
+import { isUnhealthyFromKubernetes } from '../changes/observe-kubernetes';
+import { isUpgrading } from '../changes/observe-talos-versions';
+import { currentRejection } from '../changes/config-status';
+import type { ConditionReason } from '../../../shared/condition-names';
+import { dependsOnDiscovery } from './observe-discovery';
+import { isOutOfSpace } from '../etcd/observe-etcd-space';
+
+/** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
+export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
+
+function unhealthyLimitOf({ sets }: ClusterSnapshot, { setId }: MachineView): number {
+  const seconds = sets.find(({ id }) => id === setId)?.repair?.afterSeconds;
+  return seconds === undefined ? UNHEALTHY_LIMIT_MS : seconds * 1000;
+}
+
+export const startupLimitOf = ({ startupLimitMs = STARTUP_LIMIT_MS }: ClusterSnapshot): number =>
+  startupLimitMs;
+
+/** Whether a machine that began to start at `since` has gone without progress for longer than allowed. */
+export const isStartupOverdue = (snapshot: ClusterSnapshot, { history }: MachineView, since: Date): boolean =>
+  snapshot.now.getTime() - Math.max(since.getTime(), history.progressAt?.getTime() ?? 0) >=
+  startupLimitOf(snapshot);
+
+export interface HealthProblem {
+  readonly machine: MachineView;
+  readonly since: Date;
+  readonly overdue: boolean;
+  /** Only checks fail that the cluster's users can make fail. They justify no more than a kubelet restart. */
+  readonly isTenantControlled: boolean;
+  readonly reason: ConditionReason;
+  readonly message: string;
+}
+
+/** A set's unhealthy machines, and those a user asked to replace. Excludes machines being removed or upgraded. */
+export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): readonly HealthProblem[] {
+  const leaving = new Set(
+    snapshot.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id),
+  );
+  const unnamed = new Set(unnamedWorkers(snapshot, set));
+  return snapshot.machines
+    .filter(
+      (m) =>
+        m.setId === set.id &&
+        !leaving.has(m.requestId ?? '') &&
+        !unnamed.has(m) &&
+        m.removal?.requestedAt === undefined &&
+        !isUpgrading(m),
+    )
+    .flatMap((machine) => askedFor(machine, healthProblem(snapshot, machine)) ?? []);
+}
+
+/**
+ * Whether the machine is persistently unhealthy but reachable. An upgrade or config change may fix it, so those must
+ * not wait for it to be healthy.
+ */
+export const isRemediable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.overdue === true;
+
+/**
+ * Whether a machine that waits to be wiped should be restarted by its provider. One that left etcd by itself is not:
+ * it would join again, and may still be unreachable. Nor is one while a new voter is expected, which ends the wait.
+ */
+export function needsRestartForWipe(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { power, removal, remediationPaused, locked } = machine;
+  const membership = observeMembership(snapshot);
+  return (
+    awaitingWipe(snapshot).some((one) => one.machine === machine) &&
+    power !== undefined &&
+    removal?.leaveAskedAt === undefined &&
+    remediationPaused !== true &&
+    !locked &&
+    hasOutageFor(machine, 'silence', UNHEALTHY_LIMIT_MS, snapshot.now) &&
+    stayingMachines(snapshot).every(({ id }) => isVoter(membership, id))
+  );
+}
+
+/** A replacement that a user requested skips the health timeouts, and applies to healthy machines too. */
+function askedFor(machine: MachineView, problem: HealthProblem | undefined): HealthProblem | undefined {
+  const asked = machine.replacementAsked;
+  if (asked === undefined) {
+    return problem;
+  }
+  const message = `replacement requested: ${asked.reason}`;
+  const terms = { overdue: true, isTenantControlled: false };
+  return { machine, since: asked.at, reason: 'AskedFor', message, ...problem, ...terms };
+}
+
+function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthProblem | undefined {
+  const { now, cluster } = snapshot;
+  const { history, facts, firstSeenAt, configAppliedAt, role } = machine;
+  const since = history.unhealthySince ?? configAppliedAt ?? firstSeenAt;
+  if (machine.gone) {
+    const message = 'the provider no longer has the machine';
+    return { machine, since, overdue: true, isTenantControlled: false, reason: 'MachineGone', message };
+  }
+  if (
+    facts === undefined ||
+    isWaiting(machine) ||
+    // A full etcd does not make its machine unhealthy: neither a reboot nor a new machine would free space.
+    (facts.etcd?.leaderId !== undefined && isOutOfSpace(snapshot)) ||
+    isUnhealthyFromKubernetes(machine) ||
+    isChangeInFlight(snapshot, machine)
+  ) {
+    return undefined;
+  }
+  const { status, reason, message } = evaluateMachineHealth(facts, role);
+  if (status !== 'False') {
+    return undefined;
+  }
+  // A restore wipes the machine, so its earlier health history does not count.
+  const { begunAt = now } = cluster.restore ?? {};
+  const wasUnreachable =
+    facts.contact === 'unreachable' &&
+    machine.resetSentAt === undefined &&
+    (configAppliedAt ?? now) < begunAt;
+  const restartedAt = role === 'control-plane' && !wasUnreachable ? cluster.restore?.begunAt : undefined;
+  const isNew = history.healthyAt === undefined || restartedAt !== undefined;
+  const from = history.healthyAt === undefined ? (configAppliedAt ?? firstSeenAt) : since;
+  // Workers cannot be healthy without a control plane, so their health timeout counts from when it became available.
+  const served = role === 'worker' ? cluster.availableSince : restartedAt;
+  // A machine gets its full time once it can find the other members.
+  const undiscovered = dependsOnDiscovery(snapshot, machine) ? history.discoveryOutageAt : undefined;
+  const began = new Date(
+    Math.max(...[from, served, history.linkOutageAt, undiscovered].map((at) => at?.getTime() ?? 0)),
+  );
+  const limitMs = unhealthyLimitOf(snapshot, machine);
+  const isLate = isNew
+    ? isStartupOverdue(snapshot, machine, began)
+    : now.getTime() - began.getTime() >= limitMs;
+  const isTenantControlled = !hasMachineFault(facts, role);
+  // Time in which only tenant-controlled checks failed does not count against the machine itself.
+  const overdue = isLate && (isTenantControlled || hasOutageFor(machine, 'machine', limitMs, now));
+  return { machine, since: began, overdue, isTenantControlled, reason, message };
+}
+
+/** Whether the machine is waiting for its config, or that config is the cause. Replacing it would not help. */
+function isWaiting(machine: MachineView): boolean {
+  const isFresh = machine.facts?.contact === 'maintenance' && machine.configAppliedAt === undefined;
+  const rejection = currentRejection(machine);
+  return isFresh || (rejection !== undefined && rejection.curedNothing !== true);
+}

@@ -1,0 +1,11 @@
+/** Counts a machine set's requests. */
+import type { ClusterSnapshot, MachineRequestView, MachineSetView } from '../../model/cluster-snapshot';
+
+/** The number of control-plane machines to request: one extra while some have an outdated size. */
+export function wantedRequests(set: MachineSetView, alive: readonly MachineRequestView[]): number {
+  const surge = alive.some((r) => r.outdated) ? 1 : 0;
+  return set.replicas + surge;
+}
+
+export const aliveRequests = (snapshot: ClusterSnapshot, setId: string): readonly MachineRequestView[] =>
+  snapshot.requests.filter((r) => r.setId === setId && r.deprovisionRequestedAt === undefined);

@@ -1,0 +1,122 @@
+/** Finds the workers that must leave a pool, and how many of them the ready new workers make up for. */
+import { oncePer } from '../../../shared/once-per';
+import {
+  activeMachines,
+  machinesByRequest,
+  unnamedWorkers,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineSetView,
+  type MachineView,
+} from '../../model/cluster-snapshot';
+import { isMachineReady } from '../health/machine-health';
+import { aliveRequests } from './observe-requests';
+import { scaleDownOrder } from './scale-down-order';
+
+export const maxSurgeOf = ({ maxSurge = 1 }: MachineSetView): number => maxSurge;
+
+/** Whether the machine has never run pods, or no longer exists, so that its removal takes nothing away. */
+export const isDispensable = (machine: MachineView | undefined): boolean =>
+  machine === undefined ||
+  machine.gone ||
+  (machine.history.healthyAt === undefined && !isMachineReady(machine));
+
+/** Whether a machine's removal has begun, and it may still run pods. */
+export const isEmptying = (machine: MachineView | undefined): boolean =>
+  machine?.gone === false && machine.resetSentAt === undefined && machine.facts?.contact === 'configured';
+
+export interface PoolRequests {
+  /** The requests to replace with ones of the pool's class, in the order of their removal. */
+  readonly old: readonly MachineRequestView[];
+  /** The others. A locked or protected machine keeps its class. */
+  readonly current: readonly MachineRequestView[];
+  /** Those of them that exceed the pool's size, in the order of their removal. */
+  readonly surplus: readonly MachineRequestView[];
+}
+
+const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
+  const machines = machinesByRequest(snapshot);
+  const isHeld = (machine: MachineView | undefined): boolean =>
+    machine?.gone === false && (machine.locked || machine.kept !== undefined);
+  const ofPool = ({ id, replicas }: MachineSetView): PoolRequests => {
+    const alive = aliveRequests(snapshot, id);
+    const isOld = (request: MachineRequestView): boolean =>
+      request.outdated && !isHeld(machines.get(request.id));
+    const [old, current] = [alive.filter(isOld), alive.filter((request) => !isOld(request))];
+    if (old.length === 0 && current.length <= replicas) {
+      return { old, current, surplus: [] };
+    }
+    const order = scaleDownOrder(snapshot);
+    return {
+      old: old.sort(order),
+      current,
+      surplus: [...current].sort(order).slice(0, Math.max(0, current.length - replicas)),
+    };
+  };
+  return new Map(snapshot.sets.filter(({ role }) => role === 'worker').map((set) => [set.id, ofPool(set)]));
+});
+
+const NO_REQUESTS: PoolRequests = { old: [], current: [], surplus: [] };
+
+export const poolRequests = (snapshot: ClusterSnapshot, { id }: MachineSetView): PoolRequests =>
+  requestsByPool(snapshot).get(id) ?? NO_REQUESTS;
+
+/** The workers that a set no longer lists, and whose drain or reset has not begun. */
+export const queuedWorkers = (snapshot: ClusterSnapshot, set: MachineSetView): readonly MachineView[] =>
+  unnamedWorkers(snapshot, set).filter(
+    ({ drain, resetSentAt, resetAttempts }) => (drain ?? resetSentAt ?? resetAttempts) === undefined,
+  );
+
+/** How many of a pool's workers wait for their turn to leave. */
+export function countQueued(snapshot: ClusterSnapshot, set: MachineSetView): number {
+  const { old, surplus } = poolRequests(snapshot, set);
+  return set.sourceKind === 'machines' ? queuedWorkers(snapshot, set).length : old.length + surplus.length;
+}
+
+/** Counts the ready workers that are to stay in a pool. */
+export function countReady(snapshot: ClusterSnapshot, set: MachineSetView): number {
+  const staying = new Set(
+    set.sourceKind === 'machines'
+      ? set.wantedMachineIds
+      : poolRequests(snapshot, set).current.map(({ id }) => id),
+  );
+  return activeMachines(snapshot).filter(
+    (m) => m.setId === set.id && staying.has(m.requestId ?? m.id) && isMachineReady(m),
+  ).length;
+}
+
+export interface SwapProgress {
+  /** The new pools that lack ready workers. */
+  readonly awaited: readonly MachineSetView[];
+  /** How many more old workers may leave meanwhile. */
+  readonly credit: number;
+}
+
+/** All pools that give way to others share the new workers. */
+export const observeSwap = oncePer((snapshot: ClusterSnapshot): SwapProgress => {
+  const swaps = snapshot.sets.flatMap((set) => (set.turnover?.swap ? [{ set, ...set.turnover.swap }] : []));
+  const baselines = new Map(swaps.flatMap(({ successors }) => Object.entries(successors)));
+  const successors = snapshot.sets
+    .filter(({ name }) => baselines.has(name))
+    .map((set) => ({ set, ready: countReady(snapshot, set) }));
+  const awaited = successors.filter(({ set, ready }) => ready < set.replicas).map(({ set }) => set);
+  const gained = successors.reduce((sum, { set, ready }) => sum + ready - (baselines.get(set.name) ?? 0), 0);
+  const removed = swaps.reduce(
+    (sum, { set, leaving }) => sum + Math.max(0, leaving - countQueued(snapshot, set)),
+    0,
+  );
+  const advance = awaited.some((set) => maxSurgeOf(set) === 0) ? 1 : 0;
+  return { awaited, credit: gained + advance - removed };
+});
+
+/** Whether a new worker takes this one's place. Its drain then keeps to every disruption budget, however long that takes. */
+export function isBeingReplaced(
+  { sets, requests }: ClusterSnapshot,
+  { setId, requestId, role }: MachineView,
+): boolean {
+  return (
+    role === 'worker' &&
+    (sets.some(({ id, turnover }) => id === setId && turnover?.swap !== undefined) ||
+      requests.some(({ id, outdated }) => id === requestId && outdated))
+  );
+}

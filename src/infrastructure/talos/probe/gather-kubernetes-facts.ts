@@ -1,0 +1,67 @@
+/** What a control-plane machine's API server says about the cluster. */
+import type { MachineFacts } from '../../../domain/machines/machine-facts';
+import { splitEndpoint } from '../../../platform/network/machine-dialer';
+import type { ConfiguredTarget } from '../../../reconcile/ports/talos-machines';
+import { countKonnectivityAgents } from '../../kubernetes/count-konnectivity-agents';
+import type { KubernetesTarget } from '../../kubernetes/kubernetes-call';
+import { isKubernetesReady } from '../../kubernetes/kubernetes-readiness';
+import { lacksAgents } from '../../kubernetes/lacks-agents';
+import { readBlockingWebhooks } from '../../kubernetes/read-blocking-webhooks';
+import { readNetworkAddons } from '../../kubernetes/read-network-addons';
+import { hasStaleRootCa } from '../../kubernetes/read-root-ca';
+import { listServingRequests } from '../../kubernetes/serving-requests';
+import type { ClientIdentities } from '../connection/client-identities';
+import { findLeaderless } from './find-leaderless';
+import type { TalosConnection } from '../connection/talos-connection';
+
+export async function kubernetesFacts(
+  connection: TalosConnection,
+  target: ConfiguredTarget,
+  timeoutMs: number,
+  identities: ClientIdentities,
+): Promise<Partial<MachineFacts>> {
+  const { role, kubernetesEndpoint, secrets, konnectivity, hasWorkers } = target;
+  if (role !== 'control-plane') {
+    return {};
+  }
+  const asked = { ...splitEndpoint(kubernetesEndpoint), identity: await identities.kubernetesAdmin(secrets) };
+  const deadline = Date.now() + timeoutMs;
+  const [kubernetesReady, konnectivityAgents, networkAddons] = await Promise.all([
+    isKubernetesReady(asked, deadline),
+    konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,
+    hasWorkers === true ? readNetworkAddons(asked, deadline) : undefined,
+  ]);
+  return {
+    kubernetesReady,
+    ...(konnectivityAgents !== undefined && { konnectivityAgents }),
+    ...(networkAddons && { networkAddons }),
+    ...(kubernetesReady && (await factsOfReadyServer(connection, asked, target, deadline))),
+  };
+}
+
+async function factsOfReadyServer(
+  connection: TalosConnection,
+  asked: KubernetesTarget,
+  { secrets, watchesRootCa, hasWorkers, agentNode, servingNodes }: ConfiguredTarget,
+  deadline: number,
+): Promise<Partial<MachineFacts>> {
+  const [leaders, rootCa, isAgentless, blockingWebhooks, servingRequests] = await Promise.all([
+    findLeaderless(connection, asked, deadline),
+    watchesRootCa === true
+      ? hasStaleRootCa(asked, secrets.certs.k8s.crt, deadline).then(
+          (isStale) => (isStale ? ('stale' as const) : ('current' as const)),
+          () => 'unknown' as const,
+        )
+      : undefined,
+    agentNode !== undefined && lacksAgents(asked, agentNode, deadline),
+    hasWorkers === true ? readBlockingWebhooks(asked, deadline) : undefined,
+    servingNodes && listServingRequests(asked, servingNodes, deadline).catch(() => undefined),
+  ]);
+  return {
+    ...leaders,
+    ...(rootCa && { rootCa }),
+    ...(isAgentless && { lacksAgents: true }),
+    ...(blockingWebhooks && { blockingWebhooks }),
+    ...(servingRequests && { servingRequests }),
+  };
+}

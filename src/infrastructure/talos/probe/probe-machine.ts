@@ -1,0 +1,249 @@
+import { quote } from '../../../domain/checks/check-report';
+import { redactMessage } from '../../../domain/machine-config/secrets/redact-message';
+import { readConfig } from '../machine-config-calls';
+import { findFatalError, hasFlagError } from '../../../domain/kubernetes/find-fatal-error';
+import { trustedBundle } from '../../../domain/machine-config/secrets/rotate-cas';
+import type { MachineFacts } from '../../../domain/machines/machine-facts';
+import type { ConfiguredTarget, TalosTarget } from '../../../reconcile/ports/talos-machines';
+import { doesKubernetesAnswer, isKubernetesReady } from '../../kubernetes/kubernetes-readiness';
+import { isTransportFailure, messageOf } from '../connection/call-failures';
+import {
+  gatherMachineFacts,
+  hardware,
+  machineStatus,
+  systemDisk,
+  bootId,
+  maintenanceVersion,
+} from './gather-machine-facts';
+import { runningContainers } from './gather-components';
+import { kubernetesFacts } from './gather-kubernetes-facts';
+import { inspectTls } from './inspect-tls';
+import { listContainers } from './list-containers';
+import { readLog } from '../read-log';
+import { readAffiliates } from './read-affiliates';
+import { readNetwork, readPeersUp } from './read-network';
+import { schematicFacts } from '../read-running-image';
+import { splitEndpoint, observeLink } from '../../../platform/network/machine-dialer';
+import { TalosConnection } from '../connection/talos-connection';
+import type { ClientIdentities } from '../connection/client-identities';
+import { withConnection } from '../connection/shared-connections';
+
+/** The share of the timeout for the first attempt. The rest is for diagnosis. */
+const CONTACT_SHARE = 0.6;
+/** The probe is repeated if this process stalled for this share of its timeout. */
+const HUNG_SHARE = 0.4;
+const BEAT_MS = 100;
+/** How many probe timeouts an API server gets for a sign of life when the caller waits for a slow one. */
+const SLOW_API_TIMEOUTS = 3;
+
+/**
+ * Probes one machine with its cluster's credentials, then without any. Never throws. Each phase's timeout starts at its
+ * call, so that time spent signing certificates does not make a healthy machine look unreachable.
+ */
+export async function probeMachine(
+  target: TalosTarget,
+  timeoutMs: number,
+  identities: ClientIdentities,
+): Promise<MachineFacts> {
+  const look = (): Promise<MachineFacts> =>
+    probe(target, timeoutMs, identities).catch((error: unknown) => ({
+      contact: 'unreachable',
+      error: messageOf(error),
+    }));
+  const rest = watchForRest();
+  const facts = await look();
+  // A timeout while this process stalled says nothing about the machine.
+  return withLinkState(target, rest.longestMs() < timeoutMs * HUNG_SHARE ? facts : await look());
+}
+
+async function withLinkState({ talosEndpoint }: TalosTarget, facts: MachineFacts): Promise<MachineFacts> {
+  const link =
+    facts.contact === 'unreachable' ? await observeLink(splitEndpoint(talosEndpoint).host) : undefined;
+  return link === undefined ? facts : { ...facts, link };
+}
+
+/** Measures the longest stall of this process, in milliseconds. */
+function watchForRest(): { longestMs(): number } {
+  let [at, longest] = [performance.now(), 0];
+  const beat = (): void => {
+    const now = performance.now();
+    longest = Math.max(longest, now - at);
+    at = now;
+  };
+  const timer = setInterval(beat, BEAT_MS);
+  return {
+    longestMs: () => {
+      clearInterval(timer);
+      beat();
+      return longest;
+    },
+  };
+}
+
+async function probe(
+  target: TalosTarget,
+  timeoutMs: number,
+  identities: ClientIdentities,
+): Promise<MachineFacts> {
+  const { secrets, talosEndpoint, expectsMaintenance } = target;
+  // Only maintenance mode serves callers without a certificate. Trying that first saves two handshakes.
+  const open =
+    expectsMaintenance === true
+      ? await maintenanceFacts(talosEndpoint, Date.now() + timeoutMs * (1 - CONTACT_SHARE))
+      : undefined;
+  if (open?.isComplete === true) {
+    return open.facts;
+  }
+  if (secrets === undefined) {
+    return probeWithoutCredentials(target, Date.now() + timeoutMs);
+  }
+  const first = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
+  if (first.facts !== undefined) {
+    return first.facts;
+  }
+  const deadline = Date.now() + timeoutMs * (1 - CONTACT_SHARE);
+  const lifeDeadline = target.awaitsSlowApi === true ? Date.now() + SLOW_API_TIMEOUTS * timeoutMs : deadline;
+  const [seen, kubernetes] = await Promise.all([
+    probeWithoutCredentials(target, deadline),
+    signOfLife({ ...target, secrets }, lifeDeadline, identities),
+  ]);
+  if (seen.contact !== 'unreachable' || !seen.isOurs) {
+    return { ...withoutOwnership(seen, first.error), ...kubernetes };
+  }
+  // The machine belongs to this cluster and is listening, so the old connection was stale.
+  const second = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
+  return second.facts ?? { contact: 'unreachable', error: second.error, ...kubernetes };
+}
+
+/** A machine whose Talos API hangs may still serve Kubernetes. */
+async function signOfLife(
+  { role, kubernetesEndpoint, secrets }: ConfiguredTarget,
+  deadline: number,
+  identities: ClientIdentities,
+): Promise<Pick<MachineFacts, 'kubernetesAnswers' | 'kubernetesServes'>> {
+  if (role !== 'control-plane') {
+    return {};
+  }
+  const identity = await identities.kubernetesAdmin(secrets);
+  const asked = { ...splitEndpoint(kubernetesEndpoint), identity };
+  const [answers, serves] = await Promise.all([
+    doesKubernetesAnswer(asked, deadline),
+    isKubernetesReady(asked, deadline),
+  ]);
+  return {
+    ...((answers || serves) && { kubernetesAnswers: true }),
+    ...(serves && { kubernetesServes: true }),
+  };
+}
+
+type Attempt = { readonly facts: MachineFacts } | { readonly facts?: undefined; readonly error: string };
+
+async function probeAsCluster(
+  target: ConfiguredTarget,
+  timeoutMs: number,
+  identities: ClientIdentities,
+): Promise<Attempt> {
+  return withConnection(
+    target.talosEndpoint,
+    await identities.talosAdmin(target.secrets),
+    async (connection, discard) => {
+      let boot = {};
+      try {
+        boot = await bootId(connection, Date.now() + timeoutMs * CONTACT_SHARE);
+      } catch (error) {
+        if (isTransportFailure(error)) {
+          discard();
+          return { error: messageOf(error) };
+        }
+      }
+      // This comes before /readyz, so that the answer cannot be from an API server that the list no longer has.
+      const containers =
+        target.watchesContainers === true
+          ? await listContainers(connection, Date.now() + timeoutMs).catch(() => undefined)
+          : undefined;
+      const [facts, kubernetes, peers] = await Promise.all([
+        gatherMachineFacts(connection, target.role, boot, Date.now() + timeoutMs),
+        kubernetesFacts(connection, target, timeoutMs, identities),
+        target.watchesPeers === true ? readPeersUp(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
+      ]);
+      const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers };
+      const lacksLeader = target.role === 'control-plane' && all.etcd?.leaderId === undefined;
+      const [log, affiliates] = await Promise.all([
+        apiServerLogFacts(connection, all, timeoutMs),
+        lacksLeader ? readAffiliates(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
+      ]);
+      return {
+        facts: { ...all, ...(containers && runningContainers(containers, all)), ...log, ...affiliates },
+      };
+    },
+  );
+}
+
+/** Talos reads logs from the container runtime, so they stay current when pod statuses do not. */
+async function apiServerLogFacts(
+  connection: TalosConnection,
+  { kubernetesReady, etcd, nodeName }: MachineFacts,
+  timeoutMs: number,
+): Promise<Pick<MachineFacts, 'apiServerRejectsFlags' | 'apiServerError'>> {
+  if (kubernetesReady !== false || etcd === undefined || nodeName === undefined) {
+    return {};
+  }
+  const source = { component: 'kube-apiserver', nodeName };
+  const log = await readLog(connection, source, Date.now() + timeoutMs).catch(() => '');
+  if (!hasFlagError(log)) {
+    return {};
+  }
+  const config = await readConfig(connection, Date.now() + timeoutMs).catch(() => undefined);
+  const error = config === undefined ? undefined : findFatalError(redactMessage(log, config));
+  return { apiServerRejectsFlags: true, ...(error !== undefined && { apiServerError: quote(error) }) };
+}
+
+type OutsideView = MachineFacts & { readonly isOurs: boolean };
+
+async function probeWithoutCredentials(
+  { talosEndpoint, secrets }: TalosTarget,
+  deadline: number,
+): Promise<OutsideView> {
+  const { access, isOurs, error } = await inspectTls(
+    talosEndpoint,
+    secrets && trustedBundle(secrets, 'os'),
+    deadline,
+  );
+  switch (access) {
+    case 'open':
+      return { ...(await maintenanceFacts(talosEndpoint, deadline)).facts, isOurs };
+    case 'closed':
+      return isOurs ? { contact: 'unreachable', error, isOurs } : { contact: 'foreign', error, isOurs };
+    case 'silent':
+      return { contact: 'unreachable', error, isOurs };
+  }
+}
+
+async function maintenanceFacts(
+  endpoint: string,
+  deadline: number,
+): Promise<{ readonly facts: MachineFacts; readonly isComplete: boolean }> {
+  const connection = TalosConnection.unauthenticated(endpoint);
+  try {
+    const parts = [machineStatus, maintenanceVersion, schematicFacts, systemDisk, hardware].map((ask) =>
+      ask(connection, deadline),
+    );
+    const [network, ...answers] = await Promise.all(
+      [readNetwork(connection, deadline, 'routed'), ...parts].map((part) => part.catch(() => undefined)),
+    );
+    return {
+      facts: Object.assign(
+        { contact: 'maintenance', stage: 'maintenance' },
+        network,
+        ...answers,
+      ) as MachineFacts,
+      isComplete: !answers.includes(undefined),
+    };
+  } finally {
+    connection.close();
+  }
+}
+
+function withoutOwnership({ isOurs: _, ...facts }: OutsideView, error: string): MachineFacts {
+  return facts.contact === 'unreachable' ? { ...facts, error } : facts;
+}

@@ -1,0 +1,66 @@
+import { DELETION_DECISION } from '../../../domain/planner/status/stuck-requests';
+import { DomainError } from '../../../domain/shared/errors';
+import type { OperationRow } from '../../operations/operation.repository';
+import { admitToMachine, type Caller } from './admit-to-machine';
+import type { ClusterMachineRow, ClusterRow } from '../cluster-rows';
+import {
+  refuse,
+  refuseReplacement,
+  refuseWhileDeleting,
+  refuseWhilePaused,
+  type Refusal,
+} from '../evaluate-cluster-actions';
+
+/** An offered worker is the tenant's to use, but a deletion by a reused ID could hit any VM of the platform. */
+export function admitToForcedEnd(caller: Caller, { stuck }: ClusterRow, machine: ClusterMachineRow): void {
+  const managed =
+    machine.managed || stuck.some(({ name, ofPlatform }) => name === machine.name && ofPlatform === true);
+  admitToMachine(caller, { resource: 'cluster-machine', verb: 'force-end' }, { ...machine, managed });
+}
+
+export function refuseUnlessForceable(
+  { stuck }: ClusterRow,
+  { name }: ClusterMachineRow,
+  destroy: boolean,
+): void {
+  const entries = stuck.filter((one) => one.forceable && one.name === name);
+  if (entries.length === 0) {
+    const message = `the removal of machine ${name} is not waiting for an offline provider or for a decision`;
+    throw new DomainError('refused', 'NOT_FORCEABLE', message);
+  }
+  if (destroy && !entries.some(({ waitsFor }) => waitsFor === DELETION_DECISION)) {
+    const message = `the provider of machine ${name} has not asked for an approval of its deletion`;
+    throw new DomainError('refused', 'NOT_FORCEABLE', message, {
+      help: 'Repeat the request without destroy.',
+    });
+  }
+}
+
+export function refuseUnlessReplaceable(
+  cluster: ClusterRow,
+  machine: ClusterMachineRow,
+  running: OperationRow | undefined,
+): void {
+  refuse(
+    refuseWhileDeleting(cluster) ?? refuseReplacement(machine) ?? refuseSecondReplacement(cluster, running),
+  );
+}
+
+export const refuseSecondReplacement = (
+  { name }: ClusterRow,
+  running: OperationRow | undefined,
+): Refusal | undefined =>
+  running && { code: 'REPLACEMENT_PENDING', reason: `another machine of cluster ${name} is being replaced` };
+
+/** The checks of a requested repair or defragmentation that need no probe. The planner makes the others. */
+export function refuseMaintenance(
+  cluster: ClusterRow,
+  running: OperationRow | undefined,
+): Refusal | undefined {
+  const { name } = cluster;
+  if (running !== undefined) {
+    const what = running.kind === 'repair' ? 'repair' : 'defragmentation';
+    return { code: 'ACTION_PENDING', reason: `a ${what} of cluster ${name} has not finished` };
+  }
+  return refuseWhileDeleting(cluster) ?? refuseWhilePaused(cluster);
+}

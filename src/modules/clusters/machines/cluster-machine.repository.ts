@@ -1,0 +1,116 @@
+import { Injectable } from '@nestjs/common';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
+import type { MachineMark, MarkKind } from '../../../domain/machines/machine-marks';
+import type { Prisma } from '../../../generated/prisma/client';
+import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import type { ClusterMachineRow, ReplacementRow } from '../cluster-rows';
+
+const REPLACEMENTS_SHOWN = 20;
+
+/** A cluster's machines as its tenant sees them, with their marks and their replacements. */
+@Injectable()
+export class ClusterMachineRepository {
+  async list(
+    tx: TenantTx,
+    clusterId: string,
+    { size, after }: PageRequest,
+  ): Promise<Page<ClusterMachineRow>> {
+    const rows = await clientOf(tx).clusterMachine.findMany({
+      where: { clusterId, ...(after === undefined ? {} : { name: { gt: after[0] ?? '' } }) },
+      orderBy: { name: 'asc' },
+      take: size + 1,
+    });
+    const page = cutPage(rows, size, (row) => [row.name]);
+    return { ...page, items: await withMarks(tx, page.items) };
+  }
+
+  /** Returns the last 20 machine replacements, newest first. */
+  async lastReplacements(tx: TenantTx, clusterId: string): Promise<readonly ReplacementRow[]> {
+    const rows = await clientOf(tx).remediation.findMany({
+      where: { clusterId },
+      orderBy: { startedAt: 'desc' },
+      take: REPLACEMENTS_SHOWN,
+    });
+    return rows as unknown as ReplacementRow[];
+  }
+
+  find(tx: TenantTx, id: string): Promise<ClusterMachineRow | undefined> {
+    return findMachine(tx, { id });
+  }
+
+  findByName(tx: TenantTx, clusterId: string, name: string): Promise<ClusterMachineRow | undefined> {
+    return findMachine(tx, { clusterId, name });
+  }
+
+  /** Sets a machine's lock, exclusion from replacement or replacement request. Null removes it. */
+  async mark(
+    tx: TenantTx,
+    machine: ClusterMachineRow,
+    kind: MarkKind,
+    mark: Omit<MachineMark, 'kind'> | null,
+  ): Promise<ClusterMachineRow> {
+    const { tenantId } = tx;
+    const { clusterId, id: machineId } = machine;
+    const key = { tenantId, clusterId, machineId, kind };
+    const { machineMark } = clientOf(tx);
+    const others = machine.marks.filter((one) => one.kind !== kind);
+    if (mark === null) {
+      await machineMark.deleteMany({ where: key });
+      return { ...machine, marks: others };
+    }
+    await machineMark.upsert({
+      where: { tenantId_clusterId_machineId_kind: key },
+      create: { ...key, ...mark },
+      update: { isOverride: null, ...mark },
+    });
+    return { ...machine, marks: [...others, { kind, ...mark }] };
+  }
+
+  /** The Talos versions that the cluster's machines last reported, without the `v` prefix. */
+  async observedTalosVersions(tx: TenantTx, clusterId: string): Promise<readonly string[]> {
+    const rows = await clientOf(tx).clusterMachine.findMany({
+      where: { clusterId, talosVersion: { not: null } },
+      distinct: ['talosVersion'],
+      select: { talosVersion: true },
+    });
+    return rows.flatMap(({ talosVersion }) => talosVersion ?? []);
+  }
+
+  /** The names of the cluster's machine sets that currently have machines. */
+  async occupiedSets(tx: TenantTx, clusterId: string): Promise<readonly string[]> {
+    const rows = await clientOf(tx).clusterMachine.findMany({
+      where: { clusterId },
+      distinct: ['setName'],
+      select: { setName: true },
+    });
+    return rows.map((row) => row.setName);
+  }
+}
+
+async function findMachine(
+  tx: TenantTx,
+  where: Prisma.ClusterMachineWhereInput,
+): Promise<ClusterMachineRow | undefined> {
+  const row = await clientOf(tx).clusterMachine.findFirst({ where });
+  return row === null ? undefined : (await withMarks(tx, [row]))[0];
+}
+
+type StoredMachine = Omit<ClusterMachineRow, 'marks' | 'conditions'> & { readonly conditions: unknown };
+
+async function withMarks(tx: TenantTx, rows: readonly StoredMachine[]): Promise<ClusterMachineRow[]> {
+  const marks = await clientOf(tx).machineMark.findMany({
+    where: { machineId: { in: rows.map(({ id }) => id) } },
+    orderBy: { kind: 'asc' },
+  });
+  return rows.map((row) => ({
+    ...row,
+    conditions: row.conditions as ClusterMachineRow['conditions'],
+    marks: marks
+      .filter((m) => m.machineId === row.id && m.clusterId === row.clusterId)
+      .map(({ kind, by, at, reason, isOverride }) => ({
+        ...{ kind: kind as MarkKind, by, at, reason },
+        ...(isOverride === true && { isOverride }),
+      })),
+  }));
+}

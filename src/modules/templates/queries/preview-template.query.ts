@@ -1,0 +1,85 @@
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { warnOfLockout } from '../../../domain/network/authorized-networks';
+import { DomainError } from '../../../domain/shared/errors';
+import type { ClusterMachineRow } from '../../clusters/cluster-rows';
+import { ClusterMachineRepository } from '../../clusters/machines/cluster-machine.repository';
+import { StandbyClaims } from '../../standbys/standby-claims';
+import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
+import { GatewayPortRepository } from '../gateway-port.repository';
+import { SyncPlanner, type ReviewedTemplate } from '../plan-sync';
+import type { ChangeTerms, TemplateSource } from '../ports/template-compiler';
+import { previewSync, type SyncPreview } from '../preview-sync';
+import { RestoreAdmission } from '../restore-admission';
+import type { SyncPlan } from '../sync-plan';
+
+/** Previews a sync's effect on the machines, even if the sync would be refused. */
+export class PreviewTemplate extends Query<SyncPreview> {
+  constructor(
+    readonly tenantId: string,
+    readonly source: TemplateSource,
+    readonly terms: ChangeTerms,
+    /** The IP address from which the preview is requested. */
+    readonly caller?: string,
+  ) {
+    super();
+  }
+}
+
+@QueryHandler(PreviewTemplate)
+export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly planner: SyncPlanner,
+    private readonly machines: ClusterMachineRepository,
+    private readonly standbys: StandbyClaims,
+    private readonly gateway: GatewayPortRepository,
+    private readonly restores: RestoreAdmission,
+  ) {}
+
+  async execute({ tenantId, source, terms, caller }: PreviewTemplate): Promise<SyncPreview> {
+    const compiled = await this.planner.review(tenantId, source, true);
+    const lockoutWarnings = await this.lockoutWarnings(compiled, caller);
+    return this.work.run(tenantId, async (tx) => {
+      const machines = await this.runningMachines(tx, compiled, source.removeFirst);
+      let outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).catch(asRefusal);
+      if (!(outcome instanceof DomainError)) {
+        outcome = { ...outcome, warnings: [...outcome.warnings, ...lockoutWarnings] };
+        await this.restores.admit(tx, outcome, terms.role);
+      }
+      return this.standbys.explain(previewSync(compiled, outcome, machines));
+    });
+  }
+
+  /** Warns if the template's authorized networks would shut out the caller. */
+  private async lockoutWarnings(
+    { existing, spec, locate }: ReviewedTemplate,
+    caller: string | undefined,
+  ): Promise<SyncPlan['warnings']> {
+    const before = existing?.spec.features.authorizedNetworks;
+    const after = spec.features.authorizedNetworks;
+    const admitted = after && existing && (await this.gateway.directAddresses(existing.id));
+    return warnOfLockout(before, after, caller, admitted).map((one) => ({ ...locate(one.path), ...one }));
+  }
+
+  /** Lists the cluster's machines, and marks those that the user chose to remove first. */
+  private async runningMachines(
+    tx: TenantTx,
+    { existing }: ReviewedTemplate,
+    removeFirst: readonly string[] = [],
+  ): Promise<(ClusterMachineRow & { isChosen: boolean })[]> {
+    if (existing === undefined) {
+      return [];
+    }
+    const { items } = await this.machines.list(tx, existing.id, { size: 10_000, after: undefined });
+    return items.map((machine) => ({ ...machine, isChosen: removeFirst.includes(machine.name) }));
+  }
+}
+
+/** Returns an error that lists template problems, for the preview to show. Any other error is rethrown. */
+function asRefusal(error: unknown): DomainError {
+  if (error instanceof DomainError && error.violations.length > 0) {
+    return error;
+  }
+  throw error;
+}
+
