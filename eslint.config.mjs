@@ -46,6 +46,15 @@ const banned = {
     message:
       'A cast hides a missing field until run time: use the builders in test/support/cluster-rows.ts and step-tools.ts.',
   },
+  spreadLiteral: {
+    selector: 'SpreadElement > :matches(ObjectExpression, ArrayExpression)',
+    message: 'Write the properties or elements in place, without spreading a literal.',
+  },
+  packedAssignment: {
+    selector:
+      ':matches([id.type="ArrayPattern"], [left.type="ArrayPattern"][operator="="]) > ArrayExpression:not(:has(> SpreadElement))',
+    message: 'Declare or assign one variable in each statement.',
+  },
   closeByOnce: {
     selector: 'CallExpression[callee.name="once"][arguments.1.value="close"]',
     message:
@@ -59,6 +68,8 @@ const everywhere = [
   banned.barrel,
   banned.lostTimeout,
   banned.fixtureCast,
+  banned.spreadLiteral,
+  banned.packedAssignment,
 ];
 const restrict = (...rules) => ['error', ...rules];
 
@@ -112,6 +123,11 @@ export default defineConfig(
     files: ['console/**/*.{ts,tsx}'],
     plugins: { 'react-hooks': reactHooks },
     rules: { 'react-hooks/config': 'error', 'react-hooks/gating': 'error' },
+  },
+  {
+    // One table, which is complete only if it is not split.
+    files: ['src/domain/planner/model/step-rules.ts'],
+    rules: { 'quorate/max-code-lines': 'off' },
   },
   {
     files: ['console/vite.config.mts'],

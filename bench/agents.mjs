@@ -60,7 +60,8 @@ async function registerAgents(database, port, ca, count) {
   };
   const connection = connectGrpc(port, createSecureContext({ ca }));
   return inBatches([...Array(count).keys()], async (n) => {
-    const [id, joinToken] = [randomUUID(), `qj_${randomUUID()}`];
+    const id = randomUUID();
+    const joinToken = `qj_${randomUUID()}`;
     await database.query(ADD_PROVIDER, [id, tenants[n % TENANTS].id, Buffer.from(joinToken)]);
     const { agentId, certificatePem: cert } = await connection.call(RPC.register, {
       ...registration,
@@ -98,7 +99,8 @@ async function measureIdle({ clients, cpuSeconds }, idleMs) {
     poll(connection, 50).then(onEnd, onEnd);
     return poll(connection);
   });
-  const [cpuBefore, start] = [await cpuSeconds(), performance.now()];
+  const cpuBefore = await cpuSeconds();
+  const start = performance.now();
   await sleep(idleMs);
   const cpuMs = ((await cpuSeconds()) - cpuBefore) * 1000;
   if (ended > 0) throw new Error(`${ended} long polls ended early.`);
@@ -144,7 +146,8 @@ async function measure(database, agents, [ours, bare], { idleMs, ...size }) {
     ['id', 'agentId', 'fencingToken', 'expiresAt'].map(column),
   );
   if (kept !== agents.length) throw new Error(`${agents.length - kept} leases were lost.`);
-  const [bareIdle, baseline] = [await measureIdle(bare, idleMs), await reconnectAll(bare)];
+  const bareIdle = await measureIdle(bare, idleMs);
+  const baseline = await reconnectAll(bare);
   return [
     reportRatio(`polls by ${agents.length} agents`, ...rates, 0.6),
     report('server CPU while all wait in a long poll, share of one core', idle, `baseline ${bareIdle}`),

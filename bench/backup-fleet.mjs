@@ -73,7 +73,8 @@ async function addClusters(admin, count, talosEndpoint) {
 
 /** CPU milliseconds per backup, after a warm-up. */
 async function measureWorker(tools, sample) {
-  let [ended, start] = [0, 0];
+  let ended = 0;
+  let start = 0;
   let worker;
   try {
     return await new Promise((resolve, reject) => {

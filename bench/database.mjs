@@ -30,6 +30,7 @@ export async function startDatabase() {
     throw error;
   }
   const system = new URL(server.url('bench'));
-  [system.username, system.password] = ['quorate_system', 'system'];
+  system.username = 'quorate_system';
+  system.password = 'system';
   return { admin, systemUrl: system.href, stop };
 }

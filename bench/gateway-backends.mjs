@@ -60,7 +60,9 @@ async function machine({ ca, cert, key }) {
 async function gateways({ bundle, proxyTls, machine: ports, principal, tenantId, clusterId }) {
   const { TalosProxy } = require('../dist/gateways/talos-proxy/talos-proxy.js');
   const { KubeGateway } = require('../dist/gateways/kube/kube-gateway.js');
-  const { Http2NodeConnections } = require('../dist/infrastructure/talos/connection/http2-node-connections.js');
+  const {
+    Http2NodeConnections,
+  } = require('../dist/infrastructure/talos/connection/http2-node-connections.js');
   const { TalosAdmission } = require('../dist/modules/talos-access/talos-admission.js');
   const { TalosCallers } = require('../dist/modules/talos-access/talos-callers.js');
   const node = { clusterId, names: ['w'], hostname: 'w', role: 'worker', managed: false, configured: true };

@@ -130,7 +130,8 @@ async function compare(measure, direct, through, { rounds, calls }) {
     taken.direct.push(await measure(direct, calls));
     taken.through.push(await measure(through, calls));
   }
-  const [a, b] = [median(taken.direct), median(taken.through)];
+  const a = median(taken.direct);
+  const b = median(taken.through);
   return { a, b, ratio: `${(b / a).toFixed(2)}x` };
 }
 
@@ -173,7 +174,8 @@ export async function run({ rounds = 5, calls = 300 } = {}) {
   const children = [];
   const clients = [];
   try {
-    const [os, proxyCa] = [await createCa('ed25519'), await createCa('p256')];
+    const os = await createCa('ed25519');
+    const proxyCa = await createCa('p256');
     const id = { tenantId: v7(), clusterId: v7(), tokenId: v7() };
     const principal = { ...id, name: 'bench', tenantName: 'bench', role: 'operator', isPlatform: false };
     const machine = await startChild(children, { part: 'machine', ...(await os.issue(SERVER)) });

@@ -66,7 +66,8 @@ export async function run({ few = 100, many = 1000, rounds = Number(process.env.
         memory: samples.map(({ rss }) => rss).join(', '),
       };
     };
-    const [small, large] = [await measure(few, few), await measure(many - few, many)];
+    const small = await measure(few, few);
+    const large = await measure(many - few, many);
     return [
       report(
         `worker CPU per scrape, ${few} / ${many} clusters`,

@@ -124,7 +124,8 @@ export async function run({ count = 2000, rounds = 3, redisUrl = process.env.BEN
       ...(redisUrl ? [['Redis', redisUrl]] : []),
     ]) {
       const connect = () => connectQueues({ queueUrl, systemUrl: database.systemUrl, poolSize: 8 });
-      let [raw, ours] = [0, 0];
+      let raw = 0;
+      let ours = 0;
       for (let round = 0; round < rounds; round += 1) {
         progress(`Queue on ${backend}, round ${round + 1} of ${rounds}`);
         raw = Math.max(raw, await rawJobs(connect, count));

@@ -82,7 +82,8 @@ async function compare(label, create, samples, settings) {
   const installation = await startInstallation(0, { ...DEFAULTS, ...settings });
   const { standby } = clientsOf(installation);
   const time = (name) => timeCreation(installation, create, name, settings.SIMULATOR_KUBERNETES);
-  const [ordinary, claimed] = [[], []];
+  const ordinary = [];
+  const claimed = [];
   try {
     for (let sample = 0; sample < samples; sample += 1) ordinary.push(await time(`ordinary-${sample}`));
     await standby('set', '--size', 'xs', '--count', '1');

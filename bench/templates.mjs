@@ -37,7 +37,9 @@ export async function run({ rounds = 12, kilobytes = 900, warmUpMs = 10_000 } = 
   };
   const bodyOf = (machines, word) =>
     Buffer.from(JSON.stringify(largeTemplate({ name: `of-${machines}`, kilobytes, machines, word })));
-  const [times, idle, busy] = [{ 10: [], 100: [] }, [], []];
+  const times = { 10: [], 100: [] };
+  const idle = [];
+  const busy = [];
   try {
     await call('', operatorToken, JSON.stringify({ name: 'other' }));
     const created = await call(

@@ -62,7 +62,9 @@ async function watchTenant(database, { id, tokens }, url, statement) {
   let latest = 1;
   const change = () =>
     new Promise((resolve, reject) => {
-      const [generation, start, latencies] = [++latest, performance.now(), []];
+      const generation = ++latest;
+      const start = performance.now();
+      const latencies = [];
       const timer = setTimeout(
         () => reject(new Error(`Only ${latencies.length} of ${tokens.length} streams received a change.`)),
         TIMEOUT_MS,

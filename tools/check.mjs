@@ -89,8 +89,13 @@ const gates = [
     says: 'import rules',
     run: tool(
       'depcruise',
-      ...['src', 'test', 'console/src'],
-      ...['--config', '.dependency-cruiser.cjs', '--output-type', 'err-long'],
+      'src',
+      'test',
+      'console/src',
+      '--config',
+      '.dependency-cruiser.cjs',
+      '--output-type',
+      'err-long',
     ),
   },
   {

@@ -29,7 +29,8 @@ try {
   const { api, quickstart } = installation;
   const ready = async () => {
     for (const end = Date.now() + PATIENCE.timeout; Date.now() < end; await sleep(500)) {
-      const [clusters, operations] = [await api('/clusters'), await api('/operations')];
+      const clusters = await api('/clusters');
+      const operations = await api('/operations');
       const isBackedUp = clusters.items.every(({ backup }) => backup.newestAt !== null);
       if (isBackedUp && operations.items.every(({ state }) => state === 'Succeeded')) return;
     }

@@ -19,7 +19,9 @@ const host = new Checkout('proxmox');
 const site = new Site(`https://${HOST}/`);
 let fake: FakeProxmox;
 let tenantToken = '';
-let [controlPlane, worker, foreign]: FakeVm[] = [];
+let controlPlane: FakeVm | undefined;
+let worker: FakeVm | undefined;
+let foreign: FakeVm | undefined;
 
 const add = (answer: string, flags = ''): Promise<string> =>
   host.run(`echo ${answer} | ${ADD} ${flags} 2>&1`, { PROXMOX_TOKEN: fake.token });

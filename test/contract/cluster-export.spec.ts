@@ -39,7 +39,8 @@ patches:
 `;
 const KEY = Buffer.alloc(32, 1).toString('base64');
 const { dir, remove } = temporaryDirectory();
-const [source, target] = [new TestCluster(), new TestCluster()];
+const source = new TestCluster();
+const target = new TestCluster();
 afterAll(async () => {
   await Promise.all([source.stop(), target.stop()]);
   remove();

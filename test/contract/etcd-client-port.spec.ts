@@ -14,7 +14,9 @@ import { newSecrets, temporaryDirectory, until } from '../support/simulated-clou
 
 test('reads the quota, compacts twice without an error, and promotes no learner that lags', async () => {
   const { dir, remove } = temporaryDirectory();
-  const [secrets, clientPort, peerPort] = [await newSecrets(), await freePort(), await freePort()];
+  const secrets = await newSecrets();
+  const clientPort = await freePort();
+  const peerPort = await freePort();
   const ca = await CertificateAuthority.load(secrets.certs.etcd);
   const leaf = await ca.issue({
     commonName: 'node',
@@ -27,11 +29,15 @@ test('reads the quota, compacts twice without an error, and promotes no learner 
   Object.entries({ ...leaf, ca: secrets.certs.etcd.crt }).forEach(([name, pem]) =>
     writeFileSync(join(dir, name), pem),
   );
-  const [client, peer] = [`https://127.0.0.1:${clientPort}`, `http://127.0.0.1:${peerPort}`];
+  const client = `https://127.0.0.1:${clientPort}`;
+  const peer = `http://127.0.0.1:${peerPort}`;
   const etcd = spawn(
     'etcd',
     [
-      ...['--client-cert-auth', '--cert-file=crt', '--key-file=key', '--trusted-ca-file=ca'],
+      '--client-cert-auth',
+      '--cert-file=crt',
+      '--key-file=key',
+      '--trusted-ca-file=ca',
       `--listen-client-urls=${client}`,
       `--advertise-client-urls=${client}`,
       `--listen-peer-urls=${peer}`,

@@ -58,7 +58,8 @@ afterAll(async () => {
 
 test('after churn, etcd becomes writable again with every key and without an election', async () => {
   await Promise.all(Array.from({ length: 100 }, (_, n) => put(`kept/${n}`, String(n))));
-  const [keys, before] = [await keptKeys(), await statuses()];
+  const keys = await keptKeys();
+  const before = await statuses();
   await fill(() => 'churn');
   if (!isSoak) {
     await reconcileNow();

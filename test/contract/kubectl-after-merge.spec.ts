@@ -121,7 +121,8 @@ test(
           return path.join(folder, String(index));
         });
         terminal.env['KUBECONFIG'] = paths.join(':');
-        const [before, start] = [view(), readFileSync(paths[0]!).subarray(0, 1)];
+        const before = view();
+        const start = readFileSync(paths[0]!).subarray(0, 1);
         // With two files, the context begins in the second.
         terminal.env['KUBECONFIG'] = paths.at(-1);
         await merge('https://first.test');

@@ -15,7 +15,8 @@ let kubectl: Kubectl;
 beforeAll(async () => {
   const ca = await FakeClusterCa.create();
   const store = new MemoryEtcdStore();
-  const [serverName, kubernetesVersion] = ['demo.clusters.quorate.internal', '1.36.0'];
+  const serverName = 'demo.clusters.quorate.internal';
+  const kubernetesVersion = '1.36.0';
   api = await startKubernetesApi({
     host: '127.0.0.1',
     port: 0,

@@ -44,8 +44,12 @@ function specOf(
 ): ClusterSpec {
   const documents = [
     {
-      ...{ kind: 'Cluster', name: 'demo', talos: { version: 'v1.14.1' }, kubernetes: { version: 'v1.36.8' } },
-      ...{ features, patches: patches.map((inline, index) => ({ name: `p${index}`, inline })) },
+      kind: 'Cluster',
+      name: 'demo',
+      talos: { version: 'v1.14.1' },
+      kubernetes: { version: 'v1.36.8' },
+      features,
+      patches: patches.map((inline, index) => ({ name: `p${index}`, inline })),
     },
     { kind: 'ControlPlane', managed: { enabled: true, size: 's' } },
     { kind: 'Workers', name: 'workers', machineClass: { name: 'small', ...machineClass } },
@@ -66,8 +70,13 @@ function configsOf(spec: ClusterSpec, createdWithTalos = spec.talosVersion, hidd
     setId: sets.find(({ name }) => name === patch.setName)?.id,
   }));
   const cluster = {
-    ...{ spec, createdWithTalos, hiddenNodes, managed: true, konnectivityDefault: true },
-    ...{ configRevision: NEWEST_CONFIG_REVISION, platformConfig: { revision: NEWEST_PLATFORM_REVISION } },
+    spec,
+    createdWithTalos,
+    hiddenNodes,
+    managed: true,
+    konnectivityDefault: true,
+    configRevision: NEWEST_CONFIG_REVISION,
+    platformConfig: { revision: NEWEST_PLATFORM_REVISION },
   };
   const rows = clusterRows({ cluster, sets, patches });
   const settings = { ...SETTINGS, linkUrl: 'https://link.example.com:8090' };

@@ -44,9 +44,19 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 
 const render = (role: 'worker' | 'control-plane', patches: readonly string[]): string =>
   renderMachineConfig({
-    ...{ role, secrets, talosVersion, contractVersion: talosVersion, kubernetesVersion: '1.34.1' },
-    ...{ clusterName: 'a', hostname: 'assigned', keepsHostname: true, endpoint: 'https://a.test:6443' },
-    ...{ installDisk: '/dev/sda', schematicId: 'a', certSANs: [], skipNodeRegistration: false },
+    role,
+    secrets,
+    talosVersion,
+    contractVersion: talosVersion,
+    kubernetesVersion: '1.34.1',
+    clusterName: 'a',
+    hostname: 'assigned',
+    keepsHostname: true,
+    endpoint: 'https://a.test:6443',
+    installDisk: '/dev/sda',
+    schematicId: 'a',
+    certSANs: [],
+    skipNodeRegistration: false,
     patches: patches.map((content) => ({ name: 'a', weight: 1, origin: 'tenant', content })),
   });
 

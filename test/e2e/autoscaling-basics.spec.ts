@@ -19,7 +19,8 @@ test("the pool grows from zero, and only its Nodes get the instances' IDs", asyn
   await autoscaler.call('NodeGroupIncreaseSize', { id: 'batch', delta: 2 });
   expect(await target(autoscaler)).toBe(2);
   await untilTwoInstancesHaveNodes(autoscaler);
-  const [[inPool], [fixed]] = [await nodes(), await nodes('!pool')];
+  const [inPool] = await nodes();
+  const [fixed] = await nodes('!pool');
   expect(fixed!.spec.providerID).toBeUndefined();
   expect(await autoscaler.call('NodeGroupForNode', { node: named(inPool!) })).toMatchObject({
     nodeGroup: { id: 'batch' },

@@ -108,7 +108,8 @@ describe('after an export', () => {
       binaries,
     });
     elsewhere = cloud;
-    const [plane, worker] = [await newMachine(cloud, 'plane'), await newMachine(cloud, 'worker')];
+    const plane = await newMachine(cloud, 'plane');
+    const worker = await newMachine(cloud, 'worker');
     const [, generate, restore = '', cleanUp = '', addWorker] = shellBlocks(read('out/README.md'));
     await sh(`cd out; NODE=${plane.talosEndpoint} DISK=/dev/vda ENDPOINT=https://${plane.kubernetesEndpoint}
     ${generate}${restore.replace(/^talosctl kubeconfig .*/m, '')}`);

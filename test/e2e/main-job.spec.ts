@@ -27,7 +27,8 @@ function ask(
   path: string,
 ): Promise<{ status: number; body: { items: { metadata: { name: string; namespace?: string } }[] } }> {
   const { clusters, users } = parse(readFileSync(file, 'utf8')) as Kubeconfig;
-  const [{ cluster }, { user }] = [clusters[0]!, users[0]!];
+  const { cluster } = clusters[0]!;
+  const { user } = users[0]!;
   return new Promise((resolve, reject) => {
     request(
       `${cluster.server}${path}`,

@@ -88,7 +88,8 @@ test('load from kubectl shows in the metrics, and Prometheus agrees', async () =
   const REQUESTS = 1000;
   const settle = (): Promise<void> => sleep(2 * INTERVAL_SECONDS * 1000);
   await eventually('all targets are up', async () => (await query('sum(up)')) === 3);
-  const [from, before] = [new Date().toISOString(), await query('sum(apiserver_request_total)')];
+  const from = new Date().toISOString();
+  const before = await query('sum(apiserver_request_total)');
   await settle();
   const items = Array.from({ length: REQUESTS }, (_, n) => ({
     apiVersion: 'v1',

@@ -79,7 +79,8 @@ test('labels and taints are added, changed and removed without a reboot, and tho
     installation.sql('SELECT config_hash, config_applied_at FROM machines WHERE gone_at IS NULL ORDER BY id');
   await eventually('the last old machine is gone', async () => expect(await workers()).toHaveLength(3));
   await sh(`kubectl label node ${name} mine=yes; kubectl taint node ${name} mine:PreferNoSchedule`);
-  const [mine, before] = [{ key: 'mine', effect: 'PreferNoSchedule' }, await configs()];
+  const mine = { key: 'mine', effect: 'PreferNoSchedule' };
+  const before = await configs();
 
   await set(`--label ${ROLE}= --label tier=a --taint batch=a:PreferNoSchedule`);
   expect(await state()).toEqual({

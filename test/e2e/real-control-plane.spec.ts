@@ -36,7 +36,8 @@ managed: { enabled: true, size: m }`;
 /** Checks that two API servers stayed up and no write was lost. Returns the machines whose API server went down. */
 async function disruptedBy(change: () => Promise<unknown>): Promise<Set<string>> {
   await allUp();
-  const [earlier, written] = [servers.outages.length, writer.acknowledged.size];
+  const earlier = servers.outages.length;
+  const written = writer.acknowledged.size;
   await change();
   await allUp();
   const outages = servers.outages.slice(earlier);

@@ -61,7 +61,8 @@ test('a worker with its own hostname is drained, and its Node is deleted', async
   await sync(fixture('own-hostname-1'), 1);
   expect(await workers()).toMatchObject([{ hostname: 'storage-1' }]);
   const client = new KubeconfigClient((await installation.cli('cluster', 'kubeconfig', 'orchard')).stdout);
-  const [node, pods] = ['/api/v1/nodes/storage-1', '/api/v1/namespaces/default/pods'];
+  const node = '/api/v1/nodes/storage-1';
+  const pods = '/api/v1/namespaces/default/pods';
   const untilStatus = (route: string, status: number): Promise<unknown> =>
     until(
       `${status} for ${route}`,

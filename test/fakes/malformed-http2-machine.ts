@@ -6,7 +6,10 @@ export type Fields = Readonly<Record<string, string>>;
 
 const PREFACE_BYTES = 24;
 const HEAD_BYTES = 9;
-const [DATA, HEADERS, RST_STREAM, SETTINGS] = [0, 1, 3, 4] as const;
+const DATA = 0;
+const HEADERS = 1;
+const RST_STREAM = 3;
+const SETTINGS = 4;
 const END_STREAM = 1;
 const END_HEADERS = 4;
 

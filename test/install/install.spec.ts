@@ -37,7 +37,8 @@ interface Pod {
 
 const cluster = new HostCluster();
 const addOns = new AddOns(cluster);
-const [controlPlane, worker] = [new Host('control-plane', 0), new Host('worker', 1)];
+const controlPlane = new Host('control-plane', 0);
+const worker = new Host('worker', 1);
 const notRun = commandsOf(TUTORIAL);
 let shell: Shell;
 let database: Database;

@@ -46,7 +46,8 @@ interface Stored {
 async function stored({ managed = false, blocks = 8 } = {}): Promise<Stored> {
   const content = randomBytes(512 * blocks);
   const snapshot = Buffer.concat([content, createHash('sha256').update(content).digest()]);
-  const [clusterId, id] = [newId(), newId()];
+  const clusterId = newId();
+  const id = newId();
   const key = await new BackupKeys(api.app.get(SecretRepository, { strict: false })).ensure(
     clusterId,
     BUNDLE,
@@ -163,7 +164,8 @@ test('a damaged backup is refused, or its download is aborted before the end', a
     bytes.writeUInt8(bytes.readUInt8(bytes.length - 1) ^ 1, bytes.length - 1);
     writeFileSync(file, bytes);
   };
-  const [small, large] = [await stored(), await stored({ blocks: 8192 })];
+  const small = await stored();
+  const large = await stored({ blocks: 8192 });
   [small, large].forEach(damage);
   expect(await followed(await linkTo(small))).toBe('BACKUP_UNREADABLE');
 

@@ -96,7 +96,8 @@ test('the summary counts good, broken and missing backups for each full day of a
   expect(body.lastDrilled).toBeNull();
   expect((body.days as object[]).slice(-6)).toMatchObject([
     // It came in the middle of the second.
-    ...[nobody, nobody],
+    nobody,
+    nobody,
     { ...nobody, good: 1 },
     { ...nobody, broken: 1, without },
     { ...nobody, missing: 1, without },
@@ -162,10 +163,8 @@ test('a cluster of any size may ask for 5 minutes, and shows its newest backup, 
     { code: 'DURATION_RANGE', reason: '4m is outside 5m to 24h.' },
   ]);
   expect((await post('templates:sync', { template: every('5m') })).status).toBe(202);
-  const [newestAt, lastFailure] = [
-    '2026-01-01T00:00:00.000Z',
-    { at: '2026-01-01T00:10:00.000Z', message: 'why' },
-  ];
+  const newestAt = '2026-01-01T00:00:00.000Z';
+  const lastFailure = { at: '2026-01-01T00:10:00.000Z', message: 'why' };
   await api.sql.query(`UPDATE clusters SET backup = $1 WHERE name = 'often'`, [
     { newest: { id: newId(), takenAt: newestAt }, lastFailure, minIntervalSeconds: 600 },
   ]);
@@ -183,7 +182,8 @@ test('each listed backup says when it expires: by its reason, the schedule, or t
   expect((await post('templates:sync', { template: template('dated') })).status).toBe(202);
   const { rows } = await api.sql.query<{ id: string }>(`SELECT id FROM clusters WHERE name = 'dated'`);
   const clusterId = rows[0]?.id ?? '';
-  const [scheduled, requested] = [await stored(clusterId), await stored(clusterId)];
+  const scheduled = await stored(clusterId);
+  const requested = await stored(clusterId);
   await api.sql.query(
     `UPDATE etcd_backups SET cluster_name = 'dated', taken_at = '2030-01-02T10:00:00Z' WHERE cluster_id = '${clusterId}';
      UPDATE etcd_backups SET reason = 'request', taken_at = '2030-01-02T10:01:00Z' WHERE id = '${requested}';

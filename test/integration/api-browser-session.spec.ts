@@ -130,7 +130,8 @@ describe('a browser session', () => {
   });
 
   test('signs out, and its open streams end', async () => {
-    const [mine, other] = [await browser(admin), await browser(admin)];
+    const mine = await browser(admin);
+    const other = await browser(admin);
     const stream = new EventStream(`${base}/tenants/acme/watch`);
     expect((await stream.open(mine)).status).toBe(200);
     await stream.until((frame) => frame.event === 'BOOKMARK');

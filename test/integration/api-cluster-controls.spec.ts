@@ -53,7 +53,8 @@ describe('actions on a cluster', () => {
     await become('bootstrapped_at = now()');
     expect((await ask()).body).toMatchObject({ status: 409, code: 'UPGRADE_RUNNING' });
     await become('observed_generation = generation');
-    const [{ status, body }, again] = [await ask(), await ask()];
+    const { status, body } = await ask();
+    const again = await ask();
     expect([status, body.kind, body.state]).toEqual([202, 'rotate-ca', 'Pending']);
     expect(again.body).toMatchObject({ status: 409, code: 'CA_ROTATION_RUNNING' });
     const { rows } = await api.sql.query(

@@ -71,7 +71,8 @@ describe('a token for one cluster', () => {
   });
 
   test('creates no cluster, and cannot see which names are taken', async () => {
-    const [taken, free] = [await sync('theirs', token), await sync('nowhere', token)];
+    const taken = await sync('theirs', token);
+    const free = await sync('nowhere', token);
     expect([taken.body.code, free.body.code]).toEqual(['FORBIDDEN', 'FORBIDDEN']);
     expect(taken.body.detail.replace('theirs', 'X')).toBe(free.body.detail.replace('nowhere', 'X'));
   });

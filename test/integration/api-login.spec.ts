@@ -225,7 +225,8 @@ describe('login by OpenID Connect', () => {
 
   test('deleting a role binding revokes its logins and pending codes', async () => {
     const bound = await bind('acme', { issuer: 'corp', group: 'none', role: 'viewer' }, admin);
-    const [first, second] = [await logIn('carol'), await logIn('carol')];
+    const first = await logIn('carol');
+    const second = await logIn('carol');
     const { token } = (await redeem(first.code, first.verifier)).body;
     expect((await api.send('GET', 'tenants/acme/clusters', { token })).status).toBe(200);
     await api.send('DELETE', `tenants/acme/role-bindings/${bound.body.id}`, { token: admin });
@@ -359,7 +360,8 @@ describe('login by OpenID Connect', () => {
     });
 
     test('lose a login when any binding that it depends on is deleted', async () => {
-      const [both, shopAlone] = [await loggedIn('erin'), await loggedIn('dave')];
+      const both = await loggedIn('erin');
+      const shopAlone = await loggedIn('dave');
       const late = await logIn('erin');
       await api.send('DELETE', `tenants/acme/role-bindings/${web.body.id}`, { token: admin });
       expect((await api.send('GET', 'whoami', { token: both.token })).body.code).toBe('TOKEN_INVALID');

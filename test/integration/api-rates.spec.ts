@@ -10,11 +10,9 @@ describe('the rate limit', () => {
   afterAll(() => api.close());
 
   test('applies per tenant across its tokens, and separately to reads and writes', async () => {
-    const [one, two, theirs] = [
-      await api.token('acme', 'admin'),
-      await api.token('acme', 'viewer'),
-      await api.token('globex', 'viewer'),
-    ];
+    const one = await api.token('acme', 'admin');
+    const two = await api.token('acme', 'viewer');
+    const theirs = await api.token('globex', 'viewer');
     const read = (token: string, tenant = 'acme'): Promise<Answered> =>
       api.send('GET', `tenants/${tenant}/clusters`, { token });
     const answers: Answered[] = [];
@@ -52,7 +50,8 @@ describe('the rate limit', () => {
   });
 
   test('for unauthenticated clients applies per address without blocking known tokens', async () => {
-    const [known, unknown] = [await api.token('globex', 'viewer'), await api.token('globex', 'viewer')];
+    const known = await api.token('globex', 'viewer');
+    const unknown = await api.token('globex', 'viewer');
     const ask = async (token?: string): Promise<string> => {
       const { status, body } = await api.send('GET', 'whoami', { token });
       return `${status} ${body.code ?? ''}`.trim();

@@ -16,7 +16,8 @@ let admin: string;
 
 beforeAll(async () => {
   api = await createTestApi();
-  [staff, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+  staff = await api.token('platform', 'platform-admin');
+  admin = await api.token('acme', 'admin');
 });
 afterAll(() => api.close());
 

@@ -172,10 +172,8 @@ describe('a template sync', () => {
   });
 
   test('a hidden provider gets the same error as an unknown one', async () => {
-    const [hidden, none] = [
-      await sync(managed('x').replace('provider: default', `provider: ${HIDDEN_PROVIDER}`)),
-      await sync(managed('x').replace('provider: default', 'provider: nowhere')),
-    ];
+    const hidden = await sync(managed('x').replace('provider: default', `provider: ${HIDDEN_PROVIDER}`));
+    const none = await sync(managed('x').replace('provider: default', 'provider: nowhere'));
     const text = (answer: Answered, name: string): string =>
       JSON.stringify(answer.body.errors).replaceAll(name, 'NAME');
     expect(text(hidden, HIDDEN_PROVIDER)).toBe(text(none, 'nowhere'));
@@ -236,7 +234,8 @@ describe('a template sync', () => {
         body: { name: 'ci', role: 'viewer' },
         headers: { 'idempotency-key': 'token-1' },
       });
-    const [made, remade] = [await make(), await make()];
+    const made = await make();
+    const remade = await make();
     expect([made.status, remade.body.token]).toEqual([201, made.body.token]);
     const kept = await api.sql.query(`SELECT response::text FROM idempotency_keys`);
     expect(JSON.stringify(kept.rows)).not.toContain(made.body.token);

@@ -61,7 +61,9 @@ describe('invitations', () => {
     const admin = await onboard('team');
     const invite = async (name: string, more = {}) =>
       (await admin('POST', 'tenants/team/invitations', { name, role: 'viewer', ...more })).body;
-    const [used, revoked, expired] = [await invite('ann'), await invite('bob'), await invite('cat')];
+    const used = await invite('ann');
+    const revoked = await invite('bob');
+    const expired = await invite('cat');
     expect((await accept(used.url)).body).toMatchObject({ tenant: 'team', role: 'viewer' });
     expect((await staff('DELETE', `tenants/team/invitations/${revoked.id}`)).body.code).toBe(
       'INVITATION_NOT_FOUND',

@@ -18,7 +18,8 @@ let operator: string;
 let admin: string;
 beforeAll(async () => {
   api = await createTestApi();
-  [operator, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+  operator = await api.token('platform', 'platform-admin');
+  admin = await api.token('acme', 'admin');
   await staff('POST', 'tenants/platform/providers', { name: PROVIDER });
 });
 afterAll(() => api.close());

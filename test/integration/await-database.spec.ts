@@ -35,7 +35,9 @@ function through(port: number): NodeJS.ProcessEnv {
 }
 
 test('a server with every role stays alive, answers 503, and starts when the database returns', async () => {
-  const [port, HTTP_PORT, KUBE_GATEWAY_PORT] = [await freePort(), await freePort(), await freePort()];
+  const port = await freePort();
+  const HTTP_PORT = await freePort();
+  const KUBE_GATEWAY_PORT = await freePort();
   const ports = {
     HTTP_PORT,
     KUBE_GATEWAY_PORT,

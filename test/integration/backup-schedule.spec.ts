@@ -123,7 +123,9 @@ describe('after a restore', () => {
 
   test('later backups are abandoned, also when one is read again, and undoing the restore abandons the rest', async () => {
     const id = await addCluster();
-    const [first, restored, bad] = [await taken(id), await taken(id), await taken(id)];
+    const first = await taken(id);
+    const restored = await taken(id);
+    const bad = await taken(id);
     await abandonHistory(world.prisma, id, restored);
     const row = await world.prisma.etcdBackup.findUniqueOrThrow({ where: { id: bad } });
     await world.repository.endReading(row, world.now(), world.now(), 'unreadable');

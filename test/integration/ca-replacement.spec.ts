@@ -92,7 +92,8 @@ test("a running worker sees a new provider CA in a cluster's records, and issues
   });
   const system = api.app.get(SystemPrisma);
   const { id } = await system.cluster.findFirstOrThrow();
-  const [certificates, secrets] = [new IssuedAutoscalerCertificates(store, now), await newSecrets()];
+  const certificates = new IssuedAutoscalerCertificates(store, now);
+  const secrets = await newSecrets();
   await certificates.issue(id, secrets);
   const before = (await readClusterRecords(system, id))?.providerCaRevision ?? 0;
   await replace('provider');

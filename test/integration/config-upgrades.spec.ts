@@ -14,7 +14,10 @@ const MINUTE = 60_000;
 const HOLD = JSON.stringify({ by: 'ann', at: new Date(), reason: 'sale' });
 const CLOSED_WINDOW = JSON.stringify({
   days: [WEEKDAYS[(new Date().getUTCDay() + 3) % 7]],
-  ...{ start: '12:00', timeZone: 'UTC', durationSeconds: 3600, excludedDates: [] },
+  start: '12:00',
+  timeZone: 'UTC',
+  durationSeconds: 3600,
+  excludedDates: [],
 });
 
 let api: TestApi;
@@ -24,11 +27,14 @@ let configs: StoredPlatformConfigs;
 let staff: string;
 let now: Date;
 /** The clusters in rollout order. */
-let [a, b, c] = ['', '', ''];
+let a = '';
+let b = '';
+let c = '';
 
 beforeAll(async () => {
   api = await createTestApi();
-  [runner, upgrades] = [api.app.get(FleetUpgradeRunner), api.app.get(ConfigUpgrades)];
+  runner = api.app.get(FleetUpgradeRunner);
+  upgrades = api.app.get(ConfigUpgrades);
   staff = await api.token('platform', 'platform-admin');
   const token = await api.token('acme', 'operator');
   for (const name of ['one', 'two', 'three']) {
@@ -76,7 +82,11 @@ async function tick(minutes = 1): Promise<void> {
 /** Writes the status that a reconcile would. */
 async function report(names: string[], reason = 'AllApplied', state = 'Ready'): Promise<void> {
   const condition = (type: string, isTrue: boolean): object => ({
-    ...{ type, status: isTrue ? 'True' : 'False', reason, message: reason, lastTransitionTime: now },
+    type,
+    status: isTrue ? 'True' : 'False',
+    reason,
+    message: reason,
+    lastTransitionTime: now,
   });
   const conditions = [
     condition('Ready', state === 'Ready'),

@@ -59,7 +59,8 @@ test('transactions have an idle timeout of 30 seconds', async () => {
 
 test('reports a database outage on reads, authentication and login', async () => {
   const nowhere = { url: 'postgresql://nobody:x@127.0.0.1:1/none', poolSize: 1 };
-  const [app, system] = [new AppPrisma(nowhere), new SystemPrisma(nowhere)];
+  const app = new AppPrisma(nowhere);
+  const system = new SystemPrisma(nowhere);
   const work = new PrismaTenantUnitOfWork(app);
   await expect(work.run(NOBODY, (tx) => clientOf(tx).tenant.count())).rejects.toMatchObject(UNAVAILABLE);
   const tokens = new TokenLookupRepository(system);
@@ -94,7 +95,8 @@ async function quietWay(login: string) {
 test('connections to an unresponsive database host time out and are replaced', async () => {
   const { url, fallSilent, close } = await quietWay(database.appUrl);
   const options = { url, poolSize: 1, silenceMs: 500 };
-  const [requests, workers] = [new AppPrisma(options), new ReconcilePool(options)];
+  const requests = new AppPrisma(options);
+  const workers = new ReconcilePool(options);
   const ask = {
     requests: () => new PrismaTenantUnitOfWork(requests).run(NOBODY, (tx) => clientOf(tx).tenant.count()),
     workers: () => workers.query('SELECT'),

@@ -17,7 +17,8 @@ describe('over REST', () => {
   let admin: string;
   beforeAll(async () => {
     api = await createTestApi();
-    [staff, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+    staff = await api.token('platform', 'platform-admin');
+    admin = await api.token('acme', 'admin');
     expect((await ask('templates:sync', { template: TEMPLATE })).status).toBe(202);
     const frozen = await api.send('PUT', 'freeze', {
       token: staff,

@@ -4,7 +4,8 @@ import { managedTemplate } from '../support/api';
 import { booted, createLinkFixture, type LinkFixture } from '../support/link-fixture';
 
 let world: LinkFixture;
-const [linked, direct] = [randomUUID(), randomUUID()];
+const linked = randomUUID();
+const direct = randomUUID();
 
 async function sync(name: string, workers?: string) {
   const template = managedTemplate(name) + (workers === undefined ? '' : `---\nkind: Workers\n${workers}\n`);

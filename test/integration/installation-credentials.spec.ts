@@ -92,7 +92,8 @@ test('a revoked operator token stays revoked, and recovery is audited', async ()
   await seed();
   await api.send('DELETE', 'tenants/platform/tokens/operator', { token });
   await seed();
-  const [program, lines] = [new Command(), [] as string[]];
+  const program = new Command();
+  const lines = [] as string[];
   declareToken(program, environment(real), (line) => lines.push(line));
   await program.parseAsync(['token', 'recover', '--reason', 'lost'], { from: 'user' });
   expect(await statusFor(token)).toBe(401);

@@ -209,7 +209,8 @@ describe('with authorized networks', () => {
       await once(client, 'secureConnect');
       return client.on('error', () => undefined).resume();
     };
-    const [removed, machine] = [await open('127.0.0.2'), await open('127.0.0.3')];
+    const removed = await open('127.0.0.2');
+    const machine = await open('127.0.0.3');
     await Promise.all([new Promise((resolve) => removed.once('close', resolve)), allow(['192.0.2.0/24'])]);
     expect(machine.destroyed).toBe(false);
     machine.destroy();

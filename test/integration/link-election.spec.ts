@@ -63,7 +63,8 @@ beforeAll(async () => {
   stored = new LinkReplicaRepository(api.app.get(SystemPrisma));
 });
 beforeEach(async () => {
-  [clock, replicas] = [0, []];
+  clock = 0;
+  replicas = [];
   await api.sql.query('DELETE FROM link_replicas');
 });
 afterAll(() => api.close());

@@ -87,7 +87,8 @@ it('refuses a new machine while its tenant is suspended, and still admits one th
 });
 
 it('refuses bad calls and floods, and leaves no rows', async () => {
-  const [revoked, expired] = [await world.token(), await world.token()];
+  const revoked = await world.token();
+  const expired = await world.token();
   await world.send('DELETE', `machine-join-tokens/${revoked.id}`);
   await world.api.sql.query(
     `UPDATE machine_join_tokens SET expires_at = now() - interval '1s' WHERE id = $1`,

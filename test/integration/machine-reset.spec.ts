@@ -51,7 +51,9 @@ test('failed and accepted reset calls are stored until the machine gets a new co
     return resetMachine(tools, machineId, rows, acquired.lease);
   };
   const failure = new DomainError('unavailable', 'TALOS_UNAVAILABLE', 'connection refused');
-  const [first, second, third] = [later(1000), later(2000), later(3000)];
+  const first = later(1000);
+  const second = later(2000);
+  const third = later(3000);
 
   await expect(resetAt(first, () => Promise.reject(failure))).rejects.toBe(failure);
   await expect(resetAt(second, () => Promise.reject(failure))).rejects.toBe(failure);

@@ -15,7 +15,8 @@ import { createTestApi, type Answered, type TestApi } from '../support/api';
 const HOUR = 3_600_000;
 const windowIn = (hours: number): string =>
   `maintenanceWindow: {start: "${new Date(Date.now() + hours * HOUR).toISOString().slice(11, 16)}", timeZone: UTC, duration: 2h}`;
-const [OPEN, CLOSED] = [windowIn(-1), windowIn(6)];
+const OPEN = windowIn(-1);
+const CLOSED = windowIn(6);
 
 let api: TestApi;
 let runner: FleetUpgradeRunner;
@@ -86,7 +87,8 @@ beforeAll(async () => {
   api = await createTestApi();
   runner = api.app.get(FleetUpgradeRunner);
   patches = api.app.get(PatchUpgrades);
-  [staff, token] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'operator')];
+  staff = await api.token('platform', 'platform-admin');
+  token = await api.token('acme', 'operator');
 });
 afterEach(() =>
   api.sql.query(`UPDATE clusters SET delete_requested_at = now(); DELETE FROM fleet_upgrade_clusters;
@@ -341,7 +343,8 @@ describe('outside the window', () => {
   test('an operator starts waiting work with a reason that is audited and shown, and a tenant cannot use that route', async () => {
     await sync('urgent', 'v1.35.1', CLOSED);
     await settle('OutsideWindow');
-    const [path, body] = ['clusters/urgent/maintenance:override', { reason: 'CVE-2' }];
+    const path = 'clusters/urgent/maintenance:override';
+    const body = { reason: 'CVE-2' };
     expect((await call('POST', path, body)).status).toBe(403);
     expect((await api.send('POST', `tenants/acme/${path}`, { token: staff, body })).status).toBe(200);
     expect([await isRequested('urgent'), (await maintenanceOf('urgent')).override.reason]).toEqual([
@@ -387,7 +390,8 @@ describe('outside the window', () => {
     await follower('ci', OPEN);
     await tick();
     await settle('OutsideWindow');
-    const [first, second] = [await sync('ci', 'v1.35', OPEN), await sync('ci', 'v1.35', OPEN)];
+    const first = await sync('ci', 'v1.35', OPEN);
+    const second = await sync('ci', 'v1.35', OPEN);
     expect([first.unchanged, first.kind, second.id]).toEqual([true, 'update', first.id]);
     const { rows } = await api.sql.query(
       "SELECT state FROM operations WHERE cluster_name = 'ci' AND kind = 'upgrade-kubernetes'",

@@ -64,7 +64,8 @@ describe('migrations', () => {
       .sort();
     await owner.query(sqlOf(init));
     await owner.query(sqlOf(security));
-    const [tenant, cluster] = [randomUUID(), randomUUID()];
+    const tenant = randomUUID();
+    const cluster = randomUUID();
     await owner.query(
       `BEGIN; ALTER TABLE tenants NO FORCE ROW LEVEL SECURITY; ALTER TABLE clusters NO FORCE ROW LEVEL SECURITY; ALTER TABLE secrets NO FORCE ROW LEVEL SECURITY`,
     );

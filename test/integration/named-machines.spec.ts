@@ -19,13 +19,20 @@ test.each([
   { name: 'provisioned for a request', row: { request_id: newId() }, taken: false },
   { name: 'gone', row: { gone_at: new Date() }, taken: false },
 ])('a machine that is $name is allocated: $taken', async ({ row, taken }) => {
-  const [tenantId, other] = [await world.tenant(), await world.tenant()];
+  const tenantId = await world.tenant();
+  const other = await world.tenant();
   const { id, key } = await world.cluster(tenantId);
-  const [machineId, setId] = [newId(), newId()];
+  const machineId = newId();
+  const setId = newId();
   const { tenant, ...more } = { tenant: 'own', ...row };
   const columns = {
-    ...{ id: machineId, tenant_id: tenant === 'own' ? tenantId : other, provider_id: newId() },
-    ...{ provider_machine_ref: 'ref', talos_endpoint: '', kubernetes_endpoint: '', ...more },
+    id: machineId,
+    tenant_id: tenant === 'own' ? tenantId : other,
+    provider_id: newId(),
+    provider_machine_ref: 'ref',
+    talos_endpoint: '',
+    kubernetes_endpoint: '',
+    ...more,
   };
   await world.sql(
     `INSERT INTO machines (${Object.keys(columns).join()}) VALUES (${Object.keys(columns)

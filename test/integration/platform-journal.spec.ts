@@ -23,8 +23,16 @@ import { temporaryDirectory } from '../support/simulated-cloud';
 
 /** A restore clears these tables, or the servers fill them again. Events and the step journal are only history. */
 const NOT_JOURNALED = [
-  ...['backup_downloads', 'browser_sessions', 'discovery_affiliates', 'events', 'idempotency_keys'],
-  ...['reconcile_keys', 'release_feeds', 'remediation_breakers', 'step_journal', ...NOT_KEPT],
+  'backup_downloads',
+  'browser_sessions',
+  'discovery_affiliates',
+  'events',
+  'idempotency_keys',
+  'reconcile_keys',
+  'release_feeds',
+  'remediation_breakers',
+  'step_journal',
+  ...NOT_KEPT,
 ];
 const HOUR_MS = 3_600_000;
 
@@ -33,7 +41,9 @@ let aheadMs: number;
 let cleanups: (() => unknown)[];
 beforeEach(() => {
   const temporary = temporaryDirectory();
-  [dir, aheadMs, cleanups] = [path.join(temporary.dir, 'store'), 0, [temporary.remove]];
+  dir = path.join(temporary.dir, 'store');
+  aheadMs = 0;
+  cleanups = [temporary.remove];
 });
 afterEach(async () => {
   for (const cleanup of cleanups.reverse()) {
@@ -42,8 +52,11 @@ afterEach(async () => {
 });
 
 const envOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase): NodeJS.ProcessEnv => ({
-  ...{ DATABASE_URL: appUrl, DATABASE_SYSTEM_URL: systemUrl, DATABASE_OWNER_URL: adminUrl },
-  ...{ SECRETS_KEY: Buffer.alloc(32, 7).toString('base64'), BACKUP_DIR: dir },
+  DATABASE_URL: appUrl,
+  DATABASE_SYSTEM_URL: systemUrl,
+  DATABASE_OWNER_URL: adminUrl,
+  SECRETS_KEY: Buffer.alloc(32, 7).toString('base64'),
+  BACKUP_DIR: dir,
 });
 const files = (folder: string): string[] =>
   readdirSync(path.join(dir, folder))
@@ -261,7 +274,8 @@ test.each(['former', 'current', 'current, former'])(
   async (order) => {
     const workers = order.split(', ');
     const { archive, records, backups, call, create } = await install();
-    const [journal, { signal }] = [archive.journal('journal'), new AbortController()];
+    const journal = archive.journal('journal');
+    const { signal } = new AbortController();
     const createAsFormer = async (name: string): Promise<void> => {
       await call('POST', 'templates:sync', { template: managedTemplate(name) });
       await backups.ensureBase(signal);
@@ -316,7 +330,8 @@ test('missing and damaged records are named, and nothing is restored without --a
     /000000000005 has a row of clusters that conflicts/,
     /000000000006 is missing/,
   ];
-  const [refused, allowed] = [await restore(), await restore('--allow-gaps')];
+  const refused = await restore();
+  const allowed = await restore('--allow-gaps');
   gaps.forEach((gap) => [refused, allowed].forEach(({ output }) => expect(output).toMatch(gap)));
   expect([refused.clusters, allowed.clusters]).toEqual([[], ['a', 'c']]);
   files('journal-markers').forEach((marker) => rmSync(marker));

@@ -113,7 +113,8 @@ describe('the offered work', () => {
   });
 
   it('alternates between tenants, counting work in progress', async () => {
-    const [many, few] = [newId(), newId()];
+    const many = newId();
+    const few = newId();
     const of = (tenant: string, more = {}) => world.request(provider, { ordered_by: tenant, ...more });
     await of(many, {
       phase: 'Claimed',
@@ -128,7 +129,8 @@ describe('the offered work', () => {
 
   it('alternates between clusters for requests without a recorded tenant', async () => {
     const of = (cluster: string) => world.request(provider, { cluster_id: cluster });
-    const [large, small] = [newId(), newId()];
+    const large = newId();
+    const small = newId();
     const crowd = [await of(large), await of(large)];
     const other = await of(small);
     const { work } = await agent.call('pollMachineRequests', { waitSeconds: 0, maxRequests: 3 });
@@ -158,8 +160,10 @@ describe('failure domains', () => {
     await make('east');
     const gone = await make('north');
     await world.sql('UPDATE machine_requests SET deprovision_requested_at = now() WHERE id = $1', [gone]);
-    const [one, two] = [await world.request(provider), await world.request(provider)];
-    const [first, next] = [await agent.claim(one), await agent.claim(two)];
+    const one = await world.request(provider);
+    const two = await world.request(provider);
+    const first = await agent.claim(one);
+    const next = await agent.claim(two);
     expect(first.request?.peerFailureDomains).toEqual(['east', 'west']);
     expect((next.request?.ordinal ?? 0) - (first.request?.ordinal ?? 0)).toBe(1);
     expect(first.request?.controlPlane).toBe(false);
@@ -299,7 +303,8 @@ describe('reports', () => {
   });
 
   it('of a failure schedule a retry only if it is retryable', async () => {
-    const [again, never] = [await world.request(provider), await world.request(provider)];
+    const again = await world.request(provider);
+    const never = await world.request(provider);
     const token = await agent.claimToken(again);
     const before = Date.now();
     await agent.call('reportFailure', failed(again, token, { retryAfterSeconds: 120 }));
@@ -338,7 +343,8 @@ describe('reports', () => {
 
 describe('reported machines', () => {
   it('that belong to another request or provider are refused and audited', async () => {
-    const [first, next] = [await world.request(provider), await world.request(provider)];
+    const first = await world.request(provider);
+    const next = await world.request(provider);
     const made = machine('vm-1', newId());
     await agent.call('reportProvisioned', provisioned(first, await agent.claimToken(first), made));
     const fencingToken = await agent.claimToken(next);
@@ -373,7 +379,8 @@ describe('reported machines', () => {
   it('that two providers report concurrently go to exactly one', async () => {
     const elsewhere = await world.provider(provider.tenantId);
     const rival = await world.join(elsewhere);
-    const [ours, theirs] = [await world.request(provider), await world.request(elsewhere)];
+    const ours = await world.request(provider);
+    const theirs = await world.request(elsewhere);
     const machineId = newId();
     const reports = await Promise.allSettled([
       agent.call(

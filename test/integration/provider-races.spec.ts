@@ -85,7 +85,8 @@ it('applies concurrent duplicates of a report once', async () => {
 
 it('gives a machine reference to exactly one of two racing requests', async () => {
   for (let round = 0; round < 10; round++) {
-    const [one, other] = [await world.request(provider), await world.request(provider)];
+    const one = await world.request(provider);
+    const other = await world.request(provider);
     const ref = `vm-${round}`;
     const calls = [
       agent.call('reportProgress', progress(one, await agent.claimToken(one), ref)),

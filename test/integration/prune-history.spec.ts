@@ -46,7 +46,8 @@ test('pruning keeps the last 90 days, and the newest history of each existing cl
   const { id: old } = await world.cluster(tenant);
   const { id: quiet } = await world.cluster(tenant);
   const { id: busy } = await world.cluster(tenant);
-  const [gone, justGone] = [newId(), newId()];
+  const gone = newId();
+  const justGone = newId();
   await live(old, 100, 699);
   await live(old, 1_000, 1_000, 'Running');
   await live(quiet, 400, 410);

@@ -124,7 +124,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       await world.sql('SELECT pg_sleep(0.005)');
       inside.delete(id);
     };
-    const [one, two] = [await world.queue(4, name), await world.queue(4, name)];
+    const one = await world.queue(4, name);
+    const two = await world.queue(4, name);
     await replica(one, 4, reconciler);
     await replica(two, 4, reconciler);
     for (let round = 0; round < 5; round += 1) {
@@ -182,7 +183,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
 
   test('the sweep takes one key of each tenant before the second of any', async () => {
     await world.sql(`UPDATE reconcile_keys SET due_at = now() + interval '1 hour'`);
-    const [crowd, single] = [await world.tenant(), await world.tenant()];
+    const crowd = await world.tenant();
+    const single = await world.tenant();
     const crowded = new Set<string>();
     for (let n = 0; n < 10; n += 1) {
       crowded.add((await world.cluster(crowd)).key);
@@ -195,7 +197,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
   });
 
   test("one tenant's backlog blocks no other tenant, and uses all slots when alone", async () => {
-    const [crowd, single] = [await world.tenant(), await world.tenant()];
+    const crowd = await world.tenant();
+    const single = await world.tenant();
     const crowded = await Promise.all(Array.from({ length: 40 }, () => world.cluster(crowd)));
     const guest = await world.cluster(single);
     const ids = new Set(crowded.map((cluster) => cluster.id));

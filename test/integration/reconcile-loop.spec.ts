@@ -399,17 +399,15 @@ describe('reconcile loop', () => {
     );
     const { state, explain } = plan();
     await store.writeStatus(lease, {
-      ...{
-        state,
-        explain,
-        conditions: [],
-        stuck: [],
-        verdict: NOT_PROBED,
-        runningVersions: NONE_RUNNING,
-        observedGeneration: 1,
-        settledChanges: 0,
-        events: [],
-      },
+      state,
+      explain,
+      conditions: [],
+      stuck: [],
+      verdict: NOT_PROBED,
+      runningVersions: NONE_RUNNING,
+      observedGeneration: 1,
+      settledChanges: 0,
+      events: [],
       machines: { put: [], remove: [] },
       operations: [{ ...operation, state: 'Running', message: 'the control plane is ready' }],
     });

@@ -55,10 +55,8 @@ test.each([
 });
 
 test('workers agree on the open breakers, and only an operator sees and releases them', async () => {
-  const [operator, tenant] = [
-    await api.token('platform', 'platform-admin'),
-    await api.token('acme', 'admin'),
-  ];
+  const operator = await api.token('platform', 'platform-admin');
+  const tenant = await api.token('acme', 'admin');
   const list = (token: string) => api.send('GET', 'remediation-breakers', { token });
   const release = (token: string, id?: string) =>
     api.send('POST', 'remediation-breakers:release', { token, body: { reason: 'the rack is lost', id } });

@@ -33,7 +33,10 @@ async function joined(name: string) {
   await rows(
     `INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec)
      SELECT $1, tenant_id, $2, $1, id, $3, '{}' FROM providers WHERE name = $4`,
-    ...[id, clusterId, `${name}-1`, HIDDEN_PROVIDER],
+    id,
+    clusterId,
+    `${name}-1`,
+    HIDDEN_PROVIDER,
   );
   const machine = await world.join(booted(world.keys.token('request', id)));
   const forget = async () => {
@@ -63,7 +66,11 @@ test('a machine that its cluster has given up loses its route to the Kubernetes 
   await rows(
     `INSERT INTO machines (id, tenant_id, request_id, cluster_id, link_address, provider_machine_ref, talos_endpoint, kubernetes_endpoint)
      VALUES ($1, $2, $3, $4, $5, 'vm', '', '')`,
-    ...[machine.nodeUuid, world.api.tenantIds.platform, id, clusterId, machine.address],
+    machine.nodeUuid,
+    world.api.tenantIds.platform,
+    id,
+    clusterId,
+    machine.address,
   );
   await world.peers.sync();
   expect(world.peers.at(machine.address)?.endpointHost).toEqual(expect.any(String));

@@ -99,7 +99,8 @@ describe('an agent', () => {
   test('sends a heartbeat with one query, and one more when the provider becomes healthy', async () => {
     const heartbeat = (): Promise<number> =>
       countStatements(() => agent.call('heartbeat', { softwareVersion: '1', inFlight: 0 }));
-    const [first, second] = [await heartbeat(), await heartbeat()];
+    const first = await heartbeat();
+    const second = await heartbeat();
     expect(second).toBeLessThanOrEqual(OVERHEAD + 1);
     expect(first).toBe(second + 1);
   });

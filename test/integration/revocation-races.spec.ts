@@ -48,7 +48,9 @@ beforeAll(async () => {
   await app.get(DenialLog).stop();
   staffToken = await api.token('platform', 'platform-admin');
   directory = new ProviderRepository(app.get(SystemPrisma));
-  const [ca, work, agents] = [app.get(ProviderCa), app.get(TenantUnitOfWork), new ProviderAgentRepository()];
+  const ca = app.get(ProviderCa);
+  const work = app.get(TenantUnitOfWork);
+  const agents = new ProviderAgentRepository();
   registration = new AgentRegistration(directory, ca, work, agents, app.get(AuditLog), app.get(Outbox));
   blocker = new Client(api.database.adminUrl);
   await blocker.connect();

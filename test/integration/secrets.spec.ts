@@ -59,7 +59,8 @@ describe('secrets in the database', () => {
   });
 
   it('rotates to a new wrapping key while reads continue, then needs only the new key', async () => {
-    const [before, after] = [new WrappingKey(randomBytes(32)), new WrappingKey(randomBytes(32))];
+    const before = new WrappingKey(randomBytes(32));
+    const after = new WrappingKey(randomBytes(32));
     await admin.query('DELETE FROM secrets');
     for (const name of ['one', 'two']) {
       await storeWith(before).putIfAbsent(name, Buffer.from(`of ${name}`));

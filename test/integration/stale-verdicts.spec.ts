@@ -15,7 +15,8 @@ let staff: string;
 
 beforeAll(async () => {
   api = await createTestApi();
-  [admin, staff] = [await api.token('acme', 'admin'), await api.token('platform', 'platform-admin')];
+  admin = await api.token('acme', 'admin');
+  staff = await api.token('platform', 'platform-admin');
   await api.send('POST', 'tenants/acme/templates:sync', {
     token: admin,
     body: { template: managedTemplate('shop') },

@@ -195,10 +195,8 @@ describe('template sync --convert', () => {
     const body = { name: 'ci', role: 'operator', clusters: ['omni'] };
     const scoped = await api.send('POST', 'tenants/acme/tokens', { token, body });
     terminal.env['QUORATE_TOKEN'] = scoped.body.token as string;
-    const [repeated, unconverted] = [
-      await sync('--convert', '--dry-run'),
-      await sync('--convert', '--keep-machines'),
-    ];
+    const repeated = await sync('--convert', '--dry-run');
+    const unconverted = await sync('--convert', '--keep-machines');
     terminal.env['QUORATE_TOKEN'] = token;
     expect(repeated).toContain('already matches the template');
     expect(unconverted).toMatch(/class "vms" not found.*--provider PROVIDER/);

@@ -10,7 +10,8 @@ let admin: string;
 
 beforeAll(async () => {
   api = await createTestApi();
-  [staff, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+  staff = await api.token('platform', 'platform-admin');
+  admin = await api.token('acme', 'admin');
   for (const name of ['managed', 'own']) {
     await api.send('POST', 'tenants/acme/templates:sync', {
       token: admin,

@@ -26,24 +26,20 @@ const OPEN_TO_CLUSTER_TOKENS = [
 ];
 /** The tables that their owner may access in `claim_standby`. */
 const OPEN_TO_CLAIMS = [
-  ...[
-    'tenants',
-    'clusters',
-    'reconcile_keys',
-    'machine_sets',
-    'config_patches',
-    'machine_requests',
-    'usage_periods',
-  ],
-  ...[
-    'cluster_machines',
-    'operations',
-    'events',
-    'remediations',
-    'step_journal',
-    'cluster_samples',
-    'cluster_monitors',
-  ],
+  'tenants',
+  'clusters',
+  'reconcile_keys',
+  'machine_sets',
+  'config_patches',
+  'machine_requests',
+  'usage_periods',
+  'cluster_machines',
+  'operations',
+  'events',
+  'remediations',
+  'step_journal',
+  'cluster_samples',
+  'cluster_monitors',
 ];
 /** The tables that a support session may access: cluster data, and its own audit trail. */
 const OPEN_TO_SUPPORT = [
@@ -64,7 +60,8 @@ describe('row-level security', () => {
   let database: TestDatabase;
   let admin: Client;
   let pool: Pool;
-  const [acme, globex] = [newId(), newId()];
+  const acme = newId();
+  const globex = newId();
   beforeAll(async () => {
     database = await createTestDatabase();
     admin = new Client(database.adminUrl);
@@ -204,7 +201,9 @@ describe('row-level security', () => {
   });
 
   test("a support session sees only its tenant's clusters in scope, and cannot change templates", async () => {
-    const [named, other, foreign] = [newId(), newId(), newId()];
+    const named = newId();
+    const other = newId();
+    const foreign = newId();
     const owners = [
       [named, acme],
       [other, acme],

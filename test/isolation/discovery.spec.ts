@@ -116,7 +116,8 @@ beforeAll(async () => {
   sql = new Client(database.adminUrl);
   await sql.connect();
   prisma = new SystemPrisma({ url: database.systemUrl, poolSize: 4 });
-  [one, two] = [await startReplica(), await startReplica(['127.0.0.0/8'])];
+  one = await startReplica();
+  two = await startReplica(['127.0.0.0/8']);
 });
 
 afterAll(async () => {
@@ -135,7 +136,8 @@ test.each(Object.keys(ClusterService) as (keyof ClusterService)[])(
 );
 
 test('a cluster neither sees nor changes the records of another', async () => {
-  const [acme, globex] = [await createCluster(), await createCluster()];
+  const acme = await createCluster();
+  const globex = await createCluster();
   const watch = await two.watch(globex);
   await one.affiliateUpdate(acme);
   await one.affiliateDelete(globex);

@@ -88,7 +88,8 @@ async function notifications(): Promise<unknown[]> {
 
 beforeAll(async () => {
   api = await createTestApi({ BACKUP_DIR: dir });
-  [staff, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+  staff = await api.token('platform', 'platform-admin');
+  admin = await api.token('acme', 'admin');
   await post('/webhooks', admin, { name: 'pager', url: 'https://ops.example.com/quorate' });
   const other = {
     token: await api.token('globex', 'admin'),

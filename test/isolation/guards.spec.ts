@@ -44,7 +44,8 @@ describe('without its guard', () => {
   }
 
   test('in the API, a tenant reads another, and a viewer changes a cluster', async () => {
-    const [foreign, viewer] = [await api.token('acme', 'admin'), await api.token('globex', 'viewer')];
+    const foreign = await api.token('acme', 'admin');
+    const viewer = await api.token('globex', 'viewer');
     const pause = async (): Promise<number> =>
       (
         await api.send('POST', 'tenants/globex/clusters/shown:pause', {

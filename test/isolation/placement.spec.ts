@@ -72,7 +72,8 @@ async function place(name: string): Promise<void> {
 beforeEach(async () => {
   api = await createTestApi();
   prisma = api.app.get(SystemPrisma);
-  [operator, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+  operator = await api.token('platform', 'platform-admin');
+  admin = await api.token('acme', 'admin');
   for (const name of ['rack-two', 'rack-three']) {
     await asOperator('POST', 'tenants/platform/providers', { name });
   }

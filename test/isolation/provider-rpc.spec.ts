@@ -159,7 +159,8 @@ describe('isolation at the provider gateway', () => {
   });
 
   it('refuses the expired certificate of a revoked or replaced agent', async () => {
-    const [revoked, replaced] = [await world.join(victim), await world.join(victim, 'replaced')];
+    const revoked = await world.join(victim);
+    const replaced = await world.join(victim, 'replaced');
     await world.sql(`UPDATE provider_agents SET revoked_at = now() WHERE id = $1`, [revoked.agentId]);
     await world.join(victim, 'replaced');
     await refusedEverywhere(await issuedIn(-2, revoked));

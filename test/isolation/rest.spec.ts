@@ -383,7 +383,8 @@ describe('isolation over REST', () => {
       token,
       body: { name: 'own-metal', selector: { rack: 'a' } },
     });
-    const [joinToken, binding] = [newId(), newId()];
+    const joinToken = newId();
+    const binding = newId();
     await api.sql.query(
       `INSERT INTO machine_join_tokens (id, tenant_id, labels, created_by, created_at, expires_at) VALUES ($1, $2, '{}', 'own', now(), now())`,
       [joinToken, api.tenantIds.acme],
@@ -444,10 +445,8 @@ describe('isolation over REST', () => {
         ).body.kind,
       ).toBe('create');
     }
-    const [a, b] = [
-      await api.send('GET', 'tenants/acme/clusters/twin', { token: tokens.acme }),
-      await api.send('GET', 'tenants/globex/clusters/twin', { token: tokens.globex }),
-    ];
+    const a = await api.send('GET', 'tenants/acme/clusters/twin', { token: tokens.acme });
+    const b = await api.send('GET', 'tenants/globex/clusters/twin', { token: tokens.globex });
     expect(a.body.id).not.toBe(b.body.id);
     expect(a.body.endpoint).not.toBe(b.body.endpoint);
     expect(a.body.endpoint).not.toMatch(/twin|acme/);
@@ -509,7 +508,8 @@ async function fillGlobex(api: TestApi): Promise<string[]> {
     token: admin,
     body: { name: FOREIGN.token, role: 'viewer' },
   });
-  const [machine, event] = [newId(), newId()];
+  const machine = newId();
+  const event = newId();
   const { rows } = await api.sql.query<{ id: string }>('SELECT id FROM providers WHERE name = $1', [
     FOREIGN.provider,
   ]);

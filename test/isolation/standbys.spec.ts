@@ -31,8 +31,14 @@ const AT_CLAIM = {
   platform: ['fleet_upgrade_clusters', 'machine_request_sets', 'machine_requests', 'machines', 'secrets'],
   /** A standby has no such rows: no backups, workers, audit policy, template changes or requests. */
   absent: [
-    ...['backup_schedules', 'etcd_backups', 'cluster_revisions', 'machine_marks'],
-    ...['kubernetes_audit_batches', 'kubernetes_audit_losses', 'usage_periods', 'worker_usage_periods'],
+    'backup_schedules',
+    'etcd_backups',
+    'cluster_revisions',
+    'machine_marks',
+    'kubernetes_audit_batches',
+    'kubernetes_audit_losses',
+    'usage_periods',
+    'worker_usage_periods',
   ],
 };
 
@@ -371,7 +377,9 @@ test.each([
 test("an agent gets all of a tenant's machine requests before an older one of a standby", async () => {
   await select('TRUNCATE machine_requests');
   const { platform, acme } = api.tenantIds;
-  const [providerId, ofStandby, ...ofTenant] = [newId(), newId(), newId(), newId()];
+  const providerId = newId();
+  const ofStandby = newId();
+  const ofTenant = [newId(), newId()];
   for (const id of [ofStandby, ...ofTenant]) {
     const ordered_by = id === ofStandby ? STANDBY_TENANT_ID : acme;
     await addRow('machine_requests', { id, tenant_id: platform, provider_id: providerId, ordered_by });

@@ -13,7 +13,8 @@ import { ago, failing, living, word } from '../support/a-running-control-plane';
 import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
 
 const reason = 'ticket 7';
-const [newest, older] = [newId(), newId()];
+const newest = newId();
+const older = newId();
 const backup = { failures: 0, newest: { id: newest, takenAt: ago(60_000) } };
 let api: TestApi;
 let staff: string;
@@ -22,7 +23,8 @@ let probed: SnapshotBuilder;
 
 beforeAll(async () => {
   api = await createTestApi();
-  [staff, admin] = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
+  staff = await api.token('platform', 'platform-admin');
+  admin = await api.token('acme', 'admin');
   await api.send('POST', 'tenants/acme/templates:sync', {
     token: admin,
     body: { template: managedTemplate('demo') },
@@ -78,7 +80,8 @@ test('an override shows its risk first, and is then recorded for the planner, th
   expect(risk.text).toContain('the Kubernetes API may be down until c is back');
   expect(await column('SELECT kind FROM machine_marks')).toEqual([]);
 
-  const [first, again] = [await override(), await override()];
+  const first = await override();
+  const again = await override();
   expect([first.status, again.body.id]).toEqual([202, first.body.id]);
   expect(await column('SELECT is_override FROM machine_marks')).toEqual([true]);
   expect(

@@ -22,7 +22,8 @@ export function describeAuthorizedNetworks(cluster: Cluster, platform: () => Pla
     host =
       /tls-server-name: (.*)/.exec(await platform().cli('cluster', 'kubeconfig', cluster.name))?.[1] ?? '';
     for (const client of Object.values(CLIENTS)) {
-      const [name, router] = [`quorate${client}`, `203.0.113.${4 * client + 1}`];
+      const name = `quorate${client}`;
+      const router = `203.0.113.${4 * client + 1}`;
       await sh(`ip netns add ${name}; ip link add ${name} up type veth peer eth0 netns ${name}
         ip address add ${router}/30 dev ${name}
         ip netns exec ${name} sh -ec 'ip link set eth0 up; ip address add ${addressOf(client)}/30 dev eth0; ip route add default via ${router}'`);

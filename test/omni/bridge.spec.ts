@@ -93,8 +93,13 @@ beforeAll(async () => {
   const { token } = await operator<{ token: string }>('/tenants/platform/providers/workers/join-tokens', {});
   workers = new Bridge(installation, 'workers', token).start();
   await operator('/offered-classes', {
-    ...{ name: 'small', provider: 'workers', cpus: 3, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 },
-    ...{ defaultQuota: 1, acceptSharedNetwork: true },
+    name: 'small',
+    provider: 'workers',
+    cpus: 3,
+    memoryBytes: 2 ** 32,
+    diskBytes: 2 ** 35,
+    defaultQuota: 1,
+    acceptSharedNetwork: true,
   });
 });
 

@@ -220,7 +220,8 @@ test('a store that hangs for one tenant does not delay the backups of others', a
   };
   const get = (name: string) => Readable.from(stored.get(name) ?? []) as AsyncIterable<Uint8Array>;
   const tools = world.tools(Object.assign(Object.create(world.store) as BackupStore, { put, get }));
-  let [began, ended] = [0, 0];
+  let began = 0;
+  let ended = 0;
   const load = (id: string) => {
     began += sick.has(id) ? 0 : 1;
     return tools.secrets.load(id);

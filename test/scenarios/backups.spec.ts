@@ -148,7 +148,8 @@ test('a restore deletes stale Nodes, re-registers newer workers and reapplies ma
   const { store } = world.cloud.memberOf(machine);
   const item = await store.get(`/registry/nodes/${machine}`);
   const own = JSON.parse(item?.value ?? '{}') as { metadata: object };
-  const [left, theirs] = ['shrunk-cp-0123456789ab', 'virtual-kubelet'];
+  const left = 'shrunk-cp-0123456789ab';
+  const theirs = 'virtual-kubelet';
   for (const name of [left, theirs]) {
     await store.put(
       `/registry/nodes/${name}`,

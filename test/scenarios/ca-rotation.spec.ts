@@ -32,7 +32,8 @@ async function endpointsOf(clusterId: string): Promise<Endpoints[]> {
 async function credentials(clusterId: string) {
   const bundle = await world.secrets(clusterId);
   const identities = new ClientIdentities(() => new Date());
-  const [kubernetes, talos] = [await identities.kubernetesAdmin(bundle), await identities.talosAdmin(bundle)];
+  const kubernetes = await identities.kubernetesAdmin(bundle);
+  const talos = await identities.talosAdmin(bundle);
   return async (endpoint: Endpoints): Promise<{ talos: boolean; kubernetes?: number }> => {
     // A client with an old certificate may still trust the new CAs.
     const { os, k8s } = (await world.secrets(clusterId)).certs;

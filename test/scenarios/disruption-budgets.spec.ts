@@ -2,7 +2,8 @@
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
 
-const [OLD, NEW] = ['1.13.8', '1.13.9'];
+const OLD = '1.13.8';
+const NEW = '1.13.9';
 
 let world: ClusterFixture;
 let id: string;

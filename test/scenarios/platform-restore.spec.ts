@@ -49,7 +49,10 @@ async function stopApi(): Promise<void> {
 const addToken = (tenant: string, name: string, role = 'admin'): Promise<unknown> =>
   select(
     'INSERT INTO api_tokens (id, tenant_id, name, role, hash) SELECT gen_random_uuid(), id, $2, $3, $4 FROM tenants WHERE name = $1',
-    ...[tenant, name, role, Buffer.from(hashToken(tokenOf(name)))],
+    tenant,
+    name,
+    role,
+    Buffer.from(hashToken(tokenOf(name))),
   );
 
 const templateOf = (name: string, size: string, release: number, workers: number): string => `

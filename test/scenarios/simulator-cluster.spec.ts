@@ -177,7 +177,8 @@ test('two concurrent bootstraps create two etcd clusters, as in Talos', async ()
   // With some latency, so that the second call comes before the machine has found the first's cluster and joined it.
   await cloud.stop();
   cloud = await startDataCenter(state.dir, { latencyMs: 300 });
-  const [a, b] = [await addConfigured('cp-1'), await addConfigured('cp-2')];
+  const a = await addConfigured('cp-1');
+  const b = await addConfigured('cp-2');
   for (const node of [a, b]) {
     await until('etcd waits', async () => (await node.services()).etcd === 'Preparing');
   }

@@ -91,11 +91,9 @@ beforeAll(async () => {
   for (const tenant of ['platform', 'acme', ...TENANTS]) {
     await select(
       `INSERT INTO api_tokens (id, tenant_id, name, role, hash) SELECT gen_random_uuid(), id, name, $2, $3 FROM tenants WHERE name = $1`,
-      ...[
-        tenant,
-        tenant === 'platform' ? 'platform-admin' : 'admin',
-        Buffer.from(hashToken(tokenOf(tenant))),
-      ],
+      tenant,
+      tenant === 'platform' ? 'platform-admin' : 'admin',
+      Buffer.from(hashToken(tokenOf(tenant))),
     );
   }
 }, LIMIT_MS);
@@ -124,7 +122,8 @@ test(
       ) as { lines: { at: string }[] };
       return lines.map(({ at }) => at);
     };
-    const [before, claimedAt] = [await config(), new Date().toISOString()];
+    const before = await config();
+    const claimedAt = new Date().toISOString();
     const workers = '---\nkind: Workers\nname: spare\nmachineClass: { name: small, size: 1 }\n';
     const more = 'labels: { team: a }\nfeatures: { authorizedNetworks: [192.0.2.0/24] }';
     const id = await sync('acme', fittingTemplate('shop', more) + workers);

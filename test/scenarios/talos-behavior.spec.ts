@@ -64,7 +64,8 @@ test('a config that crashes the API server is rolled back on the first machine a
   const id = await world.create('gated', 'm', 3, 3600);
   expect(await outcome(id, 'create')).toBe('Succeeded');
   const apiServers = () => column(id, `facts #>> '{containers,kube-apiserver,id}'`);
-  const [before, hashes] = [await apiServers(), await column(id, 'config_hash')];
+  const before = await apiServers();
+  const hashes = await column(id, 'config_hash');
   await world.sql.query(`UPDATE clusters SET good_patches = '[]' WHERE id = $1`, [id]);
   // The old pod stays ready for longer than the shortest verification.
   world.cloud.podSyncMs = 7_000;

@@ -26,7 +26,8 @@ import { freePort } from '../support/free-port';
 jest.setTimeout(300_000);
 
 const dir = mkdtempSync(path.join(tmpdir(), 'services-'));
-const [CERT, KEY] = [`${dir}/server.crt`, `${dir}/server.key`];
+const CERT = `${dir}/server.crt`;
+const KEY = `${dir}/server.key`;
 const programs: SupervisedProcess[] = [];
 let world: ClusterFixture;
 

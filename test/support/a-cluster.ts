@@ -4,7 +4,16 @@ import { allAt } from '../../src/domain/kubernetes/components';
 import type { EtcdFacts, EtcdMemberFact, MachineFacts } from '../../src/domain/machines/machine-facts';
 import { failingKinds, OUTAGE_LIMIT_MS, OUTAGE_PROBES } from '../../src/domain/machines/machine-outages';
 import { planPoolNodes } from '../../src/domain/planner/autoscaling/plan-pool-nodes';
-import type { ClusterSnapshot, ClusterView, MachineRequestView, MachineSetView, MachineView, ManifestView, RemediationView, WantedMachineView } from '../../src/domain/planner/model/cluster-snapshot';
+import type {
+  ClusterSnapshot,
+  ClusterView,
+  MachineRequestView,
+  MachineSetView,
+  MachineView,
+  ManifestView,
+  RemediationView,
+  WantedMachineView,
+} from '../../src/domain/planner/model/cluster-snapshot';
 import type { UnregisteredSchematic } from '../../src/domain/schematic/schematic';
 
 export const T0 = new Date('2026-01-01T00:00:00Z');

@@ -44,7 +44,8 @@ export async function createAutoscalerFixture() {
   const imports = [PlatformModule.withConfig(config, new Metrics()), ProvidersRoleModule];
   const providers = await (await Test.createTestingModule({ imports }).compile()).init();
   await providers.get(Lifecycle).start();
-  const [prisma, ca] = [providers.get(SystemPrisma), providers.get(ProviderCa)];
+  const prisma = providers.get(SystemPrisma);
+  const ca = providers.get(ProviderCa);
   const secrets = await newSecrets();
   const operatorToken = await api.token('platform', 'platform-admin');
   const tokens = new Map(

@@ -24,7 +24,8 @@ export class KubeconfigClient {
 
   constructor(kubeconfig: string) {
     const { clusters, users } = parse(kubeconfig) as Kubeconfig;
-    const [cluster, user] = [clusters[0]?.cluster, users[0]?.user];
+    const cluster = clusters[0]?.cluster;
+    const user = users[0]?.user;
     if (cluster === undefined || user === undefined) {
       throw new Error('the kubeconfig names no cluster or no user');
     }

@@ -149,8 +149,20 @@ export async function createLinkFixture(environment: Record<string, string> = {}
   const provision = (request: ProvisionRequest) =>
     callRpc(client, ProvisionServiceService.provision, request);
   return {
-    ...{ api, clock, keys, links, device, peers, relay, client, faults, onFault, send, provision },
-    ...{ onboarding, removedFacts },
+    api,
+    clock,
+    keys,
+    links,
+    device,
+    peers,
+    relay,
+    client,
+    faults,
+    onFault,
+    send,
+    provision,
+    onboarding,
+    removedFacts,
     token: async (body: object = {}, tenant?: TestTenant) =>
       (await send('POST', 'machine-join-tokens', body, tenant)).body as { id: string; token: string },
     machine: async (id: string, tenant?: TestTenant) =>

@@ -146,7 +146,8 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
 
   const work = new PrismaTenantUnitOfWork(app);
   const requests = new MachineRequestRepository();
-  const [outbox, audit] = [new PrismaOutbox(), new PrismaAuditLog()];
+  const outbox = new PrismaOutbox();
+  const audit = new PrismaAuditLog();
   const directory = new ProviderRepository(system);
   const secrets = new PrismaSecretRepository(system, new WrappingKey(randomBytes(32)));
   /** The provider CA, signing at the time `now`. */
@@ -285,7 +286,9 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
 
     /** As the reconciler, which writes what it saw of a cluster's machines. */
     async writeFacts(clusterId: string, machineIds: readonly string[]): Promise<void> {
-      const [key, owner, tenantId] = [`cluster:${clusterId}`, 'reconciler', newId()];
+      const key = `cluster:${clusterId}`;
+      const owner = 'reconciler';
+      const tenantId = newId();
       await admin.query(
         `INSERT INTO reconcile_keys (key, tenant_id, owner, fence) VALUES ($1, $2, $3, 1) ON CONFLICT DO NOTHING`,
         [key, tenantId, owner],

@@ -33,7 +33,9 @@ export interface Reporter {
 
 /** @returns whether every stage passed at its first attempt. */
 export async function runStages(stages: readonly Stage[], reporter: Reporter): Promise<boolean> {
-  let [passed, failed, retries] = [0, 0, 0];
+  let passed = 0;
+  let failed = 0;
+  let retries = 0;
   let isBroken = false;
   for (const stage of stages) {
     if (isBroken && stage.runsAfterFailure?.() !== true) {

@@ -56,7 +56,8 @@ describe("a tenant's other resources", () => {
   test('an apply creates them, and a second plan is empty', async () => {
     tenant = await configured(fixture('tenant.tf'));
     await tenant.succeed(APPLY);
-    [joinToken, member] = [idOf('quorate_machine_join_token.rack'), idOf('quorate_member.developers')];
+    joinToken = idOf('quorate_machine_join_token.rack');
+    member = idOf('quorate_member.developers');
     expect(await stored()).toMatchObject([
       { provider: 'simulated', cpus: 2, memoryBytes: 2 ** 32, diskBytes: 20 * 2 ** 30 },
       { selector: { rack: 'a' } },

@@ -95,7 +95,8 @@ describe('docker-compose.yml', () => {
     ['link', 'LINK'],
     ['discovery', 'DISCOVERY'],
   ] as const)('gives %s the TLS files that .env names', (service, prefix) => {
-    const [cert, key] = [`${prefix}_TLS_CERT_FILE`, `${prefix}_TLS_KEY_FILE`];
+    const cert = `${prefix}_TLS_CERT_FILE`;
+    const key = `${prefix}_TLS_KEY_FILE`;
     shown.set(cert, path.resolve(__dirname, '../../LICENSE')).set(key, __filename);
     const environment = environmentOf(services[service] as Service);
     [cert, key].forEach((name) => shown.delete(name));

@@ -203,7 +203,8 @@ describe('renewing bootstrap manifests', () => {
   const COREFILE = '/api/v1/namespaces/kube-system/configmaps/coredns';
   const madeBy = (talosMinor: number): KubernetesObject[] =>
     toObjects({
-      ...{ apiVersion: 'v1', kind: 'List' },
+      apiVersion: 'v1',
+      kind: 'List',
       items: Object.values(bootstrapManifests(talosMinor, '1.36.0')).flat(),
     }) ?? [];
   const read = async (path: string, patch?: object): Promise<unknown> => {

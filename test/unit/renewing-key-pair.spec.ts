@@ -12,10 +12,8 @@ import { renewingKeyPair } from '../../src/platform/config/renewing-key-pair';
 test('a port serves a renewed certificate once its key has been written too', async () => {
   const { dir, remove } = temporaryDirectory();
   const files = { LINK_TLS_CERT: `${dir}/crt`, LINK_TLS_KEY: `${dir}/key` };
-  const [old, renewed] = [
-    await maintenanceCertificate(['127.0.0.1']),
-    await maintenanceCertificate(['127.0.0.1']),
-  ];
+  const old = await maintenanceCertificate(['127.0.0.1']);
+  const renewed = await maintenanceCertificate(['127.0.0.1']);
   const config = { files, values: { LINK_TLS_CERT: old.certPem, LINK_TLS_KEY: old.keyPem } } as Config;
   let clock = 0;
   const tls = renewingKeyPair(config, 'LINK', () => (clock += 60_000));

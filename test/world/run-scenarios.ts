@@ -78,7 +78,8 @@ const replayOf = (scenario: Scenario): string =>
   `Replay: npm run test:world -- --course '${JSON.stringify(scenario)}'`;
 
 async function runAll(scenarios: readonly NamedScenario[], report: Report, shrinks: boolean): Promise<void> {
-  const [started, used] = [performance.now(), process.cpuUsage()];
+  const started = performance.now();
+  const used = process.cpuUsage();
   const exemptions = new Exemptions();
   for (const { name, scenario } of scenarios) {
     try {

@@ -75,7 +75,8 @@ async function findLacksOf(
   host: string,
   { storage, isoStorage, bridge }: ProxmoxOptions,
 ): Promise<Lack[]> {
-  const [storages, bridges] = [await readStorages(api, host), await readBridges(api, host)];
+  const storages = await readStorages(api, host);
+  const bridges = await readBridges(api, host);
   const lacks: Lack[] = [];
   if (findStorage(storages, storage, 'images') === undefined) {
     const problem = `${storage} is not an active storage for disk images. Name one with --storage.`;

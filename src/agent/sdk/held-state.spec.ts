@@ -11,11 +11,9 @@ let service: LocalProviderService;
 let dir: string;
 let agents: Agent[];
 beforeEach(async () => {
-  [service, dir, agents] = [
-    await LocalProviderService.create(),
-    mkdtempSync(path.join(tmpdir(), 'state-')),
-    [],
-  ];
+  service = await LocalProviderService.create();
+  dir = mkdtempSync(path.join(tmpdir(), 'state-'));
+  agents = [];
   await service.arrive();
   writeFileSync(path.join(dir, 'ca.pem'), service.caPem);
 });

@@ -81,7 +81,8 @@ const pemsOf = ({ certs: { os, k8s, etcd, k8sAggregator } }: SecretsBundle): str
 
 /** No CA is older than its cluster's secrets, so most clusters need not be decrypted. */
 function listSuspects(system: SystemPrisma, now: number): Promise<{ id: string; name: string }[]> {
-  const [old, future] = [new Date(now - CA_VALIDITY_MS + WARN_MS + DAY_MS), new Date(now + CLOCK_SKEW_MS)];
+  const old = new Date(now - CA_VALIDITY_MS + WARN_MS + DAY_MS);
+  const future = new Date(now + CLOCK_SKEW_MS);
   return system.$queryRaw`
     SELECT c.id::text, t.name || '/' || c.name AS name
     FROM secrets s JOIN clusters c ON c.id = s.cluster_id JOIN tenants t ON t.id = c.tenant_id

@@ -49,7 +49,8 @@ async function summarize(
   archive: PlatformArchive,
   { id, takenAt }: PlatformBackup,
 ): Promise<Omit<InstallationSummary, 'timeline'>> {
-  let [installedAt, isEmpty] = [takenAt, true];
+  let installedAt = takenAt;
+  let isEmpty = true;
   try {
     for await (const line of readLines(archive.read(id))) {
       if (line.is === 'row' && line.table === 'tenants') {

@@ -59,8 +59,18 @@ async function add(tools: EtcdBackupTools, name: BackupName): Promise<string> {
   });
   await tools.system.etcdBackup.create({
     data: {
-      ...{ id, tenantId, clusterId, clusterName, managed, takenAt, talosVersion, kubernetesVersion },
-      ...{ ...stored, abandoned, reason: 'schedule', verifiedAt: new Date() },
+      id,
+      tenantId,
+      clusterId,
+      clusterName,
+      managed,
+      takenAt,
+      talosVersion,
+      kubernetesVersion,
+      ...stored,
+      abandoned,
+      reason: 'schedule',
+      verifiedAt: new Date(),
     },
   });
   return `Found etcd backup ${id} of ${clusterName}, taken at ${takenAt.toISOString()}.`;

@@ -113,7 +113,8 @@ export function leaf<const Usage extends string>(parent: Command, spec: LeafSpec
   command.addHelpText('before', examplesText(spec.examples));
   // Accept names as `-o name` prints them, such as `cluster/demo-xs`.
   const words = [
-    ...[parent.parent?.name() ?? '', parent.name()],
+    parent.parent?.name() ?? '',
+    parent.name(),
     ...command.registeredArguments.map((argument) => argument.name()),
   ];
   // `quorate fleet upgrade` writes `fleet-upgrade/ID`.

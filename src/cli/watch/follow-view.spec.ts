@@ -38,7 +38,9 @@ afterEach(async () => {
   await server.stop();
 });
 
-const [a, b, broken] = [provider('a', 'Healthy'), provider('b', 'Healthy'), provider('b', 'Offline')];
+const a = provider('a', 'Healthy');
+const b = provider('b', 'Healthy');
+const broken = provider('b', 'Offline');
 
 test('--watch into a pipe prints all rows, then only rows that changed other than in age', async () => {
   lists([a, b], [a, b], [a, broken], [a]);

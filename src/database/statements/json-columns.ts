@@ -2,7 +2,23 @@
 import type { Prisma } from '../../generated/prisma/client';
 import type { MachineHistory } from '../../domain/machines/machine-history';
 import type { Outage } from '../../domain/machines/machine-outages';
-import type { BackupView, BlockedDrain, BootstrapManifests, CaRotationView, DiscoveryCheck, NodeDrain, EtcdUpkeep, MaintenanceView, MembershipChange, RecoveryView, Removal, ResetAttempts, RestoreView, StrayMember, UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
+import type {
+  BackupView,
+  BlockedDrain,
+  BootstrapManifests,
+  CaRotationView,
+  DiscoveryCheck,
+  NodeDrain,
+  EtcdUpkeep,
+  MaintenanceView,
+  MembershipChange,
+  RecoveryView,
+  Removal,
+  ResetAttempts,
+  RestoreView,
+  StrayMember,
+  UpgradeHold,
+} from '../../domain/planner/model/cluster-snapshot';
 import { platformVersionsOf, type MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Hold } from '../../domain/shared/hold';

@@ -2,7 +2,11 @@ import { breakerIdsOf } from '../../domain/remediation/remediation-breaker';
 import type { ConfigChange } from '../../domain/machines/config-change';
 import { isGone, type Presence } from '../../domain/machines/machine-presence';
 import type { Repair } from '../../domain/machines/repair';
-import type { ConfigRejection, ImageReplacement, SentUpgrade } from '../../domain/planner/model/cluster-snapshot';
+import type {
+  ConfigRejection,
+  ImageReplacement,
+  SentUpgrade,
+} from '../../domain/planner/model/cluster-snapshot';
 import type { MachinePower, PowerAction, PowerState } from '../../domain/providers/power';
 import type { MachineRow } from '../../reconcile/cluster/cluster-rows';
 import { kubernetesFrom } from './machine-kubernetes-statements';

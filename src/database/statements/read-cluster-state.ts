@@ -4,7 +4,12 @@ import type { MarkKind } from '../../domain/machines/machine-marks';
 import { aliasesOf } from '../../domain/providers/placement';
 import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import { resourcesOf, type ChosenSize, type MachineShape } from '../../domain/sizes/size-tiers';
-import type { HealthCheckRound, MachineSetView, RemediationView, SetSupply } from '../../domain/planner/model/cluster-snapshot';
+import type {
+  HealthCheckRound,
+  MachineSetView,
+  RemediationView,
+  SetSupply,
+} from '../../domain/planner/model/cluster-snapshot';
 import type {
   ClusterRow,
   ClusterRows,

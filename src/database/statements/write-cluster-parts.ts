@@ -76,7 +76,10 @@ async function readPools(tx: TenantTx, clusterId: string): Promise<StoredPool[]>
           select: { id: true, name: true, setName: true, state: true, ready: true },
         });
   return sets.map(({ name, replicas, source, turnover }) => ({
-    ...{ name, replicas, source: source as StoredPool['source'], turnover: (turnover ?? {}) as Turnover },
+    name,
+    replicas,
+    source: source as StoredPool['source'],
+    turnover: (turnover ?? {}) as Turnover,
     machines: machines.filter(({ setName, state }) => setName === name && state !== 'Deleting'),
   }));
 }

@@ -5,8 +5,22 @@ import type { Principal, TenantRef } from './principal';
 import { isPlatformRole, isSupportRole, type AccessRole } from './roles';
 
 const READS: ReadonlySet<string> = new Set([
-  ...['list', 'get', 'watch', 'read', 'read-log', 'explain', 'status', 'discover', 'export', 'verify'],
-  ...['validate', 'render', 'preview', 'list-upgrades', 'get-upgrade', 'plan-upgrade'],
+  'list',
+  'get',
+  'watch',
+  'read',
+  'read-log',
+  'explain',
+  'status',
+  'discover',
+  'export',
+  'verify',
+  'validate',
+  'render',
+  'preview',
+  'list-upgrades',
+  'get-upgrade',
+  'plan-upgrade',
 ]);
 
 /** A suspended tenant can still take its data with it, and withdraw access. */

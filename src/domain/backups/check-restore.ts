@@ -60,7 +60,8 @@ export function refuseRestore({ backup, target, foreignNamed }: RestoreQuestion)
   if (backup.clusterId !== target.clusterId && !foreignNamed) {
     return refuse('BackupOfAnotherCluster', 'the backup belongs to another cluster');
   }
-  const [taken, wanted] = [etcdMinorOf(backup.talosVersion), etcdMinorOf(target.talosVersion)];
+  const taken = etcdMinorOf(backup.talosVersion);
+  const wanted = etcdMinorOf(target.talosVersion);
   if (Number(taken.slice(2)) > Number(wanted.slice(2))) {
     const message = `the backup was taken from etcd ${taken}, but Talos ${target.talosVersion} ships etcd ${wanted}`;
     return refuse('BackupTooNew', message, `Start with Talos ${backup.talosVersion}.`);

@@ -167,10 +167,8 @@ describe('diffClusterSpec', () => {
   });
 
   test('reports reordered patches', () => {
-    const [a, b] = [
-      { name: 'a', content: '1' },
-      { name: 'b', content: '2' },
-    ];
+    const a = { name: 'a', content: '1' };
+    const b = { name: 'b', content: '2' };
     expect(diffClusterSpec(spec({ patches: [a, b] }), spec({ patches: [b, a] }))).toEqual([
       { path: 'patches', change: 'changed', before: 'a, b', after: 'b, a' },
     ]);

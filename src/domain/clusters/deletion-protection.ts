@@ -11,7 +11,8 @@ export function protectionAfterSync(
   existing: ProtectedCluster | undefined,
   { features }: ClusterSpec,
 ): boolean {
-  const [before, after] = [existing?.spec.features.deletionProtection, features.deletionProtection];
+  const before = existing?.spec.features.deletionProtection;
+  const after = features.deletionProtection;
   const isLifted = before !== after && (after === false || before === true);
   return after === true || (!isLifted && existing?.deletionProtection === true);
 }

@@ -75,7 +75,8 @@ function shown(before: unknown, after: unknown, isHidden: boolean): Pick<SpecCha
     ['string', 'number', 'boolean'].includes(typeof value);
   const text = (value: unknown): string | undefined =>
     !isHidden && isPlain(value) ? String(value).slice(0, 200) : undefined;
-  const [left, right] = [text(before), text(after)];
+  const left = text(before);
+  const right = text(after);
   return {
     ...(left === undefined ? {} : { before: left }),
     ...(right === undefined ? {} : { after: right }),

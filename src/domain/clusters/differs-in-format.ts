@@ -3,7 +3,8 @@ import type { ClusterSpec } from './cluster-spec';
 
 /** Whether two specs are the same apart from the layout, comments, quotes and key order of their patches and manifests. */
 export function differsOnlyInFormat(before: ClusterSpec, after: ClusterSpec): boolean {
-  const [left, right] = [splitContents(before), splitContents(after)];
+  const left = splitContents(before);
+  const right = splitContents(after);
   return (
     left.rest === right.rest &&
     left.contents.every((text, index) => {

@@ -2,7 +2,10 @@ import type { MachineSetDraft } from './list-machine-sets';
 import { turnoverAfterSync, type StoredPool, type Turnover } from './turnover';
 
 const pool = (name: string, replicas: number, className = 'small'): MachineSetDraft => ({
-  ...{ name, role: 'worker', sourceKind: 'class', replicas },
+  name,
+  role: 'worker',
+  sourceKind: 'class',
+  replicas,
   source: { kind: 'class', className, size: replicas },
 });
 const listing = (...machineIds: string[]): MachineSetDraft => ({
@@ -13,7 +16,10 @@ const listing = (...machineIds: string[]): MachineSetDraft => ({
 
 /** Each letter is a machine, which is ready unless it is a capital. */
 const stored = (name: string, replicas: number, machines: string, turnover: Turnover = {}): StoredPool => ({
-  ...{ name, replicas, turnover, source: replicas === 0 ? {} : { className: 'small' } },
+  name,
+  replicas,
+  turnover,
+  source: replicas === 0 ? {} : { className: 'small' },
   machines: machines.split('').map((id) => ({ id, name: id, ready: id === id.toLowerCase() })),
 });
 const WEB = stored('web', 3, 'abc');

@@ -46,7 +46,10 @@ function compare(name: string, was: StoredPool | undefined, is: MachineSetDraft 
   const staying = machines.filter(({ id }) => named?.includes(id) ?? is !== undefined);
   const isUnlimited = is?.source.kind === 'class' && is.source.size === 'unlimited';
   return {
-    ...{ name, was, is, wanted },
+    name,
+    was,
+    is,
+    wanted,
     leaving: machines.length - (isUnlimited ? machines.length : Math.min(staying.length, wanted)),
     ready: staying.filter(({ ready }) => ready).length,
     grows: named?.some((id) => source?.machineIds?.includes(id) !== true) ?? wanted > replicas,

@@ -1,8 +1,20 @@
 import { chooseDisk, findSelectorFault, type Disk } from './disk-selector';
 
 const disk = (dev_path: string, over: Partial<Disk> = {}): Disk => ({
-  ...{ dev_path, size: 500e9, model: 'm', serial: '', uuid: '', wwid: '', modalias: '', bus_path: '' },
-  ...{ sub_system: '', transport: 'sata', rotational: false, readonly: false, cdrom: false, symlinks: [] },
+  dev_path,
+  size: 500e9,
+  model: 'm',
+  serial: '',
+  uuid: '',
+  wwid: '',
+  modalias: '',
+  bus_path: '',
+  sub_system: '',
+  transport: 'sata',
+  rotational: false,
+  readonly: false,
+  cdrom: false,
+  symlinks: [],
   ...over,
 });
 const DISKS = [

@@ -24,14 +24,31 @@ export interface Disk {
 }
 
 const UNITS: Readonly<Record<string, number>> = {
-  ...{ kB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12 },
-  ...{ KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 },
+  kB: 1e3,
+  MB: 1e6,
+  GB: 1e9,
+  TB: 1e12,
+  KiB: 2 ** 10,
+  MiB: 2 ** 20,
+  GiB: 2 ** 30,
+  TiB: 2 ** 40,
 };
 
 const SAMPLE: Disk = {
-  ...{ dev_path: '/dev/sda', size: 1e11, model: 'disk', serial: '1', uuid: '', wwid: '', modalias: '' },
-  ...{ bus_path: '/pci0000:00', sub_system: '/sys/class/block', transport: 'sata', symlinks: [] },
-  ...{ rotational: false, readonly: false, cdrom: false },
+  dev_path: '/dev/sda',
+  size: 1e11,
+  model: 'disk',
+  serial: '1',
+  uuid: '',
+  wwid: '',
+  modalias: '',
+  bus_path: '/pci0000:00',
+  sub_system: '/sys/class/block',
+  transport: 'sata',
+  symlinks: [],
+  rotational: false,
+  readonly: false,
+  cdrom: false,
 };
 
 const MAX_LENGTH = 1000;

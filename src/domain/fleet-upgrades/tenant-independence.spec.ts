@@ -8,12 +8,19 @@ const NOW = new Date('2026-06-01T12:00:00Z');
 const ago = (minutes: number): Date => new Date(NOW.getTime() - minutes * 60_000);
 
 const lacks = (type: Condition['type'], reason: Condition['reason'], minutes = 1): Condition => ({
-  ...{ type, status: 'False', reason, message: reason },
+  type,
+  status: 'False',
+  reason,
+  message: reason,
   lastTransitionTime: ago(minutes).toISOString(),
 });
 const READY: MemberCluster = {
-  ...{ talosVersion: '1.13.5', kubernetesVersion: '1.36.3', state: 'Ready', conditions: [] },
-  ...{ isDeleting: false, isObserved: true },
+  talosVersion: '1.13.5',
+  kubernetesVersion: '1.36.3',
+  state: 'Ready',
+  conditions: [],
+  isDeleting: false,
+  isObserved: true,
 };
 const UPGRADING = { state: 'Upgrading', conditions: [lacks('TalosUpToDate', 'Upgrading')] };
 const ROLLED_BACK = { conditions: [lacks('TalosUpToDate', 'RolledBack')] };
@@ -25,12 +32,18 @@ const degraded = (reason: Condition['reason']): Partial<MemberCluster> => ({
 const BLOCKED = lacks('LeadersElected', 'BlockedByWebhook');
 
 const begun = (name: string, cluster: Partial<MemberCluster>, minutes = 10): FleetMember => ({
-  ...{ clusterId: name, name, state: 'Upgrading', message: cluster.conditions?.[0]?.message ?? '' },
+  clusterId: name,
+  name,
+  state: 'Upgrading',
+  message: cluster.conditions?.[0]?.message ?? '',
   progressedAt: ago(minutes),
   cluster: { ...READY, talosVersion: '1.13.6', begunAt: ago(minutes).toISOString(), ...cluster },
 });
 const good = (name: string): FleetMember => ({
-  ...{ clusterId: name, name, state: 'Waiting', message: '' },
+  clusterId: name,
+  name,
+  state: 'Waiting',
+  message: '',
   cluster: READY,
 });
 
@@ -38,12 +51,10 @@ const TERMS = { stages: ['1'], soakMs: 3_600_000, atOnce: 1, stopAfter: 1, forgi
 const plan = (members: FleetMember[], more: Partial<GivenRollout> = {}): FleetUpgradePlan =>
   planRollout(
     {
-      ...{
-        ...TERMS,
-        state: 'Running',
-        automatic: true,
-        members: [...members, good('good/a'), good('good/b')],
-      },
+      ...TERMS,
+      state: 'Running',
+      automatic: true,
+      members: [...members, good('good/a'), good('good/b')],
       ...(more.platformConfigId === undefined && { talosVersion: '1.13.6' }),
       ...more,
     },
@@ -150,7 +161,8 @@ describe('a managed canary without progress', () => {
     expect([29, 30].map((minutes) => plan([begun('slow/a', UPGRADING, minutes)]))).toMatchObject([
       { isStalled: false },
       {
-        ...{ isStalled: true, begin: [] },
+        isStalled: true,
+        begin: [],
         message: expect.stringContaining('slow/a has made no progress since 2026-06-01T11:30:00Z: Upgrading'),
       },
     ]);

@@ -1,8 +1,17 @@
 /** The settings that only a control-plane machine reads. */
 
 export const CONTROL_PLANE_FIELDS: readonly string[] = [
-  ...['apiServer', 'controllerManager', 'scheduler', 'proxy', 'coreDNS', 'network.cni', 'adminKubeconfig'],
-  ...['inlineManifests', 'extraManifests', 'extraManifestHeaders', 'allowSchedulingOnControlPlanes'],
+  'apiServer',
+  'controllerManager',
+  'scheduler',
+  'proxy',
+  'coreDNS',
+  'network.cni',
+  'adminKubeconfig',
+  'inlineManifests',
+  'extraManifests',
+  'extraManifestHeaders',
+  'allowSchedulingOnControlPlanes',
 ].map((field) => `cluster.${field}`);
 
 /** Talos refuses a worker's config that has one of these. Source: `ControlplaneOnlyConfig` in Talos 1.14.0-rc.1. */

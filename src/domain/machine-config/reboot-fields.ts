@@ -6,9 +6,24 @@ import { isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from './config-do
 
 const LIVE_TOP = ['debug', 'cluster'];
 const LIVE_MACHINE = [
-  ...['ca', 'acceptedCAs', 'time', 'certSANs', 'install', 'network', 'sysfs', 'sysctls', 'logging'],
-  ...['controlPlane', 'kubelet', 'kernel', 'registries', 'pods', 'seccompProfiles'],
-  ...['nodeAnnotations', 'nodeLabels', 'nodeTaints'],
+  'ca',
+  'acceptedCAs',
+  'time',
+  'certSANs',
+  'install',
+  'network',
+  'sysfs',
+  'sysctls',
+  'logging',
+  'controlPlane',
+  'kubelet',
+  'kernel',
+  'registries',
+  'pods',
+  'seccompProfiles',
+  'nodeAnnotations',
+  'nodeLabels',
+  'nodeTaints',
 ];
 const LIVE_FEATURES = [
   'kubernetesTalosAPIAccess',
@@ -43,7 +58,8 @@ function changed(before: ConfigValue | undefined, after: ConfigValue | undefined
   if (live === undefined) {
     return JSON.stringify(sorted(before)) === JSON.stringify(sorted(after)) ? [] : [path];
   }
-  const [left, right] = [isMap(before) ? before : {}, isMap(after) ? after : {}];
+  const left = isMap(before) ? before : {};
+  const right = isMap(after) ? after : {};
   const keys = [...new Set([...Object.keys(left), ...Object.keys(right)])].filter(
     (key) => !live.includes(key),
   );

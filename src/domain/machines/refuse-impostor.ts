@@ -14,7 +14,8 @@ export function refuseImpostor(id: string, facts: MachineFacts): MachineFacts {
 
 /** Firmware before SMBIOS 2.6 byte-swaps the UUID's first three fields, and not every reader corrects that. */
 export function isSameMachine(id: string, uuid: string): boolean {
-  const [a, b] = [uuid.toLowerCase(), id.toLowerCase()];
+  const a = uuid.toLowerCase();
+  const b = id.toLowerCase();
   return a === b || swapped(a) === b;
 }
 

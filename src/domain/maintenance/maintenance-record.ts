@@ -87,7 +87,12 @@ function machineInputs(spec: ClusterSpec, other: ClusterSpec): string {
     spec;
   return JSON.stringify(
     sortKeys({
-      ...{ talosVersion, kubernetesVersion, features, patches, systemExtensions, kernelArgs },
+      talosVersion,
+      kubernetesVersion,
+      features,
+      patches,
+      systemExtensions,
+      kernelArgs,
       controlPlane: { ...ofSet(controlPlane), etcdQuota: etcdQuotaOf(controlPlane.source) },
       workers: workers.filter(({ name }) => other.workers.some((set) => set.name === name)).map(ofSet),
       machines: spec.machines.map(({ labels: _labels, annotations: _annotations, ...machine }) => machine),

@@ -104,7 +104,8 @@ test.each<[string, Partial<MaintenanceWindow>, string, string, string]>([
 });
 
 test('inside a window or without one, work may begin at once; outside, at the next opening', () => {
-  const [inside, outside] = [new Date('2027-01-05T02:00Z'), new Date('2027-01-05T12:00Z')];
+  const inside = new Date('2027-01-05T02:00Z');
+  const outside = new Date('2027-01-05T12:00Z');
   expect([
     firstOpen(windowOf({}), inside),
     firstOpen(undefined, outside),

@@ -15,7 +15,12 @@ test('reads one object per document, expands a List, and skips empty documents',
 test('parses octal numbers, floats, strings, booleans and null as Kubernetes does', () => {
   const text = `${CONFIG}spec: {mode: 0644, port: 80, share: 1.10, text: "0644", on: true, none: null}\n`;
   expect(readManifest(text).objects[0]?.body['spec']).toEqual({
-    ...{ mode: 0o644, port: 80, share: 1.1, text: '0644', on: true, none: null },
+    mode: 0o644,
+    port: 80,
+    share: 1.1,
+    text: '0644',
+    on: true,
+    none: null,
   });
 });
 

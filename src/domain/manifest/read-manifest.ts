@@ -43,7 +43,8 @@ export function* readManifestInParts(
     report.refuse(undefined, { path: '', ...size });
     return;
   }
-  let [lines, documents] = [0, 0];
+  let lines = 0;
+  let documents = 0;
   for (const part of splitDocuments(text)) {
     const nodes = readYaml({ text: part, file: '', shift: { lines, columns: 0 } }, report);
     yield objectsOf(nodes, documents, version, report);

@@ -5,7 +5,9 @@ const CONTAINER = 'k:{"name":"coredns"}';
 const PORT = 'k:{"containerPort":53,"protocol":"TCP"}';
 
 const objectOf = (spec: object, more: object = {}): KubernetesObject => ({
-  ...{ apiVersion: 'apps/v1', kind: 'Deployment', name: 'coredns' },
+  apiVersion: 'apps/v1',
+  kind: 'Deployment',
+  name: 'coredns',
   body: { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'coredns' }, spec, ...more },
 });
 const containers = (...items: object[]): object => ({ template: { spec: { containers: items } } });
@@ -14,7 +16,11 @@ const inContainers = (fields: object): object => ({
 });
 
 const owns = (manager: string, spec: object): object => ({
-  ...{ manager, operation: 'Update', apiVersion: 'apps/v1', fieldsType: 'FieldsV1', time: 'then' },
+  manager,
+  operation: 'Update',
+  apiVersion: 'apps/v1',
+  fieldsType: 'FieldsV1',
+  time: 'then',
   fieldsV1: { 'f:spec': spec },
 });
 const live = (spec: object, ...managedFields: object[]): object => ({
@@ -102,7 +108,10 @@ test('takes over the managed fields of talos and talosctl once', () => {
   ];
   const { takeover } = renewObject(live({ replicas: 3 }, ...before), objectOf({}));
   const ours = {
-    ...{ manager: RENEWING, operation: 'Apply', apiVersion: 'apps/v1', fieldsType: 'FieldsV1' },
+    manager: RENEWING,
+    operation: 'Apply',
+    apiVersion: 'apps/v1',
+    fieldsType: 'FieldsV1',
     fieldsV1: { 'f:spec': inContainers({ '.': {}, 'f:image': {}, 'f:env': {} }) },
   };
   expect(takeover).toEqual({ metadata: { resourceVersion: '7', managedFields: [theirs, ours] } });

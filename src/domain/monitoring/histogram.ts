@@ -19,12 +19,14 @@ export function quantileOfIncrease(
   if (rank <= 0) {
     return undefined;
   }
-  let [lower, below] = [0, 0];
+  let lower = 0;
+  let below = 0;
   for (const [bound, count] of [...gained].sort(([a], [b]) => a - b).slice(0, -1)) {
     if (count >= rank) {
       return lower + ((bound - lower) * (rank - below)) / (count - below);
     }
-    [lower, below] = [bound, count];
+    lower = bound;
+    below = count;
   }
   return lower;
 }

@@ -57,9 +57,11 @@ export function rollUp(rollup: Rollup | undefined, sample: Sample, stepMs: numbe
   const at = floorTo(sample.at, stepMs);
   const base: Rollup =
     rollup?.at === at ? rollup : { at, upSeconds: 0, downSeconds: 0, values: {}, counts: {} };
-  const [values, counts] = [{ ...base.values }, { ...base.counts }];
+  const values = { ...base.values };
+  const counts = { ...base.counts };
   for (const name of METRIC_NAMES) {
-    const [before, value] = [values[name], sample.values[name]];
+    const before = values[name];
+    const value = sample.values[name];
     if (value !== undefined) {
       const count = (counts[name] ?? 0) + 1;
       counts[name] = count;

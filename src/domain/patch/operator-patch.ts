@@ -77,12 +77,21 @@ function findVersionProblems(patch: WeightedPatch): string[] {
 }
 
 function faultsWith(patch: WeightedPatch, talosVersion: string): string[] {
-  const [role, contractVersion] = ['control-plane', talosVersion] as const;
+  const role = 'control-plane';
+  const contractVersion = talosVersion;
   try {
     const config = renderMachineConfig({
-      ...{ clusterName: 'cluster', role, hostname: 'machine', endpoint: 'https://endpoint:6443' },
-      ...{ talosVersion, contractVersion, kubernetesVersion: '1.31.0' },
-      ...{ installDisk: '/dev/sda', schematicId: 'schematic', certSANs: [], skipNodeRegistration: false },
+      clusterName: 'cluster',
+      role,
+      hostname: 'machine',
+      endpoint: 'https://endpoint:6443',
+      talosVersion,
+      contractVersion,
+      kubernetesVersion: '1.31.0',
+      installDisk: '/dev/sda',
+      schematicId: 'schematic',
+      certSANs: [],
+      skipNodeRegistration: false,
       secrets: PLACEHOLDER_SECRETS,
       patches: [...newClusterDefaults(talosVersion), patch, ...managedPatches({ role, contractVersion })],
     });

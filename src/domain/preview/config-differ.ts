@@ -40,7 +40,8 @@ export class ConfigDiffer {
     before: readonly ConfigMap[],
     after: readonly ConfigMap[],
   ): { reboot: string[]; diff: string; sections: string[] } {
-    const [olds, news] = [sectionsOf(before), sectionsOf(after)];
+    const olds = sectionsOf(before);
+    const news = sectionsOf(after);
     const changes = [...new Set([...news.keys(), ...olds.keys()])].flatMap((name) => {
       const change = this.changeOf(group, name, olds.get(name), news.get(name));
       return change === undefined ? [] : [{ ...change, name }];
@@ -124,7 +125,8 @@ function replacement(before: string, after: string): StructuredPatchHunk {
       .split('\n')
       .slice(0, -1)
       .map((line) => sign + line);
-  const [removed, added] = [marked('-', before), marked('+', after)];
+  const removed = marked('-', before);
+  const added = marked('+', after);
   return {
     oldStart: 1,
     oldLines: removed.length,

@@ -7,9 +7,11 @@ const MOST_ITEMS = 10;
 const MOST_CHARACTERS = 200;
 
 export function diffTemplateFields(before: ClusterState, after: ClusterState): SpecChange[] {
-  const [left, right] = [listTemplateFields(before), listTemplateFields(after)];
+  const left = listTemplateFields(before);
+  const right = listTemplateFields(after);
   return [...new Set([...right.keys(), ...left.keys()])].flatMap((document) => {
-    const [was, is] = [left.get(document), right.get(document)];
+    const was = left.get(document);
+    const is = right.get(document);
     if (was !== undefined && is !== undefined) {
       return diffFields(document, was, is);
     }
@@ -35,7 +37,8 @@ const diffFields = (path: string, was: Fields, is: Fields): SpecChange[] =>
 
 function diffField(path: string, was: FieldValue | undefined, is: FieldValue | undefined): SpecChange[] {
   if (was?.isOrder === true && is?.isOrder === true) {
-    const [from, to] = [common(was, is), common(is, was)];
+    const from = common(was, is);
+    const to = common(is, was);
     return from.join() === to.join() ? [] : [describe(path, { items: from }, { items: to })];
   }
   if (JSON.stringify(was) === JSON.stringify(is)) {
@@ -48,7 +51,8 @@ function diffField(path: string, was: FieldValue | undefined, is: FieldValue | u
   if (!isLong || was?.items === undefined || is?.items === undefined) {
     return [describe(path, was, is)];
   }
-  const [removed, added] = [missing(was, is), missing(is, was)];
+  const removed = missing(was, is);
+  const added = missing(is, was);
   const byItem = [
     ...removed.map((text) => describe(`${path}[]`, { text }, undefined)),
     ...added.map((text) => describe(`${path}[]`, undefined, { text })),
@@ -67,7 +71,8 @@ function missing({ items = [] }: FieldValue, other: FieldValue): string[] {
 }
 
 function describe(path: string, was: FieldValue | undefined, is: FieldValue | undefined): SpecChange {
-  const [before, after] = [was && show(was), is && show(is)];
+  const before = was && show(was);
+  const after = is && show(is);
   return {
     path,
     change: was === undefined ? 'added' : is === undefined ? 'removed' : 'changed',

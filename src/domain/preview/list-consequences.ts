@@ -192,7 +192,8 @@ export function withRunningCounts(
 function autoscalings(before: ClusterSpec | undefined, after: ClusterSpec): Consequence[] {
   const earlier = new Map(before?.workers.map(({ name, source }) => [name, rangeOf(source)]));
   const ranges = after.workers.flatMap(({ name, source }) => {
-    const [was, is] = [earlier.get(name), rangeOf(source)];
+    const was = earlier.get(name);
+    const is = rangeOf(source);
     return is === undefined || (was?.min === is.min && was.max === is.max)
       ? []
       : [harmless(`${describeSet(name)}: autoscaled between ${is.min} and ${counted(is.max, 'worker')}`)];
@@ -229,7 +230,8 @@ function reshapings(before: ClusterSpec, after: ClusterSpec): Consequence[] {
   if (was === undefined || is === undefined || from.kind !== 'managed' || to.kind !== 'managed') {
     return [];
   }
-  const [old, next] = [resourcesOf(from), resourcesOf(to)];
+  const old = resourcesOf(from);
+  const next = resourcesOf(to);
   if (old === undefined || next === undefined || isSameShape(old.shape, next.shape)) {
     return [];
   }

@@ -14,7 +14,8 @@ export interface ImageChange {
 }
 
 export function listImageChanges(before: ClusterSpec, after: ClusterSpec): ImageChange[] {
-  const [was, is] = [imagesOf(before), imagesOf(after)];
+  const was = imagesOf(before);
+  const is = imagesOf(after);
   return [...is.values()].filter(({ image, machineSet, machine }) => {
     const old = was.get(keyOf(machineSet, machine)) ?? was.get(keyOf(machineSet));
     return old !== undefined && image !== undefined && JSON.stringify(old.image) !== JSON.stringify(image);
@@ -23,7 +24,8 @@ export function listImageChanges(before: ClusterSpec, after: ClusterSpec): Image
 
 /** A machine keeps its image if the template names none, so removing the last setting removes nothing. */
 export function warnOfKeptImages(before: ClusterSpec, after: ClusterSpec): Violation[] {
-  const [was, is] = [imagesOf(before), imagesOf(after)];
+  const was = imagesOf(before);
+  const is = imagesOf(after);
   return [...was.values()].flatMap(({ image, machineSet, machine, role }) => {
     const next = is.get(keyOf(machineSet, machine)) ?? is.get(keyOf(machineSet));
     return image === undefined || isPlain(image) || next === undefined || next.image !== undefined

@@ -59,7 +59,8 @@ export function previewConfigs({
   }
   const olds = before === undefined ? [] : listConfigTargets(before, contractVersion);
   const news = listConfigTargets(after, contractVersion);
-  const [oldOf, newOf] = [counterpartsIn(olds), counterpartsIn(news)];
+  const oldOf = counterpartsIn(olds);
+  const newOf = counterpartsIn(news);
   const takesFixes = before === undefined || takesConfigFixes(before, after, konnectivityDefault);
   const configOf = ({ set: { role }, top }: ConfigTarget, spec: ClusterSpec): ConfigMap[] => {
     const patches = platformPatches({

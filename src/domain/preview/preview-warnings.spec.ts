@@ -49,7 +49,8 @@ test.each<[Draft, Draft, RegExp]>([
   [{ size: 'm' }, { size: 'm', patch: FLAG }, /stays available/],
   [{}, { size: 'm' }, /^$/],
 ])('a change from %j to %j says of the Kubernetes API: %s', (from, to, expected) => {
-  const [before, after] = [parse(from).spec, parse(to).spec];
+  const before = parse(from).spec;
+  const after = parse(to).spec;
   const groups = previewConfigs({ before, after, contractVersion: '1.13.8' });
   const said = listConsequences(before, after, groups, [], from.hiddenNodes);
   expect(said.find(({ what }) => what.startsWith('the Kubernetes API'))?.what ?? '').toMatch(expected);

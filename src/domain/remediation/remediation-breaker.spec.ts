@@ -18,7 +18,11 @@ const group = (
   more: Partial<MachineGroup> = {},
   failure: Partial<MachineFailure> = {},
 ): MachineGroup => ({
-  ...{ providerId: 'metal', providerName: 'platform/metal', failureDomain: null, ofPlatform: true, machines },
+  providerId: 'metal',
+  providerName: 'platform/metal',
+  failureDomain: null,
+  ofPlatform: true,
+  machines,
   sharedBy: null,
   failures: Array.from({ length: failing }, (_, index) => ({
     clusterId: `c${index}`,

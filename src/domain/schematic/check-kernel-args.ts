@@ -34,7 +34,8 @@ export function checkKernelArgs(
   }
   const stored = before && targetsOf(before, contractVersion);
   const storedArgs = new Map([...(stored?.values() ?? [])].map(({ path, args }) => [path, args]));
-  const [refused, warned] = [new Set<string>(), new Set<string>()];
+  const refused = new Set<string>();
+  const warned = new Set<string>();
   for (const [key, { path, args, delivers }] of targetsOf(after, contractVersion)) {
     if (args.length === 0) {
       continue;

@@ -14,9 +14,19 @@ const pool = (count: number, more: Partial<PoolTarget> = {}): PoolTarget => ({
   ...more,
 });
 const ready = (id: string, more: Partial<Standby> = {}): Standby => ({
-  ...{ id, name: id, spec, endpointHost: `${id}.clusters.test`, ...flags, createdAt: T0 },
-  ...{ state: 'Ready', conditions: [{ type: 'ConfigUpToDate', status: 'True' }], timeline: 'current' },
-  ...{ hasOpenOperation: false, isDeleting: false, isHeld: false, configRevision: NEWEST_CONFIG_REVISION },
+  id,
+  name: id,
+  spec,
+  endpointHost: `${id}.clusters.test`,
+  ...flags,
+  createdAt: T0,
+  state: 'Ready',
+  conditions: [{ type: 'ConfigUpToDate', status: 'True' }],
+  timeline: 'current',
+  hasOpenOperation: false,
+  isDeleting: false,
+  isHeld: false,
+  configRevision: NEWEST_CONFIG_REVISION,
   ...more,
 });
 const BUILDING = { state: 'Provisioning', hasOpenOperation: true };

@@ -9,7 +9,10 @@ const CORE_RESOURCES = (
   'persistentvolumes pods podtemplates replicationcontrollers resourcequotas serviceaccounts services'
 ).split(' ');
 const GROUPS = [
-  ...['apps', 'autoscaling', 'batch', 'policy'],
+  'apps',
+  'autoscaling',
+  'batch',
+  'policy',
   ...(
     'admissionregistration apiextensions apiregistration certificates coordination discovery events ' +
     'flowcontrol.apiserver metrics networking node rbac.authorization resource scheduling storage'

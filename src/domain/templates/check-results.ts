@@ -63,9 +63,12 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): ResultV
   }
   const targets = listConfigTargets(spec, contractVersion);
   const stored = before === undefined ? [] : listConfigTargets(before, contractVersion);
-  const [inspect, inspectStored] = [inspector(spec, targets), inspector(before ?? spec, stored)];
-  const [storedOf, checkNetwork] = [counterpartsIn(stored), networkChanges(stored)];
-  const [violations, warnings] = [new Blame(spec, locate), new Blame(spec, locate)];
+  const inspect = inspector(spec, targets);
+  const inspectStored = inspector(before ?? spec, stored);
+  const storedOf = counterpartsIn(stored);
+  const checkNetwork = networkChanges(stored);
+  const violations = new Blame(spec, locate);
+  const warnings = new Blame(spec, locate);
   const withPlatform = ({ set: { role }, top }: ConfigTarget, of: ClusterSpec): Layer =>
     withPatches(
       top,

@@ -22,8 +22,14 @@ export function readField(config: Config, path: string): ConfigValue | undefined
 
 const KUBELET = ['machine.kubelet', 'KubeletConfig'];
 const CONTROL_PLANE = [
-  ...['cluster.apiServer', 'cluster.controllerManager', 'cluster.scheduler', 'cluster.proxy'],
-  ...['KubeAPIServerConfig', 'KubeControllerManagerConfig', 'KubeSchedulerConfig', 'KubeProxyConfig'],
+  'cluster.apiServer',
+  'cluster.controllerManager',
+  'cluster.scheduler',
+  'cluster.proxy',
+  'KubeAPIServerConfig',
+  'KubeControllerManagerConfig',
+  'KubeSchedulerConfig',
+  'KubeProxyConfig',
 ];
 
 /**
@@ -84,7 +90,8 @@ export function sharedHostnames(targets: readonly ConfigTarget[]): (config: Conf
     );
   }
   return (config) => {
-    const [hostname, name] = [hostnameOf(config), nodeNameOf(config)];
+    const hostname = hostnameOf(config);
+    const name = nodeNameOf(config);
     return hostname === undefined || (users.get(name) ?? 0) < 2
       ? []
       : [

@@ -130,7 +130,8 @@ test('the name servers of a ResolverConfig with host DNS stay in the document', 
     'nameservers: [{address: 192.0.2.1}]\nhostDNS: {resolveMemberNames: true}',
   );
   expect(configOf(specOf(template(patch))).at(-1)).toEqual({
-    ...{ apiVersion: 'v1alpha1', kind: 'ResolverConfig' },
+    apiVersion: 'v1alpha1',
+    kind: 'ResolverConfig',
     nameservers: [{ address: '192.0.2.1' }],
   });
 });

@@ -46,9 +46,20 @@ export const CONTROL_PLANE_FIELDS: Known = {
 
 export const WORKERS_FIELDS: Known = {
   keys: [
-    ...['kind', 'name', ...METADATA, 'machines', 'machineClass', ...CONTENT],
-    ...['updateStrategy', 'deleteStrategy', 'upgradeStrategy', 'drainTimeout'],
-    ...['maxSurge', 'repair', 'nodeLabels', 'nodeTaints'],
+    'kind',
+    'name',
+    ...METADATA,
+    'machines',
+    'machineClass',
+    ...CONTENT,
+    'updateStrategy',
+    'deleteStrategy',
+    'upgradeStrategy',
+    'drainTimeout',
+    'maxSurge',
+    'repair',
+    'nodeLabels',
+    'nodeTaints',
   ],
   hints: {
     ...KUBERNETES_HINTS,
@@ -71,19 +82,19 @@ export const MANAGED_FIELDS: Known = {
 
 export const FEATURE_FIELDS: Known = {
   keys: [
-    ...[
-      'diskEncryption',
-      'enableWorkloadProxy',
-      'useEmbeddedDiscoveryService',
-      'disablePublicDiscoveryService',
-      'konnectivity',
-      'deletionProtection',
-      'authorizedNetworks',
-      'auditLog',
-      'workloadIdentity',
-      'metricsServer',
-    ],
-    ...['enableNodeAuditSkip', 'backupConfiguration', 'managedControlPlanes'],
+    'diskEncryption',
+    'enableWorkloadProxy',
+    'useEmbeddedDiscoveryService',
+    'disablePublicDiscoveryService',
+    'konnectivity',
+    'deletionProtection',
+    'authorizedNetworks',
+    'auditLog',
+    'workloadIdentity',
+    'metricsServer',
+    'enableNodeAuditSkip',
+    'backupConfiguration',
+    'managedControlPlanes',
   ],
 };
 

@@ -76,7 +76,8 @@ test('externalCloudProvider gets a warning when it is turned on, and not in late
     ...A_SPEC,
     patches: [{ name: 'cloud', content: `cluster: {externalCloudProvider: {enabled: ${enabled}}}` }],
   });
-  const [on, off] = [specWith(true), specWith(false)];
+  const on = specWith(true);
+  const off = specWith(false);
   const codes = (spec: ClusterSpec, stored?: ClusterSpec) =>
     warnOfAddOns({ spec, ...HIDDEN }, stored).map(({ code }) => code);
   expect([codes(on), codes(on, off), codes(on, on), codes(off)]).toEqual([

@@ -57,7 +57,9 @@ export function resolveVersions(
 ): { readonly versions: Versions; readonly warnings: readonly Violation[] } {
   const warnings: Violation[] = [];
   const resolve = (part: VersionPart): string => {
-    const [named, asked, running] = [written[part], exact?.[part], current?.[part]];
+    const named = written[part];
+    const asked = exact?.[part];
+    const running = current?.[part];
     if (asked !== undefined && !isMinorVersion(asked)) {
       return asked;
     }

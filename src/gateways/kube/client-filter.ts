@@ -27,7 +27,8 @@ export class ClientFilter {
   update(allowed: ReadonlyMap<string, readonly string[]>): void {
     const changed = new Set<string>();
     const rules = [...allowed].map(([host, networks]): [string, Rule] => {
-      const [known, text] = [this.rules?.get(host), networks.join()];
+      const known = this.rules?.get(host);
+      const text = networks.join();
       if (known?.text === text) {
         return [host, known];
       }

@@ -16,7 +16,8 @@ async function pair(): Promise<[Socket, Socket]> {
 }
 
 test('a slow client receives all data that the machine sent before it closed', async () => {
-  const [[client, front], [behind, machine]] = [await pair(), await pair()];
+  const [client, front] = await pair();
+  const [behind, machine] = await pair();
   joinSockets(front, behind);
   const piece = Buffer.alloc(64 * 1024);
   let sent = 0;

@@ -53,7 +53,8 @@ function ask(port: number, servername: string, ALPNProtocols?: string[]): Promis
 }
 
 test('routes each server name to its cluster, skips machines that are down, and refuses unknown names', async () => {
-  const [one, two] = [await backend('one'), await backend('two')];
+  const one = await backend('one');
+  const two = await backend('two');
   const routes: Record<string, string[]> = {
     'one.test': [one.endpoint],
     'two.test': ['127.0.0.1:1', two.endpoint],
@@ -126,7 +127,9 @@ test('the connection limit applies per cluster, and a closed connection frees a 
     const [machine] = await arrived;
     return { client, machine: machine.resume() };
   };
-  const [first] = [await open('one.test'), await open('one.test'), await open('two.test')];
+  const first = await open('one.test');
+  await open('one.test');
+  await open('two.test');
   expect(await ask(port, 'one.test')).toMatch(/error: .*internal error/);
   const ended = new Promise((resolve) => first.machine.once('close', resolve));
   first.client.destroy();

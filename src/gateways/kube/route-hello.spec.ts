@@ -43,7 +43,8 @@ test('a truncated ClientHello is left to the API server', async () => {
 
 describe('a ClientHello in any chunks', () => {
   function field(lengthSize: number, ...parts: Buffer[]): Buffer {
-    const [length, content] = [Buffer.alloc(lengthSize), Buffer.concat(parts)];
+    const length = Buffer.alloc(lengthSize);
+    const content = Buffer.concat(parts);
     length.writeUIntBE(content.length, 0, lengthSize);
     return Buffer.concat([length, content]);
   }
@@ -51,9 +52,12 @@ describe('a ClientHello in any chunks', () => {
   /** The extensions are padding, SNI and ALPN. */
   const handshake = (padding: number): Buffer => {
     const extensions = [
-      ...[hex('0015'), field(2, Buffer.alloc(padding))],
-      ...[hex('0000'), field(2, field(2, hex('00'), field(2, Buffer.from('A.test'))))],
-      ...[hex('0010'), field(2, field(2, field(1, Buffer.from('h2'))))],
+      hex('0015'),
+      field(2, Buffer.alloc(padding)),
+      hex('0000'),
+      field(2, field(2, hex('00'), field(2, Buffer.from('A.test')))),
+      hex('0010'),
+      field(2, field(2, field(1, Buffer.from('h2')))),
     ];
     const body = field(3, Buffer.alloc(34), hex('00'), hex('00021301'), hex('0100'), field(2, ...extensions));
     return Buffer.concat([hex('01'), body]);

@@ -22,15 +22,20 @@ export function frameOf(message: Buffer): Buffer {
 /** Yields a body's gRPC messages. Throws RESOURCE_EXHAUSTED if one exceeds `limit`. */
 export async function* readMessages(body: AsyncIterable<Buffer>, limit: number): AsyncGenerator<Buffer> {
   let buffer: Buffer = Buffer.alloc(0);
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   for await (const part of body) {
     if (start === end) {
-      [buffer, start, end] = [part, 0, part.length];
+      buffer = part;
+      start = 0;
+      end = part.length;
     } else {
       // Copy into a buffer that doubles. A list of tiny parts would take many times the memory of their bytes.
       if (end + part.length > buffer.length) {
         const unread = buffer.subarray(start, end);
-        [buffer, start, end] = [Buffer.concat([unread], 2 * unread.length + part.length), 0, unread.length];
+        buffer = Buffer.concat([unread], 2 * unread.length + part.length);
+        start = 0;
+        end = unread.length;
       }
       end += part.copy(buffer, end);
     }

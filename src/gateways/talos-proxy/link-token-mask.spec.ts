@@ -45,7 +45,8 @@ test.each([String, encodeURIComponent])(
     const token = encode(`v2:${btoa(JSON.stringify({ extra_data: data, signature: `${'?'.repeat(43)}=` }))}`);
     const masked = token.replace(/(?<=eyJleHRyYV9kYXRh).*/, (rest) => 'x'.repeat(rest.length));
     for (let cut = 0; cut < 900; cut += 37) {
-      const [bytes, mask] = [response(token, cut), new LinkTokenMask()];
+      const bytes = response(token, cut);
+      const mask = new LinkTokenMask();
       for (let at = 0; at < bytes.length; at += 7) {
         mask.apply(bytes.subarray(at, at + 7));
       }
@@ -56,7 +57,8 @@ test.each([String, encodeURIComponent])(
 
 test('masking a corrupted response only turns bytes into x, however it is chunked', () => {
   const masked = (body: Buffer, sizes: number[]): Buffer => {
-    const [mask, chunks] = [new LinkTokenMask(), split(body, sizes)];
+    const mask = new LinkTokenMask();
+    const chunks = split(body, sizes);
     chunks.forEach((chunk) => mask.apply(chunk));
     return Buffer.concat(chunks);
   };

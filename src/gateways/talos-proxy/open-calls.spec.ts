@@ -21,7 +21,8 @@ test('the call limit applies per tenant, and a finished call frees a slot', () =
       return (error as DomainError).code;
     }
   };
-  const [first] = [enter('acme'), enter('acme')];
+  const first = enter('acme');
+  enter('acme');
   expect(enter('acme')).toBe('TALOS_CALL_LIMIT');
   expect(enter('globex')).toBeInstanceOf(Function);
   (first as () => void)();

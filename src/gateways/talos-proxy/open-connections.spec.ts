@@ -13,7 +13,8 @@ const connection = (): Connection & Http2Session => new Connection() as Connecti
 describe(OpenConnections.name, () => {
   it('closes an unauthenticated connection at the timeout, and keeps authenticated ones', async () => {
     const connections = new OpenConnections({ perTenant: 10, unauthenticatedMs: 20 });
-    const [caller, anonymous] = [connection(), connection()];
+    const caller = connection();
+    const anonymous = connection();
     const isCut = jest.fn();
     caller.on('close', isCut);
     connections.greet(caller);
@@ -25,7 +26,9 @@ describe(OpenConnections.name, () => {
 
   it('the connection limit applies per tenant', () => {
     const connections = new OpenConnections({ perTenant: 1 });
-    const [first, second, other] = [connection(), connection(), connection()];
+    const first = connection();
+    const second = connection();
+    const other = connection();
     [first, second, other].forEach((one) => connections.greet(one));
     connections.enter(first, 'acme');
     connections.enter(first, 'acme');

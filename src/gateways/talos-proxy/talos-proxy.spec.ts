@@ -13,7 +13,11 @@ test('a stalled client does not block shutdown', async () => {
   ).issue({ commonName: 'proxy', usage: 'server', now, ttlMs: 3_600_000 });
   const nobody = {} as never;
   const proxy = new TalosProxy({
-    ...{ host: '127.0.0.1', port: 0, admission: nobody, machines: nobody, onFault: () => undefined },
+    host: '127.0.0.1',
+    port: 0,
+    admission: nobody,
+    machines: nobody,
+    onFault: () => undefined,
     caPem: () => Promise.resolve(pair.crt),
     certificate: () => Promise.resolve({ certificatePem: crt, keyPem: toStandardLabel(key) }),
   });

@@ -13,7 +13,8 @@ const START_LIMIT_MS = 60_000;
 const RESTORE_LIMIT_MS = 10 * 60_000;
 const POLL_MS = 200;
 /** Unix sockets in a private directory keep the data from other users of this host. */
-const [CLIENTS, PEERS] = ['localhost:1', 'localhost:2'];
+const CLIENTS = 'localhost:1';
+const PEERS = 'localhost:2';
 
 /** Restores the snapshot and starts etcd on it. etcd refuses newer data, so this takes the oldest that is new enough. */
 export class EtcdRestoreDrill extends RestoreDrill {

@@ -115,7 +115,8 @@ export class S3BackupStore extends BackupStore {
   async list(folder: string): Promise<string[]> {
     const client = await this.connect();
     const { paginateListObjectsV2 } = await import('@aws-sdk/client-s3');
-    const [prefix, found] = [`${folder}/`, [] as string[]];
+    const prefix = `${folder}/`;
+    const found = [] as string[];
     for await (const page of paginateListObjectsV2(
       { client },
       { Bucket: this.place.bucket, Prefix: prefix },

@@ -54,7 +54,8 @@ const addressOf = ({ hostname, port }: URL, defaultPort: number): { host: string
 });
 
 function tlsOf({ protocol, searchParams }: URL): ConnectionOptions | undefined {
-  const [ca, servername] = [searchParams.get('ca'), searchParams.get('servername')];
+  const ca = searchParams.get('ca');
+  const servername = searchParams.get('servername');
   return protocol.startsWith('rediss')
     ? { ...(ca !== null && { ca: readFileSync(ca, 'utf8') }), ...(servername !== null && { servername }) }
     : undefined;

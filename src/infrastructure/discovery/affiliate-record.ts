@@ -44,6 +44,7 @@ function decode(plain: Uint8Array): AffiliateRecord {
       reader.skip(wireType);
     }
   }
-  const [nodeId, hostname] = [texts.get(NODE_ID), texts.get(HOSTNAME)];
+  const nodeId = texts.get(NODE_ID);
+  const hostname = texts.get(HOSTNAME);
   return { ...(nodeId ? { nodeId } : {}), ...(hostname ? { hostname } : {}) };
 }

@@ -69,7 +69,8 @@ async function update(
   wanted: WantedNodes,
 ): Promise<void> {
   const { name } = listed.metadata;
-  for (let [node, attempt] = [listed, 1]; ; attempt += 1) {
+  let node = listed;
+  for (let attempt = 1; ; attempt += 1) {
     const body = patchOf(node, own, wanted);
     try {
       await (body && api.patch(name, body));

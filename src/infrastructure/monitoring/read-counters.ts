@@ -42,7 +42,8 @@ export async function readEtcdCounters(body: AsyncIterable<Buffer>): Promise<Etc
       values.set(name, value);
     }
   });
-  const [quotaBytes, leaderChanges] = [values.get(QUOTA), values.get(LEADER_CHANGES)];
+  const quotaBytes = values.get(QUOTA);
+  const leaderChanges = values.get(LEADER_CHANGES);
   if (quotaBytes === undefined || leaderChanges === undefined) {
     throw new Error("etcd's server metrics are missing");
   }

@@ -30,7 +30,8 @@ export function readServingNames(pem: string, user: string): KnownNames | undefi
 
 function namesIn({ names: { items } }: x509.SubjectAlternativeNameExtension): KnownNames | undefined {
   const of = (kind: string): string[] => items.filter(({ type }) => type === kind).map(({ value }) => value);
-  const [hostnames, addresses] = [of('dns'), of('ip')];
+  const hostnames = of('dns');
+  const addresses = of('ip');
   return items.length > 0 && hostnames.length + addresses.length === items.length
     ? { hostnames, addresses }
     : undefined;

@@ -17,7 +17,8 @@ const codeOf = (action: () => unknown): string => {
 
 describe('WrappingKey', () => {
   it('decrypts what it encrypted, and never produces the same ciphertext twice', () => {
-    const [one, two] = [key.seal(row, plain), key.seal(row, plain)];
+    const one = key.seal(row, plain);
+    const two = key.seal(row, plain);
     expect(key.open(row, key.id, one)).toEqual(plain);
     expect(one.equals(two)).toBe(false);
     expect(one.includes(plain)).toBe(false);

@@ -7,9 +7,20 @@ import type { TalosConnection } from './connection/talos-connection';
 const text = z.string().default('');
 const flag = z.boolean().default(false);
 const Spec = z.object({
-  ...{ dev_path: text, size: z.number().default(0), model: text, serial: text, uuid: text, wwid: text },
-  ...{ modalias: text, bus_path: text, sub_system: text, transport: text },
-  ...{ rotational: flag, readonly: flag, cdrom: flag, symlinks: z.array(z.string()).default([]) },
+  dev_path: text,
+  size: z.number().default(0),
+  model: text,
+  serial: text,
+  uuid: text,
+  wwid: text,
+  modalias: text,
+  bus_path: text,
+  sub_system: text,
+  transport: text,
+  rotational: flag,
+  readonly: flag,
+  cdrom: flag,
+  symlinks: z.array(z.string()).default([]),
 });
 const SystemDisk = z.object({ diskID: text });
 /** `name` is the filesystem or partition table, and empty when there is none. */

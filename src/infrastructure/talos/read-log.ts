@@ -25,7 +25,8 @@ export async function readLog(
     parts.push(bytes);
     size += bytes.length;
     if (size > 2 * MAX_BYTES) {
-      [parts, size] = [[tail()], MAX_BYTES];
+      parts = [tail()];
+      size = MAX_BYTES;
     }
   }
   return tail().toString('utf8');

@@ -82,7 +82,10 @@ export class HostWireGuard extends WireGuardDevice {
     const changes = [
       ...removedKeys.map((key) => ['peer', key, 'remove']),
       ...peers.map(({ publicKey, address, endpoint }) => [
-        ...['peer', publicKey, 'allowed-ips', `${address}/128`],
+        'peer',
+        publicKey,
+        'allowed-ips',
+        `${address}/128`,
         // Setting a keepalive starts a handshake at once. The machine would notice a restarted server only minutes later.
         ...(endpoint === null ? [] : ['endpoint', endpoint, 'persistent-keepalive', '65535']),
       ]),

@@ -40,10 +40,19 @@ export function presentBackup(row: ListedBackup): z.output<typeof BackupView> {
   const { id, clusterId, clusterName, managed, reason, sha256, talosVersion, kubernetesVersion, broken } =
     row;
   return {
-    ...{ id, cluster: clusterName, clusterId, managed, takenAt: timeOf(row.takenAt), reason, sha256 },
+    id,
+    cluster: clusterName,
+    clusterId,
+    managed,
+    takenAt: timeOf(row.takenAt),
+    reason,
+    sha256,
     snapshotBytes: Number(row.snapshotBytes),
     storedBytes: Number(row.storedBytes),
-    ...{ talosVersion, kubernetesVersion, verifiedAt: optionalTimeOf(row.verifiedAt), broken },
+    talosVersion,
+    kubernetesVersion,
+    verifiedAt: optionalTimeOf(row.verifiedAt),
+    broken,
     abandoned: row.abandoned,
     expiresAt: optionalTimeOf(row.expiresAt),
     drilledAt: optionalTimeOf(row.drilledAt),

@@ -33,7 +33,8 @@ export class CreateSignInLinkHandler implements ICommandHandler<CreateSignInLink
 
   async execute({ invocation, tokenId }: CreateSignInLink): Promise<SignInLink> {
     const code = newApiToken('link');
-    const [id, seenAt] = [newId(), new Date()];
+    const id = newId();
+    const seenAt = new Date();
     const expiresAt = new Date(seenAt.getTime() + LINK_MS);
     await this.work.run(invocation.tenantId, async (tx) => {
       await this.sessions.create(tx, {

@@ -122,7 +122,14 @@ function presentMachine(
     );
   });
   return {
-    ...{ id, name, state: machine.state, ready, talosVersion, message, marks, createdAt },
+    id,
+    name,
+    state: machine.state,
+    ready,
+    talosVersion,
+    message,
+    marks,
+    createdAt,
     provider: providers.get(id) ?? '',
     zone: probed?.failureDomain ?? null,
     power: probed === undefined ? 'absent' : powerOf(probed),

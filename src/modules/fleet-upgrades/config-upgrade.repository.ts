@@ -107,7 +107,10 @@ async function addMembers(
   await tx.fleetUpgradeCluster.createMany({
     // Tenants are not told: they do not see the platform's config.
     data: clusters.map(({ clusterId, name }, index) => ({
-      ...{ ...run, clusterId, name, announced: true },
+      ...run,
+      clusterId,
+      name,
+      announced: true,
       position: (last.position ?? -1) + 1 + index,
     })),
   });

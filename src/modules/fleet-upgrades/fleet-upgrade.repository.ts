@@ -138,7 +138,11 @@ export class FleetUpgradeRepository {
     });
     await clientOf(tx).fleetUpgradeCluster.createMany({
       data: members.map(({ clusterId, name }, position) => ({
-        ...{ tenantId, fleetUpgradeId: id, position, clusterId, name },
+        tenantId,
+        fleetUpgradeId: id,
+        position,
+        clusterId,
+        name,
       })),
     });
     return id;

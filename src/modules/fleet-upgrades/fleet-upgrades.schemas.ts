@@ -163,7 +163,10 @@ const read = { resource: 'fleet', verb: 'get' } as const;
 const params = z.strictObject({ upgrade: PathName });
 
 export const listFleetUpgrades = declareRoute({
-  ...{ id: 'listFleetUpgrades', method: 'GET', path: 'fleet/upgrades', tag },
+  id: 'listFleetUpgrades',
+  method: 'GET',
+  path: 'fleet/upgrades',
+  tag,
   summary: 'Lists fleet upgrades, newest first',
   access: read,
   query: z.strictObject(PageQuery),
@@ -172,7 +175,10 @@ export const listFleetUpgrades = declareRoute({
 });
 
 export const startFleetUpgrade = declareRoute({
-  ...{ id: 'startFleetUpgrade', method: 'POST', path: 'fleet/upgrades', tag },
+  id: 'startFleetUpgrade',
+  method: 'POST',
+  path: 'fleet/upgrades',
+  tag,
   summary: 'Upgrades the managed clusters of all tenants in stages',
   description:
     "Includes clusters at most one minor version behind. Each is upgraded under its tenant's rules, when it is Ready, not paused and in its maintenance window. Use dryRun to preview the clusters and their order.",
@@ -184,7 +190,10 @@ export const startFleetUpgrade = declareRoute({
 });
 
 export const getFleetUpgrade = declareRoute({
-  ...{ id: 'getFleetUpgrade', method: 'GET', path: 'fleet/upgrades/{upgrade}', tag },
+  id: 'getFleetUpgrade',
+  method: 'GET',
+  path: 'fleet/upgrades/{upgrade}',
+  tag,
   summary: 'Shows the status of a fleet upgrade',
   access: read,
   params,
@@ -193,7 +202,10 @@ export const getFleetUpgrade = declareRoute({
 });
 
 export const listFleetUpgradeClusters = declareRoute({
-  ...{ id: 'listFleetUpgradeClusters', method: 'GET', path: 'fleet/upgrades/{upgrade}/clusters', tag },
+  id: 'listFleetUpgradeClusters',
+  method: 'GET',
+  path: 'fleet/upgrades/{upgrade}/clusters',
+  tag,
   summary: 'Lists the clusters of a fleet upgrade in rollout order',
   access: read,
   params,
@@ -203,7 +215,10 @@ export const listFleetUpgradeClusters = declareRoute({
 });
 
 export const pauseFleetUpgrade = declareRoute({
-  ...{ id: 'pauseFleetUpgrade', method: 'POST', path: 'fleet/upgrades/{upgrade}:pause', tag },
+  id: 'pauseFleetUpgrade',
+  method: 'POST',
+  path: 'fleet/upgrades/{upgrade}:pause',
+  tag,
   summary: 'Pauses a fleet upgrade after the clusters in progress finish',
   access: { resource: 'fleet-upgrade', verb: 'pause' },
   params,
@@ -212,7 +227,10 @@ export const pauseFleetUpgrade = declareRoute({
 });
 
 export const resumeFleetUpgrade = declareRoute({
-  ...{ id: 'resumeFleetUpgrade', method: 'POST', path: 'fleet/upgrades/{upgrade}:resume', tag },
+  id: 'resumeFleetUpgrade',
+  method: 'POST',
+  path: 'fleet/upgrades/{upgrade}:resume',
+  tag,
   summary: 'Resumes a fleet upgrade; earlier failures no longer count',
   access: { resource: 'fleet-upgrade', verb: 'resume' },
   params,
@@ -221,7 +239,10 @@ export const resumeFleetUpgrade = declareRoute({
 });
 
 export const abortFleetUpgrade = declareRoute({
-  ...{ id: 'abortFleetUpgrade', method: 'POST', path: 'fleet/upgrades/{upgrade}:abort', tag },
+  id: 'abortFleetUpgrade',
+  method: 'POST',
+  path: 'fleet/upgrades/{upgrade}:abort',
+  tag,
   summary: 'Aborts a fleet upgrade after the clusters in progress finish; the rest stay unchanged',
   access: { resource: 'fleet-upgrade', verb: 'abort' },
   params,

@@ -96,7 +96,8 @@ export class SignIn {
   async begin(request: LoginRequest): Promise<URL> {
     admitRedirect(request.redirect, this.publicUrl);
     const issuer = this.find(request.issuer);
-    const [nonce, verifier] = [secret(), secret()];
+    const nonce = secret();
+    const verifier = secret();
     const pending: Pending = {
       ...request,
       issuer: issuer.name,

@@ -49,7 +49,8 @@ export class AuditUploads implements OnModuleInit {
   }
 
   private async admit(request: FastifyRequest, reply: FastifyReply): Promise<void> {
-    const [clusterId, token] = [auditSenderOf(request), tokenIn(request.headers.authorization)];
+    const clusterId = auditSenderOf(request);
+    const token = tokenIn(request.headers.authorization);
     await this.rates.admit(request.ip, `${clusterId}:${token}`, () => this.authenticate(clusterId, token));
     const release = (mayExceed(request, BODY_LIMIT_BYTES) ? this.largeUploads : this.uploads).take(clusterId);
     finished(reply.raw, () => {

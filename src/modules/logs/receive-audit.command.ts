@@ -31,14 +31,17 @@ function toLine(json: Buffer): string {
 }
 
 function* partsOf(eventList: Buffer): Generator<{ readonly events: number; readonly text: string }> {
-  let [events, text] = [0, ''];
+  let events = 0;
+  let text = '';
   try {
     for (const json of elementsOf(eventList, 'items')) {
       if (text.length >= PART_CHARACTERS) {
         yield { events, text };
-        [events, text] = [0, ''];
+        events = 0;
+        text = '';
       }
-      [events, text] = [events + 1, text + toLine(json)];
+      events = events + 1;
+      text = text + toLine(json);
     }
   } catch (error) {
     throw error instanceof SyntaxError

@@ -142,7 +142,12 @@ export class MaintenanceRepository {
       });
       await tx.fleetUpgradeCluster.createMany({
         data: fresh.map(({ clusterId, name }, index) => ({
-          ...{ tenantId, fleetUpgradeId: id, position: last + 1 + index, clusterId, name, noticeUntil },
+          tenantId,
+          fleetUpgradeId: id,
+          position: last + 1 + index,
+          clusterId,
+          name,
+          noticeUntil,
           announced: told.has(clusterId),
         })),
       });

@@ -28,7 +28,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly rules: VersionRules,
   ) {}
 

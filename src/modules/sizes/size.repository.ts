@@ -31,7 +31,10 @@ const sizesOf = (rows: readonly Prisma.SizeTierGetPayload<object>[]): SizeRow[] 
   withBuiltIn<SizeRow>(
     rows.map(({ name, resources, description, retired, version }) => ({
       ...(resources as unknown as TierResources),
-      ...{ name, description, retired, version },
+      name,
+      description,
+      retired,
+      version,
     })),
     (tier) => ({ ...tier, retired: false, version: 1 }),
   );

@@ -58,7 +58,13 @@ export function presentSize(size: SizeRow, uses: readonly SizeUse[]): z.output<t
   const own = uses.filter(({ chosen }) => chosen.size === name);
   const count = (some: readonly SizeUse[]): number => some.reduce((sum, { clusters }) => sum + clusters, 0);
   return {
-    ...{ name, machines, ...shape, etcdQuotaBytes, description, retired, version },
+    name,
+    machines,
+    ...shape,
+    etcdQuotaBytes,
+    description,
+    retired,
+    version,
     builtIn: BUILT_IN_TIERS.some((tier) => tier.name === name),
     clusters: count(own),
     outdatedClusters: count(own.filter(({ chosen }) => !hasResources(chosen, size))),

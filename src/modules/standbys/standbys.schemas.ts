@@ -48,7 +48,12 @@ function presentPool(pool: Inventory<PoolRow>['pools'][number]): z.output<typeof
   const machines = members.length * (resources?.machines ?? 0);
   const { cpus = 0, memoryBytes = 0, diskBytes = 0 } = resources?.shape ?? {};
   return {
-    ...{ size, provider, count, hits, misses, problem },
+    size,
+    provider,
+    count,
+    hits,
+    misses,
+    problem,
     talos: { version: spec.talosVersion, chosen: pool.talosVersion || null },
     kubernetes: { version: spec.kubernetesVersion, chosen: pool.kubernetesVersion || null },
     ready: inPhase(members, 'Ready').length,

@@ -27,7 +27,8 @@ export class SetSupportConsentHandler implements ICommandHandler<SetSupportConse
   ) {}
 
   async execute({ invocation, consent }: SetSupportConsent): Promise<void> {
-    const [by, at] = [invocation.actor, new Date()];
+    const by = invocation.actor;
+    const at = new Date();
     const ended = await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       await this.sessions.writeConsent(tx, consent === undefined ? undefined : { ...consent, by, at });

@@ -39,7 +39,11 @@ export class ClusterRevisionRepository {
     const { clusterRevision } = clientOf(tx);
     await clusterRevision.createMany({
       data: {
-        ...{ tenantId: tx.tenantId, clusterId: id, generation, until: new Date(), changedBy },
+        tenantId: tx.tenantId,
+        clusterId: id,
+        generation,
+        until: new Date(),
+        changedBy,
         spec: spec as unknown as Prisma.InputJsonObject,
       },
     });

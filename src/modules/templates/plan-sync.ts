@@ -30,7 +30,14 @@ import { checkWriters } from './check-writers';
 import { ClassAdmission } from './class-admission';
 import { GatewayPortCheck } from './gateway-port-check';
 import { InstallationChecks, MANAGED_DISABLED } from './installation-checks';
-import { TemplateCompiler, type ChangeTerms, type CompiledTemplate, type TemplateReview, type TemplateSource, type TemplateVerdict } from './ports/template-compiler';
+import {
+  TemplateCompiler,
+  type ChangeTerms,
+  type CompiledTemplate,
+  type TemplateReview,
+  type TemplateSource,
+  type TemplateVerdict,
+} from './ports/template-compiler';
 import { previewToken } from './preview-sync';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
@@ -65,8 +72,8 @@ export class SyncPlanner {
     private readonly compiler: TemplateCompiler,
     private readonly installation: InstallationChecks,
     private readonly clusters: ClusterRepository,
-private readonly references: TemplateReferencesRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly references: TemplateReferencesRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly backups: BackupRepository,
     private readonly quotas: QuotaRepository,
     private readonly classes: ClassAdmission,

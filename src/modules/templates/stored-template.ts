@@ -36,7 +36,7 @@ export class StoredTemplate {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly compiler: TemplateCompiler,
     private readonly sizes: SizeRepository,
     private readonly runner: TemplateRunner,
@@ -74,9 +74,7 @@ private readonly machines: ClusterMachineRepository,
     const { removeFirst } = revise;
     if (removeFirst !== undefined) {
       const page = { size: 10_000, after: undefined };
-      const { items } = await this.work.run(tenantId, (tx) =>
-        this.machines.list(tx, cluster.id, page),
-      );
+      const { items } = await this.work.run(tenantId, (tx) => this.machines.list(tx, cluster.id, page));
       requireRemovable(spec, items, removeFirst);
     }
     const { template, files } = await this.runner.run(tenantId, 'print', {

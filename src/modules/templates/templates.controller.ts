@@ -17,7 +17,22 @@ import { CheckTemplate } from './queries/check-template.query';
 import { CompileTemplate } from './queries/compile-template.query';
 import { GetTemplateStatus } from './queries/template-status.query';
 import { PreviewTemplate } from './queries/preview-template.query';
-import { convertTemplate, deleteTemplate, exportTemplate, listRevisions, presentCheck, presentPreview, presentRevision, presentStatus, presentSynced, previewTemplate, renderTemplate, syncTemplate, templateStatus, validateTemplate } from './templates.schemas';
+import {
+  convertTemplate,
+  deleteTemplate,
+  exportTemplate,
+  listRevisions,
+  presentCheck,
+  presentPreview,
+  presentRevision,
+  presentStatus,
+  presentSynced,
+  previewTemplate,
+  renderTemplate,
+  syncTemplate,
+  templateStatus,
+  validateTemplate,
+} from './templates.schemas';
 
 const termsOf = ({
   query,

@@ -1,5 +1,10 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { preflightUpgrade, upgradeOrder, type PreflightCheck, type PreflightMachine } from '../../domain/preview/preflight-upgrade';
+import {
+  preflightUpgrade,
+  upgradeOrder,
+  type PreflightCheck,
+  type PreflightMachine,
+} from '../../domain/preview/preflight-upgrade';
 import type { Hold } from '../../domain/shared/hold';
 import type { StoredHold } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
@@ -39,7 +44,7 @@ export class PlanUpgradeHandler implements IQueryHandler<PlanUpgrade> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly own: StoredTemplate,
   ) {}
 

@@ -61,7 +61,7 @@ const PAGE = 200;
 export class WatchedObjects {
   constructor(
     private readonly clusters: ClusterRepository,
-private readonly clusterMachines: ClusterMachineRepository,
+    private readonly clusterMachines: ClusterMachineRepository,
     private readonly operations: OperationRepository,
     private readonly events: EventRepository,
     private readonly machines: MachineRepository,

@@ -16,7 +16,8 @@ export function renewingKeyPair(
   role: 'LINK' | 'DISCOVERY',
   now: () => number = () => performance.now(),
 ): (() => KeyPair) | undefined {
-  const [certName, keyName] = [`${role}_TLS_CERT`, `${role}_TLS_KEY`] as const;
+  const certName = `${role}_TLS_CERT` as const;
+  const keyName = `${role}_TLS_KEY` as const;
   const { [certName]: cert, [keyName]: key = '' } = values;
   if (cert === undefined) {
     return undefined;

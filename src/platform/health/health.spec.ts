@@ -81,7 +81,8 @@ test.each([
       DATABASE_URL: 'postgresql://a',
       DATABASE_SYSTEM_URL: 'postgresql://b',
       SECRETS_KEY: Buffer.alloc(32).toString('base64'),
-      ...{ ROLES, METRICS_TOKEN },
+      ROLES,
+      METRICS_TOKEN,
     });
     expect(readersOfMetrics(config)(header)).toBe(expected);
   },

@@ -1,7 +1,12 @@
 /** Finds the structure of JSON without parsing it, which would block the process for a large body. */
 
-const [QUOTE, BACKSLASH, COMMA] = [0x22, 0x5c, 0x2c];
-const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const COMMA = 0x2c;
+const OPEN_ARRAY = 0x5b;
+const CLOSE_ARRAY = 0x5d;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
 
 /** The index of the closing quote if a string starts at `start`, and otherwise `start`. */
 export function endOfToken(json: Buffer, start: number): number {
@@ -17,7 +22,8 @@ export function endOfToken(json: Buffer, start: number): number {
 /** Yields the unparsed elements of the array under a top-level `key`. Throws a SyntaxError if there is no complete one. */
 export function* elementsOf(json: Buffer, key: string): Generator<Buffer> {
   const name = Buffer.from(JSON.stringify(key));
-  let [depth, followsKey] = [0, false];
+  let depth = 0;
+  let followsKey = false;
   let start: number | undefined;
   for (let i = 0; i < json.length; i += 1) {
     const byte = json[i];

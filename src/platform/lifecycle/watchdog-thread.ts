@@ -21,7 +21,8 @@ function cpuMs(): number {
 
 async function untilBlocked({ limitMs, intervalMs, heartbeats }: WatchdogSettings): Promise<void> {
   for (let blockedMs = 0; blockedMs < limitMs; ) {
-    const [beats, cpu] = [Atomics.load(heartbeats, 0), cpuMs()];
+    const beats = Atomics.load(heartbeats, 0);
+    const cpu = cpuMs();
     await sleep(intervalMs);
     // The figure covers all threads, so the cap keeps busy ones from shortening the limit.
     blockedMs = Atomics.load(heartbeats, 0) === beats ? blockedMs + Math.min(cpuMs() - cpu, intervalMs) : 0;

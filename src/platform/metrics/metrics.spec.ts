@@ -5,7 +5,8 @@ const scrape = async (metrics: Metrics): Promise<string[]> =>
 
 test('omits an unreadable gauge, and still serves the others', async () => {
   const metrics = new Metrics();
-  let [isAway, clusters] = [false, [{ labels: { state: 'Ready' }, value: 2 }]];
+  let isAway = false;
+  let clusters = [{ labels: { state: 'Ready' }, value: 2 }];
   metrics.readGauges('clusters', 'c', ['state'], () =>
     isAway ? Promise.reject(new Error('no database')) : Promise.resolve(clusters),
   );

@@ -34,7 +34,8 @@ async function* gather(source: Bytes): Bytes {
     bytes += part.length;
     if (bytes >= PART_BYTES) {
       yield Buffer.concat(parts);
-      [parts, bytes] = [[], 0];
+      parts = [];
+      bytes = 0;
     }
   }
   yield Buffer.concat(parts);

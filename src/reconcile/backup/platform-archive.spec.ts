@@ -13,7 +13,8 @@ const dir = mkdtempSync(path.join(os.tmpdir(), 'quorate-platform-'));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 const store = new DirectoryBackupStore(dir);
-const [old, current] = [new WrappingKey(randomBytes(32)), new WrappingKey(randomBytes(32))];
+const old = new WrappingKey(randomBytes(32));
+const current = new WrappingKey(randomBytes(32));
 const records = [Buffer.from('tenants {}\n'), randomBytes(300_000)];
 const calm = new AbortController().signal;
 async function* stream(): AsyncGenerator<Uint8Array> {
@@ -44,7 +45,8 @@ test('an archive is readable after a key rotation only while its key is configur
 });
 
 test('reading an archive with a changed byte fails', async () => {
-  const [archive, id] = [new PlatformArchive(store, [current]), newId()];
+  const archive = new PlatformArchive(store, [current]);
+  const id = newId();
   await archive.write(id, stream(), calm);
   const file = path.join(dir, 'platform', id);
   const stored = readFileSync(file);

@@ -53,7 +53,8 @@ export class PlatformArchive {
 
   async write(id: string, records: Bytes, signal: AbortSignal): Promise<void> {
     const [wrap] = this.keys;
-    const [key, context] = [randomBytes(32), this.contextOf(id)];
+    const key = randomBytes(32);
+    const context = this.contextOf(id);
     const cover: Cover = {
       quorate: 'platform-backup-1',
       keyId: wrap.id,

@@ -33,7 +33,8 @@ class OneObjectStore extends BackupStore {
 
 const store = new OneObjectStore();
 const { signal } = new AbortController();
-const [name, key] = [{ clusterId: 'c', id: 'b' }, Buffer.alloc(32, 1)];
+const name = { clusterId: 'c', id: 'b' };
+const key = Buffer.alloc(32, 1);
 const etcd = new BackupArchive(store);
 /** Remembers the latest backup key instead of wrapping it. */
 let platformKey: Uint8Array = key;

@@ -9,7 +9,32 @@ import type { PlatformConfig } from '../../domain/patch/platform-config';
 import type { MachineProjection, StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Presence } from '../../domain/machines/machine-presence';
 import type { Repair } from '../../domain/machines/repair';
-import type { BackupView, BootstrapManifests, CaRotationView, ConfigRejection, DiscoveryCheck, NodeDrain, EtcdUpkeep, HealthCheckRound, ImageReplacement, MachineKubernetes, MachineRequestView, MachineSetView, MaintenanceView, ManifestView, MembershipChange, NodeCleanup, RecoveryView, RemediationView, Removal, ResetAttempts, RestoreView, SentUpgrade, StrayMember, UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
+import type {
+  BackupView,
+  BootstrapManifests,
+  CaRotationView,
+  ConfigRejection,
+  DiscoveryCheck,
+  NodeDrain,
+  EtcdUpkeep,
+  HealthCheckRound,
+  ImageReplacement,
+  MachineKubernetes,
+  MachineRequestView,
+  MachineSetView,
+  MaintenanceView,
+  ManifestView,
+  MembershipChange,
+  NodeCleanup,
+  RecoveryView,
+  RemediationView,
+  Removal,
+  ResetAttempts,
+  RestoreView,
+  SentUpgrade,
+  StrayMember,
+  UpgradeHold,
+} from '../../domain/planner/model/cluster-snapshot';
 import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';

@@ -8,7 +8,25 @@ import type { MachineHistory } from '../../domain/machines/machine-history';
 import type { Repair } from '../../domain/machines/repair';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { GateReason, RemediationOutcome } from '../../domain/planner/model/cluster-step';
-import type { BackupView, BlockedDrain, BootstrapManifests, ConfigRejection, DiscoveryCheck, NodeDrain, EtcdUpkeep, HealthCheckRound, ImageReplacement, MachineKubernetes, MachineSetView, MembershipChange, NodeTask, ResetAttempts, SentComponent, SentUpgrade, WorkloadRestart } from '../../domain/planner/model/cluster-snapshot';
+import type {
+  BackupView,
+  BlockedDrain,
+  BootstrapManifests,
+  ConfigRejection,
+  DiscoveryCheck,
+  NodeDrain,
+  EtcdUpkeep,
+  HealthCheckRound,
+  ImageReplacement,
+  MachineKubernetes,
+  MachineSetView,
+  MembershipChange,
+  NodeTask,
+  ResetAttempts,
+  SentComponent,
+  SentUpgrade,
+  WorkloadRestart,
+} from '../../domain/planner/model/cluster-snapshot';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition, ConditionDraft } from '../../domain/shared/condition';
@@ -138,11 +156,7 @@ export abstract class ClusterStateRepository {
   /** Creates a machine set's request set and its first machine requests, in one transaction. */
   abstract createRequestSet(lease: Lease, cluster: ClusterRow, set: MachineSetView): Promise<void>;
   /** Does nothing if an operator has replaced the cluster's move since it was read. */
-  abstract advanceMove(
-    lease: Lease,
-    cluster: ClusterRow,
-    step: StepOf<'AdvanceMove'>,
-  ): Promise<void>;
+  abstract advanceMove(lease: Lease, cluster: ClusterRow, step: StepOf<'AdvanceMove'>): Promise<void>;
 
   /** Removes machines of a lost site from the cluster, and places its control plane with that site's successor. */
   abstract abandonMachines(lease: Lease, cluster: ClusterRow, abandonment: Abandonment): Promise<void>;

@@ -3,9 +3,24 @@ import { parseAllDocuments } from 'yaml';
 import { isDeepStrictEqual } from 'node:util';
 
 const LIVE_MACHINE = [
-  ...['ca', 'acceptedCAs', 'time', 'certSANs', 'install', 'network', 'sysfs', 'sysctls', 'logging'],
-  ...['controlPlane', 'kubelet', 'kernel', 'registries', 'pods', 'seccompProfiles'],
-  ...['nodeAnnotations', 'nodeLabels', 'nodeTaints'],
+  'ca',
+  'acceptedCAs',
+  'time',
+  'certSANs',
+  'install',
+  'network',
+  'sysfs',
+  'sysctls',
+  'logging',
+  'controlPlane',
+  'kubelet',
+  'kernel',
+  'registries',
+  'pods',
+  'seccompProfiles',
+  'nodeAnnotations',
+  'nodeLabels',
+  'nodeTaints',
 ];
 const LIVE_FEATURES = [
   'kubernetesTalosAPIAccess',

@@ -20,8 +20,17 @@ export function restoreSnapshot(etcd: string, seat: EtcdSeat, snapshotFile: stri
   rmSync(seat.dataDir, { recursive: true, force: true });
   const url = peerUrl(seat);
   const args = [
-    ...['snapshot', 'restore', snapshotFile, '--data-dir', seat.dataDir, '--name', seat.name],
-    ...['--initial-cluster', `${seat.name}=${url}`, '--initial-advertise-peer-urls', url],
+    'snapshot',
+    'restore',
+    snapshotFile,
+    '--data-dir',
+    seat.dataDir,
+    '--name',
+    seat.name,
+    '--initial-cluster',
+    `${seat.name}=${url}`,
+    '--initial-advertise-peer-urls',
+    url,
   ];
   const { status, stderr } = spawnSync(tool, args, { encoding: 'utf8' });
   if (status !== 0) {

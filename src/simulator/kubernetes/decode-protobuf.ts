@@ -73,7 +73,8 @@ function readFields(bytes: Uint8Array, onField: (number: number, reader: BinaryR
 }
 
 function readEntry(bytes: Uint8Array, type: 'texts' | 'blobs'): [string, string] {
-  let [key, value] = ['', ''];
+  let key = '';
+  let value = '';
   readFields(bytes, (number, reader) => {
     if (number === 1) {
       key = reader.string();

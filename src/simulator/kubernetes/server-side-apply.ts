@@ -5,8 +5,16 @@ import { StatusError } from './status-error';
 
 /** Identity and server-managed fields, which no field manager owns. */
 const UNOWNED = [
-  ...['apiVersion', 'kind', 'status', 'metadata.name', 'metadata.namespace', 'metadata.managedFields'],
-  ...['metadata.uid', 'metadata.resourceVersion', 'metadata.creationTimestamp', 'metadata.generation'],
+  'apiVersion',
+  'kind',
+  'status',
+  'metadata.name',
+  'metadata.namespace',
+  'metadata.managedFields',
+  'metadata.uid',
+  'metadata.resourceVersion',
+  'metadata.creationTimestamp',
+  'metadata.generation',
 ];
 
 export interface Write {
@@ -137,7 +145,11 @@ export function keepAccount(
       fieldsV1: treeOf(leaves(entry.fieldsV1).filter((path) => !changed.map(String).includes(String(path)))),
     }));
   const mine: ManagedFields = {
-    ...{ manager, operation: 'Update', apiVersion: after.apiVersion, time, fieldsType: 'FieldsV1' },
+    manager,
+    operation: 'Update',
+    apiVersion: after.apiVersion,
+    time,
+    fieldsType: 'FieldsV1',
     fieldsV1: treeOf([...known.filter(isOwn).flatMap((entry) => leaves(entry.fieldsV1)), ...changed]),
   };
   return { ...after, metadata: { ...after.metadata, managedFields: [...others, mine] } };

@@ -147,8 +147,11 @@ describe('clusters in the console', () => {
       await page.goto(`${installation.quickstart.url}/t/demo/backups`);
       await page.getByRole('button', { name: 'Configure…' }).click();
       const given = {
-        ...{ Endpoint: endpoint, Region: 'us-east-1', Bucket: 'own-etcd' },
-        ...{ 'Access key': 'S3RVER', 'Secret key': 'S3RVER' },
+        Endpoint: endpoint,
+        Region: 'us-east-1',
+        Bucket: 'own-etcd',
+        'Access key': 'S3RVER',
+        'Secret key': 'S3RVER',
       };
       for (const [label, value] of Object.entries(given)) {
         await page.getByRole('dialog').getByLabel(label).fill(value);

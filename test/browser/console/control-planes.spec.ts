@@ -127,7 +127,8 @@ describe('control planes in the console', () => {
   test('two destroyed machines offer a restore to the tenant and the operator, whose restore brings the cluster back', async () => {
     const [, ...lost] = await threeMachines();
     const { url, operatorToken } = installation.quickstart;
-    const [tenant, operator] = [await enter(), await enter(operatorToken)];
+    const tenant = await enter();
+    const operator = await enter(operatorToken);
     const offer = { name: 'Restore newest backup…', exact: true };
     const loss = /changes to Kubernetes objects from .* are lost/;
     await tenant.goto(`${url}/t/demo/clusters/older`);

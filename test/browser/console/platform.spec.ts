@@ -203,7 +203,8 @@ describe('the platform in the console', () => {
   });
 
   test('freezes changes, and shows every tenant why', async () => {
-    const [staff, tenant] = [await enter(installation.quickstart.operatorToken), await enter()];
+    const staff = await enter(installation.quickstart.operatorToken);
+    const tenant = await enter();
     await staff.getByRole('link', { name: 'Platform' }).click();
     await staff.getByRole('button', { name: 'Freeze changes…' }).click();
     expect(await cutOff(staff)).toEqual([]);

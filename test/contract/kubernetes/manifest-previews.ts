@@ -77,7 +77,8 @@ export function describeManifestPreviews(cluster: TestCluster): void {
   }
 
   test('for random pairs of manifest lists, the sync deletes exactly the objects that the preview names', async () => {
-    let [runs, deletions] = [0, 0];
+    let runs = 0;
+    let deletions = 0;
     const property = fc.asyncProperty(drafts, drafts, async (...pair) => {
       const objects = objectsFor(`preview-${(runs += 1)}`);
       const [before = [], after = []] = pair.map((list) =>

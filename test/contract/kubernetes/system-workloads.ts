@@ -26,7 +26,8 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
   const generation = (path: string): Promise<unknown> => cluster.get(path, 'metadata.generation');
 
   test('renewal follows Talos, prunes what it dropped, and keeps what the tenant set', async () => {
-    const [id, path] = ['Deployment kube-system/coredns', `${APPS}/deployments/coredns`];
+    const id = 'Deployment kube-system/coredns';
+    const path = `${APPS}/deployments/coredns`;
     const [created] = objectsOf(workload(id, 'replicas: 2', 'image: old, args: [dropped]'));
     await cluster.server.admin.call('POST', `${APPS}/deployments?fieldManager=talos`, created?.body);
     await cluster.server.admin.call('PATCH', `${path}/scale?fieldManager=kubectl`, { spec: { replicas: 5 } });

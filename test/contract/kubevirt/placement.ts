@@ -30,7 +30,9 @@ export function describePlacement(fixture: ProviderFixture): void {
       [
         `${cluster.server.binaries}/kube-controller-manager`,
         `--kubeconfig=${await cluster.kubeconfig('controller', 'system:masters')}`,
-        ...['--controllers=disruption,serviceaccount', '--leader-elect=false', '--secure-port=0'],
+        '--controllers=disruption,serviceaccount',
+        '--leader-elect=false',
+        '--secure-port=0',
       ],
       () => undefined,
     );
@@ -92,7 +94,8 @@ export function describePlacement(fixture: ProviderFixture): void {
     },
     { title: 'does not move a machine that was just created', peers: [], moveAfterMs: 300_000, moves: false },
   ])('$title', async ({ peers, moveAfterMs, moves }) => {
-    const [id, provider] = [randomUUID(), fixture.provider({ zones, moveAfterMs })];
+    const id = randomUUID();
+    const provider = fixture.provider({ zones, moveAfterMs });
     const placed = () =>
       Promise.all([
         cluster.get(`${MACHINES}/talos-${id}`, 'spec.template.spec.nodeSelector').then(JSON.stringify),
@@ -109,7 +112,8 @@ export function describePlacement(fixture: ProviderFixture): void {
   });
 
   it('never moves a machine that has run', async () => {
-    const [id, provider] = [randomUUID(), fixture.provider({ zones, moveAfterMs: 0 })];
+    const id = randomUUID();
+    const provider = fixture.provider({ zones, moveAfterMs: 0 });
     await provider.provision(work(id));
     const disk = await cluster.get(`${VOLUMES}/talos-${id}`, 'metadata.uid');
     fixture.controllers.obstacle = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable' };

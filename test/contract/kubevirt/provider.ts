@@ -168,7 +168,8 @@ function describePower(fixture: ProviderFixture): void {
     });
 
   it('starts a stopped machine, and restarts a running one only for a power cycle', async () => {
-    const [id, provider] = [randomUUID(), fixture.provider()];
+    const id = randomUUID();
+    const provider = fixture.provider();
     const instance = (): Promise<unknown> => cluster.get(`${INSTANCES}/talos-${id}`, 'metadata.uid');
     const machine = await provider.provision(work(id));
     await halt(id);
@@ -183,7 +184,8 @@ function describePower(fixture: ProviderFixture): void {
   });
 
   it('honors onlyIfStopped, and keeps the disk until it expires', async () => {
-    const [id, provider] = [randomUUID(), fixture.provider()];
+    const id = randomUUID();
+    const provider = fixture.provider();
     const removal = work(id, { onlyIfStopped: true, keepDiskSeconds: 3600 });
     await provider.provision(work(id));
     await expect(provider.deprovision(removal)).rejects.toThrow('power state is running');
@@ -205,7 +207,8 @@ function describeFailures(fixture: ProviderFixture): void {
     ['QUOTA_EXCEEDED', 'Synchronized', 'FailedCreate', 'exceeded quota: machines'],
     ['DEPENDENCY', 'Synchronized', 'FailedCreate', 'violates PodSecurity'],
   ])('reports %s with its cause, and succeeds once that is gone', async (code, type, reason, message) => {
-    const [id, provider] = [randomUUID(), fixture.provider()];
+    const id = randomUUID();
+    const provider = fixture.provider();
     fixture.controllers.obstacle = { type, status: 'False', reason, message };
     const attempt = provider.provision(work(id));
     await expect(attempt).rejects.toThrow(message);
@@ -233,7 +236,8 @@ function describeFailures(fixture: ProviderFixture): void {
   });
 
   it('leaves the machines of other sites and namespaces alone', async () => {
-    const [id, other] = [randomUUID(), fixture.provider({ site: 'other' })];
+    const id = randomUUID();
+    const other = fixture.provider({ site: 'other' });
     await fixture.provider().provision(work(id));
     expect(await other.list(signal)).toEqual([]);
     await expect(other.deprovision(work(id))).rejects.toThrow('different owner');

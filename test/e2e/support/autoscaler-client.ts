@@ -59,9 +59,21 @@ export class AutoscalerClient {
       string
     >;
     const { stdout } = await run('grpcurl', [
-      ...['-cacert', cacert, '-cert', cert, '-key', key],
-      ...['-import-path', PROTOS, '-proto', 'externalgrpc.proto', '-emit-defaults'],
-      ...['-d', JSON.stringify(request), address, `${SERVICE}/${method}`],
+      '-cacert',
+      cacert,
+      '-cert',
+      cert,
+      '-key',
+      key,
+      '-import-path',
+      PROTOS,
+      '-proto',
+      'externalgrpc.proto',
+      '-emit-defaults',
+      '-d',
+      JSON.stringify(request),
+      address,
+      `${SERVICE}/${method}`,
     ]);
     return JSON.parse(stdout) as Response;
   }

@@ -74,7 +74,8 @@ export class HostCluster {
       certSANs: ['127.0.0.1', node.address],
       ...patched({ cluster: { apiServer: { extraArgs: { 'bind-address': '0.0.0.0' } } } }),
     });
-    const [maintenance, talos] = [TalosCaller.insecure(machine), await TalosCaller.secure(machine, secrets)];
+    const maintenance = TalosCaller.insecure(machine);
+    const talos = await TalosCaller.secure(machine, secrets);
     await eventually(() => maintenance.apply(config));
     await eventually(() => talos.bootstrap());
     [maintenance, talos].forEach((caller) => caller.close());

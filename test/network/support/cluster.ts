@@ -132,12 +132,10 @@ export class Cluster {
   async installPolicyWebhook(...excluded: string[]): Promise<void> {
     const caBundle = await this.kubectl('get apiservice v1.example.test -o jsonpath={.spec.caBundle}');
     const webhook = {
-      ...{
-        name: 'policy.example.test',
-        admissionReviewVersions: ['v1'],
-        sideEffects: 'None',
-        timeoutSeconds: 3,
-      },
+      name: 'policy.example.test',
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      timeoutSeconds: 3,
       rules: [{ operations: ['CREATE', 'UPDATE'], apiGroups: ['*'], apiVersions: ['*'], resources: ['*'] }],
       namespaceSelector: {
         matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: excluded }],
@@ -145,7 +143,8 @@ export class Cluster {
       clientConfig: { service: { namespace: 'default', name: 'app', path: '/admit' }, caBundle },
     };
     const configuration = {
-      ...{ apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingWebhookConfiguration' },
+      apiVersion: 'admissionregistration.k8s.io/v1',
+      kind: 'ValidatingWebhookConfiguration',
       metadata: { name: 'policy' },
       webhooks: [webhook],
     };

@@ -79,7 +79,8 @@ export class Host {
   async start(...variables: string[]): Promise<void> {
     const { name, dir, address, index, podSubnet } = this;
     const pid = await this.createNamespaces(200_000 + 65_536 * index);
-    const [lan, router] = [`lan${index}`, `198.51.100.${4 * index + 1}`];
+    const lan = `lan${index}`;
+    const router = `198.51.100.${4 * index + 1}`;
     await this.sh(`sh ${SUPPORT}/host-root.sh ${name}`);
     await sh(
       `ip -n router link add ${lan} up type veth peer eth0 netns ${pid}; ip -n router address add ${router}/30 dev ${lan}`,
@@ -125,7 +126,8 @@ export class Host {
 
   /** Hosts behind one NAT reach each other. Otherwise each is behind a NAT of its own. */
   async shareNat(other: Host, isShared = true): Promise<void> {
-    const [a, b] = [`"lan${this.index}"`, `"lan${other.index}"`];
+    const a = `"lan${this.index}"`;
+    const b = `"lan${other.index}"`;
     const verb = isShared ? 'add' : 'delete';
     await sh(`ip netns exec router nft '${verb} element router neighbours { ${a} . ${b}, ${b} . ${a} }'`);
   }

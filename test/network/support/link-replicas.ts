@@ -5,7 +5,8 @@ import { exposePostgres } from '../../support/expose-postgres';
 import { daemon, QUORATE, sh } from './hosts';
 import { LINK_PORT, type Platform } from './platform';
 
-const [DIALER_PORT, WIREGUARD_PORT] = [8091, 50_180];
+const DIALER_PORT = 8091;
+const WIREGUARD_PORT = 50_180;
 const SOCKETS = '/run/tmp';
 
 export class Replica {
@@ -39,7 +40,10 @@ export class Replica {
     const env = {
       ...settings,
       ...Object.fromEntries(urls.map(([name, url]) => [name, url && `${url}?host=${SOCKETS}`])),
-      ...{ ROLES: 'link', LISTEN_HOST: '0.0.0.0', LINK_LISTEN_HOST: '', LINK_REPLICA_HOST: this.address },
+      ROLES: 'link',
+      LISTEN_HOST: '0.0.0.0',
+      LINK_LISTEN_HOST: '',
+      LINK_REPLICA_HOST: this.address,
       LINK_DIALER_PORT: String(DIALER_PORT),
     };
     // A private directory keeps the control sockets of wireguard-go apart.

@@ -71,7 +71,10 @@ export class ByHand {
       );
     await talosctl(
       cwd,
-      ...['gen', 'config', 'by-hand', `https://${kubernetesEndpointOf(first)}`],
+      'gen',
+      'config',
+      'by-hand',
+      `https://${kubernetesEndpointOf(first)}`,
       `--kubernetes-version=${options.kubernetesVersion}`,
       `--install-disk=${options.installDisk ?? INSTALL_DISK}`,
       ...options.patchFiles.map((file) => `--config-patch=@${file}`),
@@ -108,7 +111,8 @@ export class ByHand {
     const { cpus, memoryBytes, diskBytes } = tier.shape;
     const shape = { cpus, memoryBytes: BigInt(memoryBytes), diskBytes: BigInt(diskBytes) };
     const { talosVersion } = this.cluster.options;
-    const [clusterId, known] = [randomUUID(), this.service.provisioned.length];
+    const clusterId = randomUUID();
+    const known = this.service.provisioned.length;
     this.requests = Array.from({ length: tier.machines }, () => randomUUID());
     this.requests.forEach((id, ordinal) => {
       const request = {

@@ -73,7 +73,8 @@ async function setPool(
 }
 
 async function longestGapDuring(cluster: TestCluster, work: () => Promise<void>): Promise<number> {
-  let [isOver, longestMs] = [false, 0];
+  let isOver = false;
+  let longestMs = 0;
   const poll = async (): Promise<void> => {
     while (!isOver) {
       const startedAt = Date.now();

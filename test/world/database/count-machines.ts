@@ -5,7 +5,9 @@ import type { Table } from './table';
 
 export function countMachines(session: { table(name: string): Table }): readonly Row[] {
   const byId = (table: string) => new Map(session.table(table).rows.map((row) => [row['id'], row]));
-  const [requests, providers, clusters] = [byId('machineRequest'), byId('provider'), byId('cluster')];
+  const requests = byId('machineRequest');
+  const providers = byId('provider');
+  const clusters = byId('cluster');
   return session.table('machine').rows.flatMap((machine) => {
     const { providerId, failureDomain, clusterId, missingSince, goneAt } = machine;
     const { healthyAt, outages } = machine['history'] as MachineHistory;

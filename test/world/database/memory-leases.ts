@@ -43,7 +43,8 @@ export class MemoryLeases extends LeaseRepository {
       };
       const finishedAt = row['finishedAt'] as Date | null;
       const waitedMs = finishedAt === null ? 0 : (row['dueAt'] as Date).getTime() - finishedAt.getTime();
-      const [failures, takenOver] = [row['failures'] as number, row['owner'] !== null];
+      const failures = row['failures'] as number;
+      const takenOver = row['owner'] !== null;
       return { is: 'acquired', lease, failures, takenOver, waitedMs };
     });
   }

@@ -91,21 +91,17 @@ export class Backups {
       this.tips.set(clusterId, taken);
       const newest = { id, takenAt: new Date(this.clock.now) };
       this.database.table('etcdBackup').insert({
-        ...{
-          ...newest,
-          clusterId,
-          tenantId: row['tenantId'],
-          clusterName: row['name'],
-          verifiedAt: newest.takenAt,
-        },
-        ...{
-          reason: 'schedule',
-          snapshotBytes: 0n,
-          storedBytes: 0n,
-          sha256: '',
-          talosVersion: '',
-          kubernetesVersion: '',
-        },
+        ...newest,
+        clusterId,
+        tenantId: row['tenantId'],
+        clusterName: row['name'],
+        verifiedAt: newest.takenAt,
+        reason: 'schedule',
+        snapshotBytes: 0n,
+        storedBytes: 0n,
+        sha256: '',
+        talosVersion: '',
+        kubernetesVersion: '',
       });
       const backup = { ...(row['backup'] as object), newest, failures: 0 };
       this.database.table('cluster').change({ id: clusterId }, { backup });

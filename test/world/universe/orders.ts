@@ -3,7 +3,11 @@ import { autoscaledSource } from '../../../src/domain/autoscaling/autoscale-rang
 import type { AutoscaleRange, ClusterSpec } from '../../../src/domain/clusters/cluster-spec';
 import { listMachineSets } from '../../../src/domain/clusters/list-machine-sets';
 import { listTenantPatches } from '../../../src/domain/clusters/list-tenant-patches';
-import { changesMachines, recordChange, type PlatformUpgrade } from '../../../src/domain/maintenance/maintenance-record';
+import {
+  changesMachines,
+  recordChange,
+  type PlatformUpgrade,
+} from '../../../src/domain/maintenance/maintenance-record';
 import type { RequestedRepair } from '../../../src/domain/machines/repair';
 import { NEWEST_CONFIG_REVISION } from '../../../src/domain/patch/config-revisions';
 import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
@@ -24,7 +28,7 @@ const WORKERS = { name: 'workers', role: 'worker', patches: [], labels: {}, anno
 export class Orders {
   private readonly work: PrismaTenantUnitOfWork;
   private readonly clusters = new ClusterRepository();
-private readonly machines = new ClusterMachineRepository();
+  private readonly machines = new ClusterMachineRepository();
   private readonly running = new OperationRepository();
   private readonly operations = new ClusterOperations(this.running, new PrismaOutbox());
 

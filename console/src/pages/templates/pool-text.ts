@@ -27,7 +27,8 @@ export function writePoolSize(
   index: number,
   { isAutoscaled, size, min, max }: PoolSize,
 ): string {
-  const [fixed, range] = [inClass(index, 'size'), inClass(index, 'autoscale')];
+  const fixed = inClass(index, 'size');
+  const range = inClass(index, 'autoscale');
   return isAutoscaled
     ? writeValue(writeValue(text, range, { min, max }), fixed, undefined)
     : writeField(hasField(text, range) ? writeValue(text, range, undefined) : text, fixed, size);

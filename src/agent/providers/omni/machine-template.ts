@@ -120,7 +120,8 @@ export class MachineTemplate {
 
   private sizeFor({ shape }: TemplateInput): Data {
     const { sizes } = this.template;
-    const [memoryGiB, diskGiB] = [shape.memoryBytes / GIB, shape.diskBytes / GIB];
+    const memoryGiB = shape.memoryBytes / GIB;
+    const diskGiB = shape.diskBytes / GIB;
     const size = sizes?.find(
       (one) => one.cpus >= shape.cpus && one.memoryGiB >= memoryGiB && one.diskGiB >= diskGiB,
     );

@@ -29,7 +29,8 @@ const UNIQUE_IDS = `${TEMPLATE}\nidsAreNeverReused: true`;
 let stored: Map<string, Uint8Array>;
 let cleanups: (() => unknown)[];
 beforeEach(() => {
-  [stored, cleanups] = [new Map(), []];
+  stored = new Map();
+  cleanups = [];
 });
 afterEach(async () => {
   for (const cleanup of cleanups.reverse()) {

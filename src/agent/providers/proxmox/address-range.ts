@@ -20,7 +20,9 @@ export function parseAddressRange(text: string): AddressRange | undefined {
   if (!isIPv4(from) || !isIPv4(to) || prefixLength < 8 || prefixLength > 30) {
     return undefined;
   }
-  const [first, last, size] = [toNumber(from), toNumber(to), 2 ** (32 - prefixLength)];
+  const first = toNumber(from);
+  const last = toNumber(to);
+  const size = 2 ** (32 - prefixLength);
   const network = first - (first % size);
   if (first === network || last < first || last >= network + size - 1 || last - first >= MAX_ADDRESSES) {
     return undefined;

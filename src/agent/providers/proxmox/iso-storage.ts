@@ -17,7 +17,8 @@ export class IsoStorage {
 
   /** Has the host download the image unless it is there, and returns its volume ID. */
   fetchTalos(api: ProxmoxApi, host: string, { talosVersion, schematicId }: WorkRequest): Promise<string> {
-    const [schematic, version] = [encodeURIComponent(schematicId), encodeURIComponent(talosVersion)];
+    const schematic = encodeURIComponent(schematicId);
+    const version = encodeURIComponent(talosVersion);
     // The metal platform does not read user data.
     const url = `${this.options.imageFactory}/image/${schematic}/v${version}/nocloud-amd64.iso`;
     const filename = `talos-${version}-${schematic}-nocloud-amd64.iso`.replace(/[^-\w.]/g, '_');

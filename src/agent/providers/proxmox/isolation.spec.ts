@@ -2,8 +2,13 @@ import type { FakeVm } from '../../../../test/fakes/proxmox/cluster';
 import { OWN_LINK_LOCAL, passes, type Packet } from '../../../../test/fakes/proxmox/filter-packet';
 import { NEVER, ProviderBench } from '../../../../test/fakes/proxmox/provider-bench';
 
-const [PEER, TENANT, OWN] = ['198.51.100.200', '198.51.100.201', '198.51.100.202'];
-const [LAN, INTERNET, GATEWAY, HOST] = ['198.51.100.50', '192.0.2.9', '198.51.100.1', '198.51.100.12'];
+const PEER = '198.51.100.200';
+const TENANT = '198.51.100.201';
+const OWN = '198.51.100.202';
+const LAN = '198.51.100.50';
+const INTERNET = '192.0.2.9';
+const GATEWAY = '198.51.100.1';
+const HOST = '198.51.100.12';
 const SETTINGS = { PROXMOX_SERVICE_CIDRS: '198.51.100.0/24' };
 
 const from = (source: string, proto: Packet['proto'], dport = 0): Packet => ({

@@ -17,7 +17,9 @@ async function crashAtEachChange(
   recover: (bench: ProviderBench, request: WorkRequest) => Promise<void>,
 ): Promise<number> {
   for (let step = 1; step <= MOST_CHANGES; step += 1) {
-    const [bench, request, crash] = [await ProviderBench.start(), aRequest(), new AbortController()];
+    const bench = await ProviderBench.start();
+    const request = aRequest();
+    const crash = new AbortController();
     try {
       await prepare(bench, request);
       let changes = 0;

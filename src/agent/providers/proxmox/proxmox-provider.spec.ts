@@ -308,7 +308,8 @@ describe('power and removal', () => {
   });
 
   it('a kept disk stays in a VM that cannot boot and counts as absent, until its time has passed', async () => {
-    const [long, short] = [await bench.create(), await bench.create()];
+    const long = await bench.create();
+    const short = await bench.create();
     await bench.deprovision({ ...long.request, keepDiskSeconds: 3600 });
     await bench.deprovision({ ...short.request, keepDiskSeconds: 0 });
     await bench.deprovision(long.request);
@@ -347,7 +348,8 @@ describe('the connection', () => {
   });
 
   it("with Proxmox's CA and a first host that is down, the second host answers", async () => {
-    const [dir, down] = [mkdtempSync(`${tmpdir()}/quorate-proxmox-`), (await ProviderBench.start()).fake];
+    const dir = mkdtempSync(`${tmpdir()}/quorate-proxmox-`);
+    const down = (await ProviderBench.start()).fake;
     const PROXMOX_URL = `${down.url},${fake.url}`;
     await down.close();
     writeFileSync(`${dir}/ca.pem`, fake.caPem);

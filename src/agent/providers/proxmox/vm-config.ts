@@ -53,7 +53,9 @@ export const addressOf = ({ ipconfig0 }: VmConfig): string | undefined =>
 export function identityOf(config: VmConfig): VmIdentity | undefined {
   const field = (key: string): string =>
     Buffer.from(propertyOf(config.smbios1, key) ?? '', 'base64').toString();
-  const [uuid, family, version] = [uuidOf(config), field('family'), field('version')];
+  const uuid = uuidOf(config);
+  const family = field('family');
+  const version = field('version');
   if (uuid !== field('serial') || !family.startsWith(OWNER)) {
     return undefined;
   }

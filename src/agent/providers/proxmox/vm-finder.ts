@@ -104,7 +104,8 @@ export class VmFinder {
     const { hosts, guests } = await this.listGuests(api);
     const { ids } = this;
     const isCandidate = ({ pool, vmid }: Guest): boolean => pool === this.options.pool || ids.has(vmid);
-    const [vms, unread]: [ReadVm[], UnreadVm[]] = [[], []];
+    const vms: ReadVm[] = [];
+    const unread: UnreadVm[] = [];
     const wanted = guests.filter((guest) => guest.type === 'qemu' && (isThorough || isCandidate(guest)));
     await inBatches(wanted, async (guest) => {
       const vm = await this.read(api, guest, hosts);

@@ -62,7 +62,10 @@ async function* linesOf(file: string): AsyncGenerator<string> {
 
 /** Verifies the hash chain of an audit export. A file that cannot be read throws, instead of failing the check. */
 export async function verifyExport(file: string): Promise<ExportVerdict> {
-  let [line, seq, hash, tenantId]: [number, number, string, string | undefined] = [0, 0, GENESIS, undefined];
+  let line = 0;
+  let seq = 0;
+  let hash = GENESIS;
+  let tenantId: string | undefined;
   let end: ExportEnd | undefined;
   const wrong = (reason: string): ExportVerdict => ({ intact: false, line, reason });
   for await (const text of linesOf(file)) {
@@ -90,7 +93,9 @@ export async function verifyExport(file: string): Promise<ExportVerdict> {
     if (row.hash !== hashOf(hash, row as AuditLine)) {
       return wrong(`row ${String(row.seq)} was changed`);
     }
-    [seq, hash, tenantId] = [row.seq, row.hash, row.tenantId];
+    seq = row.seq;
+    hash = row.hash;
+    tenantId = row.tenantId;
   }
   line += 1;
   return end === undefined ? wrong('the export is truncated: no end marker') : { intact: true, end };

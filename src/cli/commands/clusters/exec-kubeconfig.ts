@@ -27,10 +27,18 @@ export async function execKubeconfig(
     command: process.execPath,
     args: [
       COMMAND_PATH,
-      ...['credential', 'kubernetes', '--cluster', cluster, '--endpoint', endpoint, '--tenant', tenant],
+      'credential',
+      'kubernetes',
+      '--cluster',
+      cluster,
+      '--endpoint',
+      endpoint,
+      '--tenant',
+      tenant,
       ...(context === undefined ? [] : ['--context', context]),
       // The token is looked up on each use, and may belong to someone else by then.
-      ...['--user', user],
+      '--user',
+      user,
     ],
     env: [{ name: 'QUORATE_DATA_DIR', value: dataDir }],
     installHint:

@@ -119,7 +119,8 @@ function merge(
   put('context', { cluster: name, user: name, ...(old.context === undefined && { namespace: 'default' }) });
   files.set(primary, ['current-context'], name);
   files.save();
-  const [before, now] = [userOf(oldExec), userOf(exec)];
+  const before = userOf(oldExec);
+  const now = userOf(exec);
   if (before !== undefined && before !== now) {
     return `Replaced the context ${name} of ${before} in ${home} with one for ${now ?? ''}`;
   }

@@ -16,7 +16,10 @@ const EXPORT = {
   warnings: ['It holds tokens.'],
 };
 const backup = (id: string, hour: number, rest: object = {}): object => ({
-  ...{ id, takenAt: `2026-12-17T0${hour}:00:00.000Z`, broken: null, abandoned: false },
+  id,
+  takenAt: `2026-12-17T0${hour}:00:00.000Z`,
+  broken: null,
+  abandoned: false,
   ...rest,
 });
 const GONE = { status: 404, body: { code: 'CLUSTER_NOT_FOUND', title: 'Cluster not found' } };

@@ -46,7 +46,9 @@ test('release withdraw and restore name the release as the server does', async (
 
 test('setting one field of a version policy leaves the others unchanged', async () => {
   const found = {
-    ...{ scope: 'tenant', subject: 'acme', version: 3 },
+    scope: 'tenant',
+    subject: 'acme',
+    version: 3,
     policy: { managedMinimum: '1.13.0', supportGraceDays: 9 },
     effective: { managedMinimum: '1.13.0', supportGraceDays: 9, endOfSupport: 'warn' },
   };
@@ -59,7 +61,9 @@ test('setting one field of a version policy leaves the others unchanged', async 
   const set = ['--managed-minimum', '', '--only', '1.13.9,1.14.0', '--prereleases', 'refuse'];
   expect(await terminal.run('release', 'policy', 'tenant/acme', ...set)).toBe(0);
   expect(server.asked.at(-1)?.body).toEqual({
-    ...{ supportGraceDays: 9, talosVersions: ['1.13.9', '1.14.0'], allowPrereleases: false },
+    supportGraceDays: 9,
+    talosVersions: ['1.13.9', '1.14.0'],
+    allowPrereleases: false,
   });
   expect(await terminal.run('release', 'policy', 'acme')).toBe(2);
   expect(terminal.stderr).toContain('tenant/NAME');
@@ -98,8 +102,14 @@ test('fleet shows what clusters wait for and how long, and lists the clusters wi
 
 test('a fleet upgrade is previewed, started and paused', async () => {
   const run = {
-    ...{ id: 'u-1', talosVersion: '1.13.9', kubernetesVersion: null, state: 'Running', reason: 'a hole' },
-    ...{ message: 'stage 1 of 3', by: 'token:ann', startedAt: '2026-06-01T11:55:00.000Z' },
+    id: 'u-1',
+    talosVersion: '1.13.9',
+    kubernetesVersion: null,
+    state: 'Running',
+    reason: 'a hole',
+    message: 'stage 1 of 3',
+    by: 'token:ann',
+    startedAt: '2026-06-01T11:55:00.000Z',
   };
   const line = ['fleet', 'upgrade', 'start', '--talos', 'v1.13.9', '--reason', 'a hole', '--stages', '2,5%'];
   server.on('POST fleet/upgrades', {
@@ -110,8 +120,13 @@ test('a fleet upgrade is previewed, started and paused', async () => {
   server.on('POST fleet/upgrades', { status: 201, body: run });
   expect(await terminal.run(...line, '--only', 'acme, globex')).toBe(0);
   expect(server.asked.at(-1)?.body).toEqual({
-    ...{ talosVersion: 'v1.13.9', tenants: ['acme', 'globex'], stages: ['2', '5%'], soakSeconds: 3600 },
-    ...{ atOnce: 5, stopAfter: 1, reason: 'a hole' },
+    talosVersion: 'v1.13.9',
+    tenants: ['acme', 'globex'],
+    stages: ['2', '5%'],
+    soakSeconds: 3600,
+    atOnce: 5,
+    stopAfter: 1,
+    reason: 'a hole',
   });
   server.on('POST fleet/upgrades/u-1:pause', { body: { ...run, state: 'Paused' } });
   expect(await terminal.run('fleet', 'upgrade', 'pause', 'u-1')).toBe(0);
@@ -238,16 +253,14 @@ describe('ways out of an outage', () => {
 
 test('platform standby set sends only the given flags, and shows the pools and held standbys', async () => {
   const pool = {
-    ...{
-      size: 'xs',
-      provider: 'default',
-      count: 2,
-      ready: 1,
-      building: 1,
-      hits: 7,
-      misses: 3,
-      problem: null,
-    },
+    size: 'xs',
+    provider: 'default',
+    count: 2,
+    ready: 1,
+    building: 1,
+    hits: 7,
+    misses: 3,
+    problem: null,
     talos: { version: '1.13.9', chosen: null },
     kubernetes: { version: '1.34.3', chosen: '1.34' },
     idle: { machines: 2, cpus: 2, memoryBytes: 2 ** 32, diskBytes: 0 },

@@ -19,7 +19,8 @@ export async function logInByBrowser(
   { issuer, tenant, cluster }: BrowserLogin,
 ): Promise<string> {
   const { createHash, randomBytes } = await import('node:crypto');
-  const [verifier, state] = [randomBytes(32).toString('base64url'), randomBytes(16).toString('base64url')];
+  const verifier = randomBytes(32).toString('base64url');
+  const state = randomBytes(16).toString('base64url');
   const answer = await openPort();
   try {
     const asked = new URL(`${server.endpoint}/api/v1/auth/login`);

@@ -38,7 +38,8 @@ export async function runChange<R extends ChangeRoute>(
 ): Promise<void> {
   const { terminal, api } = session;
   // These routes differ only in their input, which the signature has checked.
-  const [route, input] = [given as 'templates:sync', typed as Input<'post', 'templates:sync'>];
+  const route = given as 'templates:sync';
+  const input = typed as Input<'post', 'templates:sync'>;
   durationFlag('--timeout', flags.timeout);
   if (flags.dryRun === true) {
     const preview = await api.dryRun(route, input);

@@ -89,7 +89,9 @@ const namedOnce = (value: ConfigMap): ConfigMap =>
 test('merging is associative', () => {
   fc.assert(
     fc.property(config, config, config, (a, b, c) => {
-      const [x, y, z] = [namedOnce(a), namedOnce(b), namedOnce(c)];
+      const x = namedOnce(a);
+      const y = namedOnce(b);
+      const z = namedOnce(c);
       expect(plain(merge(merge(x, y), z))).toEqual(plain(merge(x, merge(y, z))));
     }),
     { numRuns: 100 },

@@ -3,9 +3,19 @@ import { PLACEHOLDER_SECRETS } from './placeholder-secrets';
 import { upgradeInstaller } from './upgrade-installer';
 
 const INPUT: MachineConfigInput = {
-  ...{ clusterName: 'a', role: 'worker', hostname: 'a', endpoint: 'https://a.test:443', certSANs: [] },
-  ...{ talosVersion: '1.13.9', contractVersion: '1.9.0', kubernetesVersion: '1.33.4', schematicId: 'own' },
-  ...{ installDisk: '/dev/sda', skipNodeRegistration: false, secrets: PLACEHOLDER_SECRETS, patches: [] },
+  clusterName: 'a',
+  role: 'worker',
+  hostname: 'a',
+  endpoint: 'https://a.test:443',
+  certSANs: [],
+  talosVersion: '1.13.9',
+  contractVersion: '1.9.0',
+  kubernetesVersion: '1.33.4',
+  schematicId: 'own',
+  installDisk: '/dev/sda',
+  skipNodeRegistration: false,
+  secrets: PLACEHOLDER_SECRETS,
+  patches: [],
 };
 
 const patched = (image: string, secureBoot: boolean): MachineConfigInput => ({

@@ -18,7 +18,8 @@ import { V1ALPHA1_RULES } from './v1alpha1-rules';
 /** Checks the fields against the table of each minor version. `validateDocuments` checks the types of older fields. */
 function checkFields({ document, contract }: RuleContext): Finding[] {
   const { kind } = identityOf(document);
-  const [shape, path] = [shapeAt(kind, []), kind === '' ? [] : [kind]];
+  const shape = shapeAt(kind, []);
+  const path = kind === '' ? [] : [kind];
   // A kind that is too new is reported as such, and not field by field.
   if (shape === undefined || shape.since > contract) {
     return [];

@@ -22,7 +22,8 @@ export function awaitedWorkers(
 
 export function autoscalingConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const pools = snapshot.sets.filter(({ autoscale }) => autoscale !== undefined);
-  const [last, hold] = [snapshot.cluster.poolNodes, whyHeld(snapshot)];
+  const last = snapshot.cluster.poolNodes;
+  const hold = whyHeld(snapshot);
   if (pools.length === 0) {
     return [];
   }

@@ -26,7 +26,8 @@ export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     return [];
   }
   const [status, reason] = REASONS[standing];
-  const [seconds, wanted] = [age.intervalMs / 1000, wantedBackupSeconds(spec)];
+  const seconds = age.intervalMs / 1000;
+  const wanted = wantedBackupSeconds(spec);
   const message = [
     newestAt === undefined
       ? 'no etcd backup exists yet'

@@ -12,7 +12,13 @@ import type { ClusterPlan } from '../model/cluster-plan';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { findStepRules, STEP_RULES } from '../model/step-rules';
 import type { Explain } from '../model/plan';
-import { activeMachines, controlPlaneSet, type ClusterSnapshot, type MachineView, type RecoveryView } from '../model/cluster-snapshot';
+import {
+  activeMachines,
+  controlPlaneSet,
+  type ClusterSnapshot,
+  type MachineView,
+  type RecoveryView,
+} from '../model/cluster-snapshot';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { isPlatformUpgradeOpen } from '../observe/changes/platform-work';
@@ -112,7 +118,8 @@ function evaluateSets(snapshot: ClusterSnapshot): string[] {
   const outdated = snapshot.requests.filter((r) => r.outdated && r.deprovisionRequestedAt === undefined);
   return [
     ...snapshot.sets.flatMap(({ id, name, replicas, retired }) => {
-      const [count, wanted] = [machines.filter(({ setId }) => setId === id).length, retired ? 0 : replicas];
+      const count = machines.filter(({ setId }) => setId === id).length;
+      const wanted = retired ? 0 : replicas;
       return count > wanted
         ? [
             `${name} has ${counted(count, 'machine')}, but the template specifies ${wanted}, so ${count - wanted} would be wiped`,

@@ -7,7 +7,14 @@
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
-import { activeMachines, controlPlaneSet, type BlockedDrain, type ClusterSnapshot, type NodeDrain, type MachineView } from '../model/cluster-snapshot';
+import {
+  activeMachines,
+  controlPlaneSet,
+  type BlockedDrain,
+  type ClusterSnapshot,
+  type NodeDrain,
+  type MachineView,
+} from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/changes/observe-talos-versions';
@@ -128,7 +135,10 @@ function deferDrain(
   const { id: machineId, hostname } = machine;
   const earlier = currentBlock(snapshot, kind);
   const block = {
-    ...{ machineId, kind, goal: goalOf(snapshot, machine, kind), budgets },
+    machineId,
+    kind,
+    goal: goalOf(snapshot, machine, kind),
+    budgets,
     ...(kind === 'config' && holdsTenantChange(snapshot, machine) && { holdsTenantChange: true as const }),
   };
   const fields = { ...block, since: earlier?.since ?? snapshot.now, isRepeat: earlier !== undefined };

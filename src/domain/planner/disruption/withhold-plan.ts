@@ -41,7 +41,8 @@ function withhold(
   refusal: Pick<Refusal, 'reason' | 'arithmetic'>,
 ): ClusterPlan {
   const { summary, next, refused } = plan.explain;
-  const goesAhead = ({ type }: { readonly type: string }): boolean => findStepRules(type)?.runsDuring === 'everyHold';
+  const goesAhead = ({ type }: { readonly type: string }): boolean =>
+    findStepRules(type)?.runsDuring === 'everyHold';
   const held = next
     .filter((one) => !goesAhead(one))
     .map(({ type, target }) => ({ action: type, target, ...refusal }));

@@ -6,7 +6,9 @@ import { MANIFEST_RETRY_MS, MANIFEST_LATEST_MS, MANIFEST_STEP_MS } from './plan-
 const ready = (): SnapshotBuilder =>
   aCluster(1).with({ bootstrappedAt: T0, wasReady: true }).machine('a', 'ready');
 const manifest = (over: Partial<ManifestView> = {}): ManifestView => ({
-  ...{ name: 'm', mode: 'full', need: 'application' },
+  name: 'm',
+  mode: 'full',
+  need: 'application',
   ...over,
 });
 const applied = { need: 'nothing', appliedAt: T0 } as const;

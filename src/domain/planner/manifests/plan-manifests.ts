@@ -3,7 +3,12 @@ import { ACCESS_MANIFEST } from '../../access/access-manifest';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { activeMachines, controlPlaneSet, type ClusterSnapshot, type ManifestView } from '../model/cluster-snapshot';
+import {
+  activeMachines,
+  controlPlaneSet,
+  type ClusterSnapshot,
+  type ManifestView,
+} from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST } from '../../konnectivity/agent-manifests';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';

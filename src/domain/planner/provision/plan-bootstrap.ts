@@ -127,5 +127,7 @@ function pin(machines: readonly MachineView[], insteadOf: string | null): Contri
 /** A machine that is being replaced is not bootstrapped again: a failing bootstrap would block its replacement. */
 export function skipBootstrapOnRemediated(steps: readonly ClusterStep[]): readonly ClusterStep[] {
   const leaving = steps.filter(({ type }) => type === 'Remediate').map(({ target }) => target);
-  return steps.filter(({ type, target }) => STEP_RULES[type].effect !== 'startsEtcd' || !leaving.includes(target));
+  return steps.filter(
+    ({ type, target }) => STEP_RULES[type].effect !== 'startsEtcd' || !leaving.includes(target),
+  );
 }

@@ -14,5 +14,8 @@ export const planGatewayPort = ({ cluster }: ClusterSnapshot): Contribution =>
     : NOTHING;
 
 /** Delays configs until the cluster has its gateway port. The port is part of them, so they would be rolled out twice. */
-export const configsAfterGatewayPort = ({ cluster }: ClusterSnapshot, steps: readonly ClusterStep[]): readonly ClusterStep[] =>
+export const configsAfterGatewayPort = (
+  { cluster }: ClusterSnapshot,
+  steps: readonly ClusterStep[],
+): readonly ClusterStep[] =>
   cluster.needsGatewayPort === true ? steps.filter(({ type }) => type !== 'ApplyConfig') : steps;

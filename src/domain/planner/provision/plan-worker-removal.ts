@@ -111,7 +111,8 @@ const firstToGiveWay = (snapshot: ClusterSnapshot): MachineSetView | undefined =
 
 function paceRoll(snapshot: ClusterSnapshot, set: MachineSetView, emptying: number): Pace {
   const { old } = poolRequests(snapshot, set);
-  const [ready, maxSurge] = [countReady(snapshot, set), maxSurgeOf(set)];
+  const ready = countReady(snapshot, set);
+  const maxSurge = maxSurgeOf(set);
   const spare =
     shrinksToo(snapshot, set) && ready < set.replicas
       ? 0

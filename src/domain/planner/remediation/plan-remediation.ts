@@ -30,7 +30,11 @@ import {
   requestOf,
   type No,
 } from './replacement-rules';
-import { healthProblems, needsRestartForWipe, type HealthProblem } from '../observe/health/unhealthy-machines';
+import {
+  healthProblems,
+  needsRestartForWipe,
+  type HealthProblem,
+} from '../observe/health/unhealthy-machines';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {

@@ -22,7 +22,8 @@ function planAfter(probes: readonly Partial<MachineFacts>[], values: Partial<Clu
   const healthy = given.build().machines[0]?.facts as MachineFacts;
   let known: Known = { history: {} };
   probes.forEach((seen, minute) => {
-    const [facts, factsAt] = [{ ...healthy, ...seen }, later(minute * 60_000)];
+    const facts = { ...healthy, ...seen };
+    const factsAt = later(minute * 60_000);
     known = { facts, factsAt, history: remember(known, facts, 'control-plane', factsAt) };
   });
   return planCluster(

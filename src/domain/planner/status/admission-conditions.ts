@@ -2,7 +2,11 @@
 import type { BlockingWebhook } from '../../kubernetes/blocking-webhooks';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { blockingWebhooks, stalledControllers, webhookThatBlocks } from '../observe/health/observe-controllers';
+import {
+  blockingWebhooks,
+  stalledControllers,
+  webhookThatBlocks,
+} from '../observe/health/observe-controllers';
 
 export const EXCLUDE_SYSTEM = "exclude kube-system with the webhook's namespaceSelector";
 const SPREAD = 'run its pods on two Nodes with a PodDisruptionBudget, or exclude nodes and pods/eviction';

@@ -15,7 +15,8 @@ export function lookAhead(snapshot: ClusterSnapshot, plan: ClusterPlan, limitMs:
     return limitMs;
   }
   // A binary search finds when the plan changes, because a deadline that has passed stays passed.
-  let [same, other] = [0, limitMs];
+  let same = 0;
+  let other = limitMs;
   while (other - same > 1) {
     const middle = Math.floor((same + other) / 2);
     [same, other] = isSame(middle) ? [middle, other] : [same, middle];

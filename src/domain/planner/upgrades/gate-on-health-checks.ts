@@ -58,7 +58,9 @@ export const afterHealthChecks =
 
 /** A drained or unhealthy machine is upgraded without the health checks, because it may be why one fails. */
 function beginsDisruption({ machines }: ClusterSnapshot, { type, target }: ClusterStep): boolean {
-  const machine = STEP_RULES[type].awaitsHealthChecks ? machines.find(({ hostname }) => hostname === target) : undefined;
+  const machine = STEP_RULES[type].awaitsHealthChecks
+    ? machines.find(({ hostname }) => hostname === target)
+    : undefined;
   return (
     machine !== undefined &&
     isMachineReady(machine) &&

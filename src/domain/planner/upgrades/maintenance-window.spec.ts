@@ -7,7 +7,8 @@ import { planCluster } from '../plan-cluster';
 import { isSettled } from '../status/condition-queries';
 
 /** The snapshots are taken at 01:00 UTC. */
-const [OPEN, CLOSED] = ['00:30', '03:00'];
+const OPEN = '00:30';
+const CLOSED = '03:00';
 
 function cluster(
   start: string,

@@ -14,10 +14,13 @@ const HOUR = 60 * MINUTE;
 const windowAt = (start: string): Partial<ClusterSpec> => ({
   maintenanceWindow: { days: WEEKDAYS, start, timeZone: 'UTC', durationSeconds: 3600, excludedDates: [] },
 });
-const [OPEN, CLOSED] = [windowAt('00:30'), windowAt('03:00')];
+const OPEN = windowAt('00:30');
+const CLOSED = windowAt('03:00');
 const OLD = { talosVersion: '1.13.8' };
 const PLATFORMS: MaintenanceView = {
-  ...{ requested: 0, settled: 0, upgradedAt: ago(30 * MINUTE) },
+  requested: 0,
+  settled: 0,
+  upgradedAt: ago(30 * MINUTE),
   platformVersions: ['talosVersion', 'kubernetesVersion'],
 };
 const ASKED = { requested: 1, requestedAt: ago(1000) };
@@ -95,8 +98,13 @@ const drainedFor = (minutes: number, budgets = ['shop/db']): object => ({
 });
 const blocked = (more: Partial<BlockedDrain> = {}): { blockedDrain: BlockedDrain } => ({
   blockedDrain: {
-    ...{ machineId: 'w', kind: 'upgrade', goal: A_SPEC.talosVersion, budgets: ['shop/db'] },
-    ...{ since: ago(10 * MINUTE), at: ago(10 * MINUTE), ...more },
+    machineId: 'w',
+    kind: 'upgrade',
+    goal: A_SPEC.talosVersion,
+    budgets: ['shop/db'],
+    since: ago(10 * MINUTE),
+    at: ago(10 * MINUTE),
+    ...more,
   },
 });
 const NEEDS_REBOOT = {

@@ -26,7 +26,8 @@ export function dedupeManifests(
   };
   for (const owner of owners) {
     const entries = patchesOf(owner).flatMap((entry) => {
-      const [documents, before] = [readEntry(entry, files), notes.length];
+      const documents = readEntry(entry, files);
+      const before = notes.length;
       for (const list of documents.map((one) => one.getIn(['cluster', 'inlineManifests'])).filter(isSeq)) {
         list.items = list.items.filter((item) => isFirst(item, owner));
       }

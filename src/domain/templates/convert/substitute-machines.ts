@@ -62,7 +62,8 @@ export class MachineSubstitution {
   }
 
   private replaceClass(set: YAMLMap): void {
-    const [source, path] = [classOf(set), `${pathOf(set)}.machineClass`];
+    const source = classOf(set);
+    const path = `${pathOf(set)}.machineClass`;
     const own = findClass(source, this.target);
     const chosen =
       chooseClass({ set: setNameOf(set), source, isAvailable: own !== undefined }, this.target) ?? own;

@@ -49,7 +49,8 @@ export function readAuthorizedNetworks(fields: Fields): string[] | undefined {
 /** Says what an entry admits, if its prefix length may be cut off or missing. */
 function explainNetwork(text: string, network: Prefix): Omit<Fault, 'path'> | undefined {
   const { bytes, bits } = network;
-  const [length, family] = [8 * bytes.length, bytes.length === 4 ? 'IPv4' : 'IPv6'];
+  const length = 8 * bytes.length;
+  const family = bytes.length === 4 ? 'IPv4' : 'IPv6';
   const size =
     length === 32 ? `${(2 ** (32 - bits)).toLocaleString('en-US')} addresses` : `2^${128 - bits} addresses`;
   const admitted = bits === 0 ? `every ${family} address` : size;

@@ -30,7 +30,8 @@ function stateOf({ size = 2, team, kubernetes = '1.36.3', hasGpus, patches = '' 
 
 /** What the last of these writes is warned of, for a cluster that a file created. */
 function warnings(writes: readonly Write[]): string[] {
-  let [record, before]: [WriterRecord, ClusterState | undefined] = [{}, undefined];
+  let record: WriterRecord = {};
+  let before: ClusterState | undefined;
   let found: string[] = [];
   for (const [kind, values] of [['file', {}] as const, ...writes]) {
     const change: Change = { before, after: stateOf(values), digest: String };

@@ -167,8 +167,18 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
     return this.end(task, { dueAt: dueAt ?? null, failures: 0, lastError: null }, async (tx) => {
       await tx.etcdBackup.create({
         data: {
-          ...{ id, tenantId, clusterId, clusterName, managed, takenAt, reason, verifiedAt, sha256 },
-          ...{ talosVersion, kubernetesVersion, readDueAt: new Date(verifiedAt.getTime() + FIRST_READ_MS) },
+          id,
+          tenantId,
+          clusterId,
+          clusterName,
+          managed,
+          takenAt,
+          reason,
+          verifiedAt,
+          sha256,
+          talosVersion,
+          kubernetesVersion,
+          readDueAt: new Date(verifiedAt.getTime() + FIRST_READ_MS),
           snapshotBytes: BigInt(snapshotBytes),
           storedBytes: BigInt(storedBytes),
         },

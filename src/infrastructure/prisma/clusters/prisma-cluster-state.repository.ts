@@ -1,5 +1,19 @@
 import type { GateReason, RemediationOutcome } from '../../../domain/planner/model/cluster-step';
-import type { BlockedDrain, BootstrapManifests, DiscoveryCheck, NodeDrain, EtcdUpkeep, HealthCheckRound, ImageReplacement, MachineSetView, MembershipChange, NodeTask, ResetAttempts, SentUpgrade, WorkloadRestart } from '../../../domain/planner/model/cluster-snapshot';
+import type {
+  BlockedDrain,
+  BootstrapManifests,
+  DiscoveryCheck,
+  NodeDrain,
+  EtcdUpkeep,
+  HealthCheckRound,
+  ImageReplacement,
+  MachineSetView,
+  MembershipChange,
+  NodeTask,
+  ResetAttempts,
+  SentUpgrade,
+  WorkloadRestart,
+} from '../../../domain/planner/model/cluster-snapshot';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
 import type { Repair } from '../../../domain/machines/repair';

@@ -121,7 +121,8 @@ async function replay(
   entries: AsyncIterable<JournalEntry> | Iterable<JournalEntry>,
 ): Promise<{ records: number; until: string | undefined; gaps: string[] }> {
   const gaps: string[] = [];
-  let [records, until] = [0, undefined as string | undefined];
+  let records = 0;
+  let until = undefined as string | undefined;
   let guard = await liftGuards(client);
   for await (const entry of entries) {
     if ('gap' in entry) {
@@ -139,7 +140,8 @@ async function replay(
     const conflict = (table: string): unknown =>
       gaps.push(`${entry.name} has a row of ${table} that conflicts with an older one`);
     await fill(new Batch(client, conflict), lines);
-    [records, until] = [records + 1, head.at];
+    records = records + 1;
+    until = head.at;
   }
   await guard();
   return { records, until, gaps };
@@ -185,7 +187,8 @@ class Batch {
   async write(): Promise<void> {
     const { client, lines, conflict } = this;
     const [first] = lines;
-    [this.lines, this.bytes] = [[], 0];
+    this.lines = [];
+    this.bytes = 0;
     if (first === undefined) {
       return;
     }

@@ -51,7 +51,11 @@ export class PrismaRecoveredClusters {
         .digest('hex')
         .slice(0, 8);
       return {
-        ...{ id, tenantId, name: `${tenants.get(tenantId)}/${name}`, message, steps },
+        id,
+        tenantId,
+        name: `${tenants.get(tenantId)}/${name}`,
+        message,
+        steps,
         agrees: verdict?.status === 'True',
         ...(verdict && { code }),
       };
@@ -66,7 +70,9 @@ export class PrismaRecoveredClusters {
     const found = await this.system.machine.findMany({
       where: {
         providerId: { in: providers.map(({ id }) => id) },
-        ...{ clusterId: null, requestId: null, goneAt: null },
+        clusterId: null,
+        requestId: null,
+        goneAt: null,
       },
       orderBy: { providerMachineRef: 'asc' },
     });

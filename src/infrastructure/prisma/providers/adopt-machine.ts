@@ -46,8 +46,13 @@ export function adoptMachine(
     const { count } = await tx.machine.updateMany({
       where: { id: machineId, tenantId, clusterId: null, requestId: null },
       data: {
-        ...{ requestId, clusterId, hostname, machineSetId: set.machineSetId },
-        ...{ configHash: 'unknown', configAppliedAt: new Date(), factsAt: null },
+        requestId,
+        clusterId,
+        hostname,
+        machineSetId: set.machineSetId,
+        configHash: 'unknown',
+        configAppliedAt: new Date(),
+        factsAt: null,
         kubernetes: kubernetesVersions ? json({ versions: kubernetesVersions }) : Prisma.DbNull,
       },
     });
@@ -60,8 +65,15 @@ export function adoptMachine(
       where: { id: requestId },
       update: provisioned,
       create: {
-        ...{ id: requestId, tenantId, orderedBy, clusterId, providerId, requestSetId: set.id },
-        ...{ ...provisioned, leaseExpiresAt, fencingToken },
+        id: requestId,
+        tenantId,
+        orderedBy,
+        clusterId,
+        providerId,
+        requestSetId: set.id,
+        ...provisioned,
+        leaseExpiresAt,
+        fencingToken,
         spec: spec as Prisma.InputJsonValue,
       },
     });

@@ -64,7 +64,8 @@ async function withLinkState({ talosEndpoint }: TalosTarget, facts: MachineFacts
 
 /** Measures the longest stall of this process, in milliseconds. */
 function watchForRest(): { longestMs(): number } {
-  let [at, longest] = [performance.now(), 0];
+  let at = performance.now();
+  let longest = 0;
   const beat = (): void => {
     const now = performance.now();
     longest = Math.max(longest, now - at);

@@ -32,7 +32,7 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
   ) {}

@@ -44,7 +44,7 @@ export class RepairMachineHandler implements ICommandHandler<RepairMachine> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
     private readonly repository: OperationRepository,
     private readonly notices: OperatorNotices,

@@ -33,7 +33,7 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
   ) {}

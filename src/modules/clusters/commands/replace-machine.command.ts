@@ -33,7 +33,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
     private readonly repository: OperationRepository,
     private readonly notices: OperatorNotices,

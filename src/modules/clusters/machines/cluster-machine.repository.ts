@@ -109,7 +109,10 @@ async function withMarks(tx: TenantTx, rows: readonly StoredMachine[]): Promise<
     marks: marks
       .filter((m) => m.machineId === row.id && m.clusterId === row.clusterId)
       .map(({ kind, by, at, reason, isOverride }) => ({
-        ...{ kind: kind as MarkKind, by, at, reason },
+        kind: kind as MarkKind,
+        by,
+        at,
+        reason,
         ...(isOverride === true && { isOverride }),
       })),
   }));

@@ -2,7 +2,14 @@ import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page, PageRequest } from '../../../platform/http/paging';
 import { GetMaintenance, type ClusterMaintenance } from '../../maintenance/get-maintenance.query';
 import { TenantUnitOfWork, type TenantReader } from '../../../database/tenant-unit-of-work';
-import type { ClusterFilter, ClusterGroup, ClusterMachineRow, ClusterOverview, ClusterRow, ReplacementRow } from '../cluster-rows';
+import type {
+  ClusterFilter,
+  ClusterGroup,
+  ClusterMachineRow,
+  ClusterOverview,
+  ClusterRow,
+  ReplacementRow,
+} from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing } from '../existing-cluster';
@@ -116,7 +123,7 @@ export class ExplainClusterHandler implements IQueryHandler<ExplainCluster> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly queries: QueryBus,
   ) {}
 
@@ -145,7 +152,7 @@ export class ListClusterMachinesHandler implements IQueryHandler<ListClusterMach
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
   ) {}
 
   execute({ tenantId, cluster, page }: ListClusterMachines): Promise<Page<ClusterMachineRow>> {

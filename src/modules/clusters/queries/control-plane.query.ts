@@ -2,7 +2,11 @@ import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { PageRequest } from '../../../platform/http/paging';
 import { BackupRepository, type ListedBackup } from '../../backups/backup.repository';
 import { GetMaintenance } from '../../maintenance/get-maintenance.query';
-import { MAINTENANCE_KINDS, OperationRepository, type OperationRow } from '../../operations/operation.repository';
+import {
+  MAINTENANCE_KINDS,
+  OperationRepository,
+  type OperationRow,
+} from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, type Caller } from '../machines/admit-to-machine';
 import type { ClusterMachineRow } from '../cluster-rows';
@@ -36,7 +40,7 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly operations: OperationRepository,
     private readonly backups: BackupRepository,
     private readonly inspector: ClusterInspector,

@@ -2,12 +2,25 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { RequestedRepair } from '../../../domain/machines/repair';
 import type { Objection } from '../../../domain/planner/disruption/operator-requests';
 import { checkDefragmentation, checkMachineAction } from '../../../domain/planner/status/check-actions';
-import { previewDefragmentation, previewApprovedDeletion, previewForcedEnd, previewOverride, previewRepair, previewReplacement, previewResume } from '../../../domain/preview/dry-run';
+import {
+  previewDefragmentation,
+  previewApprovedDeletion,
+  previewForcedEnd,
+  previewOverride,
+  previewRepair,
+  previewReplacement,
+  previewResume,
+} from '../../../domain/preview/dry-run';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, admitToMachine, admitToPause, type Caller } from '../machines/admit-to-machine';
-import { refuseMaintenance, admitToForcedEnd, refuseUnlessForceable, refuseUnlessReplaceable } from '../machines/check-machine-end';
+import {
+  refuseMaintenance,
+  admitToForcedEnd,
+  refuseUnlessForceable,
+  refuseUnlessReplaceable,
+} from '../machines/check-machine-end';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseRepair } from '../evaluate-cluster-actions';
@@ -69,7 +82,7 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
-private readonly machines: ClusterMachineRepository,
+    private readonly machines: ClusterMachineRepository,
     private readonly operations: OperationRepository,
     private readonly inspector: ClusterInspector,
   ) {}
@@ -77,10 +90,7 @@ private readonly machines: ClusterMachineRepository,
   async execute({ tenantId, caller, verb, ...asked }: PreviewMachineAction): Promise<CheckedPreview> {
     const { cluster, machine, items } = await this.work.run(tenantId, async (tx) => {
       const row = existing(await this.clusters.find(tx, asked.cluster), asked.cluster);
-      const found = existingMachine(
-        await this.machines.findByName(tx, row.id, asked.machine),
-        asked.machine,
-      );
+      const found = existingMachine(await this.machines.findByName(tx, row.id, asked.machine), asked.machine);
       if (verb === 'force-end') {
         admitToForcedEnd(caller, row, found);
         refuseUnlessForceable(row, found, asked.isOverride);

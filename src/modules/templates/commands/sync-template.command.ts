@@ -103,7 +103,8 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     cluster: ClusterRow,
     source: TemplateSource,
   ): Promise<OperationRow> {
-    const [record, writer] = [cluster.writers ?? {}, writerOf(invocation, source)];
+    const record = cluster.writers ?? {};
+    const writer = writerOf(invocation, source);
     const writers =
       writer !== undefined && isTakeover(record, writer)
         ? recordWrite(record, changeOf({ spec: cluster.spec, existing: cluster }), writer)

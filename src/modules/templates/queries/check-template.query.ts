@@ -27,4 +27,3 @@ export class CheckTemplateHandler implements IQueryHandler<CheckTemplate> {
     return this.work.run(tenantId, (tx) => this.planner.plan(tx, compiled, options));
   }
 }
-

@@ -1,7 +1,15 @@
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
-import type { ConversionTarget, MachineChoices, TargetClass } from '../../../domain/templates/convert/conversion-target';
-import { similarSize, type Conversion, type ManagedOptions } from '../../../domain/templates/convert/convert-to-managed';
+import type {
+  ConversionTarget,
+  MachineChoices,
+  TargetClass,
+} from '../../../domain/templates/convert/conversion-target';
+import {
+  similarSize,
+  type Conversion,
+  type ManagedOptions,
+} from '../../../domain/templates/convert/convert-to-managed';
 import { normalizeClassName } from '../../../domain/templates/read/read-machine-source';
 import { listOffers } from '../../../domain/version/offer-talos';
 import { ClusterRepository } from '../../clusters/cluster.repository';
@@ -38,7 +46,7 @@ export class ConvertTemplateHandler implements IQueryHandler<ConvertTemplate> {
     private readonly work: TenantUnitOfWork,
     private readonly runner: TemplateRunner,
     private readonly clusters: ClusterRepository,
-private readonly references: TemplateReferencesRepository,
+    private readonly references: TemplateReferencesRepository,
     private readonly offered: OfferedClassRepository,
     private readonly rules: VersionRules,
     private readonly queries: QueryBus,

@@ -82,4 +82,3 @@ function asRefusal(error: unknown): DomainError {
   }
   throw error;
 }
-

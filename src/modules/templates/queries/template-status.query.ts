@@ -45,4 +45,3 @@ export class GetTemplateStatusHandler implements IQueryHandler<GetTemplateStatus
     });
   }
 }
-

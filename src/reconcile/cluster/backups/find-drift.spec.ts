@@ -13,7 +13,9 @@ const withServer = (server: string): PlatformConfig => ({
   revision: 1,
   operatorPatch: operatorPatch(`machine: {time: {servers: [${server}]}}`),
 });
-const [OLD, NEW, OTHER] = [withServer('old.test'), withServer('new.test'), withServer('other.test')];
+const OLD = withServer('old.test');
+const NEW = withServer('new.test');
+const OTHER = withServer('other.test');
 const MACHINE = aMachineRow('a', { facts: { contact: 'configured', talosVersion: A_SPEC.talosVersion } });
 const TALOS = {
   readRunningImage: async () => ({ platform: 'metal', secureBoot: false, schematicId: '' }),

@@ -121,7 +121,8 @@ async function liveChanges(
   if (live === text) {
     return [];
   }
-  const [before, after] = [parseConfigDocuments(live), parseConfigDocuments(text)];
+  const before = parseConfigDocuments(live);
+  const after = parseConfigDocuments(text);
   const hasBoth = [before, after].every((config) => changedFields([], config).includes(AUTOSCALER_DOCUMENT));
   const changed = changedFields(before, after).filter((field) => !hasBoth || field !== AUTOSCALER_DOCUMENT);
   const isPlatforms = rows.cluster.maintenance?.platformVersions?.includes('talosVersion') === true;

@@ -106,7 +106,9 @@ test.each<[Role, boolean, string]>([
 });
 
 const WITH_FEATURES: Partial<ClusterRow> = {
-  ...{ id: 'orders-id', hiddenNodes: true, konnectivityDefault: true },
+  id: 'orders-id',
+  hiddenNodes: true,
+  konnectivityDefault: true,
   spec: { ...A_SPEC, features: { ...A_SPEC.features, auditLog: 'metadata', workloadIdentity: true } },
 };
 

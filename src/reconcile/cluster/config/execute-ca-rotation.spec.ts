@@ -21,7 +21,8 @@ type Cluster = (stage: RestartStage, minute: number) => Promise<StartedRestart>;
 
 /** Runs the step once a minute until the restart is done. Returns the stage of each try, and the events. */
 async function restart(cluster: Cluster): Promise<{ tries: string; reasons: string[] }> {
-  const [tries, reasons]: [string[], string[]] = [[], []];
+  const tries: string[] = [];
+  const reasons: string[] = [];
   const caRotation: CaRotationView & { restart?: WorkloadRestart } = {
     at: new Date(0),
     by: 'token:ann',
@@ -53,7 +54,8 @@ async function restart(cluster: Cluster): Promise<{ tries: string; reasons: stri
 
 const rolls = (stage: RestartStage): Promise<StartedRestart> =>
   started({ rolling: stage === 'proxy' ? ['DaemonSet a'] : [] });
-const [RESTARTED, NOT_RESTARTED] = ['SystemWorkloadsRestarted', 'SystemWorkloadsNotRestarted'];
+const RESTARTED = 'SystemWorkloadsRestarted';
+const NOT_RESTARTED = 'SystemWorkloadsNotRestarted';
 
 test.each<[string, Cluster, string, string]>([
   ['goes through its stages in order', () => started(), 'proxy daemons rest', RESTARTED],

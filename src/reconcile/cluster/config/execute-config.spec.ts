@@ -18,7 +18,9 @@ import { inputHash, machineConfigInput } from './machine-config-inputs';
 
 const SET = aSetRow();
 const patchOf = (name: string): PatchRow => ({
-  ...{ name, weight: 100, origin: 'tenant' },
+  name,
+  weight: 100,
+  origin: 'tenant',
   content: `machine: {nodeLabels: {patch: ${name}}}`,
 });
 const GOOD = clusterRows({

@@ -173,7 +173,9 @@ describe("the konnectivity server's token reviewer", () => {
   const withRevision = (revision: number, features: object = {}): ClusterRows =>
     clusterRows({
       cluster: {
-        ...{ managed: true, konnectivityDefault: true, platformConfig: { revision } },
+        managed: true,
+        konnectivityDefault: true,
+        platformConfig: { revision },
         spec: { ...A_SPEC, features: { ...A_SPEC.features, ...features } },
       },
     });

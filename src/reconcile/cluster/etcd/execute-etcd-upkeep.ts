@@ -8,7 +8,6 @@ import { normal } from '../step-events';
 import { findMachine, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 
-
 export function beginEtcdUpkeep(
   { store, now }: StepTools,
   { cause }: StepOf<'BeginEtcdUpkeep'>,

@@ -96,7 +96,9 @@ export function viewManifests(
     ...wanted,
     ...left.map(
       ([name, { mode, failure }]): ManifestView => ({
-        ...{ name, mode, need: 'removal' },
+        name,
+        mode,
+        need: 'removal',
         ...(failure?.hash === '' && { failure }),
       }),
     ),

@@ -119,7 +119,9 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
   const [repairAsked] = marks.flatMap(({ kind, ...hold }) =>
     isRequestedRepair(kind) ? { ...hold, kind } : [],
   );
-  const [lock, kept, replacementAsked] = [marked('lock'), marked('keep'), marked('replace')];
+  const lock = marked('lock');
+  const kept = marked('keep');
+  const replacementAsked = marked('replace');
   const isLocked = rows.cluster.spec.machines.some((m) => m.machineId === machine.id && m.locked);
   const { configRejection, ...rest } = machine;
   const { cluster } = rows;

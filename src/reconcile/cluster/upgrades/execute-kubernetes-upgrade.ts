@@ -21,7 +21,6 @@ import { renderForMachine } from '../config/render-for-machine';
 import { sendConfig } from '../config/send-config';
 import { findMachine, findSet, targetOf } from '../step-target';
 
-
 const withVersions = (machine: MachineRow, versions: ComponentVersions): MachineRow => ({
   ...machine,
   kubernetes: { ...machine.kubernetes, versions },

@@ -135,7 +135,8 @@ function rejoined(current: KubeObject, fresh: KubeObject): KubeObject {
 
 /** Leaves pods on other nodes unchanged, such as cluster-wide add-ons. */
 function restarted(current: KubeObject, fresh: KubeObject): KubeObject {
-  const [old, spec] = [current['spec'], fresh['spec']];
+  const old = current['spec'];
+  const spec = fresh['spec'];
   const elsewhere = isJsonObject(old) && isJsonObject(spec) && old['nodeName'] !== spec['nodeName'];
   return elsewhere ? current : { ...current, spec, status: fresh['status'] };
 }

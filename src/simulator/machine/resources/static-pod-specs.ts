@@ -33,9 +33,14 @@ export class StaticPodSpecs {
     const annotations = {
       'talos.dev/config-version': this.versionOf(name, [section, flags]),
       'talos.dev/secrets-version': this.versionOf('secrets', [
-        ...[cluster.ca, cluster.acceptedCAs, cluster.aggregatorCA, cluster.serviceAccount],
-        ...[cluster.secretboxEncryptionSecret, cluster.aescbcEncryptionSecret],
-        ...[cluster.controlPlane, config.apiServerSans],
+        cluster.ca,
+        cluster.acceptedCAs,
+        cluster.aggregatorCA,
+        cluster.serviceAccount,
+        cluster.secretboxEncryptionSecret,
+        cluster.aescbcEncryptionSecret,
+        cluster.controlPlane,
+        config.apiServerSans,
       ]),
       ...(name === 'kube-apiserver' && { 'talos.dev/config-file-version': this.configFileVersion(config) }),
     };

@@ -8,8 +8,14 @@ const judged = (name: string, verdict: Partial<Schemas['Verdict']> = {}) => ({
   verdict: { ...SERVING, action: null, planned: false, since: SINCE, ...verdict },
 });
 const stuck = (cluster: string, name: string, action: string): Schemas['StuckObject'] => ({
-  ...{ cluster, name, action, kind: 'Machine', waitsFor: 'QuorumLost' },
-  ...{ since: SINCE, message: 'it is down', forceable: false },
+  cluster,
+  name,
+  action,
+  kind: 'Machine',
+  waitsFor: 'QuorumLost',
+  since: SINCE,
+  message: 'it is down',
+  forceable: false,
 });
 
 test('each cluster has one row, with the advice of its verdict, its lost workers or its oldest stuck object', () => {

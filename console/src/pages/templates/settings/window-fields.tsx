@@ -30,7 +30,8 @@ export function WindowFields({ text, setText, fault }: SettingProps) {
       setText(writeField(text, inWindow(name), target.value)),
     error: fault(`Cluster.maintenanceWindow.${name}`),
   });
-  const [zone, duration] = [bind('timeZone'), bind('duration')];
+  const zone = bind('timeZone');
+  const duration = bind('duration');
   return (
     <>
       <Checkbox

@@ -1,6 +1,12 @@
 /** Compares each machine's applied config with its desired config. */
 import { oncePer } from '../../../shared/once-per';
-import { activeMachines, type ClusterSnapshot, type ClusterView, type ConfigRejection, type MachineView } from '../../model/cluster-snapshot';
+import {
+  activeMachines,
+  type ClusterSnapshot,
+  type ClusterView,
+  type ConfigRejection,
+  type MachineView,
+} from '../../model/cluster-snapshot';
 import { isMachineReady } from '../health/machine-health';
 import { awaitedWindow } from './observe-window';
 import { awaitsUpgrade } from './upgrade-hold';

@@ -2,7 +2,12 @@
 import { nextAttempt } from '../../../maintenance/maintenance-window';
 import { firstFew } from '../../../shared/first-few';
 import { formatTime } from '../../../shared/format-time';
-import { activeMachines, type BlockedDrain, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import {
+  activeMachines,
+  type BlockedDrain,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../../model/cluster-snapshot';
 import { talosVersionState } from './observe-talos-versions';
 import { isRequested } from './observe-window';
 

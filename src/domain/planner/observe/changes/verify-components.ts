@@ -70,7 +70,8 @@ function findPodProblem(facts: MachineFacts, { baseline = {} }: SentComponent): 
   }
   const current = instancesOf(facts);
   const restarting = Object.keys(facts.staticPodSpecs).find((name) => {
-    const [before, after] = [baseline[name], current[name]];
+    const before = baseline[name];
+    const after = current[name];
     return !runsAlone(facts, name) || (before && after && awaitsRestart(before, after));
   });
   if (restarting !== undefined) {

@@ -42,7 +42,8 @@ const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
     const alive = aliveRequests(snapshot, id);
     const isOld = (request: MachineRequestView): boolean =>
       request.outdated && !isHeld(machines.get(request.id));
-    const [old, current] = [alive.filter(isOld), alive.filter((request) => !isOld(request))];
+    const old = alive.filter(isOld);
+    const current = alive.filter((request) => !isOld(request));
     if (old.length === 0 && current.length <= replicas) {
       return { old, current, surplus: [] };
     }
