@@ -70,3 +70,12 @@ test('the preview of a resume lists the steps that the pause blocked', () => {
   expect(textOf(previewResume([], false))).toBe('no change: no steps are pending');
   expect(textOf(previewResume([], true))).toBe('! the pending deletion of the cluster continues');
 });
+
+test.each(['BeginRestore', 'RequestDeprovision', 'MarkRemoval', 'OpenGate', 'Remediate'])(
+  'the preview of a resume marks a blocked %s as destructive',
+  (action) => {
+    expect(previewResume([{ action, target: 'shop', reason: 'Paused' }], false)).toEqual([
+      { what: `${action} shop`, destructive: true },
+    ]);
+  },
+);

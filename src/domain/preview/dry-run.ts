@@ -2,6 +2,7 @@
 import type { RequestedRepair } from '../machines/repair';
 import type { Objection } from '../planner/disruption/operator-requests';
 import type { Refusal } from '../planner/model/plan';
+import { findStepRules } from '../planner/model/step-rules';
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import type { Consequence } from './list-consequences';
@@ -153,7 +154,7 @@ export function previewResume(refused: readonly Refusal[], isDeleting: boolean):
     .filter(({ reason }) => reason === 'Paused')
     .map(({ action, target }) => ({
       what: `${action} ${target}`,
-      destructive: action === 'ResetMachine' || action === 'Remediate',
+      destructive: Boolean(findStepRules(action)?.wipeWarning),
     }));
   if (isDeleting) {
     return [...consequences, { what: 'the pending deletion of the cluster continues', destructive: true }];
