@@ -18,11 +18,12 @@ const esm = [
   'marked',
   'marked-gfm-heading-id',
   'github-slugger',
+  'path-to-regexp',
 ];
 const base = {
   testEnvironment: 'node',
   transform: { '^.+\\.[mc]?[tj]s$': '@swc/jest' },
-  transformIgnorePatterns: [`/node_modules/(?!(${esm.join('|')})/)`],
+  transformIgnorePatterns: [`/node_modules/(?!(.*/node_modules/)?(${esm.join('|')})/)`],
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.data/'],
 };
 const sharedModules = {
