@@ -388,3 +388,20 @@ test.each<[Kind, string]>([
     { message: expect.stringContaining(message) },
   ]);
 });
+
+test.each<[Kind, string]>([
+  ['versions', 'Talos 1.8.3'],
+  ['patch', 'Talos 1.8.3'],
+  ['config', 'a new platform config'],
+  ['drain', 'provider rack-two'],
+  ['lostSite', 'provider rack-two'],
+])('the event of a halted %s rollout names its target, %s', async (kind, target) => {
+  await START[kind]();
+  await runJob();
+  const [{ id }] = await rowsOf(
+    `UPDATE fleet_upgrades SET state = 'Halted', message = 'it failed' RETURNING id`,
+  );
+  expect(await rowsOf(`SELECT message FROM events WHERE reason = 'FleetUpgradeHalted'`)).toEqual([
+    { message: `fleet upgrade ${id} to ${target}: it failed` },
+  ]);
+});
