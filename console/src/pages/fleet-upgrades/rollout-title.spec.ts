@@ -12,6 +12,7 @@ test.each([
   [{ kind: 'config' }, 'Platform config'],
   [{ kind: 'drain', drain }, 'Drain of old to new'],
   [{ kind: 'lost-site', drain }, 'Loss of old, restoring at new'],
+  [{ drain }, 'Fleet upgrade'],
 ] as const)('the rollout %j has the title "%s"', (target, title) => {
   expect(rolloutTitle({ ...NOTHING, ...target })).toBe(title);
 });
