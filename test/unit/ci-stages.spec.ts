@@ -105,6 +105,13 @@ describe('the runs', () => {
     expect(namesOf(suitesOfRun('kills'))).toEqual(['kills']);
   });
 
+  test('the default run has the whole browser and Terraform suites, and a move, a lost site and a pool change', () => {
+    const inDefault = suitesOfRun('default').flatMap((suite: Suite) => specsOf(suite));
+    const wanted = specs.filter((spec) => /^test\/(browser|terraform)\//.test(spec));
+    const short = ['moves', 'lost-site', 'pool-changes'].map((name) => `test/e2e/${name}-basics.spec.ts`);
+    expect(inDefault).toEqual(expect.arrayContaining([...wanted, ...short]));
+  });
+
   test('a suite can be named by itself, and an unknown word selects nothing', () => {
     expect(namesOf(suitesOfRun('browser'))).toEqual(['browser']);
     expect(suitesOfRun('browsers')).toEqual([]);
@@ -116,6 +123,12 @@ describe('a change', () => {
     ['src/domain/planner/plan-cluster.ts', 'e2e'],
     ['console/src/pages/exports/export-policy.tsx', 'browser'],
     ['src/agent/providers/omni/omni-bridge.ts', 'omni'],
+    ['src/infrastructure/prisma/provision/abandon-machines.ts', 'long'],
+    ['src/infrastructure/prisma/provision/advance-move.ts', 'world'],
+    ['src/modules/moves/lost-site.command.ts', 'long'],
+    ['src/domain/fleet-upgrades/rollout-rules.ts', 'long'],
+    ['src/domain/clusters/turnover.ts', 'long'],
+    ['package-lock.json', 'long'],
     ['docs/tutorial.md', 'install'],
     ['tools/template-schema.mjs', 'unit'],
     ['prisma/schema.prisma', 'integration'],

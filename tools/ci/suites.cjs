@@ -1,5 +1,7 @@
 // The one table of test suites. CI, Jest, `npm run test:changed`, the soak run and the workflows derive from it.
 // Every path in it is a prefix of paths in the repository.
+const { existsSync } = require('node:fs');
+const path = require('node:path');
 
 /**
  * @typedef {object} Suite
@@ -37,15 +39,30 @@ const SANDBOX = [...SERVERS, ...CLIENTS, ...TUNNELS, ...CONTAINERS];
 
 const DEPENDENCIES = ['package-lock.json', '.swcrc', 'jest.config.cjs', 'test/support/jest/'];
 const DATABASE = ['prisma/', 'src/embedded/database/', 'test/support/global-'];
+const FEATURE_LAYERS = ['domain', 'modules', 'gateways', 'infrastructure', 'cli/commands'];
+/** The planner, and all that executes and stores its steps. */
+const RECONCILING = [
+  'src/domain/planner/',
+  'src/domain/quorum/',
+  'src/domain/machines/',
+  'src/reconcile/',
+  'src/database/statements/',
+  'src/infrastructure/prisma/',
+];
 const LINK = ['src/modules/link/', 'src/gateways/link/', 'src/infrastructure/wireguard/', 'src/app/link'];
 
 /** @type {(first: number, runs: number, flags?: string) => string} */
 const simulate = (first, runs, flags = '') =>
   `node test/world/main.cjs --seed ${first} --histories ${runs} ${flags}`.trim();
 
-/** @type {(project: string, ...specs: string[]) => string} */
-const jestOn = (project, ...specs) =>
-  `npx jest --runInBand --forceExit --selectProjects ${project} --runTestsByPath ${specs.join(' ')}`;
+/**
+ * A feature's folders have its name in every layer.
+ * @type {(...names: string[]) => string[]}
+ */
+const features = (...names) =>
+  names
+    .flatMap((name) => FEATURE_LAYERS.map((layer) => `src/${layer}/${name}/`))
+    .filter((folder) => existsSync(path.join(__dirname, '../..', folder)));
 
 /** @type {Suite[]} */
 const SUITES = [
@@ -171,7 +188,7 @@ const SUITES = [
       simulate(1200, 30, '--autoscaled'),
       simulate(1300, 60, '--moved'),
     ],
-    covers: ['src/domain/planner/', 'src/reconcile/cluster/', 'test/world/'],
+    covers: [...RECONCILING, 'test/world/'],
     seconds: 110,
     load: 'background',
   },
@@ -204,6 +221,9 @@ const SUITES = [
       'test/e2e/main-job.spec.ts': 100,
       'test/e2e/start.spec.ts': 100,
       'test/e2e/outlives-the-api.spec.ts': 100,
+      'test/e2e/moves-basics.spec.ts': 90,
+      'test/e2e/lost-site-basics.spec.ts': 90,
+      'test/e2e/pool-changes-basics.spec.ts': 90,
       'test/e2e/cluster-export-basics.spec.ts': 70,
       'test/e2e/incidents-basics.spec.ts': 60,
       'test/e2e/autoscaling-basics.spec.ts': 50,
@@ -214,7 +234,7 @@ const SUITES = [
     // The console of a running installation, in Chromium.
     name: 'browser',
     stage: 'e2e',
-    tier: 'push',
+    tier: 'default',
     files: ['test/browser/'],
     projects: ['browser'],
     needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
@@ -238,25 +258,13 @@ const SUITES = [
     soak: true,
   },
   {
-    name: 'browser-basics',
-    stage: 'e2e',
-    tier: 'default',
-    sampleOf: 'browser',
-    commands: [
-      jestOn('browser', 'test/browser/onboarding.spec.ts', 'test/browser/add-machines.spec.ts'),
-      jestOn('browser', 'test/browser/console/templates.spec.ts', 'test/browser/console/navigation.spec.ts'),
-    ],
-    needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
-    seconds: 160,
-  },
-  {
     name: 'kills',
     stage: 'kills',
     tier: 'push',
     files: ['test/e2e/survives-kills'],
     projects: ['e2e'],
     needs: [...SERVERS, ...CLIENTS],
-    covers: ['src/reconcile/', 'src/infrastructure/prisma/reconcile/', 'src/infrastructure/bullmq/'],
+    covers: [...RECONCILING, 'src/infrastructure/bullmq/'],
     seconds: 240,
     load: 'heavy',
     soak: true,
@@ -324,16 +332,43 @@ const SUITES = [
     projects: ['e2e'],
     needs: [...SANDBOX, 'promtool', 'grpcurl'],
     covers: [
-      'src/reconcile/',
-      'src/domain/planner/',
+      ...RECONCILING,
+      ...features(
+        'autoscaler',
+        'autoscaling',
+        'backup',
+        'backups',
+        'checks',
+        'clusters',
+        'discovery',
+        'exports',
+        'fleet',
+        'fleet-upgrades',
+        'kube',
+        'kubernetes',
+        'logs',
+        'maintenance',
+        'monitoring',
+        'moves',
+        'notifications',
+        'preview',
+        'provider',
+        'providers',
+        'releases',
+        'remediation',
+        'support',
+        'talos',
+        'talos-access',
+        'talos-proxy',
+        'templates',
+        'upgrades',
+        'workload-identity',
+      ),
       'src/agent/sdk/',
-      'src/gateways/autoscaler/',
-      'src/modules/autoscaling/',
-      'src/modules/exports/',
-      'src/modules/monitoring/',
-      'src/modules/logs/',
-      'src/domain/exports/',
+      'src/agent/providers/simulated/',
+      'src/simulator/',
       'package.json',
+      'package-lock.json',
       'docs/how-to/gitops.md',
       'docs/how-to/write-a-provider.md',
     ],
@@ -465,7 +500,7 @@ const SUITES = [
     // The Terraform provider under OpenTofu, and under HashiCorp Terraform if that is installed.
     name: 'terraform',
     stage: 'terraform',
-    tier: 'push',
+    tier: 'default',
     files: ['test/terraform/'],
     projects: ['terraform', 'hashicorp-terraform'],
     needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
@@ -484,15 +519,6 @@ const SUITES = [
       'test/terraform/dependencies.spec.ts': 120,
       'test/terraform/resources.spec.ts': 90,
     },
-  },
-  {
-    name: 'terraform-basics',
-    stage: 'terraform',
-    tier: 'default',
-    sampleOf: 'terraform',
-    commands: [jestOn('terraform', 'test/terraform/source.spec.ts', 'test/terraform/resources.spec.ts')],
-    needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
-    seconds: 400,
   },
   {
     // Sample files with their verdicts, which are not part of the repository.
