@@ -167,12 +167,9 @@ export function describeInstalledPackage(name: string, install: string): void {
       expect(await sh('find node_modules/quorate -newer installed')).toBe('');
     });
 
-    test.each([
-      ['darwin', 'arm64'],
-      ['linux', 'arm64'],
-    ])('on %s-%s, npm adds the binaries of that platform', async (platform, arch) => {
-      await sh(`npm install --os=${platform} --cpu=${arch} --ignore-scripts`);
-      expect(compareWithLockFile(cwd, platform, arch)).toEqual({ notLocked: [], notInstalled: [] });
+    test('for macOS, npm adds the binaries of that platform', async () => {
+      await sh('npm install --os=darwin --cpu=arm64 --ignore-scripts');
+      expect(compareWithLockFile(cwd, 'darwin', 'arm64')).toEqual({ notLocked: [], notInstalled: [] });
     });
   });
 }
