@@ -71,7 +71,7 @@ async function complete(stack, verb, pending) {
   const total = pending.size;
   const took = [];
   let reportedAt = Date.now();
-  for (const end = Date.now() + (total > 10 ? LIMIT_MS : SMALL_LIMIT_MS); pending.size > 0; ) {
+  for (const end = Date.now() + (total > 10 ? LIMIT_MS : SMALL_LIMIT_MS); pending.size > 0;) {
     await sleep(POLL_MS);
     stack.processes.assertRunning();
     if (Date.now() > end) throw new Error(`timed out with ${took.length} of ${total} clusters ${verb}`);

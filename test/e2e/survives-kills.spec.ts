@@ -106,7 +106,7 @@ async function expectNothingLeft(name: string): Promise<void> {
 /** Seeded, so that a failing run can be repeated: E2E_SEED. */
 const seed = Number(process.env['E2E_SEED'] ?? Date.now() % 100_000);
 function* randoms(): Generator<number, never> {
-  for (let state = seed; ; ) {
+  for (let state = seed; ;) {
     state = (state * 1_103_515_245 + 12_345) % 2_147_483_648;
     yield state / 2_147_483_648;
   }

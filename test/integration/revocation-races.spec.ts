@@ -204,27 +204,23 @@ const deleting = (tenant: Tenant, write: Race['write']): Race => ({
 /** The command ends the written access too, whichever comes first. */
 const ALWAYS: readonly Case[] = [
   ...Object.entries(TOKEN_ENDS).flatMap(([ending, end]) =>
-    Object.entries(TOKEN_WRITES).map(
-      ([writing, write]): Case => [
-        ending,
-        `a ${writing} by its holder`,
-        async (tenant) => {
-          const holder = tenant.as(await newToken(tenant));
-          return { end: () => end(tenant), write: () => write(holder) };
-        },
-      ],
-    ),
-  ),
-  ...Object.entries(TOKEN_WRITES).map(
-    ([writing, write]): Case => [
-      'revoking a token',
-      `a ${writing} by another admin`,
+    Object.entries(TOKEN_WRITES).map(([writing, write]): Case => [
+      ending,
+      `a ${writing} by its holder`,
       async (tenant) => {
-        await newToken(tenant);
-        return { end: () => tenant.admin('DELETE', '/tokens/leaked'), write: () => write(tenant.admin) };
+        const holder = tenant.as(await newToken(tenant));
+        return { end: () => end(tenant), write: () => write(holder) };
       },
-    ],
+    ]),
   ),
+  ...Object.entries(TOKEN_WRITES).map(([writing, write]): Case => [
+    'revoking a token',
+    `a ${writing} by another admin`,
+    async (tenant) => {
+      await newToken(tenant);
+      return { end: () => tenant.admin('DELETE', '/tokens/leaked'), write: () => write(tenant.admin) };
+    },
+  ]),
   [
     'revoking a token',
     'a sign-in with it',
@@ -305,17 +301,15 @@ const ALWAYS: readonly Case[] = [
 /** Access that was given before the command stays, and is listed when the command returns. */
 const FROM_THEN_ON: readonly Case[] = [
   ...Object.entries(TOKEN_ENDS).flatMap(([ending, end]) =>
-    Object.entries(NEW_ACCESS).map(
-      ([kind, create]): Case => [
-        ending,
-        `a new ${kind} by its holder`,
-        async (tenant) => {
-          await tenant.admin('POST', '/providers', { name: 'rack' });
-          const holder = tenant.as(await newToken(tenant));
-          return { end: () => end(tenant), write: () => granted(create(holder)) };
-        },
-      ],
-    ),
+    Object.entries(NEW_ACCESS).map(([kind, create]): Case => [
+      ending,
+      `a new ${kind} by its holder`,
+      async (tenant) => {
+        await tenant.admin('POST', '/providers', { name: 'rack' });
+        const holder = tenant.as(await newToken(tenant));
+        return { end: () => end(tenant), write: () => granted(create(holder)) };
+      },
+    ]),
   ),
   [
     "revoking an operator's token",

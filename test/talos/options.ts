@@ -40,7 +40,8 @@ export interface SuiteOptions {
 }
 
 interface Flags
-  extends Omit<SuiteOptions, 'controlPlanes' | 'workers' | 'patches' | 'patchFiles' | 'agent'>,
+  extends
+    Omit<SuiteOptions, 'controlPlanes' | 'workers' | 'patches' | 'patchFiles' | 'agent'>,
     Omit<AgentOptions, 'command'> {
   readonly agent?: string;
   readonly worker?: string[];

@@ -255,18 +255,16 @@ const REGRESSIONS: readonly Regression[] = [
   },
   {
     name: 'After a rollback the template still has the bad patch, which a rebuilt or restored control plane must not get',
-    scenarios: ['xs', 'm'].map(
-      (size): Scenario => ({
-        seed: 1,
-        lagMs: 5_000,
-        clusters: [{ size, workers: 1 }],
-        incidents: [
-          { at: 400_000, kind: 'badConfig', luck: 0 },
-          { at: 700_000, kind: 'loseControlPlane', luck: 0 },
-          { at: 3_000_000, kind: 'rotateCa', luck: 0 },
-        ],
-      }),
-    ),
+    scenarios: ['xs', 'm'].map((size): Scenario => ({
+      seed: 1,
+      lagMs: 5_000,
+      clusters: [{ size, workers: 1 }],
+      incidents: [
+        { at: 400_000, kind: 'badConfig', luck: 0 },
+        { at: 700_000, kind: 'loseControlPlane', luck: 0 },
+        { at: 3_000_000, kind: 'rotateCa', luck: 0 },
+      ],
+    })),
   },
   {
     name: 'The Kubernetes version changed between the first configs of a new cluster: a kubelet was newer than an API server',

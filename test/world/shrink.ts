@@ -14,7 +14,7 @@ export async function shrink(scenario: Scenario, broken: string): Promise<Scenar
     const found = await Simulation.run(shorter);
     return breach(found.broken) === breach(broken);
   };
-  for (let hasShrunk = true; hasShrunk && attempts < MOST_ATTEMPTS; ) {
+  for (let hasShrunk = true; hasShrunk && attempts < MOST_ATTEMPTS;) {
     hasShrunk = false;
     for (const shorter of shorterOnes(shortest)) {
       if (await stillBreaks(shorter)) {

@@ -41,7 +41,7 @@ export class HeldState implements ProviderState {
     await this.lease(this.signal);
     void this.keep();
     const { fencingToken } = this;
-    for (let afterKey: string | undefined = ''; afterKey !== undefined; ) {
+    for (let afterKey: string | undefined = ''; afterKey !== undefined;) {
       const request: { fencingToken: bigint; afterKey: string } = { fencingToken, afterKey };
       const { entries } = await this.retry(this.signal, () =>
         this.call(ProviderServiceService.listState, request, this.signal),

@@ -21,20 +21,16 @@ export function renderResources(spec: ClusterSpec): RenderedResource[] {
     ...listMachineSets(spec).map(({ name, replicas }) => machineSetResource(findSet(spec, name), replicas)),
     ...spec.machines.map(machineResource),
     ...listTenantPatches(spec).map(patchResource),
-    ...spec.manifests.map(
-      ({ name, mode, content }): RenderedResource => ({
-        kind: 'Manifest',
-        name,
-        spec: { mode, content: redactConfig(content) },
-      }),
-    ),
-    ...(spec.healthChecks ?? []).map(
-      ({ name, content, intervalSeconds }): RenderedResource => ({
-        kind: 'HealthCheck',
-        name,
-        spec: { intervalSeconds, content: redactConfig(content) },
-      }),
-    ),
+    ...spec.manifests.map(({ name, mode, content }): RenderedResource => ({
+      kind: 'Manifest',
+      name,
+      spec: { mode, content: redactConfig(content) },
+    })),
+    ...(spec.healthChecks ?? []).map(({ name, content, intervalSeconds }): RenderedResource => ({
+      kind: 'HealthCheck',
+      name,
+      spec: { intervalSeconds, content: redactConfig(content) },
+    })),
   ];
 }
 

@@ -76,10 +76,10 @@ export function kubernetesReleasesOf(
   { releases }: KubernetesNews = NO_NEWS,
 ): KubernetesRelease[] {
   const [newest = -1] = MINORS[minor] ?? [];
-  const builtIn = Array.from(
-    { length: newest + 1 },
-    (_, patch): KubernetesRelease => ({ version: `${minor}.${patch}`, source: 'built-in' }),
-  );
+  const builtIn = Array.from({ length: newest + 1 }, (_, patch): KubernetesRelease => ({
+    version: `${minor}.${patch}`,
+    source: 'built-in',
+  }));
   const known = [...builtIn, ...releases.filter(({ version }) => minorOf(version) === minor)];
   return [...new Map(known.map((one) => [one.version, one])).values()].sort((a, b) =>
     compareVersions(b.version, a.version),

@@ -56,9 +56,10 @@ export function latestOfMinor(catalogue: ReleaseCatalogue, minor: string): Talos
 function newest(releases: readonly TalosRelease[]): TalosRelease | undefined {
   return releases
     .filter((release) => release.withdrawn === undefined && !isPrerelease(release.version))
-    .reduce<
-      TalosRelease | undefined
-    >((best, next) => (best === undefined || compareVersions(next.version, best.version) > 0 ? next : best), undefined);
+    .reduce<TalosRelease | undefined>(
+      (best, next) => (best === undefined || compareVersions(next.version, best.version) > 0 ? next : best),
+      undefined,
+    );
 }
 
 /** When a Talos minor's community support ended: at the next minor's release. Undefined if it is the newest. */

@@ -49,7 +49,7 @@ function helloIn(all: Buffer): Cursor | 'more' | 'none' {
   const received = all.subarray(0, MAX_HELLO_BYTES);
   const parts: Buffer[] = [];
   let hasEnded = received.length === MAX_HELLO_BYTES || (received.length > 0 && !isTls(received));
-  for (let at = 0; at + RECORD_HEADER <= received.length; ) {
+  for (let at = 0; at + RECORD_HEADER <= received.length;) {
     if (received[at] !== HANDSHAKE_RECORD || received[at + 1] !== 3 || parts.length === MAX_RECORDS) {
       hasEnded = true;
       break;

@@ -19,8 +19,7 @@ const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 const DRAIN_MS = 2_000;
 
 export interface ProviderGatewayOptions
-  extends Omit<ProviderServiceParts, 'closing'>,
-    ServerCertificateSource {
+  extends Omit<ProviderServiceParts, 'closing'>, ServerCertificateSource {
   readonly host: string;
   readonly port: number;
   /** The service that clusters' autoscalers call on the same port. */

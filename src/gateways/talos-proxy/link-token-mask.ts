@@ -23,7 +23,7 @@ export class LinkTokenMask {
 
   /** Masks tokens in place. Message headers are skipped, because Talos splits a log into messages at any byte. */
   apply(chunk: Buffer): void {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.contentLeft === 0) {
         this.readHeader(chunk.readUInt8(at++));
       } else {

@@ -33,7 +33,7 @@ function varint(value: number): Buffer {
   const bytes: number[] = [];
   let rest = value;
   for (; rest > 0x7f; rest = Math.floor(rest / 128)) {
-    bytes.push(rest % 128 | 0x80);
+    bytes.push((rest % 128) | 0x80);
   }
   return Buffer.from([...bytes, rest]);
 }

@@ -87,7 +87,7 @@ async function untilAnswered(
   socketPath: string,
   signal: AbortSignal,
 ): Promise<DrilledContent> {
-  for (const end = Date.now() + START_LIMIT_MS; Date.now() < end; ) {
+  for (const end = Date.now() + START_LIMIT_MS; Date.now() < end;) {
     signal.throwIfAborted();
     if (!etcd.running) {
       throw new Error(`etcd exited with code ${await etcd.exited}`);

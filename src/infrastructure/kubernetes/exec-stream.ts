@@ -15,7 +15,7 @@ export function parseExecStream(bytes: Buffer): ExecStream {
   const messages: Buffer[][] = [];
   let parts: Buffer[] = [];
   let isClosed = false;
-  for (let at = 0; at + 2 <= bytes.length && !isClosed; ) {
+  for (let at = 0; at + 2 <= bytes.length && !isClosed;) {
     const opcode = bytes.readUInt8(at) & 0x0f;
     const isFinal = bytes.readUInt8(at) >= 0x80;
     const size = bytes.readUInt8(at + 1);

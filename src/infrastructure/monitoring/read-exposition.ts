@@ -28,7 +28,7 @@ export async function* wholeLines(body: AsyncIterable<Buffer>): AsyncGenerator<s
 
 /** @param carried how many bytes of the first line came before the chunk. */
 function hasLongLine(chunk: Buffer, carried: number): boolean {
-  for (let start = -carried; start + MAX_LINE_BYTES < chunk.length; ) {
+  for (let start = -carried; start + MAX_LINE_BYTES < chunk.length;) {
     const end = chunk.lastIndexOf(LINE_FEED, start + MAX_LINE_BYTES);
     if (end < Math.max(start, 0)) {
       return true;
@@ -48,7 +48,7 @@ export async function readSamples(
     const text = `\n${block}`;
     for (const name of names) {
       const prefix = `\n${name}`;
-      for (let at = text.indexOf(prefix); at >= 0; ) {
+      for (let at = text.indexOf(prefix); at >= 0;) {
         const end = text.indexOf('\n', at + 1);
         const sample = text.slice(at + prefix.length, end);
         if (sample.startsWith('{') || sample.startsWith(' ')) {

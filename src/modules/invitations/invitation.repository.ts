@@ -20,8 +20,10 @@ export interface InvitationRow extends InvitationTimes {
   readonly createdAt: Date;
 }
 
-export interface NewInvitation
-  extends Pick<InvitationRow, 'name' | 'role' | 'method' | 'firstAdmin' | 'createdBy' | 'expiresAt'> {
+export interface NewInvitation extends Pick<
+  InvitationRow,
+  'name' | 'role' | 'method' | 'firstAdmin' | 'createdBy' | 'expiresAt'
+> {
   readonly hash: Uint8Array<ArrayBuffer>;
 }
 

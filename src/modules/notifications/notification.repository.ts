@@ -13,8 +13,10 @@ export interface OutboxRange {
   readonly to: bigint;
 }
 
-export interface ClaimedDelivery
-  extends Pick<WebhookRow, 'url' | 'secretId' | 'authHeaderName' | 'authSecretId'> {
+export interface ClaimedDelivery extends Pick<
+  WebhookRow,
+  'url' | 'secretId' | 'authHeaderName' | 'authSecretId'
+> {
   readonly id: string;
   readonly webhookId: string;
   readonly inPlatform: boolean;

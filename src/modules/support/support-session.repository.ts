@@ -27,11 +27,10 @@ export interface SupportSessionRow {
   readonly endedBy: string | null;
 }
 
-export interface NewSupportSession
-  extends Pick<
-    SupportSessionRow,
-    'staff' | 'staffTenantId' | 'reason' | 'clusters' | 'openedAt' | 'expiresAt'
-  > {
+export interface NewSupportSession extends Pick<
+  SupportSessionRow,
+  'staff' | 'staffTenantId' | 'reason' | 'clusters' | 'openedAt' | 'expiresAt'
+> {
   readonly staffTokenId: string;
   readonly hash: Uint8Array<ArrayBuffer>;
 }

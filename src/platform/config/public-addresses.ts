@@ -10,10 +10,7 @@ export function providerAddressOf({ PROVIDER_ADDRESS, PROVIDER_NAMES, PROVIDER_P
 
 const FOR_USERS = ['PUBLIC_URL', 'KUBE_GATEWAY_ADDRESS', 'TALOS_PROXY_ADDRESS'] as const;
 export type AddressSetting =
-  | (typeof FOR_USERS)[number]
-  | 'PROVIDER_ADDRESS'
-  | 'LINK_URL'
-  | 'EMBEDDED_DISCOVERY_URL';
+  (typeof FOR_USERS)[number] | 'PROVIDER_ADDRESS' | 'LINK_URL' | 'EMBEDDED_DISCOVERY_URL';
 
 /** Whether each address that is set is a loopback address. */
 function loopbacksOf(values: ConfigValues): Map<AddressSetting, boolean> {

@@ -20,7 +20,7 @@ function cpuMs(): number {
 }
 
 async function untilBlocked({ limitMs, intervalMs, heartbeats }: WatchdogSettings): Promise<void> {
-  for (let blockedMs = 0; blockedMs < limitMs; ) {
+  for (let blockedMs = 0; blockedMs < limitMs;) {
     const beats = Atomics.load(heartbeats, 0);
     const cpu = cpuMs();
     await sleep(intervalMs);

@@ -142,7 +142,7 @@ class RealMember implements RunningEtcdMember {
 
   /** Waits until the process responds, and reads its member ID. */
   async identify(): Promise<void> {
-    for (const end = Date.now() + START_DEADLINE_MS; Date.now() < end; ) {
+    for (const end = Date.now() + START_DEADLINE_MS; Date.now() < end;) {
       if (!this.process.running) {
         throw new EtcdMembershipError('removed', 'etcd exited at startup; see its log');
       }

@@ -55,7 +55,7 @@ function call(
 }
 
 async function until(holds: () => Promise<boolean>): Promise<void> {
-  for (const end = Date.now() + 10_000; !(await holds()); ) {
+  for (const end = Date.now() + 10_000; !(await holds());) {
     if (Date.now() > end) {
       throw new Error('did not come true within 10 s');
     }

@@ -81,7 +81,7 @@ export class MachineLink {
 
   /** Provisions again when an input changes, or the server stops answering. */
   private async maintain(alive: AbortSignal): Promise<void> {
-    for (let checkAt = Date.now() + CHECK_MS; ; ) {
+    for (let checkAt = Date.now() + CHECK_MS; ;) {
       await pause(INPUT_POLL_MS, alive);
       if (Date.now() >= checkAt) {
         checkAt = Date.now() + CHECK_MS;

@@ -109,7 +109,7 @@ export class NodeBackend extends RealBackend {
       splitEndpoint(atBoot.role === 'worker' ? atBoot.endpoint.host : local),
       alive,
     );
-    for (let config = atBoot; ; ) {
+    for (let config = atBoot; ;) {
       await pause(1_000, alive);
       const before = trustedCas(config);
       config = machine.config ?? config;

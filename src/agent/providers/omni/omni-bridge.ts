@@ -122,7 +122,7 @@ export class OmniBridge implements BaseProvider {
   private async awaitCreation(session: BridgeSession, work: LeasedWork): Promise<void> {
     const { request, signal } = work;
     let step = { name: '', since: performance.now() };
-    for (let soundAt = performance.now(); ; ) {
+    for (let soundAt = performance.now(); ;) {
       throwIfAborted(signal);
       const { stage, error, status } = session.requests.statusOf(request.name);
       if (stage === Stage.PROVISIONED) {
@@ -197,7 +197,7 @@ async function waitFor<T>(
   ask: () => T | Promise<T>,
   pollMs = POLL_MS,
 ): Promise<T> {
-  for (const end = performance.now() + limitMs; ; ) {
+  for (const end = performance.now() + limitMs; ;) {
     throwIfAborted(signal);
     const result = await ask();
     const isPending = result === undefined || result === false;

@@ -32,9 +32,11 @@ export async function createVm(
     try {
       await api.change('POST', `/nodes/${host}/qemu`, { vmid, ...newVmConfig(request, address, options) });
     } catch (error) {
-      if (
-        !(error instanceof ProxmoxError && error.status === 500 && error.message.includes('already exists'))
-      ) {
+      if (!(
+        error instanceof ProxmoxError &&
+        error.status === 500 &&
+        error.message.includes('already exists')
+      )) {
         throw error;
       }
       refused.add(vmid);

@@ -12,8 +12,10 @@ export interface RolloutFlags extends DryRunFlags {
   readonly reason: string;
 }
 
-interface RolloutTerms
-  extends Pick<FleetUpgrade, 'stages' | 'soakSeconds' | 'atOnce' | 'stopAfter' | 'reason'> {
+interface RolloutTerms extends Pick<
+  FleetUpgrade,
+  'stages' | 'soakSeconds' | 'atOnce' | 'stopAfter' | 'reason'
+> {
   readonly overridesWindow?: boolean;
 }
 

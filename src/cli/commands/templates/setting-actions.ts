@@ -12,9 +12,10 @@ export async function labels(
   changes: readonly string[],
   flags: ChangeFlags,
 ): Promise<void> {
-  const edits = Object.entries(parseLabelChanges(changes)).map(
-    ([key, value]): Edit => [['labels', key], value],
-  );
+  const edits = Object.entries(parseLabelChanges(changes)).map(([key, value]): Edit => [
+    ['labels', key],
+    value,
+  ]);
   return editTemplate(session, cluster, () => edits, flags);
 }
 
@@ -107,9 +108,10 @@ export async function setPool(
     [['repair', 'enabled'], repair && repair === 'on'],
     [['repair', 'after'], repairAfter && templateDuration('--repair-after', repairAfter, '5m or 1h')],
     [['repair', 'maxUnhealthy'], maxUnhealthy],
-    ...Object.entries(parseLabelChanges(namesFlag(label))).map(
-      ([key, value]): Edit => [['nodeLabels', key], value],
-    ),
+    ...Object.entries(parseLabelChanges(namesFlag(label))).map(([key, value]): Edit => [
+      ['nodeLabels', key],
+      value,
+    ]),
     ...Object.entries(taintChanges(taint)).map(([key, value]): Edit => [['nodeTaints', key], value]),
   ];
   if (edits.every(([, value]) => value === undefined)) {

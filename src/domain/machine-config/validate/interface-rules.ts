@@ -98,6 +98,7 @@ const RULES: readonly FieldRule[] = [
   ['.wireguard.peers.*.allowedIPs.*', CIDR],
 ];
 
-export const INTERFACE_RULES = RULES.map(
-  ([path, check]): FieldRule => [`machine.network.interfaces.*${path}`, check],
-);
+export const INTERFACE_RULES = RULES.map(([path, check]): FieldRule => [
+  `machine.network.interfaces.*${path}`,
+  check,
+]);

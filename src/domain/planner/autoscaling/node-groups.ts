@@ -146,10 +146,10 @@ function listInstances(snapshot: ClusterSnapshot, set: MachineSetView, spare: nu
       failure: failed.includes(request) ? failureOf(set, request) : undefined,
     };
   });
-  const unrequested = Array.from(
-    { length: set.replicas - alive.length },
-    (_, index): Instance => ({ id: providerIdOf(`${set.id}/${alive.length + index}`), state: 'creating' }),
-  );
+  const unrequested = Array.from({ length: set.replicas - alive.length }, (_, index): Instance => ({
+    id: providerIdOf(`${set.id}/${alive.length + index}`),
+    state: 'creating',
+  }));
   return [...requested, ...unrequested];
 }
 

@@ -56,13 +56,11 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
   if (snapshot.cluster.move !== undefined && snapshot.cluster.move.state !== 'done') {
     ordered.sort((a, b) => turnOf(machines.get(a.id)) - turnOf(machines.get(b.id)));
   }
-  const pool = ordered.map(
-    (r): Surplus => ({
-      machine: machines.get(r.id),
-      name: r.name,
-      giveUp: step('RequestDeprovision', r.name, because, { requestId: r.id }),
-    }),
-  );
+  const pool = ordered.map((r): Surplus => ({
+    machine: machines.get(r.id),
+    name: r.name,
+    giveUp: step('RequestDeprovision', r.name, because, { requestId: r.id }),
+  }));
   const unready = outdated.length === 0 ? [] : alive.filter((r) => !r.outdated && !isIn(machines.get(r.id)));
   return removeSurplus(
     snapshot,
@@ -93,15 +91,13 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: M
       (a, b) =>
         Number(isVoter(membership, a.id)) - Number(isVoter(membership, b.id)) || (a.id < b.id ? -1 : 1),
     )
-    .map(
-      (machine): Surplus => ({
-        machine,
-        name: machine.hostname,
-        giveUp: step('MarkRemoval', machine.hostname, 'removed from the template', {
-          machineId: machine.id,
-        }),
+    .map((machine): Surplus => ({
+      machine,
+      name: machine.hostname,
+      giveUp: step('MarkRemoval', machine.hostname, 'removed from the template', {
+        machineId: machine.id,
       }),
-    );
+    }));
   const unready = snapshot.wanted.filter((w) => w.setId === set.id && !isVoter(membership, w.machineId));
   return removeSurplus(
     snapshot,

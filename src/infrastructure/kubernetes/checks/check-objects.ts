@@ -30,17 +30,15 @@ export const Node = z
       .object({ conditions: TrueConditions, nodeInfo: z.object({ osImage: text }).optional() })
       .optional(),
   })
-  .transform(
-    ({ metadata, spec, status }): CheckNode => ({
-      name: metadata.name,
-      hasControlPlaneRole: 'node-role.kubernetes.io/control-plane' in metadata.labels,
-      isReady: status?.conditions.includes('Ready') === true,
-      isSchedulable:
-        spec?.unschedulable !== true &&
-        (spec?.taints ?? []).every(({ effect }) => effect === 'PreferNoSchedule'),
-      osImage: status?.nodeInfo?.osImage ?? '',
-    }),
-  );
+  .transform(({ metadata, spec, status }): CheckNode => ({
+    name: metadata.name,
+    hasControlPlaneRole: 'node-role.kubernetes.io/control-plane' in metadata.labels,
+    isReady: status?.conditions.includes('Ready') === true,
+    isSchedulable:
+      spec?.unschedulable !== true &&
+      (spec?.taints ?? []).every(({ effect }) => effect === 'PreferNoSchedule'),
+    osImage: status?.nodeInfo?.osImage ?? '',
+  }));
 
 /** The ready endpoints in a list of EndpointSlices. */
 export const ReadyEndpoints = listOf(
@@ -78,15 +76,14 @@ const State = z
     running: z.object({}).optional(),
     terminated: Reason.extend({ finishedAt: z.string().nullish() }).optional(),
   })
-  .transform(
-    ({ waiting, running, terminated }): ContainerState =>
-      terminated === undefined
-        ? { state: running === undefined ? 'waiting' : 'running', reason: '', message: '', ...waiting }
-        : {
-            state: 'terminated',
-            ...terminated,
-            finishedAt: Date.parse(terminated.finishedAt ?? '') || undefined,
-          },
+  .transform(({ waiting, running, terminated }): ContainerState =>
+    terminated === undefined
+      ? { state: running === undefined ? 'waiting' : 'running', reason: '', message: '', ...waiting }
+      : {
+          state: 'terminated',
+          ...terminated,
+          finishedAt: Date.parse(terminated.finishedAt ?? '') || undefined,
+        },
   );
 
 export const Pods = listOf(

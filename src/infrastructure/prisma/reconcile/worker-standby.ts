@@ -40,7 +40,7 @@ export class WorkerStandby {
   }
 
   private async wait(activate: () => Promise<void>): Promise<void> {
-    for (let confirmed = 0; confirmed < CONFIRMATIONS; ) {
+    for (let confirmed = 0; confirmed < CONFIRMATIONS;) {
       await sleep(POLL_MS);
       if (this.stopped) {
         return;

@@ -94,13 +94,11 @@ export function viewManifests(
   const left = Object.entries(records).filter(([name]) => !names.has(name));
   return [
     ...wanted,
-    ...left.map(
-      ([name, { mode, failure }]): ManifestView => ({
-        name,
-        mode,
-        need: 'removal',
-        ...(failure?.hash === '' && { failure }),
-      }),
-    ),
+    ...left.map(([name, { mode, failure }]): ManifestView => ({
+      name,
+      mode,
+      need: 'removal',
+      ...(failure?.hash === '' && { failure }),
+    })),
   ];
 }

@@ -89,7 +89,7 @@ export class RealBackend implements KubeBackend {
   /** Creates missing objects at each start and after each config change. */
   private async maintainManifests(client: ApiClient, running: AbortSignal): Promise<void> {
     let applied: NodeConfig | undefined;
-    for (let failed = 0; ; ) {
+    for (let failed = 0; ;) {
       const { config } = this.machine;
       if (config !== undefined && config !== applied) {
         const failures = await createManifests(client, Object.values(this.manifests(config)).flat());

@@ -13,7 +13,7 @@ test.each([
   expect((spec as { allAliases: string[] }).allAliases).toEqual(expect.arrayContaining(names));
   // talosctl reads the protobuf form of a resource definition, not the YAML.
   const fields: string[] = [];
-  for (const reader = new BinaryReader(proto!); reader.pos < reader.len; ) {
+  for (const reader = new BinaryReader(proto!); reader.pos < reader.len;) {
     fields.push(`${reader.uint32() >>> 3} ${reader.string()}`);
   }
   expect(fields).toEqual(

@@ -119,7 +119,7 @@ export class EtcdService {
 
   /** etcd requires all members to have been connected for a while, so Talos retries for minutes too. */
   private async removeItself(member: RunningEtcdMember): Promise<void> {
-    for (const end = Date.now() + LEAVE_DEADLINE_MS; ; ) {
+    for (const end = Date.now() + LEAVE_DEADLINE_MS; ;) {
       try {
         await member.remove(member.memberId);
         return;
@@ -162,7 +162,7 @@ export class EtcdService {
 
   /** Until etcd has written data, Talos answers each further Bootstrap call by restarting the service. */
   private async awaitUninterruptedStart(signal: AbortSignal): Promise<void> {
-    for (let calls = 0; calls !== this.bootstrapCalls; ) {
+    for (let calls = 0; calls !== this.bootstrapCalls;) {
       calls = this.bootstrapCalls;
       await pause(this.world.latencyMs, signal);
     }
