@@ -87,6 +87,7 @@ const SUITES = [
     covers: [
       ...DEPENDENCIES,
       'package.json',
+      'Dockerfile',
       'docker-compose.yml',
       '.env.example',
       '.ci/',
@@ -381,6 +382,7 @@ const SUITES = [
       'test/e2e/lost-site.spec.ts': 350,
       'test/e2e/monitoring.spec.ts': 240,
       'test/e2e/outlives-its-machine.spec.ts': 240,
+      'test/e2e/package.spec.ts': 600,
       'test/e2e/real-control-plane.spec.ts': 300,
       'test/e2e/real-moves.spec.ts': 420,
     },
