@@ -2,6 +2,7 @@ import { Injectable, type CallHandler, type ExecutionContext, type NestIntercept
 import type { FastifyRequest } from 'fastify';
 import type { Observable } from 'rxjs';
 import { withCaller } from '../../database/access-lock';
+import { handleWithin } from '../../platform/http/handle-within';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { Authenticator } from './authenticator';
@@ -23,6 +24,6 @@ export class CallerInterceptor implements NestInterceptor {
     const request = context.switchToHttp().getRequest<FastifyRequest>();
     const { tenantId } = requestContext(request).principal;
     const confirm = (): Promise<unknown> => this.authenticator.authenticate(this.credentials.read(request));
-    return withCaller({ tenantId, confirm }, () => next.handle());
+    return handleWithin(next, (handle) => withCaller({ tenantId, confirm }, handle));
   }
 }

@@ -2,6 +2,7 @@ import { Injectable, type CallHandler, type ExecutionContext, type NestIntercept
 import type { FastifyRequest } from 'fastify';
 import type { Observable } from 'rxjs';
 import { scopeOf } from '../../domain/access/principal';
+import { handleWithin } from '../../platform/http/handle-within';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { withinReach } from '../../database/cluster-reach';
@@ -16,9 +17,8 @@ export class ClusterReachInterceptor implements NestInterceptor {
     }
     const { principal } = requestContext(context.switchToHttp().getRequest<FastifyRequest>());
     const scope = scopeOf(principal, { reading: route.method === 'GET' });
-    // Nest runs the handler in the context in which handle() was called.
     return scope === undefined
       ? next.handle()
-      : withinReach({ tenantId: principal.tenantId, ...scope }, () => next.handle());
+      : handleWithin(next, (handle) => withinReach({ tenantId: principal.tenantId, ...scope }, handle));
   }
 }

@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { catchError, concatMap, from, of, type Observable } from 'rxjs';
 import { DomainError } from '../../domain/shared/errors';
 import { DerivedKeys } from '../../platform/http/derived-keys';
+import { handleWithin } from '../../platform/http/handle-within';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { withBeforeCommit } from '../../database/before-commit';
@@ -53,8 +54,7 @@ export class IdempotencyInterceptor implements NestInterceptor {
       isActive: () => isActive,
       run: (tx: TenantTx) => this.markCommitted(tx, held),
     };
-    // Nest runs the handler in the context in which handle() was called.
-    return withBeforeCommit(hook, () => next.handle()).pipe(
+    return handleWithin(next, (handle) => withBeforeCommit(hook, handle)).pipe(
       catchError((error: unknown) => {
         isActive = false;
         return from(this.release(tenant.id, held, error));
