@@ -174,7 +174,7 @@ const GUARDS: Readonly<Record<string, string>> = {
   'modules/backups/create-backup-download.command.ts': 'integration/api-backup-download.spec.ts',
   'modules/browser-sessions/browser-sessions.controller.ts': 'integration/api-browser-session.spec.ts',
   'modules/browser-sessions/open-browser-session.command.ts': 'integration/api-browser-session.spec.ts',
-  'modules/clusters/admit-to-machine.ts': 'isolation/guards-inside.spec.ts',
+  'modules/clusters/machines/admit-to-machine.ts': 'isolation/guards-inside.spec.ts',
   'modules/clusters/commands/issue-kubeconfig.command.ts': 'integration/api-kubeconfigs.spec.ts',
   'modules/logs/audit-uploads.ts': 'isolation/kubernetes-audit.spec.ts',
   'modules/logs/read-logs.query.ts': 'isolation/kubernetes-audit.spec.ts',

@@ -15,7 +15,7 @@ const ELSEWHERE = ['agent', 'cli', 'simulator', 'generated'];
 /** Files that throw a code from a variable, each with the file in which the code is written out. */
 const SPELLED_IN: Readonly<Record<string, string>> = {
   'modules/clusters/evaluate-cluster-actions.ts': 'modules/clusters/evaluate-cluster-actions.ts',
-  'modules/clusters/admit-to-machine.ts': 'modules/clusters/evaluate-cluster-actions.ts',
+  'modules/clusters/machines/admit-to-machine.ts': 'modules/clusters/evaluate-cluster-actions.ts',
   'modules/clusters/commands/terminate-cluster.command.ts': 'modules/clusters/evaluate-cluster-actions.ts',
   'platform/http/framework-error.ts': 'platform/http/framework-error.ts',
   'modules/templates/gateway-port-check.ts': 'modules/templates/gateway-port-check.ts',

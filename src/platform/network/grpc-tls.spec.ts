@@ -30,6 +30,8 @@ async function call(host: string, certified: string, isTrusted = true): Promise<
   const trusted = isTrusted ? root : await createLocalCa(certified, now);
   const client = new Client(`${host}:${await listen(server)}`, createTls(Buffer.from(trusted.crt)), {
     'grpc.use_local_subchannel_pool': 1,
+    // A refused connection is tried once more even after the client is closed, and that would log after the test.
+    'grpc.initial_reconnect_backoff_ms': 3_600_000,
   });
   const error = await new Promise<ServiceError | null>((resolve) =>
     client.makeUnaryRequest('/Any/Call', same, same, Buffer.alloc(0), resolve),
