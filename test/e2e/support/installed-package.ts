@@ -153,9 +153,10 @@ export function describeInstalledPackage(name: string, install: string): void {
       const guide = readFileSync(path.join(CHECKOUT, 'docs/how-to/write-a-provider.md'), 'utf8');
       writeFileSync(path.join(cwd, 'agent.ts'), /```ts\n(.*?)```/s.exec(guide)![1]!);
       writeFileSync(path.join(cwd, 'shelf.ts'), EMPTY_SHELF);
-      await sh(
-        `node "${CHECKOUT}/node_modules/typescript-native/bin/tsc" ${/^npx tsc (.*)/m.exec(guide)![1]!}`,
-      );
+      // The guide installs TypeScript and Node's types. The checkout's copies take their place.
+      const tools = path.join(CHECKOUT, 'node_modules');
+      const flags = /^npx tsc (.*)/m.exec(guide)![1]!;
+      await sh(`node "${tools}/typescript-native/bin/tsc" --typeRoots "${tools}/@types" ${flags}`);
       await expectAgentToRegister('node agent.js', 'shelf');
       await expect(sh('node agent.js')).rejects.toThrow('AGENT_ENDPOINT is not set');
       expect(await sh(`node -p "typeof require('quorate/provider').runAgent"`)).toBe('function');
