@@ -12,15 +12,17 @@ Usage: sh tools/add-proxmox.sh URL... --addresses FIRST-LAST/PREFIX --gateway AD
   --gateway                their default gateway
   --nameservers            their resolvers (default: the gateway)
   --storage                for disks (default: local-lvm)
+  --disk-overcommit        all disks may add up to this many times the storage's size (default: 2)
+  --cpu-type               the processor model, such as x86-64-v3 or host (default: x86-64-v2-AES)
   --iso-storage            for ISO images (default: quorate-iso)
   --pool                   the resource pool (default: quorate)
   --bridge                 the bridge or VNet (default: vmbr0)
   --vlan                   the VLAN tag
-  --sdn-zone               the zone of a VNet
+  --sdn-zone               the zone of a VNet (default: the one that it is in)
   --first-vm-id            the VM ID for the first address (default: 8000)
   --service-cidrs          networks that may reach workers' NodePorts and ports 80 and 443
   --fingerprint            the certificates' SHA-256 fingerprints, instead of confirming them
-  --accept-shared-network  offer workers although Proxmox's firewall does not isolate clusters
+  --accept-shared-network  offer workers although Proxmox does not isolate clusters
 
 Separate the items of a list with commas. The API token is read from PROXMOX_TOKEN, or asked for.
 A later run keeps the settings that it is not given.

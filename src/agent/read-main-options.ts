@@ -94,7 +94,7 @@ function readLibvirt(reader: Reader): LibvirtOptions {
   };
 }
 
-function readImageFactory(reader: Reader): string {
+export function readImageFactory(reader: Reader): string {
   const expected = 'an https:// URL or a loopback http:// URL, because it serves boot images';
   return reader.optional('IMAGE_FACTORY_URL', 'https://factory.talos.dev', isSafeUrl, expected);
 }

@@ -28,6 +28,26 @@ test('an agent counts as isolating clusters only while its heartbeat says so', a
   expect([await beat(true), await beat()]).toEqual([true, false]);
 });
 
+test.each([
+  ['0.5.0', {}, [false, true, expect.stringContaining('install the guard')]],
+  ['0.6.0', { partlyIsolatesClusters: false }, [true, false, null]],
+])(
+  'a Proxmox agent of %s that claims isolation is stored as what it can verify',
+  async (softwareVersion, more, stored) => {
+    await agent.call('heartbeat', {
+      softwareVersion,
+      inFlight: 0,
+      providerType: 'proxmox',
+      isolatesClusters: true,
+      ...more,
+    });
+    const [row] = await world.sql(
+      'SELECT isolates_clusters, partly_isolates_clusters, problem FROM provider_agents',
+    );
+    expect(Object.values(row!)).toEqual(stored);
+  },
+);
+
 test('a patch of the hostname is accepted for a worker of an offered class, and refused for a managed machine', async () => {
   const report = async (offeredClass: string | null): Promise<unknown> => {
     const requestId = await world.request(provider, { offered_class: offeredClass });
@@ -49,6 +69,7 @@ test.each([
   { isolatesClusters: true, sharedNetwork: false, isOffered: true },
   { isolatesClusters: false, sharedNetwork: true, isOffered: true },
   { isolatesClusters: false, sharedNetwork: false, isOffered: false },
+  { isolatesClusters: 'partly', sharedNetwork: false, isOffered: true },
 ])(
   'an agent with isolation $isolatesClusters gets a machine of a class with shared network $sharedNetwork: $isOffered',
   async ({ isolatesClusters, sharedNetwork, isOffered }) => {
@@ -58,7 +79,11 @@ test.each([
        VALUES (gen_random_uuid(), $1, $2, $3, '{}', 1, $4)`,
       [world.platformId, name, provider.id, sharedNetwork],
     );
-    await agent.call('heartbeat', { softwareVersion: '1', inFlight: 0, isolatesClusters });
+    const claim = {
+      isolatesClusters: isolatesClusters === true,
+      partlyIsolatesClusters: isolatesClusters === 'partly',
+    };
+    await agent.call('heartbeat', { softwareVersion: '1', inFlight: 0, ...claim });
     const requestId = await world.request(provider, { offered_class: name });
     const isListed = (await agent.offered()).includes(requestId);
     const isClaimed = await agent.claimToken(requestId).then(

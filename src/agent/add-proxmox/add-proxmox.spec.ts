@@ -19,7 +19,10 @@ const run = (
   answer: string,
   stored: Settings = { PROXMOX_TOKEN: fake.token },
 ): Promise<Settings> =>
-  addProxmox(argv, stored, { say: (text) => void said.push(text), ask: async () => answer });
+  addProxmox(argv, stored, 'https://factory.example', {
+    say: (text) => void said.push(text),
+    ask: async () => answer,
+  });
 const add = (...flags: string[]): Promise<Settings> => run([fake.url, ...NETWORK, ...flags], 'y');
 
 it('a confirmed fingerprint and a ready cluster give the settings, and change nothing', async () => {
@@ -35,7 +38,7 @@ it('a confirmed fingerprint and a ready cluster give the settings, and change no
 
 it('a second run asks nothing, and keeps all settings but the given one', async () => {
   const first = await add();
-  expect(await run(['--vlan', '7'], '', first)).toEqual({ ...first, PROXMOX_VLAN: '7' });
+  expect(await run(['--cpu-type', 'host'], '', first)).toEqual({ ...first, PROXMOX_CPU_TYPE: 'host' });
 });
 
 it.each([
@@ -50,6 +53,7 @@ it.each([
   [['--gateway', '192.0.2.1'], "--gateway must be an address in the machines' subnet"],
   [['--brige', 'vmbr1'], "Unknown option '--brige'. See: sh tools/add-proxmox.sh --help"],
   [['--addresses', '198.51.100.10-198.51.100.11/24'], '--addresses contains 198.51.100.11, which a host has'],
+  [['--cpu-type', 'kvm64'], 'Talos cannot run with --cpu-type kvm64'],
 ])('the arguments %j fail with: %s', async (flags, text) => {
   await expect(add(...flags)).rejects.toThrow(text);
 });
@@ -63,9 +67,45 @@ it.each<[string, () => unknown]>([
   ['pvesm add dir quorate-iso', () => fake.storages.delete('quorate-iso')],
   ['Name one with --storage', () => fake.storages.set('local-lvm', 'rootdir')],
   ['Name one with --bridge: vmbr2', () => fake.hosts.forEach((host) => (host.bridges = ['vmbr2']))],
+  ['pveum role modify QuorateDisks --append 1', () => fake.acl.delete('/storage/local-lvm')],
+  [
+    'pveum role add QuorateDisks',
+    () => fake.roles.delete('QuorateDisks') && fake.acl.delete('/storage/local-lvm'),
+  ],
+  [
+    'pve2 cannot download Talos from https://factory.example',
+    () => (fake.host('pve2').reachesImageFactory = false),
+  ],
+  ['The processor of pve3 lacks aes', () => (fake.host('pve3').cpuFlags = 'sse4_2')],
+  [
+    'No host has room for the smallest control plane',
+    () => fake.hosts.forEach((host) => (host.memoryBytes = 2 ** 31)),
+  ],
+  [
+    "\n  ssh root@198.51.100.12 'cat >/usr/local/sbin/quorate-guard",
+    () => (fake.host('pve2').guard = 'absent'),
+  ],
 ])('a lack names its fix: %s', async (fix, remove) => {
   remove();
   await expect(add()).rejects.toThrow(fix);
+});
+
+it("a gateway that is the host's own address needs a resolver and the rule for its NAT", async () => {
+  fake.bridgeSettings.set('vmbr0', { address: '198.51.100.1' });
+  await expect(add()).rejects.toThrow(/Name another with --nameservers.*-i fwbr\+ -j CT --zone 1/s);
+  const options = ['post-up iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1'];
+  fake.bridgeSettings.set('vmbr0', { address: '198.51.100.1', options });
+  await add('--nameservers', '192.0.2.53');
+  expect(said.at(-1)).toBe('Proxmox is ready.');
+});
+
+it('a VNet without --sdn-zone is checked in its own zone, which is stored', async () => {
+  fake.vnets.set('tenants', { zone: 'lab', type: 'simple', gateway: '198.51.100.1' });
+  const flags = ['--bridge', 'tenants', '--accept-shared-network'];
+  await expect(add(...flags)).rejects.toThrow('pveum acl modify /sdn/zones/lab/tenants');
+  fake.acl.set('/sdn/zones/lab/tenants', ['SDN.Use']);
+  await expect(add(...flags)).rejects.toThrow('--nameservers');
+  expect(await add(...flags, '--nameservers', '192.0.2.53')).toMatchObject({ PROXMOX_SDN_ZONE: 'lab' });
 });
 
 it('a firewall that is off needs --accept-shared-network, and stays off', async () => {

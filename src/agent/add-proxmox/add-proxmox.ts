@@ -1,21 +1,26 @@
 /** The checks of tools/add-proxmox.sh. They change nothing, and return the settings for `.env`. */
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { findFirewallGap } from '../providers/proxmox/isolation';
+import { readHosts } from '../providers/proxmox/cluster-view';
+import { findGaps, type Gap } from '../providers/proxmox/isolation/find-gap';
+import { guardInstallCommand } from '../providers/proxmox/isolation/guard';
 import { ProxmoxApi } from '../providers/proxmox/proxmox-api';
 import { ProxmoxConnections, readCertificate } from '../providers/proxmox/proxmox-connection';
 import { readProxmoxOptions, type ProxmoxOptions } from '../providers/proxmox/proxmox-options';
-import { readHosts } from '../providers/proxmox/vm-finder';
+import { readZoneOf } from '../providers/proxmox/read-host';
 import { Reader, SettingsError } from '../sdk/agent-settings';
 import { messageOf } from '../sdk/provider-connection';
 import { findLacks } from './find-lacks';
+import { describeLacks } from './lack';
 
 const LIMIT_MS = 5 * 60_000;
-const FLAGS = [
+export const FLAGS = [
   'addresses',
   'gateway',
   'nameservers',
   'storage',
+  'disk-overcommit',
+  'cpu-type',
   'iso-storage',
   'pool',
   'bridge',
@@ -34,50 +39,67 @@ export interface Operator {
   readonly ask: (question: string) => Promise<string>;
 }
 
-const variableOf = (flag: string): string => `PROXMOX_${flag.toUpperCase().replaceAll('-', '_')}`;
+export const variableOf = (flag: string): string => `PROXMOX_${flag.toUpperCase().replaceAll('-', '_')}`;
 
 /**
  * @param stored the token, and the settings of an earlier run.
+ * @param imageFactory the URL from which the hosts will download Talos.
  * @throws SettingsError or ProviderError with what the operator has to do.
  */
 export async function addProxmox(
   argv: readonly string[],
   stored: Settings,
+  imageFactory: string,
   operator: Operator,
 ): Promise<Settings> {
   const { given, acceptsSharedNetwork } = readArguments(argv);
   const wanted: Settings = { ...stored, ...given };
   const isGiven = given['PROXMOX_FINGERPRINT'] !== undefined;
-  const fingerprints = await confirmCertificates(optionsOf(wanted), isGiven, operator);
+  const fingerprints = await confirmCertificates(optionsOf(wanted, imageFactory), isGiven, operator);
   const settings = {
     PROXMOX_WORKERS_JOIN_TOKEN: `qj_${randomBytes(32).toString('hex')}`,
     ...wanted,
     PROXMOX_FINGERPRINT: fingerprints.join(','),
   };
-  const options = optionsOf(settings);
-  const connections = new ProxmoxConnections(options);
+  const access = optionsOf(settings, imageFactory);
+  const connections = new ProxmoxConnections(access);
   try {
-    const api = new ProxmoxApi(options, connections, AbortSignal.timeout(LIMIT_MS));
-    const lacks = await findLacks(api, options);
-    if (lacks.length > 0) {
-      const lines = lacks.flatMap(({ problem, commands }) => [problem, ...commands.map((one) => `  ${one}`)]);
-      const head =
-        'Proxmox is not ready. Run the indented commands on one of its hosts, and then this one again.';
-      throw new SettingsError([head, ...lines].join('\n'));
+    const api = new ProxmoxApi(access, connections, AbortSignal.timeout(LIMIT_MS));
+    const sdnZone = (await readZoneOf(api, access.bridge))?.zone;
+    await requireReady(api, { ...access, sdnZone: sdnZone ?? access.sdnZone });
+    const gaps = await findGaps(api, await readHosts(api), access);
+    if (gaps.length > 0 && !acceptsSharedNetwork) {
+      throw new SettingsError(describeGaps(gaps));
     }
-    const gap = await findFirewallGap(api, await readHosts(api));
-    if (gap !== undefined && !acceptsSharedNetwork) {
-      throw new SettingsError(
-        `Clusters would not be isolated: ${gap}. Fix that as docs/how-to/proxmox.md describes under "Switch on the firewall". If all tenants trust each other, add --accept-shared-network instead.`,
-      );
-    }
-    operator.say(
-      gap === undefined ? 'Proxmox is ready.' : `Proxmox is ready, but clusters are not isolated: ${gap}.`,
-    );
-    return settings;
+    const shared = gaps[0] === undefined ? '' : `, but clusters are not isolated: ${gaps[0].reason}`;
+    operator.say(`Proxmox is ready${shared}.`);
+    return { ...settings, ...(sdnZone !== undefined && { PROXMOX_SDN_ZONE: sdnZone }) };
   } finally {
     connections.destroy();
   }
+}
+
+export async function requireReady(api: ProxmoxApi, options: ProxmoxOptions): Promise<void> {
+  const lacks = await findLacks(api, options);
+  if (lacks.length > 0) {
+    const head =
+      'Proxmox is not ready. Run the indented commands on one of its hosts, and then this one again.';
+    throw new SettingsError([head, ...describeLacks(lacks)].join('\n'));
+  }
+}
+
+function describeGaps(gaps: readonly Gap[]): string {
+  const commands = gaps.flatMap(({ unguarded: host }) =>
+    host === undefined ? [] : `  ${guardInstallCommand(host.ip ?? host.name)}`,
+  );
+  const guard =
+    "Proxmox's firewall lets crafted frames pass, so each host needs the guard. Run this in this checkout:";
+  return [
+    'Clusters would not be isolated. See "Network isolation" in docs/how-to/proxmox.md.',
+    ...gaps.filter(({ unguarded }) => unguarded === undefined).map(({ reason }) => `- ${reason}`),
+    ...(commands.length === 0 ? [] : [guard, ...commands]),
+    'Then run this command again. If all tenants trust each other, add --accept-shared-network instead.',
+  ].join('\n');
 }
 
 function readArguments(argv: readonly string[]): { given: Settings; acceptsSharedNetwork: boolean } {
@@ -104,9 +126,9 @@ function readArguments(argv: readonly string[]): { given: Settings; acceptsShare
   }
 }
 
-function optionsOf(settings: Settings): ProxmoxOptions {
+export function optionsOf(settings: Settings, imageFactory: string): ProxmoxOptions {
   const reader = new Reader(settings);
-  const options = readProxmoxOptions(reader, '');
+  const options = readProxmoxOptions(reader, imageFactory);
   if (reader.problems.length > 0) {
     const names = new Map(FLAGS.map((flag) => [variableOf(flag), `--${flag}`])).set('PROXMOX_URL', 'The URL');
     const lines = reader.problems.map((one) => one.replace(/^\w+/, (key) => names.get(key) ?? key));

@@ -1,5 +1,7 @@
 /** Run by tools/add-proxmox.sh. It talks to the operator on the standard error, and prints lines for `.env`. */
 import { createInterface } from 'node:readline';
+import { readImageFactory } from '../read-main-options';
+import { Reader } from '../sdk/agent-settings';
 import { reportStartFailure } from '../sdk/run-agent';
 import { addProxmox } from './add-proxmox';
 
@@ -14,6 +16,7 @@ async function main(): Promise<void> {
     const settings = await addProxmox(
       process.argv.slice(2),
       { ...Object.fromEntries(stored), ...(PROXMOX_TOKEN !== '' && { PROXMOX_TOKEN }) },
+      readImageFactory(new Reader(process.env)),
       {
         say: (text) => void process.stderr.write(`${text}\n`),
         ask: async (question) => {

@@ -255,6 +255,7 @@ export class Agent {
       inFlight: this.inFlight.size,
       supportsPower: this.supportsPower,
       isolatesClusters: provider.isolatesClusters,
+      partlyIsolatesClusters: provider.partlyIsolatesClusters,
       lacksInventory: provider.list === undefined,
       problem: provider.problem,
       providerType: this.options.kind,

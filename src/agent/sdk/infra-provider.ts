@@ -21,6 +21,8 @@ export interface WorkRequest {
   readonly clusterId?: string;
   /** The machine is an etcd member: never take two of one cluster down together. Older servers omit it. */
   readonly controlPlane?: boolean;
+  /** Provision: the machine takes the place of another. Let no reserve or overcommit limit refuse it, if it fits. */
+  readonly isRepair?: boolean;
   /**
    * Deprovision: never stop the machine. The SDK has just checked that it is stopped or absent; if your infrastructure has a
    * conditional delete, use it too.
@@ -148,6 +150,8 @@ export interface BaseProvider {
   readonly powerControl?: PowerControl;
   /** Machines of different clusters cannot reach each other, so the platform may offer them to tenants as workers. */
   readonly isolatesClusters?: boolean;
+  /** A firewall separates clusters, but may let crafted frames pass. Offered classes get replacements, but cannot grow. */
+  readonly partlyIsolatesClusters?: boolean;
   /** Deletes disks whose `keepDiskSeconds` have passed. Called at start and every ten minutes. */
   removeExpiredDisks?(signal: AbortSignal): Promise<void>;
 }

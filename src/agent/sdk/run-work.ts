@@ -216,6 +216,7 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
     ordinal,
     clusterId: request.clusterId,
     ...(request.controlPlane === true && { controlPlane: true }),
+    ...(request.isRepair === true && { isRepair: true }),
     ...(onlyIfStopped === true && { onlyIfStopped }),
     ...(keepDiskSeconds > 0 && { keepDiskSeconds }),
     ...(request.identityConfirmed === true && { identityConfirmed: true }),

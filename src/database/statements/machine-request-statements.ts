@@ -32,10 +32,14 @@ export const CLAIM = Prisma.sql`
 
 export const inMs = (ms: number): Prisma.Sql => Prisma.sql`now() + ${ms}::float8 * interval '1 millisecond'`;
 
-/** An agent that does not isolate clusters creates no machine of an offered class, unless the operator accepted that. */
+/**
+ * An agent that does not isolate clusters creates no machine of an offered class, unless the operator accepted that. One
+ * that isolates them partly gets the requests, which are replacements because admission lets the class grow no further.
+ */
 export const isSafeFor = (agentId: string): Prisma.Sql => Prisma.sql`
   (offered_class IS NULL OR deprovision_requested_at IS NOT NULL
-    OR EXISTS (SELECT FROM provider_agents a WHERE a.id = ${agentId}::uuid AND a.isolates_clusters)
+    OR EXISTS (SELECT FROM provider_agents a
+               WHERE a.id = ${agentId}::uuid AND (a.isolates_clusters OR a.partly_isolates_clusters))
     OR NOT EXISTS (SELECT FROM machine_classes k WHERE k.tenant_id = machine_requests.tenant_id AND k.name = offered_class
                    AND NOT k.shared_network))`;
 

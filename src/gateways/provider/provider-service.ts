@@ -8,6 +8,7 @@ import {
   type Lease,
   type ProviderServiceServer,
 } from '../../generated/proto/quorate/provider/v1/provider';
+import { judgeIsolationClaim } from '../../domain/providers/check-offer';
 import { DomainError } from '../../domain/shared/errors';
 import type { RequestAction } from '../../domain/providers/choose-action';
 import { KEEP_DISK_SECONDS } from '../../domain/providers/deprovision-terms';
@@ -141,9 +142,8 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
         { ...agent, supportsPower: q.supportsPower },
         readText('software_version', q.softwareVersion, 100),
         {
-          isolatesClusters: q.isolatesClusters === true,
+          ...judgeIsolationClaim(q, readWords(q.problem ?? '', MAX_MESSAGE) || null),
           lacksInventory: q.lacksInventory === true,
-          problem: readWords(q.problem ?? '', MAX_MESSAGE) || null,
           // It becomes part of a shell command.
           providerType: /^[a-z\d-]{1,40}$/.exec(q.providerType ?? '')?.[0] ?? null,
         },
@@ -275,6 +275,7 @@ function describeClaim(
       attempt,
       peerFailureDomains: [...claimed.peerFailureDomains],
       controlPlane: claimed.controlPlane,
+      ...(claimed.isRepair && { isRepair: true }),
       ordinal: claimed.ordinal,
       clusterId: claimed.clusterId,
       join,

@@ -36,7 +36,8 @@ export interface TenantOffers {
 
 /** The isolation of the row of `providers p`. */
 const ISOLATION = Prisma.sql`(
-  SELECT CASE bool_and(isolates_clusters) WHEN true THEN 'isolated' WHEN false THEN 'shared' ELSE 'unknown' END
+  SELECT CASE WHEN count(*) = 0 THEN 'unknown' WHEN bool_and(isolates_clusters) THEN 'isolated'
+              WHEN bool_and(isolates_clusters OR partly_isolates_clusters) THEN 'partial' ELSE 'shared' END
   FROM provider_agents WHERE tenant_id = p.tenant_id AND provider_id = p.id AND revoked_at IS NULL AND last_heartbeat_at IS NOT NULL)`;
 
 const COLUMNS = Prisma.sql`k.id, k.name, p.name AS provider, k.shape, k.default_quota AS "defaultQuota",

@@ -17,7 +17,11 @@ const OfferedClassView = z
     memoryBytes: z.int(),
     diskBytes: z.int(),
     defaultQuota: DefaultQuota,
-    isolation: z.enum(ISOLATIONS).describe("What the provider's agents report about isolating clusters."),
+    isolation: z
+      .enum(ISOLATIONS)
+      .describe(
+        "What the provider's agents report about isolating clusters. It is unknown until one connects, and while one cannot prove it.",
+      ),
     acceptSharedNetwork: z.boolean(),
     machines: Count.describe('The machines of all tenants.'),
     createdAt: Time,
@@ -40,7 +44,7 @@ export function presentOfferedClass(row: OfferedClassRow): z.output<typeof Offer
     memoryBytes,
     diskBytes,
     defaultQuota,
-    isolation,
+    isolation: isolation === 'partial' ? 'unknown' : isolation,
     acceptSharedNetwork: row.sharedNetwork,
     machines,
     createdAt: timeOf(row.createdAt),

@@ -1,14 +1,22 @@
-/** The cluster, its hosts, their storage and their tasks. */
-import { ApiError, badParameter, type FakeCluster, type FakeHost, type FakeVm } from './cluster';
-import { reachHost, type Call, type Routes } from './route';
+/** The cluster, its storage and its tasks. */
+import {
+  ApiError,
+  badParameter,
+  isMember,
+  type FakeCluster,
+  type FakeHost,
+  type FakeTask,
+  type FakeVm,
+} from './cluster';
+import { HANG_UP, reachHost, type Call, type Routes } from './route';
 
 /** What the Image Factory serves. Talos has no usable release before 1.0. */
 export const TALOS_IMAGE = /\/image\/([0-9a-f]{64})\/v([1-9][^/]*)\/(\w+)-amd64\.iso$/;
 
 /** An offline host sends no statistics. */
-function vmResource(cluster: FakeCluster, { vmid, host, pool, config, isRunning }: FakeVm): object {
+function vmResource(cluster: FakeCluster, { vmid, host, pool, config, isRunning, halt }: FakeVm): object {
   const statistics = {
-    status: isRunning ? 'running' : 'stopped',
+    status: isRunning ? (halt ?? 'running') : 'stopped',
     maxmem: Number(config['memory'] ?? 512) * 2 ** 20,
   };
   return {
@@ -29,9 +37,30 @@ const hostResource = (cluster: FakeCluster, { name, isOnline, memoryBytes }: Fak
   ...(isOnline && cluster.may(`/nodes/${name}`, 'Sys.Audit') && { maxcpu: 16, maxmem: memoryBytes }),
 });
 
-function auditHost(call: Call): FakeHost {
-  call.cluster.require(`/nodes/${call.given['node'] ?? ''}`, 'Sys.Audit');
-  return reachHost(call);
+/** The cluster as the serving host sees it. */
+function statusOf({ cluster, serving }: Call): object[] {
+  const isCut = serving.corosync === 'cut';
+  const hosts = cluster.hosts.map((host) => ({
+    type: 'node',
+    id: `node/${host.name}`,
+    name: host.name,
+    ip: host.ip,
+    local: Number(host === serving),
+    online: Number(host === serving || (!isCut && isMember(host))),
+  }));
+  const quorate = Number(serving.corosync === 'running' ? cluster.hasQuorum : !isCut);
+  return serving.corosync === 'unstarted'
+    ? hosts.filter(({ local }) => local === 1)
+    : [{ type: 'cluster', id: 'cluster', name: 'fake', nodes: 3, quorate }, ...hosts];
+}
+
+function reachTask(call: Call): FakeTask {
+  const { upid = '' } = call.given;
+  const task = call.cluster.tasks.get(upid);
+  if (reachHost(call).name !== upid.split(':')[1] || task === undefined) {
+    throw badParameter('upid', 'this host has no such task');
+  }
+  return task;
 }
 
 function reachIsos(call: Call, ...anyOf: string[]): FakeHost {
@@ -46,7 +75,8 @@ function reachIsos(call: Call, ...anyOf: string[]): FakeHost {
 const volumeOf = ({ given: { storage = '', filename = '' } }: Call): string => `${storage}:iso/${filename}`;
 
 export const CLUSTER_ROUTES: Routes = {
-  'GET /version': () => ({ release: '9.1', version: '9.1.1', repoid: '0123456789abcdef' }),
+  'GET /version': ({ cluster: { release } }) => ({ release, version: `${release}.1` }),
+  'GET /access/roles': ({ cluster }) => [...cluster.roles].map((roleid) => ({ roleid })),
   'GET /access/permissions': ({ cluster, given: { path = '/' } }) => ({
     [path]: Object.fromEntries(cluster.privileges(path).map((privilege) => [privilege, 1])),
   }),
@@ -54,27 +84,19 @@ export const CLUSTER_ROUTES: Routes = {
     [...cluster.pools]
       .filter((pool) => cluster.may(`/pool/${pool}`, 'Pool.Audit'))
       .map((poolid) => ({ poolid })),
-  'GET /cluster/status': ({ cluster }) => {
-    cluster.require('/', 'Sys.Audit');
-    return [
-      { type: 'cluster', id: 'cluster', name: 'fake', nodes: 3, quorate: Number(cluster.hasQuorum) },
-      ...cluster.hosts.map(({ name, ip, isOnline }) => ({
-        type: 'node',
-        id: `node/${name}`,
-        name,
-        ip,
-        online: Number(isOnline),
-      })),
-    ];
+  'GET /cluster/status': (call) => {
+    call.cluster.require('/', 'Sys.Audit');
+    return statusOf(call);
   },
-  'GET /cluster/resources': ({ cluster, given }) =>
+  'GET /cluster/config/nodes': ({ cluster }) => cluster.hosts.map(({ name }) => ({ name, node: name })),
+  'GET /cluster/resources': ({ cluster, serving, given }) =>
     given['type'] === 'node'
       ? cluster.hosts.map((host) => hostResource(cluster, host))
-      : [...cluster.vms.values()]
+      : [...cluster.viewOf(serving).values()]
           .filter(({ vmid }) => cluster.may(`/vms/${vmid}`, 'VM.Audit'))
           .map((vm) => vmResource(cluster, vm)),
-  'GET /cluster/nextid': ({ cluster, given: { vmid } }) => {
-    if (cluster.vms.has(Number(vmid))) {
+  'GET /cluster/nextid': ({ cluster, serving, given: { vmid } }) => {
+    if (cluster.viewOf(serving).has(Number(vmid))) {
       throw badParameter('vmid', 'this ID already exists');
     }
     return vmid === undefined ? cluster.nextId() : Number(vmid);
@@ -83,49 +105,29 @@ export const CLUSTER_ROUTES: Routes = {
     cluster.require('/', 'Sys.Audit');
     return cluster.firewallOptions;
   },
-  'GET /nodes/{node}/firewall/options': (call) => {
-    auditHost(call);
-    return {};
-  },
-  'GET /nodes/{node}/services/{service}/state': (call) => {
-    const { service } = call.given;
-    const [state, active] = auditHost(call).isFirewallRunning ? ['running', 'active'] : ['dead', 'inactive'];
-    return { service, name: service, desc: service, state, 'active-state': active, 'unit-state': 'enabled' };
-  },
-  'GET /nodes/{node}/network': (call) => {
-    const { bridges, ip } = reachHost(call);
-    // Each further bridge has an address in another network.
-    return bridges
-      .map((iface, n) => ({
-        iface,
-        type: 'bridge',
-        address: n === 0 ? ip : ip.replace('198.51.100', '203.0.113'),
-      }))
-      .filter(({ iface }) => call.cluster.may(`/sdn/zones/localnetwork/${iface}`, 'SDN.Audit', 'SDN.Use'));
-  },
+  'GET /cluster/sdn/vnets': ({ cluster }) => [...cluster.vnets].map(([vnet, { zone }]) => ({ vnet, zone })),
+  'GET /cluster/sdn/zones': ({ cluster }) =>
+    [...cluster.vnets.values()].map(({ zone, type, bridge }) => ({ zone, type, bridge })),
+  'GET /cluster/sdn/vnets/{vnet}/subnets': ({ cluster, given: { vnet = '' } }) => [
+    { vnet, gateway: cluster.vnets.get(vnet)?.gateway },
+  ],
   'GET /nodes/{node}/tasks/{upid}/status': (call) => {
     const { upid = '' } = call.given;
-    const [, node, pid = '', , , type, id, user] = upid.split(':');
-    if (reachHost(call).name !== node || !call.cluster.tasks.has(upid)) {
-      throw badParameter('upid', 'this host has no such task');
-    }
-    const exitstatus = call.cluster.tasks.get(upid);
-    const status = exitstatus === undefined ? 'running' : 'stopped';
+    const [, node, , , , type, id, user] = upid.split(':');
+    const exitstatus = reachTask(call).exitStatus;
     return {
       upid,
       node,
-      pid: parseInt(pid, 16),
-      pstart: 1,
-      starttime: 1,
       type,
       id,
       user,
-      status,
+      status: exitstatus === undefined ? 'running' : 'stopped',
       exitstatus,
     };
   },
+  'GET /nodes/{node}/tasks/{upid}/log': (call) => reachTask(call).log.map((t, n) => ({ n: n + 1, t })),
   'GET /nodes/{node}/storage': (call) => {
-    const { freeDiskBytes: avail } = reachHost(call);
+    const { freeDiskBytes: avail, totalDiskBytes: total, inactiveStorages } = reachHost(call);
     return [...call.cluster.storages]
       .filter(([storage]) =>
         call.cluster.may(`/storage/${storage}`, 'Datastore.Audit', 'Datastore.AllocateSpace'),
@@ -133,8 +135,8 @@ export const CLUSTER_ROUTES: Routes = {
       .map(([storage, content]) => ({
         storage,
         content,
-        avail,
-        active: 1,
+        ...(inactiveStorages.has(storage) ? { active: 0, avail: 0, total: 0 } : { active: 1, avail, total }),
+        shared: 0,
         type: content === 'iso' ? 'dir' : 'lvmthin',
       }));
   },
@@ -150,8 +152,11 @@ export const CLUSTER_ROUTES: Routes = {
   },
   // The host that serves the API runs this task, and copies the file to the other one.
   'POST /nodes/{node}/storage/{storage}/upload': (call) => {
-    const { isos } = reachIsos(call, 'Datastore.AllocateTemplate');
-    const serving = call.cluster.hosts.find(({ isOnline }) => isOnline)?.name ?? '';
+    const { isos, name, hasSlowSsh } = reachIsos(call, 'Datastore.AllocateTemplate');
+    const serving = call.serving.name;
+    if (hasSlowSsh && serving !== name) {
+      throw new ApiError(HANG_UP, 'the API server drops the connection after five seconds');
+    }
     const { upload: content = Buffer.alloc(0) } = call;
     return call.cluster.startTask(serving, 'imgcopy', '', () => void isos.set(volumeOf(call), { content }));
   },
@@ -161,7 +166,11 @@ export const CLUSTER_ROUTES: Routes = {
     call.cluster.require(`/nodes/${name}`, 'Sys.AccessNetwork');
     return call.cluster.startTask(name, 'download', '', () => {
       if (isos.has(volumeOf(call)) || !TALOS_IMAGE.test(url)) {
-        throw new Error(isos.has(volumeOf(call)) ? 'the file is already there' : 'the server answered 404');
+        throw new Error(
+          isos.has(volumeOf(call))
+            ? 'the file is already there'
+            : 'ERROR 404: Not Found.\ndownload failed: exit code 8',
+        );
       }
       isos.set(volumeOf(call), { url });
     });

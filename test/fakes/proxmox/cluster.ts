@@ -23,13 +23,40 @@ export interface Iso {
   readonly content?: Buffer;
 }
 
+/**
+ * `cut` reports the loss of quorum. `stopped` and `hung` go on reporting quorum, and only the first shows in the service's
+ * state. `unstarted` describes the host as a single one.
+ */
+export type Corosync = 'running' | 'cut' | 'stopped' | 'hung' | 'unstarted';
+
+export interface FakeTask {
+  /** Undefined while the task runs. */
+  exitStatus?: string;
+  readonly log: string[];
+}
+
 export interface FakeHost {
   readonly name: string;
   readonly ip: string;
   isOnline: boolean;
   isFirewallRunning: boolean;
+  usesNftables: boolean;
+  /** A stopped guard leaves its rules in force, but has no markers. */
+  guard: 'running' | 'stopped' | 'absent';
+  /** While Corosync is not `running`, the host answers from the list of VMs that it had before. */
+  corosync: Corosync;
+  staleVms?: ReadonlyMap<number, FakeVm>;
+  /** Another host takes too long to pass an upload on to this one. */
+  hasSlowSsh: boolean;
+  reachesImageFactory: boolean;
+  cpuFlags: string;
   memoryBytes: number;
+  /** The storage is thin, so disks take none of its free space. */
   freeDiskBytes: number;
+  totalDiskBytes: number;
+  readonly inactiveStorages: Set<string>;
+  /** The IDs of the volumes for disks and cloud-init images. */
+  readonly volumes: Set<string>;
   bridges: string[];
   /** By volume ID. No storage is shared. */
   readonly isos: Map<string, Iso>;
@@ -47,6 +74,8 @@ export interface FakeVm {
   pool?: string;
   config: Fields;
   isRunning: boolean;
+  /** QEMU's state, if the running VM is halted. */
+  halt?: 'paused' | 'io-error' | undefined;
   starts: number;
   uptimeSeconds: number;
   readonly firewall: Firewall;
@@ -65,14 +94,31 @@ export const digestOf = (value: unknown): string =>
 
 export const uuidOf = ({ config }: FakeVm): string => /uuid=([^,]+)/.exec(config['smbios1'] ?? '')?.[1] ?? '';
 
+export const isMember = ({ isOnline, corosync }: FakeHost): boolean => isOnline && corosync === 'running';
+
+/** The disks and the cloud-init image that a VM's config names. */
+export const volumesOf = ({ config }: FakeVm): string[] =>
+  Object.entries(config)
+    .filter(([key]) => /^(scsi|ide|unused)\d$/.test(key))
+    .flatMap(([, value]) => /^[^:,]+:vm-[^,]+/.exec(value)?.[0] ?? []);
+
 export class FakeCluster {
   readonly hosts: FakeHost[] = [1, 2, 3].map((n) => ({
     name: `pve${n}`,
     ip: `198.51.100.1${n}`,
     isOnline: true,
     isFirewallRunning: true,
+    usesNftables: false,
+    guard: 'running',
+    corosync: 'running',
+    hasSlowSsh: false,
+    reachesImageFactory: true,
+    cpuFlags: 'sse4_2 popcnt ssse3 aes avx avx2',
     memoryBytes: 64 * GIB,
     freeDiskBytes: 1000 * GIB,
+    totalDiskBytes: 1000 * GIB,
+    inactiveStorages: new Set(),
+    volumes: new Set(),
     bridges: ['vmbr0', 'vmbr1'],
     isos: new Map(),
   }));
@@ -86,16 +132,33 @@ export class FakeCluster {
   /** The token's privileges on each path that has an ACL. An empty list is NoAccess. */
   readonly acl = new Map<string, readonly string[]>();
   firewallOptions: Record<string, number> = { enable: 1 };
-  /** The exit status of each task; undefined while it runs. */
-  readonly tasks = new Map<string, string | undefined>();
-  /** The next task of each of these types fails with this message. */
+  release = '9.2';
+  readonly roles = new Set<string>();
+  /** What differs from a plain bridge, by the bridge's name. */
+  readonly bridgeSettings = new Map<string, Record<string, unknown>>();
+  /** The zone of each VNet, and the gateway of its subnet. */
+  readonly vnets = new Map<string, { zone: string; type: string; bridge?: string; gateway?: string }>();
+  readonly tasks = new Map<string, FakeTask>();
+  /** The next task of each of these types fails. The last line is its exit status, and the others go to its log. */
   readonly taskFailures = new Map<string, string>();
   private readonly running = new Set<Promise<void>>();
 
   constructor(private readonly guests: Guests) {}
 
   get hasQuorum(): boolean {
-    return this.hosts.filter(({ isOnline }) => isOnline).length > this.hosts.length / 2;
+    return this.hosts.filter(isMember).length > this.hosts.length / 2;
+  }
+
+  setCorosync(name: string, corosync: Corosync): void {
+    Object.assign(this.host(name), {
+      corosync,
+      staleVms: corosync === 'running' ? undefined : new Map(this.vms),
+    });
+  }
+
+  /** The VMs that a host knows of. */
+  viewOf({ staleVms }: FakeHost): ReadonlyMap<number, FakeVm> {
+    return staleVms ?? this.vms;
   }
 
   host(name: string): FakeHost {
@@ -161,17 +224,33 @@ export class FakeCluster {
 
   async stop(vm: FakeVm): Promise<void> {
     await this.guests.stop(vm);
-    vm.isRunning = false;
+    Object.assign(vm, { isRunning: false, halt: undefined });
   }
 
-  async destroy(vm: FakeVm): Promise<void> {
+  /** Proxmox removes the VM even if it cannot free its volumes. */
+  async destroy(vm: FakeVm, log: string[] = []): Promise<void> {
     await this.guests.destroy(vm);
+    const { volumes, inactiveStorages } = this.host(vm.host);
+    for (const volume of volumesOf(vm)) {
+      const storage = volume.split(':')[0] ?? '';
+      if (inactiveStorages.has(storage)) {
+        log.push(
+          `WARN: Could not remove disk '${volume}', check manually: storage '${storage}' is not online`,
+        );
+      } else {
+        volumes.delete(volume);
+      }
+    }
     this.vms.delete(vm.vmid);
   }
 
   migrate(vm: FakeVm, host: string): void {
     if (this.isosOf(vm).length > 0) {
       throw new Error('a VM with an ISO on local storage cannot migrate');
+    }
+    for (const volume of volumesOf(vm)) {
+      this.host(vm.host).volumes.delete(volume);
+      this.host(host).volumes.add(volume);
     }
     vm.host = host;
   }
@@ -181,27 +260,31 @@ export class FakeCluster {
     host: string,
     type: string,
     id: string,
-    work: () => Promise<void> | void,
+    work: (log: string[]) => Promise<void> | void,
     undo?: () => void,
   ): string {
     const pid = (this.tasks.size + 1).toString(16).padStart(8, '0');
     const upid = `UPID:${host}:${pid}:00000001:00000001:${type}:${id}:quorate@pve!agent:`;
     const failure = this.taskFailures.get(type);
     this.taskFailures.delete(type);
-    this.tasks.set(upid, undefined);
+    const task: FakeTask = { log: [] };
+    this.tasks.set(upid, task);
     const done = pause(2)
-      .then(() => (failure === undefined ? work() : Promise.reject(new Error(failure))))
+      .then(() => (failure === undefined ? work(task.log) : Promise.reject(new Error(failure))))
       .then(
-        () => 'OK',
+        () => {
+          const warnings = task.log.filter((line) => line.startsWith('WARN: ')).length;
+          task.exitStatus = warnings === 0 ? 'OK' : `WARNINGS: ${warnings}`;
+          task.log.push(`TASK ${task.exitStatus}`);
+        },
         (error: unknown) => {
           undo?.();
-          return (error as Error).message;
+          const lines = (error as Error).message.split('\n');
+          task.exitStatus = lines.pop() ?? '';
+          task.log.push(...lines, `TASK ERROR: ${task.exitStatus}`);
         },
       )
-      .then((status) => {
-        this.tasks.set(upid, status);
-        this.running.delete(done);
-      });
+      .then(() => void this.running.delete(done));
     this.running.add(done);
     return upid;
   }

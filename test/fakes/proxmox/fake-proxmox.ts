@@ -12,12 +12,14 @@ import {
 } from '../../../src/agent/providers/proxmox/proxmox-options';
 import { Reader } from '../../../src/agent/sdk/agent-settings';
 import { CertificateAuthority } from '../../../src/infrastructure/pki/certificate-authority';
-import { ApiError, FakeCluster, type Fields, type Guests } from './cluster';
+import { ApiError, FakeCluster, type FakeHost, type Fields, type Guests } from './cluster';
 import { CLUSTER_ROUTES } from './cluster-routes';
 import { FIREWALL_ROUTES } from './firewall-routes';
+import { HOST_ROUTES } from './host-routes';
+import { HANG_UP } from './route';
 import { VM_ROUTES } from './vm-routes';
 
-const ROUTES = Object.entries({ ...CLUSTER_ROUTES, ...VM_ROUTES, ...FIREWALL_ROUTES }).map(
+const ROUTES = Object.entries({ ...CLUSTER_ROUTES, ...HOST_ROUTES, ...VM_ROUTES, ...FIREWALL_ROUTES }).map(
   ([name, answer]) => ({
     name,
     answer,
@@ -42,12 +44,22 @@ export class FakeProxmox extends FakeCluster {
 
   private constructor(
     guests: Guests,
-    private readonly server: Server,
+    /** The first is served by any online host, like a load balancer's address. Each other belongs to one host. */
+    private readonly servers: readonly Server[],
     readonly caPem: string,
     readonly fingerprint: string,
   ) {
     super(guests);
-    server.on('request', (request, response) => void this.respond(request, response));
+    servers.forEach((server, n) =>
+      server.on('request', (request, response) => {
+        const serving = this.hosts[n - 1] ?? this.hosts.find(({ isOnline }) => isOnline);
+        if (serving?.isOnline === true) {
+          void this.respond(serving, request, response);
+        } else {
+          request.socket.destroy();
+        }
+      }),
+    );
   }
 
   /** The token has the documented privileges and no others. */
@@ -63,15 +75,23 @@ export class FakeProxmox extends FakeCluster {
       ttlMs: 86_400_000,
     } as const;
     const { crt, key } = await authority.issue(leaf);
-    const server = createServer({ cert: crt, key }).listen(port, address);
-    await once(server, 'listening');
-    const fake = new FakeProxmox(guests, server, ca.crt, new X509Certificate(crt).fingerprint256);
-    requiredGrants(fake.options()).forEach(({ path, privileges }) => fake.acl.set(path, privileges));
+    const servers = [port, 0, 0, 0].map((one) => createServer({ cert: crt, key }).listen(one, address));
+    await Promise.all(servers.map((server) => once(server, 'listening')));
+    const fake = new FakeProxmox(guests, servers, ca.crt, new X509Certificate(crt).fingerprint256);
+    for (const { role, path, privileges } of requiredGrants(fake.options())) {
+      fake.roles.add(role);
+      fake.acl.set(path, privileges);
+    }
     return fake;
   }
 
   get url(): string {
-    const { address, port } = this.server.address() as AddressInfo;
+    return this.urlOf();
+  }
+
+  urlOf(host?: string): string {
+    const server = this.servers[this.hosts.findIndex(({ name }) => name === host) + 1];
+    const { address, port } = server?.address() as AddressInfo;
     return `https://${address}:${port}`;
   }
 
@@ -93,21 +113,29 @@ export class FakeProxmox extends FakeCluster {
 
   async close(): Promise<void> {
     await this.finishTasks();
-    this.server.close().closeAllConnections();
+    this.servers.forEach((server) => server.close().closeAllConnections());
   }
 
-  private async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  private async respond(
+    serving: FakeHost,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> {
     this.requests += 1;
     try {
-      response.end(JSON.stringify({ data: await this.answer(request) }));
+      response.end(JSON.stringify({ data: await this.answer(serving, request) }));
     } catch (error) {
       // Like Proxmox VE 8, it gives the reason only in the status line.
       const { status = 500, message, errors } = error as Partial<ApiError>;
-      response.writeHead(status, message).end(JSON.stringify({ data: null, errors }));
+      if (status === HANG_UP) {
+        request.socket.destroy();
+      } else {
+        response.writeHead(status, message).end(JSON.stringify({ data: null, errors }));
+      }
     }
   }
 
-  private async answer(request: IncomingMessage): Promise<unknown> {
+  private async answer(serving: FakeHost, request: IncomingMessage): Promise<unknown> {
     const body = await buffer(request);
     if (request.headers.authorization !== `PVEAPIToken=${this.token}`) {
       throw new ApiError(401, 'Authentication failed');
@@ -128,7 +156,7 @@ export class FakeProxmox extends FakeCluster {
     const call: LoggedCall = { route: route.name, given };
     this.calls.push(call);
     await this.beforeCall(call);
-    call.data = route.answer({ cluster: this, given, upload });
+    call.data = route.answer({ cluster: this, serving, given, upload });
     return call.data;
   }
 }

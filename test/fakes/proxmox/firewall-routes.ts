@@ -1,4 +1,5 @@
 /** A VM's firewall. Only its options need the VM's host. */
+import { networkOf } from '../../../src/agent/providers/proxmox/address-range';
 import { ApiError, badParameter, digestOf, type Firewall } from './cluster';
 import { reachVm, requireDigest, requireQuorum, withNumbers, without, type Call, type Routes } from './route';
 
@@ -10,7 +11,7 @@ function open({ cluster, given: { vmid = '' } }: Call, privilege = 'VM.Audit'): 
 }
 
 function edit(call: Call, change: (firewall: Firewall) => unknown): null {
-  requireQuorum(call);
+  requireQuorum(call, call.serving);
   change(open(call, 'VM.Config.Network'));
   return null;
 }
@@ -50,8 +51,18 @@ export const FIREWALL_ROUTES: Routes = {
         if (name !== undefined && !sets.has(name)) {
           throw badParameter(key, `the set ${name} is missing`);
         }
+        const cidr = /^[\d.]+\/\d+$/.exec(call.given[key] ?? '')?.[0];
+        if (cidr !== undefined && cidr !== networkOf(cidr)) {
+          throw badParameter(key, 'invalid IP address: Invalid prefix');
+        }
       }
       rules.unshift({ enable: '0', ...without(call.given, 'node', 'vmid') });
+    }),
+  [`PUT ${FIREWALL}/rules/{pos}`]: (call) =>
+    edit(call, ({ rules }) => {
+      requireDigest(call, digestOf(rules));
+      const pos = Number(call.given['pos']);
+      rules[pos] = { ...rules[pos], ...without(call.given, 'node', 'vmid', 'pos', 'digest') };
     }),
   [`DELETE ${FIREWALL}/rules/{pos}`]: (call) =>
     edit(call, ({ rules }) => {

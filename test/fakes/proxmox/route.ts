@@ -1,7 +1,12 @@
-import { ApiError, type FakeCluster, type FakeHost, type FakeVm, type Fields } from './cluster';
+import { ApiError, isMember, type FakeCluster, type FakeHost, type FakeVm, type Fields } from './cluster';
+
+/** As an error's status, this closes the connection without an answer. */
+export const HANG_UP = -1;
 
 export interface Call {
   readonly cluster: FakeCluster;
+  /** The host that received the call. */
+  readonly serving: FakeHost;
   /** The parameters of the path, the query and the body. */
   readonly given: Fields;
   readonly upload?: Buffer | undefined;
@@ -30,9 +35,10 @@ export function reachVm(call: Call, ...anyOf: string[]): FakeVm {
   return vm;
 }
 
-export function requireQuorum({ cluster }: Call): void {
-  if (!cluster.hasQuorum) {
-    throw new ApiError(500, 'the cluster has no quorum');
+/** A change needs the quorum of the host that makes it. */
+export function requireQuorum({ cluster }: Call, host: FakeHost): void {
+  if (!cluster.hasQuorum || !isMember(host)) {
+    throw new ApiError(500, 'cluster not ready - no quorum?');
   }
 }
 

@@ -40,36 +40,49 @@ function checkOptions({ cluster }: Call, path: string, options: Fields): void {
     }
     const bridge = /bridge=([^,]+)/.exec(value)?.[1];
     if (bridge !== undefined) {
-      cluster.require(`/sdn/zones/localnetwork/${bridge}`, 'SDN.Use');
+      cluster.require(`/sdn/zones/${cluster.vnets.get(bridge)?.zone ?? 'localnetwork'}/${bridge}`, 'SDN.Use');
     }
   }
 }
 
-/** Turns `STORAGE:SIZE` and `STORAGE:cloudinit` into volumes. */
+/** Turns `STORAGE:SIZE` and `STORAGE:cloudinit` into volumes. A disk gets the lowest free number, an image a fixed name. */
 function allocate({ cluster }: Call, vm: FakeVm, options: Fields): Fields {
-  const size = Number(/^[^:]+:(\d+)(,|$)/.exec(options['scsi0'] ?? '')?.[1] ?? 0);
-  if (size * GIB > cluster.host(vm.host).freeDiskBytes) {
-    throw new Error('No space left on device');
-  }
-  const volumes = Object.entries(options)
-    .filter(([key]) => /^(ide|scsi)\d$/.test(key))
-    .map(([key, value]): [string, string] => [
-      key,
-      value
-        .replace(/:\d+(?=,|$)/, `:vm-${vm.vmid}-disk-0,size=${size}G`)
-        .replace(/:cloudinit$/, `:vm-${vm.vmid}-cloudinit,media=cdrom`),
-    ]);
-  return { ...options, ...Object.fromEntries(volumes) };
+  const { volumes, freeDiskBytes, inactiveStorages } = cluster.host(vm.host);
+  const drives = Object.entries(options).flatMap(([key, value]): [string, string][] => {
+    const [, storage = '', wanted = '', rest = ''] = /^([^:,]+):(\d+|cloudinit)(,.*)?$/.exec(value) ?? [];
+    if (!/^(ide|scsi)\d$/.test(key) || wanted === '') {
+      return [];
+    }
+    if (inactiveStorages.has(storage) || Number(wanted) * GIB > freeDiskBytes) {
+      throw new Error(
+        inactiveStorages.has(storage) ? `storage '${storage}' is not online` : 'No space left on device',
+      );
+    }
+    const names =
+      wanted === 'cloudinit' ? [wanted] : [...Array(volumes.size + 1).keys()].map((n) => `disk-${n}`);
+    const volume = names.map((name) => `${storage}:vm-${vm.vmid}-${name}`).find((one) => !volumes.has(one));
+    if (volume === undefined) {
+      throw new Error(`Logical Volume "vm-${vm.vmid}-cloudinit" already exists in volume group "pve"`);
+    }
+    volumes.add(volume);
+    return [[key, wanted === 'cloudinit' ? `${volume},media=cdrom` : `${volume}${rest},size=${wanted}G`]];
+  });
+  return { ...options, ...Object.fromEntries(drives) };
 }
 
 /** Locks are checked in the task, so the call itself succeeds. */
-function startVmTask(call: Call, vm: FakeVm, type: string, work: () => Promise<void> | void): string {
-  requireQuorum(call);
-  return call.cluster.startTask(vm.host, type, String(vm.vmid), () => {
+function startVmTask(
+  call: Call,
+  vm: FakeVm,
+  type: string,
+  work: (log: string[]) => Promise<void> | void,
+): string {
+  requireQuorum(call, call.cluster.host(vm.host));
+  return call.cluster.startTask(vm.host, type, String(vm.vmid), (log) => {
     if (vm.config['lock'] !== undefined) {
       throw new Error(`the VM has the lock ${vm.config['lock']}`);
     }
-    return work();
+    return work(log);
   });
 }
 
@@ -80,13 +93,19 @@ function requireStopped({ vmid, isRunning }: FakeVm): void {
 }
 
 export const VM_ROUTES: Routes = {
+  'GET /nodes/{node}/qemu': (call) => {
+    const host = reachHost(call);
+    return [...call.cluster.viewOf(host).values()]
+      .filter((vm) => vm.host === host.name && call.cluster.may(`/vms/${vm.vmid}`, 'VM.Audit'))
+      .map(({ vmid }) => ({ vmid }));
+  },
   // The ID is taken at once. The config and then the pool follow in the task.
   'POST /nodes/{node}/qemu': (call) => {
     const { cluster, given } = call;
     const { name } = reachHost(call);
     const { vmid = '', pool = '' } = given;
     const options = without(given, 'node', 'vmid', 'pool');
-    requireQuorum(call);
+    requireQuorum(call, cluster.host(name));
     if (!cluster.pools.has(pool)) {
       throw new ApiError(403, `there is no pool ${pool}`);
     }
@@ -122,10 +141,11 @@ export const VM_ROUTES: Routes = {
     });
   },
   [`GET ${VM}/status/current`]: (call) => {
-    const { vmid, isRunning, config, uptimeSeconds: uptime } = reachVm(call, 'VM.Audit');
+    const { vmid, isRunning, halt, config, uptimeSeconds: uptime } = reachVm(call, 'VM.Audit');
     return {
       vmid,
       status: isRunning ? 'running' : 'stopped',
+      qmpstatus: isRunning ? (halt ?? 'running') : 'stopped',
       uptime,
       lock: config['lock'],
       ha: { managed: 0 },
@@ -142,12 +162,20 @@ export const VM_ROUTES: Routes = {
     const vm = reachVm(call, 'VM.PowerMgmt');
     return startVmTask(call, vm, 'qmstop', () => call.cluster.stop(vm));
   },
+  [`POST ${VM}/status/suspend`]: (call) => {
+    const vm = reachVm(call, 'VM.PowerMgmt');
+    return startVmTask(call, vm, 'qmpause', () => void (vm.halt = 'paused'));
+  },
+  [`POST ${VM}/status/resume`]: (call) => {
+    const vm = reachVm(call, 'VM.PowerMgmt');
+    return startVmTask(call, vm, 'qmresume', () => void (vm.halt = undefined));
+  },
   [`DELETE ${VM}`]: (call) => {
     const vm = reachVm(call, 'VM.Allocate');
     requireStopped(vm);
-    return startVmTask(call, vm, 'qmdestroy', () => {
+    return startVmTask(call, vm, 'qmdestroy', (log) => {
       requireStopped(vm);
-      return call.cluster.destroy(vm);
+      return call.cluster.destroy(vm, log);
     });
   },
 };

@@ -33,6 +33,13 @@ export function parseAddressRange(text: string): AddressRange | undefined {
   };
 }
 
+/** Clears the host bits of an IPv4 CIDR. */
+export function networkOf(cidr: string): string {
+  const [address = '', bits] = cidr.split('/');
+  const value = toNumber(address);
+  return `${toAddress(value - (value % 2 ** (32 - Number(bits))))}/${Number(bits)}`;
+}
+
 /** A gateway is in the range's subnet, but not in the range. */
 export function isGatewayOf({ addresses, prefixLength }: AddressRange, gateway: string): boolean {
   const subnetOf = (address: string): number => toNumber(address) >>> (32 - prefixLength);

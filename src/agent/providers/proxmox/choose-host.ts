@@ -1,11 +1,12 @@
 /** Places machines. Hosts are the failure domains. */
 import { ProviderError, type MachineShape, type WorkRequest } from '../../sdk/infra-provider';
 import { leastUsedDomain } from '../../sdk/least-used-domain';
+import { readPromisedBytes } from './promised-disks';
 import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
-import { findStorage, readBridges, readStorages } from './read-host';
+import { findStorage, readBridges, readStorages, type Storage } from './read-host';
 import { GIB, MIB } from './vm-config';
-import type { Machine, Survey } from './vm-finder';
+import type { Survey } from './vm-finder';
 
 /** The remaining memory is for the host and QEMU overhead. */
 const SHARE_FOR_GUESTS = 0.9;
@@ -31,15 +32,7 @@ export async function chooseHost(
   request: WorkRequest,
   options: SiteOptions,
 ): Promise<string> {
-  const sizes = await api.get<HostSize[]>('/cluster/resources', { type: 'node' });
-  const hosts = await inBatches(survey.hosts, async ({ name, isOnline }) => {
-    const size = sizes.find(({ node, status }) => node === name && status === 'online');
-    const obstacle =
-      isOnline && size !== undefined
-        ? (computeObstacle(size, survey, request.shape) ?? (await setupObstacle(api, name, request, options)))
-        : { isCapacity: false, reason: 'is offline' };
-    return { name, obstacle };
-  });
+  const hosts = await findRoom(api, survey, request, options);
   const peers = survey.vms.filter(
     ({ identity }) =>
       identity !== undefined &&
@@ -61,6 +54,27 @@ export async function chooseHost(
   return chosen;
 }
 
+/** Returns each host with the reason why it cannot take the machine, if there is one. */
+export async function findRoom(
+  api: ProxmoxApi,
+  survey: Survey,
+  request: Pick<WorkRequest, 'shape' | 'isRepair'>,
+  options: SiteOptions,
+): Promise<{ name: string; obstacle: Obstacle | undefined }[]> {
+  const sizes = await api.get<HostSize[]>('/cluster/resources', { type: 'node' });
+  const promised =
+    request.isRepair === true ? undefined : await readPromisedBytes(api, survey, options.storage);
+  return inBatches(survey.hosts, async ({ name, isOnline }) => {
+    const size = sizes.find(({ node, status }) => node === name && status === 'online');
+    const obstacle =
+      isOnline && size !== undefined
+        ? (computeObstacle(size, survey, request.shape) ??
+          (await setupObstacle(api, name, request.shape, promised, options)))
+        : { isCapacity: false, reason: 'is offline' };
+    return { name, obstacle };
+  });
+}
+
 /** Counts the memory of running guests and of all machines, used or not, because overcommit kills machines later. */
 function computeObstacle(host: HostSize, survey: Survey, shape: MachineShape): Obstacle | undefined {
   const { node, maxcpu = 0, maxmem = 0 } = host;
@@ -74,7 +88,7 @@ function computeObstacle(host: HostSize, survey: Survey, shape: MachineShape): O
       if (vm?.identity !== undefined && vm.identity.keptUntil === undefined) {
         return Number(vm.config.memory) * MIB || bytes;
       }
-      return status === 'running' ? bytes : 0;
+      return status === 'stopped' || status === 'unknown' ? 0 : bytes;
     });
   const free = allocated.reduce((left, bytes) => left - bytes, maxmem * SHARE_FOR_GUESTS);
   return shape.memoryBytes > free
@@ -82,11 +96,13 @@ function computeObstacle(host: HostSize, survey: Survey, shape: MachineShape): O
     : undefined;
 }
 
+/** @param promised is undefined for a repair, which only needs the free space. */
 async function setupObstacle(
   api: ProxmoxApi,
   host: string,
-  { shape }: WorkRequest,
-  { storage, isoStorage, bridge }: SiteOptions,
+  shape: MachineShape,
+  promised: ReadonlyMap<string, number> | undefined,
+  { storage, isoStorage, bridge, diskOvercommit }: SiteOptions,
 ): Promise<Obstacle | undefined> {
   try {
     const storages = await readStorages(api, host);
@@ -94,13 +110,14 @@ async function setupObstacle(
     if (disks === undefined || findStorage(storages, isoStorage, 'iso') === undefined) {
       return { isCapacity: false, reason: `has no usable storage ${disks ? isoStorage : storage}` };
     }
-    if (!(await readBridges(api, host)).includes(bridge)) {
+    if ((await readBridges(api, host)).every(({ iface }) => iface !== bridge)) {
       return { isCapacity: false, reason: `has no usable bridge ${bridge}` };
     }
     const { avail = 0 } = disks;
-    return shape.diskBytes > avail
-      ? { isCapacity: true, reason: `has ${gib(avail)} of ${gib(shape.diskBytes)} on ${storage}` }
-      : undefined;
+    if (shape.diskBytes > avail) {
+      return { isCapacity: true, reason: `has ${gib(avail)} of ${gib(shape.diskBytes)} on ${storage}` };
+    }
+    return promised && overcommitObstacle(host, disks, shape, promised, diskOvercommit);
   } catch (error) {
     if (error instanceof ProxmoxError) {
       return { isCapacity: false, reason: `cannot be read (${error.message})` };
@@ -109,18 +126,16 @@ async function setupObstacle(
   }
 }
 
-/** Warns about each control plane that has a majority of its members on one of several hosts. */
-export function quorumWarnings(machines: readonly Machine[], hostCount: number): string[] {
-  const members = machines.filter(({ identity }) => identity.isControlPlane);
-  const clusters = new Set(hostCount > 1 ? members.map(({ identity }) => identity.clusterId) : []);
-  return [...clusters].flatMap((clusterId) => {
-    const all = members.filter(({ identity }) => identity.clusterId === clusterId);
-    const together = all
-      .map(({ host }) => all.filter((other) => other.host === host))
-      .find(({ length }) => length > 1 && length > all.length / 2);
-    const ids = together?.map(({ vmid }) => vmid).join(', ');
-    return together?.[0] === undefined
-      ? []
-      : `the host ${together[0].host} holds the etcd quorum of cluster ${clusterId} (VMs ${ids ?? ''}); spread them over three hosts`;
-  });
+function overcommitObstacle(
+  host: string,
+  { storage, shared, total = 0 }: Storage,
+  shape: MachineShape,
+  promisedByHost: ReadonlyMap<string, number>,
+  ratio: number,
+): Obstacle | undefined {
+  const promised = [...promisedByHost]
+    .filter(([name]) => shared === 1 || name === host)
+    .reduce((sum, [, bytes]) => sum + bytes, 0);
+  const reason = `has promised ${gib(promised)} of the ${gib(total)} on ${storage}, and ${gib(shape.diskBytes)} more would exceed PROXMOX_DISK_OVERCOMMIT=${ratio}`;
+  return promised + shape.diskBytes > total * ratio ? { isCapacity: true, reason } : undefined;
 }

@@ -5,6 +5,7 @@ import type { IsoStorage } from './iso-storage';
 import type { OwnedVm } from './owned-vm';
 import type { ProxmoxApi } from './proxmox-api';
 import { EMPTY_DRIVE, type VmConfig } from './vm-config';
+import { attachCloudInit } from './volumes';
 
 const BOOT_LIMIT_MS = 10 * 60_000;
 /** Proxmox applies firewall changes every ten seconds. */
@@ -52,5 +53,5 @@ export async function bootAndJoin(
     throw new ProviderError('DEPENDENCY', message);
   }
   // Proxmox's own cloud-init image gives later boots the same address. It has no secret, and migrates with the VM.
-  await vm.configure({ ide0: EMPTY_DRIVE, ide2: `${storage}:cloudinit` });
+  await attachCloudInit(vm, storage, { ide0: EMPTY_DRIVE });
 }

@@ -54,7 +54,7 @@ export class IsoStorage {
       'user-data': join.configDocuments,
     });
     const filename = `${this.joinPrefix}${id}.iso`;
-    await api.uploadIso(`${this.pathOn(host)}/upload`, filename, iso);
+    await api.uploadIso(host, this.options.isoStorage, filename, iso);
     return this.volumeOf(filename);
   }
 

@@ -13,9 +13,14 @@ export interface VmPlace {
 
 interface VmStatus {
   readonly status: string;
+  /** QEMU's state, such as `paused` or `io-error`, while the status is `running`. */
+  readonly qmpstatus?: string;
   readonly lock?: string;
   readonly uptime?: number;
 }
+
+export const isHalted = (qemuState: string | undefined): boolean =>
+  qemuState === 'paused' || qemuState === 'io-error';
 
 export const pathOf = ({ host, vmid }: VmPlace): string => `/nodes/${host}/qemu/${vmid}`;
 
@@ -74,18 +79,23 @@ export class OwnedVm {
     await this.api.change('POST', `${pathOf(this.place)}/config`, { ...parameters, digest });
   }
 
-  start(): Promise<void> {
-    return this.switchTo('running', 'start');
+  /** Also resumes a VM that was paused, by an operator or by an I/O error. */
+  async start(): Promise<void> {
+    await this.switchTo('running', 'start');
+    if (isHalted((await this.status()).qmpstatus)) {
+      await this.unlocked();
+      await this.api.change('POST', `${pathOf(this.place)}/status/resume`);
+    }
   }
 
   stop(): Promise<void> {
     return this.switchTo('stopped', 'stop');
   }
 
-  /** Proxmox refuses to destroy a running VM. */
-  async destroy(): Promise<void> {
+  /** Returns the task's log. Proxmox refuses to destroy a running VM. */
+  async destroy(): Promise<string[]> {
     await this.unlocked();
-    await this.api.change('DELETE', pathOf(this.place), { purge: 1 });
+    return this.api.changeAndReadLog('DELETE', pathOf(this.place), { purge: 1 });
   }
 
   private async switchTo(wanted: string, action: 'start' | 'stop'): Promise<void> {

@@ -1,17 +1,22 @@
 /** Calls of the Proxmox API, and the tasks that they start. */
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { request, type Agent } from 'node:https';
+import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { ProviderError, type ProviderErrorCode } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
 import { limitTime, pause, throwIfAborted, unlessAborted } from '../../sdk/wait';
+import { ConnectError, type ProxmoxConnections } from './proxmox-connection';
 import type { ProxmoxAccess } from './proxmox-options';
 
 const CALL_MS = 40_000;
 const TASK_MS = 5 * 60_000;
 const PARALLEL_CALLS = 8;
 const LACK_OF_ROOM = /no space left|out of space|insufficient free|not enough|cannot allocate memory/i;
+/** Proxmox returns 50 lines of a task's log unless it is asked for more. */
+const LOG_LINES = 1_000;
+/** How many of a failed task's last lines are quoted. */
+const QUOTED_LINES = 4;
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
 export type Parameters = Readonly<Record<string, string | number | undefined>>;
@@ -26,6 +31,10 @@ export class ProxmoxError extends ProviderError {
     super(codeOf(status, message), message);
   }
 }
+
+/** The creation of a VM was refused because another guest has its ID. */
+export const isIdTaken = (error: unknown): boolean =>
+  error instanceof ProxmoxError && error.status === 500 && error.message.includes('already exists');
 
 function codeOf(status: number, message: string): ProviderErrorCode {
   if (status === 401 || status === 403) {
@@ -45,14 +54,54 @@ interface Answer {
   readonly errors?: Readonly<Record<string, string>>;
 }
 
-/** The API for one operation. No call starts after `signal` is aborted. */
+/** An entry of `/cluster/status`: the cluster itself, or one of its hosts. */
+export interface StatusEntry {
+  readonly type: string;
+  readonly name: string;
+  readonly ip?: string;
+  readonly online?: number;
+  readonly quorate?: number;
+  /** This host answered. */
+  readonly local?: number;
+}
+
+/** The API for one operation, which stays with one host until that fails. No call starts after `signal` is aborted. */
 export class ProxmoxApi {
+  private url: string;
+
   constructor(
     private readonly access: ProxmoxAccess,
-    private readonly connections: Agent,
+    private readonly connections: ProxmoxConnections,
     readonly signal: AbortSignal,
     private readonly pollMs = 1_000,
-  ) {}
+  ) {
+    this.url = connections.urls[0] ?? '';
+  }
+
+  /** Sends this operation's further calls, and those of later operations, to another host. */
+  handOver(): void {
+    this.connections.demote(this.url);
+    this.url = this.connections.urls[0] ?? '';
+  }
+
+  /** Runs `read` on one host after another until it succeeds. */
+  async onFirstHost<T>(read: () => Promise<T>): Promise<T> {
+    const failures = new Map<string, ProviderError>();
+    while (!failures.has(this.url)) {
+      try {
+        return await read();
+      } catch (error) {
+        if (!(error instanceof ProviderError)) {
+          throw error;
+        }
+        failures.set(this.url, error);
+        this.handOver();
+      }
+    }
+    const errors = [...failures.values()];
+    const reasons = new Set(errors.map(({ message }) => message));
+    throw new ProviderError(errors[0]?.code ?? 'DEPENDENCY', [...reasons].join('; '));
+  }
 
   get<T>(path: string, parameters?: Parameters): Promise<T> {
     return this.call('GET', path, parameters) as Promise<T>;
@@ -63,14 +112,32 @@ export class ProxmoxApi {
     await this.awaitTask(await this.call(method, path, parameters), limitMs);
   }
 
-  async uploadIso(path: string, filename: string, iso: Buffer): Promise<void> {
+  /** Makes a change that starts a task, and returns the task's log once it has succeeded, with or without warnings. */
+  async changeAndReadLog(method: Method, path: string, parameters?: Parameters): Promise<string[]> {
+    const task = await this.call(method, path, parameters);
+    await this.awaitTask(task, TASK_MS);
+    return this.readLog(String(task));
+  }
+
+  /** Another host passes an upload on over SSH, and its API server waits only five seconds for that to begin. */
+  async uploadIso(host: string, storage: string, filename: string, iso: Buffer): Promise<void> {
     const boundary = randomUUID();
     const part = `--${boundary}\r\nContent-Disposition: form-data; name=`;
     // Proxmox reads the parts in this order.
     const head = `${part}"content"\r\n\r\niso\r\n${part}"filename"; filename="${filename}"\r\nContent-Type: application/octet-stream\r\n\r\n`;
     const content = Buffer.concat([Buffer.from(head), iso, Buffer.from(`\r\n--${boundary}--\r\n`)]);
     const type = `multipart/form-data; boundary=${boundary}`;
-    await this.awaitTask(await this.send('POST', path, { type, content }), TASK_MS);
+    const path = `/nodes/${host}/storage/${storage}/upload`;
+    const url = await this.urlOf(host);
+    try {
+      await this.awaitTask(await this.send('POST', path, { type, content }, url), TASK_MS);
+    } catch (error) {
+      if (url === undefined && error instanceof ProviderError && error.code === 'DEPENDENCY') {
+        const fix = `add the URL of ${host} to PROXMOX_URL, or check SSH between the hosts`;
+        throw new ProviderError('DEPENDENCY', `${error.message}; ${fix}`);
+      }
+      throw error;
+    }
   }
 
   /** Polls until `isDone`. Returns false if the time runs out. */
@@ -90,24 +157,48 @@ export class ProxmoxApi {
     throwIfAborted(this.signal);
   }
 
+  /** The configured URL at which the host answers, if there is one. */
+  private async urlOf(host: string): Promise<string | undefined> {
+    const { urls, hostNames } = this.connections;
+    for (const url of urls.filter((one) => (hostNames.get(one) ?? host) === host)) {
+      const entries = await this.send('GET', '/cluster/status', undefined, url).catch(() => []);
+      const name = (entries as StatusEntry[]).find(({ local }) => local === 1)?.name;
+      if (name !== undefined) {
+        hostNames.set(url, name);
+      }
+      if (name === host) {
+        return url;
+      }
+    }
+    return undefined;
+  }
+
   private async awaitTask(id: unknown, limitMs: number): Promise<void> {
     if (typeof id !== 'string' || !id.startsWith('UPID:')) {
       return;
     }
-    // An upload runs on the host that received it, so the host comes from the task's ID.
     const [, host = '', , , , type = ''] = id.split(':');
     const hasEnded = await this.until(limitMs, async () => {
       const { status, exitstatus = '' } = await this.get<{ status: string; exitstatus?: string }>(
-        `/nodes/${host}/tasks/${encodeURIComponent(id)}/status`,
+        `${taskPathOf(id)}/status`,
       );
       if (status === 'stopped' && !/^(OK|WARNINGS: \d+)$/.test(exitstatus)) {
-        throw new ProxmoxError(0, `the Proxmox task ${type} failed on ${host}: ${exitstatus}`);
+        // The exit status often has only a program's exit code, and the log has the cause.
+        const log = await this.readLog(id).catch(() => []);
+        const lines = log.filter((line) => !line.startsWith('TASK ')).slice(-QUOTED_LINES);
+        const cause = lines.length === 0 ? '' : ` (${lines.join('; ')})`;
+        throw new ProxmoxError(0, `the Proxmox task ${type} failed on ${host}: ${exitstatus}${cause}`);
       }
       return status === 'stopped';
     });
     if (!hasEnded) {
       throw new ProviderError('DEPENDENCY', `the Proxmox task ${type} on ${host} did not finish in time`);
     }
+  }
+
+  private async readLog(id: string): Promise<string[]> {
+    const lines = await this.get<{ t: string }[]>(`${taskPathOf(id)}/log`, { limit: LOG_LINES });
+    return lines.map(({ t }) => t.trim()).filter(Boolean);
   }
 
   private call(method: Method, path: string, parameters: Parameters = {}): Promise<unknown> {
@@ -119,26 +210,48 @@ export class ProxmoxApi {
       : this.send(method, path, { type: 'application/x-www-form-urlencoded', content: Buffer.from(form) });
   }
 
-  private async send(method: Method, path: string, body?: Body): Promise<unknown> {
+  /** @param url is used instead of the operation's host, and no other host is tried. */
+  private async send(method: Method, path: string, body?: Body, url?: string): Promise<unknown> {
     throwIfAborted(this.signal);
     const { signal, end } = limitTime(CALL_MS, [this.signal], new Error('the call timed out'));
+    const exchange = (base: string): Promise<IncomingMessage> =>
+      this.exchange(method, new URL(`/api2/json${path}`, base), body, signal);
     let response: IncomingMessage;
     let content: string;
     try {
-      response = await unlessAborted(this.exchange(method, path, body, signal), signal);
+      response = await unlessAborted(url === undefined ? this.connectToAny(exchange) : exchange(url), signal);
       content = await text(response);
     } catch (error) {
       throwIfAborted(this.signal);
-      throw new ProviderError('DEPENDENCY', `cannot reach Proxmox: ${messageOf(error)}`);
+      const call = error instanceof ConnectError ? '' : `${method} ${path} failed: `;
+      throw new ProviderError('DEPENDENCY', `cannot reach Proxmox: ${call}${messageOf(error)}`);
     } finally {
       end();
     }
     return dataOf(`${method} ${path}`, response, content);
   }
 
+  private async connectToAny(exchange: (url: string) => Promise<IncomingMessage>): Promise<IncomingMessage> {
+    const failures: string[] = [];
+    for (const url of new Set([this.url, ...this.connections.urls])) {
+      try {
+        const response = await exchange(url);
+        this.url = failures.length === 0 ? this.url : url;
+        return response;
+      } catch (error) {
+        if (!(error instanceof ConnectError)) {
+          throw error;
+        }
+        failures.push(error.message);
+        this.connections.demote(url);
+      }
+    }
+    throw new ConnectError(failures.sort().join('; '));
+  }
+
   private exchange(
     method: Method,
-    path: string,
+    url: URL,
     body: Body | undefined,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
@@ -146,7 +259,6 @@ export class ProxmoxApi {
       Authorization: `PVEAPIToken=${this.access.token}`,
       ...(body && { 'Content-Type': body.type, 'Content-Length': body.content.length }),
     };
-    const url = new URL(`/api2/json${path}`, this.access.urls[0]);
     return new Promise((resolve, reject) => {
       request(url, { method, headers, signal, agent: this.connections }, resolve)
         .on('error', reject)
@@ -154,6 +266,9 @@ export class ProxmoxApi {
     });
   }
 }
+
+/** An upload runs on the host that received it, so a task's host comes from its ID. */
+const taskPathOf = (id: string): string => `/nodes/${id.split(':')[1] ?? ''}/tasks/${encodeURIComponent(id)}`;
 
 function dataOf(
   call: string,

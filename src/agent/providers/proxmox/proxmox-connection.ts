@@ -1,7 +1,8 @@
 /** TLS connections to Proxmox. A connection is verified before any request, and so the token, is written to it. */
 import { readFileSync } from 'node:fs';
+import type { ClientRequestArgs } from 'node:http';
 import { Agent } from 'node:https';
-import { isIP } from 'node:net';
+import { isIP, isIPv6 } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { ProviderError } from '../../sdk/infra-provider';
@@ -15,14 +16,18 @@ const MAX_CONNECTIONS = 8;
 
 export const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[|\]$/g, '');
 
+/** A host refused the connection or was not trusted. Nothing was sent, so another host may get the call. */
+export class ConnectError extends Error {}
+
 export class ProxmoxConnections extends Agent {
+  /** The name of the host behind each URL that has answered. */
+  readonly hostNames = new Map<string, string>();
   private readonly ca: Buffer | undefined;
-  /** The host that last accepted a connection comes first. */
-  private urls: readonly string[];
+  private order: readonly string[];
 
   constructor(private readonly access: ProxmoxAccess) {
     super({ keepAlive: true, timeout: IDLE_MS });
-    this.urls = access.urls;
+    this.order = access.urls;
     this.maxFreeSockets = MAX_CONNECTIONS;
     try {
       this.ca = access.caFile === '' ? undefined : readFileSync(access.caFile);
@@ -31,23 +36,25 @@ export class ProxmoxConnections extends Agent {
     }
   }
 
-  override createConnection(_: unknown, done: (error: Error | null, socket: Duplex) => void): undefined {
-    this.connectToAny().then((socket) => done(null, socket), done as (error: unknown) => void);
-    return undefined;
+  /** The host that failed most recently comes last. */
+  get urls(): readonly string[] {
+    return this.order;
   }
 
-  private async connectToAny(): Promise<TLSSocket> {
-    const failures: string[] = [];
-    for (const url of this.urls) {
-      try {
-        const socket = await this.connectTo(url);
-        this.urls = [url, ...this.urls.filter((other) => other !== url)];
-        return socket;
-      } catch (error) {
-        failures.push(`${url}: ${messageOf(error)}`);
-      }
-    }
-    throw new Error(failures.join('; '));
+  demote(url: string): void {
+    this.order = [...this.order.filter((other) => other !== url), url];
+  }
+
+  override createConnection(
+    { host, port }: ClientRequestArgs,
+    done: (error: Error | null, socket: Duplex) => void,
+  ): undefined {
+    const url = `https://${isIPv6(host ?? '') ? `[${host ?? ''}]` : (host ?? '')}:${port ?? 443}`;
+    this.connectTo(url).then(
+      (socket) => done(null, socket),
+      (error: unknown) => (done as (error: Error) => void)(new ConnectError(`${url}: ${messageOf(error)}`)),
+    );
+    return undefined;
   }
 
   private async connectTo(url: string): Promise<TLSSocket> {

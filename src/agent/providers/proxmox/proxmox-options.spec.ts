@@ -33,6 +33,8 @@ it.each([
   ['PROXMOX_VLAN', '4095'],
   ['PROXMOX_FIRST_VM_ID', '99'],
   ['PROXMOX_SERVICE_CIDRS', 'fd00::/8'],
+  ['PROXMOX_DISK_OVERCOMMIT', '0'],
+  ['PROXMOX_CPU_TYPE', 'host,flags=+aes'],
 ])('%s=%s is one problem, which names the variable', (key, value) => {
   const reader = new Reader({ ...VALID, [key]: value });
   readProxmoxOptions(reader, '');

@@ -1,9 +1,9 @@
 import { isIPv4 } from 'node:net';
 import { isHttpUrl, type Reader } from '../../sdk/agent-settings';
-import { isGatewayOf, MAX_ADDRESSES, parseAddressRange, type AddressRange } from './address-range';
+import { isGatewayOf, MAX_ADDRESSES, networkOf, parseAddressRange, type AddressRange } from './address-range';
 
 export interface ProxmoxAccess {
-  /** Hosts of one Proxmox cluster. The first one that accepts a connection is used. */
+  /** Hosts of one Proxmox cluster. The first one that answers and has quorum is used. */
   readonly urls: readonly string[];
   /** `USER@REALM!NAME=SECRET` */
   readonly token: string;
@@ -17,7 +17,11 @@ export interface ProxmoxOptions extends ProxmoxAccess {
   readonly kind: 'proxmox';
   readonly pool: string;
   readonly storage: string;
+  /** The disks on the storage may add up to this many times its size. */
+  readonly diskOvercommit: number;
   readonly isoStorage: string;
+  /** QEMU's processor model. */
+  readonly cpuType: string;
   readonly bridge: string;
   readonly sdnZone: string;
   /** Empty means untagged. */
@@ -50,6 +54,8 @@ const between =
     /^[1-9]\d*$/.test(value) && Number(value) >= least && Number(value) <= most;
 
 const isName: Check = (value) => /^[A-Za-z][-\w.]*$/.test(value);
+const isRatio: Check = (value) => /^\d{1,3}(\.\d+)?$/.test(value) && Number(value) > 0;
+const isCpuType: Check = (value) => /^[A-Za-z0-9][-\w.]*$/.test(value);
 const isPool: Check = (value) => /^[-\w.]+(\/[-\w.]+){0,2}$/.test(value);
 const isHostUrl: Check = (value) => isHttpUrl(value) && /^https:\/\/[^/?#]+\/?$/.test(value);
 const isToken: Check = (value) => /^[^\s:/!='"$]+@[-\w.]+![-\w.]+=[-\w]+$/.test(value);
@@ -68,6 +74,14 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
     ...readAccess(env),
     pool: env.optional('PROXMOX_POOL', 'quorate', isPool, 'the name of a resource pool'),
     storage: name('PROXMOX_STORAGE', 'local-lvm', 'a storage'),
+    diskOvercommit: Number(env.optional('PROXMOX_DISK_OVERCOMMIT', '2', isRatio, 'a ratio such as 1 or 2.5')),
+    // Talos needs x86-64-v2. Unlike `host`, this model allows migration between different processors.
+    cpuType: env.optional(
+      'PROXMOX_CPU_TYPE',
+      'x86-64-v2-AES',
+      isCpuType,
+      'a model such as x86-64-v3 or host',
+    ),
     isoStorage: name('PROXMOX_ISO_STORAGE', 'quorate-iso', 'a storage'),
     bridge: name('PROXMOX_BRIDGE', 'vmbr0', 'a bridge or VNet'),
     sdnZone: name('PROXMOX_SDN_ZONE', 'localnetwork', 'an SDN zone'),
@@ -76,9 +90,10 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
       env.optional('PROXMOX_FIRST_VM_ID', '8000', between(100, 999_000_000), 'from 100 to 999000000'),
     ),
     ...readAddresses(env),
+    // Proxmox refuses a network with host bits.
     serviceCidrs: split(
       env.optional('PROXMOX_SERVICE_CIDRS', '', each(isCidr), 'comma-separated IPv4 CIDRs'),
-    ),
+    ).map(networkOf),
     imageFactory: imageFactory.replace(/\/+$/, ''),
   };
 }

@@ -10,19 +10,20 @@ import {
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
-import { messageOf } from '../../sdk/provider-connection';
-import { notStopped } from '../../sdk/require-stopped';
-import { chooseHost, quorumWarnings } from './choose-host';
+import { chooseHost } from './choose-host';
+import { readHosts } from './cluster-view';
 import { createVm } from './create-vm';
 import { bootAndJoin, hasJoined, type BootOptions } from './first-boot';
+import { fleetWarnings } from './fleet-warnings';
 import { IsoStorage } from './iso-storage';
-import { findFirewallGap, protect, readHostsSet, type Fleet } from './isolation';
+import { SiteIsolation } from './isolation/site-isolation';
 import type { OwnedVm, VmPlace } from './owned-vm';
 import { inBatches, ProxmoxApi } from './proxmox-api';
 import { ProxmoxConnections } from './proxmox-connection';
 import type { SiteOptions } from './proxmox-options';
-import { addressOf, keptVmConfig, type VmConfig } from './vm-config';
-import { readHosts, VmFinder, type Machine, type Survey } from './vm-finder';
+import { destroyVm, removeVm } from './remove-vm';
+import { addressOf, type VmConfig } from './vm-config';
+import { VmFinder, type Machine, type Survey } from './vm-finder';
 
 const STEPS = 3;
 
@@ -40,18 +41,27 @@ export class ProxmoxProvider implements BaseProvider {
       await vm?.start();
     },
   };
-  /** Both are the result of the last inventory. */
-  isolatesClusters = false;
+  /** The result of the last inventory. */
   problem: string | undefined;
   private readonly connections: ProxmoxConnections;
   private readonly finder: VmFinder;
   private readonly isos: IsoStorage;
+  private readonly isolation: SiteIsolation;
   private changing: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: ProxmoxProviderOptions) {
     this.connections = new ProxmoxConnections(options);
     this.finder = new VmFinder(options);
     this.isos = new IsoStorage(options);
+    this.isolation = new SiteIsolation(this.finder, options);
+  }
+
+  get isolatesClusters(): boolean {
+    return this.isolation.level === 'full';
+  }
+
+  get partlyIsolatesClusters(): boolean {
+    return this.isolation.level === 'partial';
   }
 
   async provision(work: LeasedWork): Promise<InventoryMachine> {
@@ -68,7 +78,7 @@ export class ProxmoxProvider implements BaseProvider {
       throw new ProviderError('INVALID_CONFIG', `${vm.label} only holds a kept disk`, { retryable: false });
     }
     await progress('boot', 3, STEPS, 'Waiting for the machine to boot and join', this.refOf(request.id));
-    await this.inTurn(() => this.protectCluster(api, vm));
+    await this.inTurn(() => this.isolation.admit(api, vm));
     if (hasJoined(await vm.config())) {
       await vm.start();
     } else {
@@ -82,7 +92,7 @@ export class ProxmoxProvider implements BaseProvider {
     const api = this.apiFor(signal);
     const vm = await this.findFor(api, request);
     if (vm !== undefined && vm.identity.keptUntil === undefined) {
-      await this.remove(vm, request);
+      await removeVm(api, vm, request, this.options);
     }
     for (const { name, isOnline } of await readHosts(api)) {
       if (isOnline) {
@@ -100,7 +110,7 @@ export class ProxmoxProvider implements BaseProvider {
       if (unread !== undefined) {
         throw new ProviderError('DEPENDENCY', `the inventory is paused: ${unread.reason}`);
       }
-      return this.liveMachines(survey).map((vm) => this.describe(vm.identity.uuid, vm, vm.config));
+      return this.finder.liveMachinesOf(survey).map((vm) => this.describe(vm.identity.uuid, vm, vm.config));
     } catch (error) {
       this.problem =
         error instanceof ProviderError ? error.message : 'the inventory failed; see the agent log';
@@ -117,7 +127,7 @@ export class ProxmoxProvider implements BaseProvider {
       (await this.isos.listJoins(api, name)).map((uuid) => ({ host: name, uuid })),
     );
     const survey = await this.finder.settledSurvey(api);
-    const booting = this.liveMachines(survey).filter(({ config }) => !hasJoined(config));
+    const booting = this.finder.liveMachinesOf(survey).filter(({ config }) => !hasJoined(config));
     for (const { host, uuid } of joins.flat()) {
       if (booting.every(({ identity }) => identity.uuid !== uuid)) {
         await this.isos.removeJoin(api, host, uuid);
@@ -127,7 +137,7 @@ export class ProxmoxProvider implements BaseProvider {
       if (isInPool && Date.parse(identity.keptUntil ?? '') <= Date.now()) {
         const vm = await this.finder.find(api, identity.uuid);
         if (vm?.identity.keptUntil !== undefined && (await vm.powerState()) === 'stopped') {
-          await vm.destroy();
+          await destroyVm(api, vm, this.options);
         }
       }
     }
@@ -148,100 +158,20 @@ export class ProxmoxProvider implements BaseProvider {
     return vm;
   }
 
-  private async remove(vm: OwnedVm, { onlyIfStopped, keepDiskSeconds }: WorkRequest): Promise<void> {
-    if (onlyIfStopped !== true) {
-      await vm.stop();
-    }
-    const state = await vm.powerState();
-    if (state !== 'stopped' && onlyIfStopped === true) {
-      throw notStopped(state);
-    }
-    if (keepDiskSeconds === undefined) {
-      await vm.destroy();
-      return;
-    }
-    await vm.configure(
-      keptVmConfig(vm.identity, new Date(Date.now() + keepDiskSeconds * 1000).toISOString()),
-    );
-    // If the VM was started meanwhile, the change is only pending.
-    const after = await vm.powerState();
-    if (after !== 'stopped') {
-      throw notStopped(after);
-    }
-  }
-
-  /** Gives the VM its firewall, and admits it to those of its cluster's other machines. */
-  private async protectCluster(api: ProxmoxApi, { identity, label }: OwnedVm): Promise<void> {
-    const fleet = await this.fleetOf(api, await this.finder.survey(api));
-    const gap = this.isolatesClusters ? await findFirewallGap(api, fleet.survey.hosts) : undefined;
-    if (gap !== undefined) {
-      // The server assigned this request while it believed that clusters are isolated.
-      this.isolatesClusters = false;
-      throw new ProviderError('DEPENDENCY', `clusters are no longer isolated: ${gap}`, {
-        retryAfterSeconds: 60,
-      });
-    }
-    const cluster = fleet.machines.filter((one) => one.identity.clusterId === identity.clusterId);
-    const own = cluster.find((one) => one.identity.uuid === identity.uuid && one.isInPool);
-    if (own === undefined) {
-      throw new ProviderError('DEPENDENCY', `cannot read ${label} to set up its firewall`);
-    }
-    await protect(api, own, fleet, this.options);
-    // The next inventory repeats and reports what fails for the others.
-    await this.protectAll(
-      api,
-      cluster.filter((one) => one !== own),
-      fleet,
-    );
-  }
-
   private async audit(api: ProxmoxApi): Promise<Survey> {
-    let survey: Survey | undefined;
-    try {
-      survey = await this.finder.settledSurvey(api);
-      const fleet = await this.fleetOf(api, survey);
-      const gap = await findFirewallGap(api, survey.hosts);
-      // A VM without a Talos image has never booted. Its request is writing its firewall.
-      const booted = fleet.machines.filter(
-        ({ config }) => hasJoined(config) || config.ide0?.includes('.iso'),
-      );
-      const failures = await this.protectAll(api, booted, fleet);
-      const gaps = [...(gap === undefined ? [] : [gap]), ...failures];
-      this.isolatesClusters = gaps.length === 0;
-      const notIsolated = gaps.slice(0, 1).map((reason) => `clusters are not isolated: ${reason}`);
-      this.problem =
-        [...quorumWarnings(fleet.machines, survey.hosts.length), ...notIsolated].join('; ') || undefined;
-    } catch (error) {
-      this.isolatesClusters = false;
-      if (survey === undefined || !(error instanceof ProviderError)) {
-        throw error;
-      }
-      this.problem = `cannot check the firewall: ${error.message}`;
-    }
+    const survey = await this.finder.settledSurvey(api).catch((error: unknown) => {
+      this.isolation.level = 'none';
+      throw error;
+    });
+    // A VM without a Talos image has never booted.
+    const mayRun = ({ config }: Machine): boolean =>
+      hasJoined(config) || config.ide0?.includes('.iso') === true;
+    const problems = [
+      ...(await this.isolation.audit(api, survey, mayRun)),
+      ...fleetWarnings(this.finder.machinesOf(survey), survey),
+    ];
+    this.problem = problems.join('; ') || undefined;
     return survey;
-  }
-
-  /** Returns the failures. A VM that was deleted or migrated meanwhile is none. */
-  private async protectAll(api: ProxmoxApi, machines: readonly Machine[], fleet: Fleet): Promise<string[]> {
-    const failures = await inBatches(machines, (machine) =>
-      protect(api, machine, fleet, this.options).then(
-        () => [],
-        (error: unknown) => [{ machine, reason: messageOf(error) }],
-      ),
-    ).then((all) => all.flat());
-    const now = failures.length === 0 ? [] : this.liveMachines(await this.finder.settledSurvey(api));
-    return failures
-      .filter(({ machine }) => now.some(({ vmid, host }) => vmid === machine.vmid && host === machine.host))
-      .map(({ reason }) => reason);
-  }
-
-  private async fleetOf(api: ProxmoxApi, survey: Survey): Promise<Fleet> {
-    const hostsSet = await readHostsSet(api, survey.hosts, this.options);
-    return { survey, machines: this.liveMachines(survey), hostsSet };
-  }
-
-  private liveMachines(survey: Survey): Machine[] {
-    return this.finder.machinesOf(survey).filter(({ identity }) => identity.keptUntil === undefined);
   }
 
   private findFor(api: ProxmoxApi, { id, machineRef }: WorkRequest): Promise<OwnedVm | undefined> {

@@ -12,10 +12,14 @@ export const GIB = 2 ** 30;
 export const EMPTY_DRIVE = 'none,media=cdrom';
 const OWNER = 'quorate:';
 const KEPT = 'kept-until:';
+/** As the value of `keptUntil`, this marks a VM that only names leftover volumes. It never expires. */
+export const UNTIL_REMOVED = 'removed';
 
 export interface VmConfig {
   readonly digest: string;
   readonly lock?: string;
+  readonly description?: string;
+  readonly scsi0?: string;
   readonly smbios1?: string;
   readonly memory?: string | number;
   readonly ipconfig0?: string;
@@ -68,7 +72,7 @@ export function identityOf(config: VmConfig): VmIdentity | undefined {
   };
 }
 
-function smbiosOf({ uuid, site, clusterId, isControlPlane, keptUntil }: VmIdentity): string {
+export function smbiosOf({ uuid, site, clusterId, isControlPlane, keptUntil }: VmIdentity): string {
   const role = isControlPlane ? 'control-plane' : 'worker';
   const fields = {
     serial: uuid,
@@ -98,8 +102,7 @@ export function newVmConfig(request: WorkRequest, address: string, options: Site
     description: 'Managed by Quorate. Do not change its name, SMBIOS settings, network or firewall.',
     smbios1: smbiosOf({ uuid, site, clusterId, isControlPlane: controlPlane }),
     ostype: 'l26',
-    // Talos needs x86-64-v2. Unlike `host`, this model allows migration between different processors.
-    cpu: 'x86-64-v2-AES',
+    cpu: options.cpuType,
     cores: shape.cpus,
     memory: Math.ceil(shape.memoryBytes / MIB),
     balloon: 0,
@@ -117,10 +120,12 @@ export function newVmConfig(request: WorkRequest, address: string, options: Site
 }
 
 /** Leaves a VM that has no network and cannot boot. Proxmox lists the detached disk as unused. */
-export function keptVmConfig(identity: VmIdentity, keptUntil: string): Parameters {
+export function keptVmConfig(identity: VmIdentity, config: VmConfig, keptUntil: string): Parameters {
+  // An unused disk has no size in the config, so the description has it.
+  const size = propertyOf(config.scsi0, 'size') ?? '0';
   return {
     smbios1: smbiosOf({ ...identity, keptUntil }),
-    description: `Quorate keeps this VM's unused disk until ${keptUntil}. To keep it longer, move the VM out of its pool.`,
+    description: `Quorate keeps this VM's unused disk (size=${size}) until ${keptUntil}. To keep it longer, move the VM out of its pool.`,
     onboot: 0,
     delete: 'scsi0,net0',
   };

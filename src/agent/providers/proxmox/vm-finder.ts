@@ -1,5 +1,6 @@
 /** Finds VMs by UUID on all hosts. A VM counts as absent only if every VM that it could be was read. */
 import { ProviderError } from '../../sdk/infra-provider';
+import { findViewDoubt, readView, type ClusterView, type Guest, type Host } from './cluster-view';
 import { OwnedVm, readConfig, type VmPlace } from './owned-vm';
 import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
@@ -7,22 +8,6 @@ import { identityOf, uuidOf, type VmConfig, type VmIdentity } from './vm-config'
 
 /** A VM that is being created, destroyed or migrated can be read again soon. */
 const ATTEMPTS = 10;
-
-export interface Host {
-  readonly name: string;
-  readonly isOnline: boolean;
-  readonly ip: string | undefined;
-}
-
-/** A VM or a container. Its status and memory come from statistics that are several seconds old. */
-export interface Guest {
-  readonly type: string;
-  readonly vmid: number;
-  readonly node: string;
-  readonly pool?: string;
-  readonly status?: string;
-  readonly maxmem?: number;
-}
 
 export interface ReadVm extends VmPlace {
   readonly isInPool: boolean;
@@ -36,46 +21,13 @@ interface UnreadVm {
   readonly cause: 'offline' | 'creating' | 'error';
 }
 
-export interface Survey {
-  readonly hosts: readonly Host[];
-  readonly guests: readonly Guest[];
+export interface Survey extends ClusterView {
   readonly vms: readonly ReadVm[];
   readonly unread: readonly UnreadVm[];
 }
 
 export interface Machine extends ReadVm {
   readonly identity: VmIdentity;
-}
-
-interface StatusEntry {
-  readonly type: string;
-  readonly name: string;
-  readonly ip?: string;
-  readonly online?: number;
-  readonly quorate?: number;
-}
-
-/** @throws if the cluster has no quorum, because its list of VMs may then be out of date. */
-export async function readHosts(api: ProxmoxApi): Promise<Host[]> {
-  const entries = await api.get<StatusEntry[]>('/cluster/status');
-  if (entries.some(({ type, quorate }) => type === 'cluster' && quorate !== 1)) {
-    throw new ProviderError('DEPENDENCY', 'the Proxmox cluster has no quorum; see `pvecm status`');
-  }
-  return entries
-    .filter(({ type }) => type === 'node')
-    .map(({ name, online, ip }) => ({ name, isOnline: online === 1, ip }))
-    .sort((a, b) => a.name.localeCompare(b.name));
-}
-
-/** The value of each privilege is 1 if the paths below inherit it. */
-export async function readPrivileges(
-  api: ProxmoxApi,
-  path: string,
-): Promise<Partial<Record<string, number>>> {
-  const paths = await api.get<Partial<Record<string, Record<string, number>>>>('/access/permissions', {
-    path,
-  });
-  return paths[path] ?? {};
 }
 
 export class VmFinder {
@@ -96,12 +48,17 @@ export class VmFinder {
     return vms.filter((vm): vm is Machine => vm.identity?.site === this.options.site);
   }
 
+  /** Without the VMs that only hold a kept disk or a record of leftovers. */
+  liveMachinesOf(survey: Survey): Machine[] {
+    return this.machinesOf(survey).filter(({ identity }) => identity.keptUntil === undefined);
+  }
+
   /**
    * Reads the VMs that are in the pool or have one of this provider's IDs.
    * @param isThorough also reads all other VMs, and checks every ID for a VM that the token cannot see.
    */
   async survey(api: ProxmoxApi, isThorough = false): Promise<Survey> {
-    const { hosts, guests } = await this.listGuests(api);
+    const { hosts, guests } = await readView(api);
     const { ids } = this;
     const isCandidate = ({ pool, vmid }: Guest): boolean => pool === this.options.pool || ids.has(vmid);
     const vms: ReadVm[] = [];
@@ -123,12 +80,12 @@ export class VmFinder {
     return survey;
   }
 
-  /** Repeats the survey while a VM on an online host cannot be read. */
+  /** A survey that the other hosts confirm. It is repeated while they do not, or a VM on an online host cannot be read. */
   async settledSurvey(api: ProxmoxApi, isThorough = false): Promise<Survey> {
-    let survey = await this.survey(api, isThorough);
+    let survey = await this.confirmedSurvey(api, isThorough);
     for (let n = 1; n < ATTEMPTS && survey.unread.some(({ cause }) => cause !== 'offline'); n += 1) {
       await api.pause();
-      survey = await this.survey(api, isThorough);
+      survey = await this.confirmedSurvey(api, isThorough);
     }
     return survey;
   }
@@ -155,6 +112,16 @@ export class VmFinder {
       throw new ProviderError('DEPENDENCY', `cannot tell whether the machine exists: ${unread[0].reason}`);
     }
     return vm && this.own(api, vm);
+  }
+
+  private async confirmedSurvey(api: ProxmoxApi, isThorough: boolean): Promise<Survey> {
+    const survey = await this.survey(api, isThorough);
+    const reason = await findViewDoubt(api, survey, new Set([...this.ids, ...this.expectedIds]));
+    if (reason === undefined) {
+      return survey;
+    }
+    api.handOver();
+    return { ...survey, unread: [...survey.unread, { cause: 'error', reason }] };
   }
 
   /** A UUID that several VMs have gets no shortcut, so that `find` sees them all. */
@@ -189,20 +156,10 @@ export class VmFinder {
     if (id === undefined) {
       return undefined;
     }
-    const { hosts, guests } = await this.listGuests(api);
+    const { hosts, guests } = await readView(api);
     const guest = guests.find(({ vmid, type }) => vmid === id && type === 'qemu');
     const vm = guest && (await this.read(api, guest, hosts));
     return vm !== undefined && 'config' in vm && vm.isInPool && uuidOf(vm.config) === uuid ? vm : undefined;
-  }
-
-  /** Proxmox silently omits the VMs that the token may not audit. */
-  private async listGuests(api: ProxmoxApi): Promise<Pick<Survey, 'hosts' | 'guests'>> {
-    const guests = await api.get<Guest[]>('/cluster/resources', { type: 'vm' });
-    const hosts = await readHosts(api);
-    if ((await readPrivileges(api, '/vms'))['VM.Audit'] !== 1) {
-      throw new ProviderError('INVALID_CONFIG', 'the API token needs VM.Audit on /vms, with propagation');
-    }
-    return { hosts, guests };
   }
 
   private async read(api: ProxmoxApi, guest: Guest, hosts: readonly Host[]): Promise<ReadVm | UnreadVm> {

@@ -8,12 +8,16 @@ import { isDeepStrictEqual } from 'node:util';
 
 type Tx = Prisma.TransactionClient;
 
-/** Creates machine requests until the set has `wanted` of them, and returns the new IDs. */
+/**
+ * Creates machine requests until the set has `wanted` of them, and returns the new IDs.
+ * @param isNewSet is true for a set's first requests, which replace nothing.
+ */
 export async function addRequests(
   tx: Tx,
   cluster: ClusterRow,
   set: MachineSetView,
   wanted: number,
+  isNewSet = false,
 ): Promise<string[]> {
   const requestSet = await tx.machineRequestSet.findUnique({ where: { machineSetId: set.id } });
   if (requestSet === null) {
@@ -25,12 +29,13 @@ export async function addRequests(
   const alive = await tx.machineRequest.count({ where: { requestSetId, deprovisionRequestedAt: null } });
   const made = Array.from({ length: Math.max(0, wanted - removed - alive) }, () => newId());
   const { schematicId } = set;
-  const spec = json({
+  const spec = {
     shape,
     talosVersion: cluster.spec.talosVersion,
     schematicId,
     className: set.supply?.className,
-  });
+  };
+  const repairs = isNewSet ? 0 : await countRepairs(tx, set, requestSetId);
   const orderedBy = cluster.tenantId;
   const common = {
     tenantId,
@@ -38,13 +43,24 @@ export async function addRequests(
     clusterId: cluster.id,
     requestSetId,
     providerId,
-    spec,
     offeredClass: set.supply?.offeredClass ?? null,
   };
   await tx.machineRequest.createMany({
-    data: made.map((id) => ({ id, name: requestName(cluster, set, id), ...common })),
+    data: made.map((id, n) => ({
+      id,
+      name: requestName(cluster, set, id),
+      spec: json(n < repairs ? { ...spec, isRepair: true } : spec),
+      ...common,
+    })),
   });
   return made;
+}
+
+/** Every later machine of a control plane keeps it alive. A pool's new machines are repairs as far as others are leaving. */
+async function countRepairs(tx: Tx, { role }: MachineSetView, requestSetId: string): Promise<number> {
+  return role === 'control-plane'
+    ? Infinity
+    : tx.machineRequest.count({ where: { requestSetId, deprovisionRequestedAt: { not: null } } });
 }
 
 /** The autoscaler may have removed a machine since the plan was made, and that machine must not be replaced. */
@@ -103,5 +119,5 @@ export async function addRequestSet(
       shape: supply.shape as unknown as Prisma.InputJsonValue,
     },
   });
-  await addRequests(tx, cluster, set, set.replicas);
+  await addRequests(tx, cluster, set, set.replicas, true);
 }

@@ -14,6 +14,7 @@ export interface NewAgent {
 export interface AgentReport {
   readonly supportsPower: boolean;
   readonly isolatesClusters: boolean;
+  readonly partlyIsolatesClusters: boolean;
   readonly lacksInventory: boolean;
   readonly problem: string | null;
   readonly providerType: string | null;
@@ -45,8 +46,10 @@ export class ProviderAgentRepository {
     providerId: string,
     agentId: string,
     softwareVersion: string,
-    { supportsPower, isolatesClusters, lacksInventory, problem, providerType }: AgentReport,
+    report: AgentReport,
   ): Promise<Date | null> {
+    const { supportsPower, isolatesClusters, partlyIsolatesClusters, lacksInventory, problem, providerType } =
+      report;
     const now = new Date();
     const recently = new Date(now.getTime() - POWER_SUPPORT_TTL_MS);
     // This returns the previous heartbeat, because subqueries see the rows as they were before the statement.
@@ -54,6 +57,7 @@ export class ProviderAgentRepository {
       WITH agent AS (
         UPDATE provider_agents SET last_heartbeat_at = ${now}, software_version = ${softwareVersion},
           supports_power = ${supportsPower}, isolates_clusters = ${isolatesClusters},
+          partly_isolates_clusters = ${partlyIsolatesClusters},
           lacks_inventory = ${lacksInventory}, problem = ${problem}, provider_type = ${providerType}
         WHERE id = ${agentId}::uuid RETURNING id, supports_power)
       UPDATE providers p SET last_heartbeat_at = ${now}, supports_power = agent.supports_power OR EXISTS (

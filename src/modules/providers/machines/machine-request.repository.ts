@@ -42,6 +42,7 @@ export interface ClaimedRequest extends PendingWork, DeprovisionTerms {
   readonly peerFailureDomains: readonly string[];
   readonly ordinal: number;
   readonly controlPlane: boolean;
+  readonly isRepair: boolean;
   readonly fencingToken: bigint;
   readonly leaseExpiresAt: Date;
 }
@@ -89,7 +90,12 @@ interface ClaimedRow {
   readonly cluster_id: string;
   readonly phase: RequestPhase;
   readonly action: PendingWork['action'];
-  readonly spec: { shape: ClaimedRequest['shape']; talosVersion: string; schematicId?: string };
+  readonly spec: {
+    shape: ClaimedRequest['shape'];
+    talosVersion: string;
+    schematicId?: string;
+    isRepair?: true;
+  };
   readonly provider_machine_ref: string | null;
   readonly attempt: number;
   readonly fencing_token: bigint;
@@ -294,6 +300,7 @@ function claimedOf(row: ClaimedRow): ClaimedRequest {
     peerFailureDomains: row.peer_domains,
     ordinal: row.ordinal,
     controlPlane: row.set_name === CONTROL_PLANE_SET,
+    isRepair: row.spec.isRepair === true,
     onlyIfStopped: row.only_if_stopped,
     keepDisk: row.keep_disk,
     fencingToken: row.fencing_token,

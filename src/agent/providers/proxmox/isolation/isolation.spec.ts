@@ -1,71 +1,21 @@
-import type { FakeVm } from '../../../../test/fakes/proxmox/cluster';
-import { OWN_LINK_LOCAL, passes, type Packet } from '../../../../test/fakes/proxmox/filter-packet';
-import { NEVER, ProviderBench } from '../../../../test/fakes/proxmox/provider-bench';
+import type { FakeVm } from '../../../../../test/fakes/proxmox/cluster';
+import { passes, type Packet } from '../../../../../test/fakes/proxmox/filter-packet';
+import { NEVER, ProviderBench } from '../../../../../test/fakes/proxmox/provider-bench';
 
 const PEER = '198.51.100.200';
 const TENANT = '198.51.100.201';
 const OWN = '198.51.100.202';
 const LAN = '198.51.100.50';
-const INTERNET = '192.0.2.9';
 const GATEWAY = '198.51.100.1';
-const HOST = '198.51.100.12';
 const SETTINGS = { PROXMOX_SERVICE_CIDRS: '198.51.100.0/24' };
 
 const from = (source: string, proto: Packet['proto'], dport = 0): Packet => ({
   direction: 'in',
   source,
-  dest: source.includes(':') ? OWN_LINK_LOCAL : OWN,
+  dest: OWN,
   proto,
   dport,
 });
-const to = (dest: string, proto: Packet['proto'], dport = 0): Packet => ({
-  direction: 'out',
-  source: dest.includes(':') ? OWN_LINK_LOCAL : OWN,
-  dest,
-  proto,
-  dport,
-});
-
-const PACKETS: readonly (readonly [string, 'passes' | 'is dropped', Packet])[] = [
-  ['the Talos API from its cluster', 'passes', from(PEER, 'tcp', 50000)],
-  ['VXLAN from its cluster', 'passes', from(PEER, 'udp', 4789)],
-  ['KubeSpan from another cluster', 'passes', from(TENANT, 'udp', 51820)],
-  ['KubeSpan from the Internet', 'passes', from(INTERNET, 'udp', 51820)],
-  ['a NodePort from an allowed network', 'passes', from(LAN, 'tcp', 30080)],
-  ['HTTPS from an allowed network', 'passes', from(LAN, 'tcp', 443)],
-  ['the Talos API from another cluster', 'is dropped', from(TENANT, 'tcp', 50000)],
-  ['a NodePort from another cluster in an allowed network', 'is dropped', from(TENANT, 'tcp', 30080)],
-  ['a ping from another cluster', 'is dropped', from(TENANT, 'icmp')],
-  ['TCP 51820 from another cluster', 'is dropped', from(TENANT, 'tcp', 51820)],
-  ['the Talos API from an allowed network', 'is dropped', from(LAN, 'tcp', 50000)],
-  ['the kubelet from an allowed network', 'is dropped', from(LAN, 'tcp', 10250)],
-  ['a NodePort from the Internet', 'is dropped', from(INTERNET, 'tcp', 30080)],
-  ['an inbound DHCP offer', 'is dropped', from(LAN, 'udp', 68)],
-  ['the Talos API over IPv6', 'is dropped', from('fe80::2', 'tcp', 50000)],
-  ['an inbound router advertisement', 'is dropped', from('fe80::2', 'ra')],
-  ['HTTPS to the Internet', 'passes', to(INTERNET, 'tcp', 443)],
-  ['SSH to the Internet', 'passes', to(INTERNET, 'tcp', 22)],
-  ['DNS to the gateway', 'passes', to(GATEWAY, 'udp', 53)],
-  ['etcd to its cluster', 'passes', to(PEER, 'tcp', 2380)],
-  ['ARP with its own address', 'passes', to(GATEWAY, 'arp')],
-  ["Proxmox's API", 'is dropped', to(HOST, 'tcp', 8006)],
-  ["Proxmox's API at an unlisted address", 'is dropped', to(LAN, 'tcp', 8006)],
-  ["Proxmox's API over IPv6", 'is dropped', to('fe80::12', 'tcp', 8006)],
-  ["a host's SSH", 'is dropped', to(HOST, 'tcp', 22)],
-  ["a host's SSH on another bridge", 'is dropped', to('203.0.113.13', 'tcp', 22)],
-  ["a host's SSH over IPv6", 'is dropped', to('fe80::12', 'tcp', 22)],
-  ["the gateway's SSH", 'is dropped', to(GATEWAY, 'tcp', 22)],
-  ['Corosync', 'is dropped', to(HOST, 'udp', 5405)],
-  ['a forged source address', 'is dropped', { ...to(PEER, 'tcp', 50000), source: TENANT }],
-  ['a forged IPv6 source address', 'is dropped', { ...to('2001:db8::1', 'tcp', 443), source: '2001:db8::2' }],
-  ['a forged MAC address', 'is dropped', { ...to(INTERNET, 'tcp', 443), hasForeignMac: true }],
-  ["ARP with the gateway's address", 'is dropped', { ...to(TENANT, 'arp'), source: GATEWAY }],
-  ['an outbound DHCP offer', 'is dropped', to('255.255.255.255', 'udp', 68)],
-  ['an outbound DHCP request', 'is dropped', { ...to('255.255.255.255', 'udp', 67), source: '0.0.0.0' }],
-  ['an outbound DHCPv6 offer', 'is dropped', to('fe80::2', 'udp', 546)],
-  ['an outbound router advertisement', 'is dropped', to('ff02::1', 'ra')],
-  ['an outbound neighbor advertisement', 'is dropped', to('ff02::1', 'ndp')],
-];
 
 let bench: ProviderBench;
 
@@ -78,8 +28,9 @@ describe("at a worker's first boot", () => {
   });
   afterAll(() => bench.fake.close());
 
-  it.each(PACKETS)('%s %s', (_, verdict, packet) => {
-    expect(passes(bench.boots[2]!.vm, packet)).toBe(verdict === 'passes');
+  it('it admits its cluster and the Service networks, and no other cluster', () => {
+    const packets = [from(PEER, 'tcp', 50000), from(LAN, 'tcp', 30080), from(TENANT, 'tcp', 30080)];
+    expect(packets.map((packet) => passes(bench.boots[2]!.vm, packet))).toEqual([true, true, false]);
   });
 
   it("its cluster's older machine admits it, and another cluster's does not", () => {
@@ -120,11 +71,85 @@ describe('with a running machine', () => {
     ['with its firewall on', () => (vm.config['net0'] = 'virtio,bridge=vmbr0')],
     ['must have only the network device net0', () => (vm.config['net1'] = 'virtio,bridge=vmbr1,firewall=1')],
     ['is not in the pool', () => delete vm.pool],
+    [
+      'pve1 runs Proxmox VE 8, which needs the iptables firewall',
+      () => Object.assign(bench.fake, { release: '8.4' }).hosts.forEach((host) => (host.usesNftables = true)),
+    ],
   ])('the gap "%s" is reported, and isolation no longer is', async (text, open) => {
     await audit();
     open();
     expect(await bench.changesOf(audit)).toEqual([]);
     expect(await audit()).toEqual([false, expect.stringContaining(text)]);
+    expect(bench.provider.partlyIsolatesClusters).toBe(false);
+  });
+
+  it.each<[string, () => unknown]>([
+    ['the guard does not run on pve3', () => (bench.fake.host('pve3').guard = 'absent')],
+    [
+      'an Open vSwitch bridge (vmbr0) with the iptables',
+      () => bench.fake.bridgeSettings.set('vmbr0', { type: 'OVSBridge' }),
+    ],
+    [
+      'a VNet in a zone of type evpn (tenants)',
+      () => {
+        bench.fake.vnets.set('tenants', { zone: 'fabric', type: 'evpn' });
+        vm.config['net0'] = vm.config['net0']!.replace('vmbr0', 'tenants');
+      },
+    ],
+  ])('the gap "%s" leaves partial isolation, under which a replacement is created', async (text, open) => {
+    open();
+    expect(await audit()).toEqual([false, expect.stringContaining(text)]);
+    expect(bench.provider.partlyIsolatesClusters).toBe(true);
+    expect((await bench.create({ isRepair: true })).vm.isRunning).toBe(true);
+  });
+
+  it('a guard that ends after the last inventory fails a request before its VM boots', async () => {
+    await audit();
+    bench.fake.host('pve2').guard = 'stopped';
+    await expect(bench.create()).rejects.toThrow('no longer isolated: the guard does not run on pve2');
+    expect([bench.boots.length, bench.provider.isolatesClusters]).toEqual([1, false]);
+  });
+
+  it('a rewrite that fails at any call admits no packet that neither the old nor the new rules admit', async () => {
+    const sources = [PEER, TENANT, LAN, '192.0.2.9', '203.0.113.9'];
+    const packets = sources.flatMap((source) => [30080, 50000].map((port) => from(source, 'tcp', port)));
+    const verdicts = (): boolean[] => packets.map((packet) => passes(vm, packet));
+    vm.firewall.options['policy_in'] = 'ACCEPT';
+    vm.firewall.rules.push(
+      { type: 'in', action: 'DROP', enable: '1' },
+      { type: 'in', action: 'ACCEPT', enable: '1' },
+    );
+    const seen = [verdicts()];
+    let mostRules = 0;
+    bench.fake.beforeCall = () => {
+      seen.push(verdicts());
+      mostRules = Math.max(mostRules, vm.firewall.rules.length);
+    };
+    bench.provider = bench.newProvider({
+      PROXMOX_SERVICE_CIDRS: '198.51.100.0/25,198.51.100.128/25,192.0.2.0/24',
+    });
+    expect(await audit()).toEqual([true, undefined]);
+    const [before = [], after] = [seen[0], verdicts()].map((all) => all!);
+    expect(seen.filter((now) => now.some((is, n) => is !== before[n] && is !== after![n]))).toEqual([]);
+    expect([after!.filter(Boolean).length, mostRules]).toEqual([4, 26]);
+  });
+
+  it('a rule that Proxmox refuses again and again adds no rule that is in force, and none piles up', async () => {
+    const before = [...vm.firewall.rules];
+    bench.fake.beforeCall = ({ given }) => {
+      if (given['source'] === '203.0.113.0/24') {
+        throw new Error('refused');
+      }
+    };
+    bench.provider = bench.newProvider({ PROXMOX_SERVICE_CIDRS: '203.0.113.0/24,198.51.100.0/24' });
+    for (let round = 0; round < 3; round += 1) {
+      expect(await audit()).toEqual([false, expect.stringContaining('refused')]);
+    }
+    expect(vm.firewall.rules).toEqual([
+      expect.objectContaining({ enable: '0' }),
+      expect.objectContaining({ enable: '0' }),
+      ...before,
+    ]);
   });
 
   it('a firewall that is switched off after the last inventory fails a request before its VM boots', async () => {

@@ -1,5 +1,5 @@
 /** The firewall of one machine. Machines have one IPv4 address, and IPv6 is blocked in both directions. */
-import type { ProxmoxOptions } from './proxmox-options';
+import type { ProxmoxOptions } from '../proxmox-options';
 
 /** Proxmox drops IP and ARP packets from the VM whose source is not in the set with this name. */
 export const OWN_SET = 'ipfilter-net0';

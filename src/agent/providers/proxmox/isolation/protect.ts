@@ -1,38 +1,16 @@
-/** Keeps the machines' firewalls up to date, and finds out whether Proxmox enforces them. */
+/** Keeps the machines' firewalls up to date. */
 import { isIPv4 } from 'node:net';
-import { ProviderError } from '../../sdk/infra-provider';
+import { ProviderError } from '../../../sdk/infra-provider';
+import type { Host } from '../cluster-view';
 import { CLUSTER_SET, firewallRules, HOSTS_SET, OWN_SET } from './firewall-rules';
-import { OwnedVm, pathOf } from './owned-vm';
-import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
-import { hostOf } from './proxmox-connection';
-import type { ProxmoxOptions } from './proxmox-options';
-import { readAddresses } from './read-host';
+import { OwnedVm, pathOf } from '../owned-vm';
+import { inBatches, ProxmoxError, type ProxmoxApi } from '../proxmox-api';
+import { hostOf } from '../proxmox-connection';
+import type { ProxmoxOptions } from '../proxmox-options';
+import { readAddresses } from '../read-host';
 import { syncFirewall, type SetEntry, type WantedSet } from './sync-firewall';
-import { addressOf, propertyOf } from './vm-config';
-import type { Host, Machine, Survey } from './vm-finder';
-
-/** Returns why Proxmox does not enforce VM firewalls, or undefined if it does. */
-export async function findFirewallGap(api: ProxmoxApi, hosts: readonly Host[]): Promise<string | undefined> {
-  const { enable = 0, ebtables } = await api.get<{ enable?: number; ebtables?: number }>(
-    '/cluster/firewall/options',
-  );
-  if (enable === 0) {
-    return "the data center's firewall is off";
-  }
-  if (ebtables === 0) {
-    return "the data center's firewall has ebtables off, which allows ARP spoofing";
-  }
-  const gaps = await inBatches(
-    hosts.filter(({ isOnline }) => isOnline),
-    async ({ name }) => {
-      const { nftables } = await api.get<{ nftables?: number }>(`/nodes/${name}/firewall/options`);
-      const service = nftables === 1 ? 'proxmox-firewall' : 'pve-firewall';
-      const { state } = await api.get<{ state: string }>(`/nodes/${name}/services/${service}/state`);
-      return state === 'running' ? [] : [`the service ${service} is not running on ${name}`];
-    },
-  );
-  return gaps.flat()[0];
-}
+import { addressOf, propertyOf } from '../vm-config';
+import type { Machine, Survey } from '../vm-finder';
 
 /** The gateway is included because it is often a host, under an address that the API does not list. */
 export async function readHostsSet(

@@ -1,0 +1,23 @@
+/**
+ * Reads what the guard on a host enforces. The guard, deploy/proxmox/quorate-guard.pl, holds a marker device open for
+ * itself and for each machine whose rules it has loaded, and Proxmox lists those devices as if they were guests'.
+ */
+import { createHash } from 'node:crypto';
+import type { ProxmoxApi } from '../proxmox-api';
+import { addressOf, type VmConfig } from '../vm-config';
+
+export const HOST_MARKER = 'tap1i1';
+
+export const guardInstallCommand = (host: string): string =>
+  `ssh root@${host} 'cat >/usr/local/sbin/quorate-guard && perl /usr/local/sbin/quorate-guard install' <deploy/proxmox/quorate-guard.pl`;
+
+export function markerOf({ vmid, config }: { readonly vmid: number; readonly config: VmConfig }): string {
+  const mac = /=((?:[0-9a-f]{2}:){5}[0-9a-f]{2})(?:,|$)/i.exec(config.net0 ?? '')?.[1] ?? '';
+  const rule = `${vmid} ${mac.toLowerCase()} ${addressOf(config) ?? ''}`;
+  return `tap2i${createHash('sha256').update(rule).digest().readUInt32BE()}`;
+}
+
+export async function readMarkers(api: ProxmoxApi, host: string): Promise<Set<string>> {
+  const devices = await api.get<{ vmid: string | number; dev: string }[]>(`/nodes/${host}/netstat`);
+  return new Set(devices.map(({ vmid, dev }) => `tap${vmid}i${dev.replace('net', '')}`));
+}
