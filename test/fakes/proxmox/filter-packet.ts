@@ -1,5 +1,15 @@
-/** Decides about the first packet of a connection as Proxmox's firewall does, from a VM's stored options, sets and rules. */
+/**
+ * Decides about packets and frames as a host with a plain bridge and the iptables firewall does, from the VMs' stored
+ * options, sets and rules. Its verdicts on the table of frames are those of real hosts, with and without the guard.
+ */
 import { BlockList, isIPv4 } from 'node:net';
+import {
+  addressFrames,
+  linkLocalOf,
+  type AddressedFrame,
+  type FrameSite,
+} from '../../proxmox/frames/frame-site';
+import { FRAMES, type Port } from '../../proxmox/frames/frame-table';
 import type { FakeVm, Fields, Firewall } from './cluster';
 
 export interface Packet {
@@ -15,9 +25,94 @@ export interface Packet {
 /** The address that Proxmox derives from the VM's MAC address, and adds to its IP filter. */
 export const OWN_LINK_LOCAL = 'fe80::ff:fe00:1';
 
-export function passes({ config, firewall }: FakeVm, packet: Packet): boolean {
+export interface FrameHosts {
+  readonly vms: ReadonlyMap<number, FakeVm>;
+  host(name: string): { readonly guard: 'running' | 'stopped' | 'absent' };
+}
+
+/** Whether the frame of each title arrives. */
+export function fakeFrames(fake: FrameHosts, site: FrameSite): Record<string, boolean> {
+  const hasGuard = fake.host(site.host).guard !== 'absent';
+  const vmAt = (port: Port): FakeVm | undefined =>
+    port === 'lan' ? undefined : fake.vms.get(site.machines[port].vmid);
+  const verdicts = FRAMES.map((one) => {
+    const flows = new Set<string>();
+    let hasArrived = false;
+    for (const frame of addressFrames(site, one, 40_000)) {
+      const isEstablished = flows.has(flowOf(frame.dest, frame.dport, frame.source, frame.sport));
+      const crosses = (port: Port, direction: Packet['direction']): boolean => {
+        const vm = vmAt(port);
+        const isRefused = vm !== undefined && hasGuard && !passesGuard(vm, frame, direction);
+        return vm === undefined || (!isRefused && passesFirewall(vm, frame, direction, isEstablished));
+      };
+      // The host tracks a flow from the first bridge that it crosses, even if the receiver's firewall drops it.
+      const hasLeft = crosses(frame.from, 'out');
+      if (hasLeft) {
+        flows.add(flowOf(frame.source, frame.sport, frame.dest, frame.dport));
+      }
+      hasArrived = hasLeft && (one.isAboutLearning === true || crosses(frame.to, 'in'));
+    }
+    return [one.title, hasArrived] as const;
+  });
+  return Object.fromEntries(verdicts);
+}
+
+const flowOf = (...ends: (string | number)[]): string => ends.join(' ');
+
+const hasMac = ({ config }: Pick<FakeVm, 'config'>, mac: string): boolean =>
+  config['net0']?.toLowerCase().includes(mac) === true;
+
+export function passesGuard(
+  vm: Pick<FakeVm, 'config'>,
+  frame: AddressedFrame,
+  direction: Packet['direction'],
+): boolean {
+  const isOwn = (address: string): boolean => vm.config['ipconfig0']?.includes(`ip=${address}/`) === true;
+  if (frame.tags.length > 0 || frame.proto === 'raw') {
+    return false;
+  }
+  return direction === 'in'
+    ? frame.proto === 'arp' || isOwn(frame.dest)
+    : isOwn(frame.source) && hasMac(vm, frame.sourceMac) && hasMac(vm, frame.arpMac);
+}
+
+function passesFirewall(
+  vm: FakeVm,
+  { proto, tags, source, dest, dport, sourceMac }: AddressedFrame,
+  direction: Packet['direction'],
+  isEstablished: boolean,
+): boolean {
+  const hasForeignMac = direction === 'out' && !hasMac(vm, sourceMac);
+  if (!hasFirewall(vm)) {
+    return true;
+  }
+  // These frames skip iptables, and ebtables checks only their sender's MAC address.
+  if (tags.length > 0 || proto === 'raw') {
+    return !hasForeignMac || vm.firewall.options['macfilter'] === '0';
+  }
+  if (isEstablished) {
+    return true;
+  }
+  const isOwnLinkLocal = direction === 'out' && source === linkLocalOf(sourceMac);
+  const packet = {
+    direction,
+    proto,
+    source: isOwnLinkLocal ? OWN_LINK_LOCAL : source,
+    dest,
+    dport,
+    hasForeignMac,
+  };
+  return passes(vm, packet);
+}
+
+const hasFirewall = ({ config, firewall }: FakeVm): boolean =>
+  firewall.options['enable'] === '1' && config['net0']?.includes('firewall=1') === true;
+
+/** Decides about the first packet of a connection, without a VLAN tag. */
+export function passes(vm: FakeVm, packet: Packet): boolean {
+  const { firewall } = vm;
   const { options, rules } = firewall;
-  if (options['enable'] !== '1' || config['net0']?.includes('firewall=1') !== true) {
+  if (!hasFirewall(vm)) {
     return true;
   }
   if (options['dhcp'] !== '0' && isDhcpClient(packet)) {

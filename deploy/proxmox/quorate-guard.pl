@@ -1,0 +1,226 @@
+#!/usr/bin/perl
+# The guard runs on each Proxmox VE host, and filters the frames of Quorate's machines. See docs/how-to/proxmox.md.
+#
+# Proxmox's firewall does not see frames with a VLAN tag, and checks no address on an established flow. The guard lets
+# only untagged IPv4 and ARP pass a machine's tap device. A machine can send only from its own addresses, and receives only
+# the IPv4 packets for its own address. The guard changes nothing for other guests.
+#
+# The agent has only the API, which lists no nftables rules but does list tap devices. So while its rules are loaded, the
+# guard holds marker devices open: one for itself, and one for each machine on this host. They carry no traffic, and the
+# kernel removes them when the guard ends. The rules stay. src/agent/providers/proxmox/guard.ts reads the markers.
+use strict;
+use warnings;
+
+use Digest::SHA qw(sha256);
+use JSON::PP qw(decode_json);
+use MIME::Base64 qw(decode_base64);
+
+my $PROGRAM = '/usr/local/sbin/quorate-guard';
+my $UNIT = '/etc/systemd/system/quorate-guard.service';
+my $CLUSTER_FILES = '/etc/pve';
+my $TABLE = 'bridge quorate';
+my $DEVICE_TABLE = 'netdev quorate';
+my $REMOVE_TABLES = join '', map { "add table $_\ndelete table $_\n" } $TABLE, $DEVICE_TABLE;
+# No guest can have an ID below 100. The last number is the version of the rules.
+my $HOST_MARKER = 'tap1i1';
+my $MACHINE_MARKER = 'tap2i';
+my $PAUSE_SECONDS = 2;
+# A guard that hangs must not keep its markers.
+my $PASS_LIMIT_SECONDS = 60;
+
+sub read_file {
+    my ($path) = @_;
+    open(my $file, '<', $path) or die "cannot read $path: $!\n";
+    local $/;
+    return scalar(<$file>) // '';
+}
+
+sub run {
+    system(@_) == 0 or die "'@_' failed\n";
+}
+
+# Returns the MAC and IP address in the config of a VM that Quorate created, or nothing for any other VM.
+sub addresses_in {
+    my ($text) = @_;
+    # Snapshots and pending changes follow in sections of their own.
+    my %config = $text =~ s/^\[.*//msr =~ /^(\w+):\s*(.*)$/mg;
+    my %smbios = ($config{smbios1} // '') =~ /(\w+)=([^,]*)/g;
+    return if decode_base64($smbios{family} // '') !~ /^quorate:/;
+    # A clone has a new UUID, but the old serial.
+    return if decode_base64($smbios{serial} // '') ne lc($smbios{uuid} // '');
+    my ($mac) = ($config{net0} // '') =~ /=((?:[0-9a-f]{2}:){5}[0-9a-f]{2})(?:,|$)/i;
+    my ($ip) = ($config{ipconfig0} // '') =~ m{(?:^|,)ip=(\d+(?:\.\d+){3})/};
+    return defined($mac) && defined($ip) ? (mac => lc($mac), ip => $ip) : ();
+}
+
+my %configs;
+
+# The machines of all hosts, so that a migrating machine finds its rules in place. Dies unless it has read them all.
+sub read_machines {
+    my $own_host = decode_json(read_file("$CLUSTER_FILES/.members"))->{nodename};
+    # The versions of configs are counted from the start of the cluster's file system.
+    my $started = decode_json(read_file("$CLUSTER_FILES/.version"))->{starttime};
+    my $guests = decode_json(read_file("$CLUSTER_FILES/.vmlist"))->{ids} // {};
+    delete @configs{ grep { !$guests->{$_} } keys %configs };
+    my @machines;
+    for my $id (sort grep { $guests->{$_}{type} eq 'qemu' } keys %$guests) {
+        my ($host, $version) = ($guests->{$id}{node}, "$started $guests->{$id}{version}");
+        if (!$configs{$id} || $configs{$id}{version} ne $version) {
+            my $text = read_file("$CLUSTER_FILES/nodes/$host/qemu-server/$id.conf");
+            $configs{$id} = { version => $version, addresses_in($text) };
+        }
+        push @machines, { $configs{$id}->%*, id => $id, is_local => $host eq $own_host } if $configs{$id}{mac};
+    }
+    return \@machines;
+}
+
+# A bridge learns the source of an LLDP frame without calling any of its hooks. So link-local frames are dropped at the
+# device, which must exist for that.
+sub device_chain_for {
+    my ($device) = @_;
+    return <<"END";
+    chain $device {
+        type filter hook ingress device "$device" priority -400;
+        ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 drop
+    }
+END
+}
+
+sub rules_for {
+    my ($machines) = @_;
+    my $elements = join '', map {
+        "add element $TABLE ports { \"tap$_->{id}i0\" }\n"
+            . "add element $TABLE senders { \"tap$_->{id}i0\" . $_->{mac} . $_->{ip} }\n"
+            . "add element $TABLE receivers { \"tap$_->{id}i0\" . $_->{ip} }\n"
+    } @$machines;
+    my %devices = map { $_ => 1 } read_file('/proc/net/dev') =~ /^\s*(\S+):/mg;
+    my $device_chains = join '', map { device_chain_for($_) } grep { $devices{$_} } map { "tap$_->{id}i0" } @$machines;
+    # nft applies all of this in one transaction.
+    return $REMOVE_TABLES . <<"END" . $elements;
+table $DEVICE_TABLE {
+$device_chains}
+table $TABLE {
+    set ports { type ifname; }
+    set senders { type ifname . ether_addr . ipv4_addr; }
+    set receivers { type ifname . ipv4_addr; }
+    chain from_machine {
+        ether type ip iifname . ether saddr . ip saddr \@senders return
+        ether type arp iifname . ether saddr . arp saddr ip \@senders iifname . arp saddr ether . arp saddr ip \@senders return
+        drop
+    }
+    chain to_machine {
+        ether type ip oifname . ip daddr \@receivers return
+        ether type arp return
+        drop
+    }
+    chain prerouting {
+        type filter hook prerouting priority -400;
+        iifname \@ports jump from_machine
+    }
+    chain postrouting {
+        type filter hook postrouting priority -400;
+        oifname \@ports jump to_machine
+    }
+}
+END
+}
+
+sub list_rules {
+    return join '', map { qx(nft list table $_ 2>/dev/null) } $TABLE, $DEVICE_TABLE;
+}
+
+sub load_rules {
+    my ($rules) = @_;
+    open(my $nft, '|-', 'nft', '-f', '-') or die "cannot run nft: $!\n";
+    print {$nft} $rules;
+    close($nft) or die "nft refused the rules\n";
+}
+
+sub marker_of {
+    my ($machine) = @_;
+    return $MACHINE_MARKER . unpack('N', sha256("$machine->{id} $machine->{mac} $machine->{ip}"));
+}
+
+my %markers;
+
+sub hold_markers {
+    my %wanted = map { $_ => 1 } @_;
+    delete @markers{ grep { !$wanted{$_} } keys %markers };
+    my ($TUNSETIFF, $IFF_TUN) = (0x400454ca, 1);
+    for my $name (grep { !$markers{$_} } keys %wanted) {
+        open(my $device, '+<', '/dev/net/tun') or die "cannot open /dev/net/tun: $!\n";
+        my $request = pack('Z16 s x22', $name, $IFF_TUN);
+        ioctl($device, $TUNSETIFF, $request) or die "cannot create the device $name: $!\n";
+        $markers{$name} = $device;
+    }
+}
+
+my ($loaded, $listing) = ('', '');
+
+# Also restores rules that something else has changed or removed. Returns the machines.
+sub update_rules {
+    my $machines = read_machines();
+    my $rules = rules_for($machines);
+    if ($rules ne $loaded || list_rules() ne $listing) {
+        load_rules($rules);
+        ($loaded, $listing) = ($rules, list_rules());
+    }
+    return $machines;
+}
+
+# A second error in a row ends the guard, which systemd then starts again. Its rules stay in force meanwhile.
+sub watch {
+    while (1) {
+        alarm $PASS_LIMIT_SECONDS;
+        # A config can move to another host, and a device can disappear, just after it was listed.
+        my $machines = eval { update_rules() } // do { sleep 1; update_rules() };
+        hold_markers($HOST_MARKER, map { marker_of($_) } grep { $_->{is_local} } @$machines);
+        sleep $PAUSE_SECONDS;
+    }
+}
+
+sub install {
+    die "Save this file as $PROGRAM first.\n" if $0 ne $PROGRAM;
+    qx(nft --version 2>/dev/null) or die "The guard needs nft. Run: apt install nftables\n";
+    update_rules();
+    chmod(0755, $PROGRAM) or die "cannot make $PROGRAM executable: $!\n";
+    open(my $unit, '>', $UNIT) or die "cannot write $UNIT: $!\n";
+    print {$unit} <<"END";
+[Unit]
+Description=Frame filter for Quorate's machines
+After=pve-cluster.service nftables.service
+Before=pve-guests.service pve-ha-lrm.service
+StartLimitIntervalSec=0
+
+[Service]
+ExecStartPre=-$PROGRAM load
+ExecStart=$PROGRAM watch
+Restart=always
+RestartSec=2
+
+[Install]
+WantedBy=multi-user.target
+END
+    close($unit) or die "cannot write $UNIT: $!\n";
+    run('systemctl', 'daemon-reload');
+    run('systemctl', 'enable', 'quorate-guard');
+    run('systemctl', 'restart', 'quorate-guard');
+    print "The guard is installed, and starts with this host.\n";
+}
+
+sub uninstall {
+    run('systemctl', 'disable', 'quorate-guard');
+    run('systemctl', 'stop', 'quorate-guard');
+    load_rules($REMOVE_TABLES);
+    unlink($UNIT, $PROGRAM);
+    run('systemctl', 'daemon-reload');
+    print "The guard is removed.\n";
+}
+
+my %commands = (
+    install => \&install,
+    uninstall => \&uninstall,
+    load => \&update_rules,
+    watch => \&watch,
+);
+($commands{ $ARGV[0] // '' } // die "Usage: $PROGRAM install|uninstall\n")->();
