@@ -36,6 +36,8 @@ const DEBIAN = {
   pebble: 'pebble',
   certutil: 'libnss3-tools',
   shellcheck: 'shellcheck',
+  python3: 'python3',
+  perl: 'perl',
 };
 
 /**

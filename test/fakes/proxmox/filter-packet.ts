@@ -10,7 +10,7 @@ import {
   type FrameSite,
 } from '../../proxmox/frames/frame-site';
 import { FRAMES, type Port } from '../../proxmox/frames/frame-table';
-import type { FakeVm, Fields, Firewall } from './cluster';
+import type { FakeCluster, FakeVm, Fields, Firewall } from './cluster';
 
 export interface Packet {
   readonly direction: 'in' | 'out';
@@ -25,13 +25,8 @@ export interface Packet {
 /** The address that Proxmox derives from the VM's MAC address, and adds to its IP filter. */
 export const OWN_LINK_LOCAL = 'fe80::ff:fe00:1';
 
-export interface FrameHosts {
-  readonly vms: ReadonlyMap<number, FakeVm>;
-  host(name: string): { readonly guard: 'running' | 'stopped' | 'absent' };
-}
-
 /** Whether the frame of each title arrives. */
-export function fakeFrames(fake: FrameHosts, site: FrameSite): Record<string, boolean> {
+export function fakeFrames(fake: FakeCluster, site: FrameSite): Record<string, boolean> {
   const hasGuard = fake.host(site.host).guard !== 'absent';
   const vmAt = (port: Port): FakeVm | undefined =>
     port === 'lan' ? undefined : fake.vms.get(site.machines[port].vmid);

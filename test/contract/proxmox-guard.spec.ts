@@ -1,0 +1,117 @@
+/** The guard for Proxmox hosts, with the real nft and real frames, on a bridge that has no other filter. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { HOST_MARKER, markerOf } from '../../src/agent/providers/proxmox/isolation/guard';
+import { passesGuard } from '../fakes/proxmox/filter-packet';
+import { addressFrames, type FrameMachine, type FrameSite } from '../proxmox/frames/frame-site';
+import { FRAMES, type Port } from '../proxmox/frames/frame-table';
+import { probe } from '../proxmox/frames/send-frames';
+
+const GUARD = join(__dirname, '../../deploy/proxmox/quorate-guard.pl');
+const UUID = '5f0c7a52-6d1e-4c83-9b1a-0c2d3e4f5a6b';
+
+const machine = (n: number): FrameMachine => ({
+  vmid: 8000 + n,
+  mac: `02:AB:00:00:00:0${n}`,
+  address: `198.51.100.20${n}`,
+});
+const SITE: FrameSite = {
+  host: 'pve1',
+  hostAddress: '198.51.100.11',
+  gateway: '198.51.100.1',
+  bridge: 'vmbr0',
+  vlan: '',
+  lanAddress: '198.51.100.50',
+  machines: {
+    worker: machine(0),
+    controlPlane: machine(1),
+    otherWorker: machine(2),
+    otherControlPlane: machine(3),
+  },
+};
+
+function configOf({ mac, address }: FrameMachine, uuid = UUID, family = 'quorate:lab') {
+  return {
+    digest: '',
+    net0: `virtio=${mac},bridge=vmbr0,firewall=1`,
+    ipconfig0: `ip=${address}/24,gw=${SITE.gateway}`,
+    smbios1: `uuid=${uuid},base64=1,serial=${btoa(UUID)},family=${btoa(family)}`,
+  };
+}
+
+const LOCAL = Object.values(SITE.machines).map((one) => ({ ...one, host: 'pve1', config: configOf(one) }));
+const ELSEWHERE = { vmid: 8004, host: 'pve2', config: configOf(machine(4)) };
+const CLONE = { vmid: 100, host: 'pve1', config: configOf(machine(5), UUID.replace('5f', '00')) };
+const FOREIGN = { vmid: 101, host: 'pve1', config: configOf(machine(6), UUID, 'mail') };
+
+let folder: string;
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'guard-'));
+  const vms = [...LOCAL, ELSEWHERE, CLONE, FOREIGN];
+  const ids = Object.fromEntries(
+    vms.map(({ vmid, host }) => [vmid, { node: host, type: 'qemu', version: 1 }]),
+  );
+  writeFileSync(join(folder, '.members'), JSON.stringify({ nodename: 'pve1' }));
+  writeFileSync(join(folder, '.version'), JSON.stringify({ starttime: 1 }));
+  writeFileSync(join(folder, '.vmlist'), JSON.stringify({ ids }));
+  for (const { vmid, host, config } of vms) {
+    const configs = join(folder, 'nodes', host, 'qemu-server');
+    const lines = Object.entries({ ...config, digest: '0' }).map(([key, value]) => `${key}: ${value}\n`);
+    mkdirSync(configs, { recursive: true });
+    writeFileSync(
+      join(configs, `${vmid}.conf`),
+      `${lines.join('')}\n[PENDING]\nipconfig0: ip=192.0.2.1/24\n`,
+    );
+  }
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Runs a script beside the guard, in namespaces that end with it. `await COMMAND` repeats a command until it succeeds. */
+function onHost(script: string, input = ''): string {
+  const start = `
+    await() { for _ in $(seq 600); do "$@" >/dev/null 2>&1 && return; sleep 0.1; done; false; }
+    mount -t tmpfs none /etc
+    ln -s "$1" /etc/pve
+    perl "$2" watch &
+    await grep ${HOST_MARKER} /proc/net/dev`;
+  const namespaces = ['--map-root-user', '--net', '--mount', '--pid', '--kill-child'];
+  const command = [...namespaces, 'bash', '-ec', `${start}\n${script}`, 'host', folder, GUARD];
+  const { status, stdout, stderr } = spawnSync('unshare', command, { input, encoding: 'utf8' });
+  if (status !== 0) {
+    throw new Error(`The script ended with status ${status}: ${stderr}`);
+  }
+  return stdout;
+}
+
+it("each frame of the table passes the guard exactly if it passes the fake's", async () => {
+  const arrived = await probe(SITE, false, async (program) => onHost('python3 -', program));
+  const expected = FRAMES.map((one) => {
+    const frame = addressFrames(SITE, one, 40_000).at(-1)!;
+    const crosses = (port: Port, direction: 'in' | 'out'): boolean =>
+      port === 'lan' || passesGuard({ config: configOf(SITE.machines[port]) }, frame, direction);
+    return [one.title, crosses(frame.from, 'out') && crosses(frame.to, 'in')] as const;
+  });
+  expect(arrived).toEqual(Object.fromEntries(expected));
+});
+
+it("the guard has the agent's markers for local machines, rules for all machines, and none for other guests", () => {
+  const markers = [HOST_MARKER, ...LOCAL.map(markerOf)];
+  const awaits = markers.map((marker) => `await grep ${marker} /proc/net/dev`).join('\n');
+  const devices = onHost(`${awaits}\ncat /proc/net/dev; nft list set bridge quorate ports`).match(/tap\w+/g);
+  const ports = [...LOCAL, ELSEWHERE].map(({ vmid }) => `tap${vmid}i0`);
+  expect(devices?.sort()).toEqual([...markers, ...ports].sort());
+});
+
+it('flushed rules are restored', () => {
+  const list = 'nft list set bridge quorate ports';
+  expect(onHost(`nft flush ruleset; await ${list}; ${list}`)).toContain('tap8000i0');
+});
+
+it("a guard that cannot read the cluster's files loses its markers, and keeps its rules", () => {
+  const output = onHost('rm /etc/pve; wait; cat /proc/net/dev; nft list set bridge quorate ports');
+  expect(output).toContain('tap8000i0');
+  expect(output).not.toMatch(/tap[12]i/);
+});
