@@ -101,8 +101,8 @@ export class ProvidersRoleModule implements OnModuleInit {
       power,
       state,
       ...(LINK_URL !== undefined && {
-        joinFor: async (id) =>
-          joinConfiguration(LINK_URL, (await this.linkKeys.load()).token('request', id), { rootCert }),
+        joinFor: async (id, revision) =>
+          joinConfiguration(LINK_URL, (await this.linkKeys.load()).requestToken(id, revision), { rootCert }),
       }),
       // A provider that signs its own tokens also writes its own join configuration, which would lack the root.
       ...(LINK_URL !== undefined &&

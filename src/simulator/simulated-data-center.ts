@@ -26,7 +26,7 @@ import { clusterTopic, type MachineEnvironment } from './machine/machine-environ
 import { stateOf, viewOf } from './control-api/machine-view';
 import { Notifier } from './machine/notifier';
 import { SimulatedMachine } from './machine/simulated-machine';
-import { switchPower } from './machine/lifecycle/switch-power';
+import { replaceKernelArgs, switchPower } from './machine/lifecycle/switch-power';
 import { bootsLinked } from './link/link-settings';
 import { UnsupportedMachineError } from './control-api/data-center';
 import { PublishedPorts } from './published-ports';
@@ -193,6 +193,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
     return this.inTurn(ref, async () => {
       const existing = this.machines.get(ref);
       if (existing !== undefined) {
+        replaceKernelArgs(existing, body.kernelArgs);
         return { created: false, machine: viewOf(existing, this.published.host) };
       }
       const own = body.schematic === undefined ? undefined : identifySchematic(body.schematic);

@@ -75,8 +75,9 @@ test('the cluster becomes Ready on two VMs, and no join ISO remains', async () =
   tenantToken = (await host.run(`${CREATE}\necho; echo "$QUORATE_TOKEN"`)).split('\n').at(-1) ?? '';
   [controlPlane, worker] = [...vmsOf('control-plane'), ...vmsOf('worker')];
   expect([...fake.vms.values()]).toMatchObject([{ isRunning: true }, { isRunning: true }]);
-  expect(fake.hosts.flatMap(({ isos }) => [...isos.keys()]).filter((iso) => iso.includes('join'))).toEqual(
-    [],
+  // The agent hears of each installation at its next inventory.
+  await holds('no join ISO remains', REPAIR_MS, async () =>
+    fake.hosts.every(({ isos }) => [...isos.keys()].every((iso) => !iso.includes('join'))),
   );
   await backUp();
 });

@@ -41,6 +41,8 @@ const POWER_FLAWS = [
   'cannot power-cycle',
   'ignores only_if_stopped',
   'never reports absent',
+  'renews the join of a running machine',
+  'never finishes an installation',
 ] as const;
 
 export type Flaw =
@@ -191,7 +193,10 @@ export class SmallAgent implements RunningAgent {
 
   private list(): Promise<void> {
     const task = async (): Promise<void> => {
-      const listed = (await this.provider.list(this.over.signal)).map(toMachine);
+      const awaitsInstallation = this.has('never finishes an installation');
+      const listed = (await this.provider.list(this.over.signal)).map((one) =>
+        toMachine({ ...one, awaitsInstallation }),
+      );
       const machines = this.has('lists what is gone') ? [...this.memory.made.values()] : listed;
       await this.call(Rpc.reportInventory, {
         machines: machines.slice(this.has('forgets a machine') ? 1 : 0),
@@ -289,12 +294,15 @@ export class SmallAgent implements RunningAgent {
       throw new ProviderError('INTERNAL', 'there is something already', { retryable: false });
     }
     this.memory.begun.add(requestId);
+    if (request.rejoin === true) {
+      await this.stopAndRenew(request, lease, signal);
+    }
     const own = this.has('makes a machine for each attempt') ? `${name}-${attempt}` : name;
     const made = await this.provider.provision(this.workOf({ ...request, name: own }, lease, signal));
     if (lease.durationSeconds === OUTLASTED_SECONDS) {
       await pause(OUTLASTED_SECONDS * 1_200, signal);
     }
-    const machine = toMachine(made);
+    const machine = toMachine({ ...made, awaitsInstallation: this.supportsPower });
     this.memory.made.set(requestId, machine);
     const lie: Partial<Machine> = {
       ...(this.has('names its host for an address') && { addresses: ['host-1'] }),
@@ -307,6 +315,17 @@ export class SmallAgent implements RunningAgent {
       patches: [],
     };
     await this.call(Rpc.reportProvisioned, report);
+  }
+
+  private async stopAndRenew(
+    request: MachineRequest,
+    { fencingToken }: Lease,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (!this.has('renews the join of a running machine')) {
+      await this.provider.installation.stop(request, signal);
+    }
+    await this.call(Rpc.renewJoin, { requestId: request.requestId, fencingToken });
   }
 
   private workOf(request: MachineRequest, { fencingToken }: Lease, signal: AbortSignal): Work {
@@ -322,6 +341,7 @@ export class SmallAgent implements RunningAgent {
         attempt,
         peerFailureDomains: [],
         ordinal: 0,
+        rejoin: request.rejoin === true,
         onlyIfStopped: request.onlyIfStopped === true && !this.has('ignores only_if_stopped'),
       },
       signal,

@@ -103,7 +103,7 @@ describe('statements of a reconcile pass', () => {
   });
 
   test('a single-statement update with an old fence writes neither the row nor its event', async () => {
-    await store.recordBootstrapSent(lease, lease.id, null, 'current');
+    await store.recordBootstrapSent(lease, lease.id, new Date(), 'current');
     const stale = { ...lease, fence: lease.fence - 1n };
     const writer = store.withEvent({ ...events[0], reason: 'Stale' });
     await expect(writer.recordBootstrapSent(stale, lease.id, new Date(), 'stale')).rejects.toThrow(FencedOut);

@@ -17,6 +17,7 @@ import {
 const ABOUT_A_REQUEST = [
   'claimMachineRequest',
   'renewLease',
+  'renewJoin',
   'reportProgress',
   'reportProvisioned',
   'reportFailure',
@@ -63,6 +64,7 @@ describe('isolation at the provider gateway', () => {
       pollMachineRequests: { waitSeconds: 0, maxRequests: 50 },
       claimMachineRequest: { requestId },
       renewLease: held,
+      renewJoin: held,
       reportProgress: { ...held, step: 's', stepIndex: 1, stepCount: 1, message: '', machineRef: '' },
       reportProvisioned: { ...held, machine: machine('vm', newId()), patches: [] },
       reportFailure: { ...held, code: 7, message: '', retryable: true, retryAfterSeconds: 0 },
@@ -121,8 +123,8 @@ describe('isolation at the provider gateway', () => {
     expect(await everything()).toEqual(before);
   }
 
-  it('covers all 17 RPCs of the contract', () => {
-    expect(RPCS).toHaveLength(17);
+  it('covers all 18 RPCs of the contract', () => {
+    expect(RPCS).toHaveLength(18);
   });
 
   it('refuses callers without a certificate', async () => {

@@ -8,6 +8,7 @@ import { rollPool } from './roll-pool';
 import { patched, sized, withWorkers } from './universe/orders';
 import { autoscale } from './autoscaling';
 import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
+import { failInstalls, failInstallsAlone } from './failed-installs';
 import type { LivingCluster, IncidentTarget } from './incident-target';
 import { joinerReturnsLate } from './late-joiner';
 import { MISLEADING_FAULTS } from './misleading-faults';
@@ -196,6 +197,8 @@ export const INCIDENTS = {
   ),
   blockDiscovery,
   rebootWithoutDiscovery,
+  failInstalls,
+  failInstallsAlone,
   discoveryAway: forAWhile(
     ({ world }) => (world.center.isDiscoveryAway = true),
     ({ world }) => (world.center.isDiscoveryAway = false),
@@ -256,6 +259,8 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'move',
       'blockDiscovery',
       'rebootWithoutDiscovery',
+      'failInstalls',
+      'failInstallsAlone',
       ...RACES,
       ...PRESSURES,
     ].includes(kind),

@@ -858,6 +858,33 @@ const REGRESSIONS: readonly Regression[] = [
     ],
   },
   {
+    name: 'Installations fail for 45 minutes, and the same machines install afterwards',
+    scenarios: [
+      {
+        seed: 1,
+        lagMs: 0,
+        clusters: [{ size: 'm', workers: 1 }],
+        incidents: [{ at: 0, kind: 'failInstallsAlone', luck: 0.999 }],
+      },
+    ],
+  },
+  {
+    name: 'The replacement of a lost member cannot be installed, while its provider is offline and answers are lost',
+    scenarios: [
+      {
+        seed: 2,
+        lagMs: 30_000,
+        clusters: [{ size: 'm', workers: 0 }],
+        incidents: [
+          { at: 300_000, kind: 'failInstalls', luck: 0.3 },
+          { at: 310_000, kind: 'replace', luck: 0 },
+          { at: 480_000, kind: 'providerAway', luck: 0.5 },
+          { at: 700_000, kind: 'lostAnswers', luck: 0.9 },
+        ],
+      },
+    ],
+  },
+  {
     name: 'An autoscaler beside upgrades and repairs',
     scenarios: [
       {

@@ -69,6 +69,7 @@ module.exports = [
   'modules/fleet-upgrades/config-upgrade.repository.ts',
   'modules/fleet-upgrades/fleet-upgrade-run.repository.ts',
   'modules/fleet/fleet.repository.ts',
+  'modules/fleet/kernel-log.repository.ts',
   'modules/freeze/freeze.repository.ts',
   'modules/identity/sign-in.repository.ts',
   'modules/invitations/invitation.repository.ts',

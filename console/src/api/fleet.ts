@@ -42,3 +42,24 @@ export const fleetAgentsQuery = pagedQuery(
   (query, signal) => api.GET('/api/v1/fleet/agents', { params: { query }, signal }),
   POLLED,
 );
+
+export type LoggedMachine = Schemas['LoggedMachine'];
+
+export const kernelLogsQuery = (filter: { tenant: string | undefined; cluster: string | undefined }) =>
+  pagedQuery(
+    [PLATFORM, 'LoggedMachine', filter],
+    (page, signal) =>
+      api.GET('/api/v1/fleet/kernel-logs', { params: { query: { ...filter, ...page } }, signal }),
+    POLLED,
+  );
+
+/** Read only on request, because each read is audited. */
+export const kernelLogQuery = (machine: string) =>
+  queryOptions({
+    queryKey: [PLATFORM, 'FleetKernelLog', machine],
+    queryFn: ({ signal }) =>
+      unwrap(api.GET('/api/v1/fleet/kernel-logs/{machine}', { params: { path: { machine } }, signal })),
+    refetchOnWindowFocus: false,
+    refetchOnReconnect: false,
+    gcTime: 0,
+  });

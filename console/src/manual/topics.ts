@@ -12,6 +12,7 @@ export const TOPICS: readonly (readonly [pattern: RegExp, topic: string])[] = [
   [/^\/platform\/audit|^\/t\/[^/]+\/audit$/, 'audit-log.md'],
 
   [/^\/platform(\/(clusters|operations|monitoring))?$/, 'operate.md#check-fleet-health'],
+  [/^\/platform\/kernel-logs/, 'repair-a-control-plane.md#read-a-kernel-log'],
   [/^\/platform\/stuck/, 'operate.md#troubleshoot-stuck-clusters'],
   [/^\/platform\/upgrades/, 'operate.md#upgrade-the-fleet'],
   [/^\/platform\/installation/, 'operate.md#show-platform-settings'],

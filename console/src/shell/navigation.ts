@@ -150,6 +150,14 @@ export const platformDestinations: Destinations = [
         icon: IconAlertTriangle,
         also: 'orphans waiting',
       },
+      {
+        label: 'Kernel logs',
+        to: '/platform/kernel-logs',
+        needs: ['kernel-log', 'list'],
+        icon: IconListDetails,
+        also: 'machines dmesg installation',
+        isHidden: true,
+      },
     ],
   },
   {

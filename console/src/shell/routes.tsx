@@ -172,6 +172,13 @@ const ofPlatform: RouteObject[] = [
     children: ofControlPlane,
   },
   {
+    path: 'kernel-logs',
+    lazy: page(
+      () => import('../pages/logs/kernel-logs-page').then((m) => m.KernelLogsPage),
+      ['kernel-log', 'list'],
+    ),
+  },
+  {
     path: 'operations',
     lazy: page(
       () => import('../pages/fleet/fleet-operations-page').then((m) => m.FleetOperationsPage),

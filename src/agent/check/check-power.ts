@@ -41,7 +41,7 @@ export async function reportsAbsent(stage: CheckStage, requestId: string): Promi
   return expectState(stage, requestId, PowerAction.POWER_ACTION_STATUS, PowerState.POWER_STATE_ABSENT);
 }
 
-async function expectState(
+export async function expectState(
   stage: CheckStage,
   requestId: string,
   action: PowerAction,

@@ -47,6 +47,8 @@ const BREAKS: readonly (readonly [Flaw, PromiseName])[] = [
   ['cannot power-cycle', 'power-cycle'],
   ['ignores only_if_stopped', 'only-if-stopped'],
   ['never reports absent', 'power-absent'],
+  ['renews the join of a running machine', 'rejoin'],
+  ['never finishes an installation', 'installation'],
 ];
 
 let dir: string;
@@ -109,7 +111,7 @@ describe('an agent that', () => {
   });
 
   it('has no power operations skips their checks', () => {
-    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(4);
+    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(6);
   });
 
   it.each(BREAKS)('has the flaw %s fails only the check: %s', (flaw, promise) => {

@@ -3,6 +3,7 @@
  * removes the machines. Each requirement gets one verdict, and a failure does not affect later ones.
  */
 import { randomUUID } from 'node:crypto';
+import { finishesInstallation, joinsAgain } from './check-installation';
 import * as machines from './check-machines';
 import * as power from './check-power';
 import { simulateOutage, removeAbsent, removeAll } from './check-removal';
@@ -65,6 +66,8 @@ export class ProviderCheck {
     await this.runCheck('one-machine', async () => machines.findSurplus(stage, first, machine));
     await this.evaluatePower('power-state', () => power.reportsRunning(stage, first));
     await this.evaluatePower('power-cycle', () => power.survivesCycle(stage, first));
+    await this.evaluateInstallation('rejoin', first, joinsAgain);
+    await this.evaluateInstallation('installation', first, finishesInstallation);
     await this.evaluatePower('only-if-stopped', () => power.keepsRunningMachine(stage, first));
     await this.runCheck('outage', () => simulateOutage(stage));
     await this.runCheck('deprovision', () => removeAll(stage));
@@ -76,6 +79,16 @@ export class ProviderCheck {
     return this.stage.service.power.isSupported
       ? this.runCheck(promise, probe)
       : this.record({ promise, is: 'skipped', seen: 'its heartbeat does not set supports_power' });
+  }
+
+  private async evaluateInstallation(
+    promise: PromiseName,
+    requestId: string,
+    probe: (stage: CheckStage, requestId: string) => Promise<string>,
+  ): Promise<boolean> {
+    return this.stage.machineFor(requestId).awaitsInstallation === true
+      ? this.runCheck(promise, () => probe(this.stage, requestId))
+      : this.record({ promise, is: 'skipped', seen: 'its machine does not set awaits_installation' });
   }
 
   private async evaluateInventory(promise: PromiseName, probe: () => Promise<string>): Promise<boolean> {

@@ -16,6 +16,8 @@ export class LocalLink {
     secret: `qk_${randomBytes(32).toString('hex')}`,
   };
   private readonly names = new Set<string>();
+  /** The latest fresh token of each request whose machine had to join again. */
+  private readonly renewed = new Map<string, string>();
   private readonly server = new Server();
 
   /** @param address the host:port on which to listen, and which machines can reach. */
@@ -60,7 +62,18 @@ export class LocalLink {
     };
   }
 
+  /** Revokes the request's token, and forgets who has joined with it. */
+  renew(name: string): JoinConfiguration {
+    this.renewed.set(name, `qr_${randomUUID()}`);
+    this.joined.delete(name);
+    return this.admit(name);
+  }
+
   private tokenFor(name: string): string {
+    return this.renewed.get(name) ?? this.signedToken(name);
+  }
+
+  private signedToken(name: string): string {
     const { providerId, secret } = this.signing;
     const data = { 'omni.sidero.dev/infra-provider-id': providerId, 'omni.sidero.dev/machine-request': name };
     const signature = createHmac('sha256', secret).update(JSON.stringify(data)).digest('base64');

@@ -64,6 +64,8 @@ export class LocalProviderService {
   progress: ReportProgressRequest[] = [];
   provisioned: Machine[] = [];
   deprovisioned: string[] = [];
+  /** The references of the machines that count as booted from their disks. */
+  readonly installed = new Set<string>();
   failures: ReportFailureRequest[] = [];
   stale: StaleCall[] = [];
   /** Requests whose lease expired without a renewal. */
@@ -76,6 +78,7 @@ export class LocalProviderService {
   isNewer = false;
   /** Called before a report is handled. Throwing simulates a lost report. */
   beforeReport: (requestId: string) => void = () => undefined;
+  beforeRenewJoin: () => Promise<void> = () => Promise.resolve();
   port = 0;
   private readonly asked = new Map<string, Asked>();
   private readonly known = new Map<string, Date>();
@@ -172,9 +175,11 @@ export class LocalProviderService {
       attempt: 0,
       peerFailureDomains: [],
       ordinal: 0,
+      reportsInstallation: true,
       ...changes,
     };
-    request.join = action === Action.ACTION_PROVISION ? this.link?.admit(request.name) : undefined;
+    const isNew = action === Action.ACTION_PROVISION && request.rejoin !== true;
+    request.join = isNew ? this.link?.admit(request.name) : undefined;
     const token = before?.token ?? 0n;
     this.asked.set(requestId, { request, token, leasedUntil: 0, renewals: 0, outcome: undefined });
     this.wake();
@@ -343,6 +348,10 @@ export class LocalProviderService {
         one.renewals += 1;
         return { lease: this.extend(one), joinedMachineId: this.joinedFor(requestId)[0] };
       }),
+      renewJoin: this.answer(async ({ requestId, fencingToken }) => {
+        await this.beforeRenewJoin();
+        return { join: this.link?.renew(this.held(requestId, fencingToken).request.name) };
+      }),
       reportProgress: this.answer((report) => {
         const { request } = this.reported(report.requestId, report.fencingToken);
         request.machineRef = report.machineRef || request.machineRef;
@@ -377,7 +386,10 @@ export class LocalProviderService {
       }),
       reportInventory: this.answer(({ machines }) => {
         this.inventories.push(machines);
-        return { warnings: [] };
+        const awaited = machines.flatMap(({ machineRef, awaitsInstallation }) =>
+          awaitsInstallation ? machineRef : [],
+        );
+        return { warnings: [], installedMachineRefs: awaited.filter((ref) => this.installed.has(ref)) };
       }),
       leaseState: this.answer(({ fencingToken }) => ({
         lease: this.state.lease(fencingToken),

@@ -34,6 +34,14 @@ export const PROMISES = {
   },
   'power-state': { expected: 'reports a running machine as running', source: 'PowerState' },
   'power-cycle': { expected: 'leaves the machine running after a power cycle', source: 'PowerAction' },
+  rejoin: {
+    expected: 'stops a machine, then boots it with a fresh join secret',
+    source: 'MachineRequest.rejoin',
+  },
+  installation: {
+    expected: 'stops asking about a machine that has booted from its disk',
+    source: 'Machine.awaits_installation',
+  },
   'only-if-stopped': {
     expected: 'refuses a conditional deprovision of a running machine',
     source: 'MachineRequest.only_if_stopped',

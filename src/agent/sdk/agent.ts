@@ -12,6 +12,7 @@ import { HeldLease } from './held-lease';
 import { HeldState } from './held-state';
 import { IdentityStore } from './identity-store';
 import type { BaseProvider } from './infra-provider';
+import { finishInstallations, supportsRejoin } from './installations';
 import { PowerOperations } from './power-operations';
 import { isTransient, statusOf, messageOf, type CallLimits } from './provider-connection';
 import { reportInventory } from './report-inventory';
@@ -28,6 +29,8 @@ const DRAIN_MS = 10_000;
 /** The time limit per request, longer than any successful provisioning. */
 const WORK_LIMIT_MS = 2 * 3_600_000;
 const LIST_LIMIT_MS = 10 * 60_000;
+/** How long the removal of install media may delay the next inventory. */
+const FINISH_LIMIT_MS = 2 * 60_000;
 const ABORT_GRACE_MS = 1_000;
 /** How often an agent without the lease on its provider's state asks for it. */
 const STANDBY_MS = 2_000;
@@ -66,6 +69,7 @@ export class Agent {
   private readonly maxInFlight: number;
   private readonly power: PowerOperations | undefined;
   private readonly supportsPower: boolean;
+  private readonly supportsRejoin: boolean;
   private loops: Promise<unknown>[] = [];
   private stateLoop: Promise<void> | undefined;
   private state: HeldState | undefined;
@@ -88,6 +92,7 @@ export class Agent {
     this.power =
       powerControl && new PowerOperations(powerControl, this.session, this.log, this.ending.signal);
     this.supportsPower = powerControl !== undefined;
+    this.supportsRejoin = supportsRejoin(options.provider);
   }
 
   /** Starts the agent and returns at once, even if the server is unavailable. */
@@ -203,7 +208,12 @@ export class Agent {
     }
     const waitSeconds = this.options.pollSeconds ?? POLL_SECONDS;
     const limits = { timeoutMs: waitSeconds * 1000 + CALL_MS, signal: this.stopping.signal };
-    const request = { waitSeconds, maxRequests: free, supportsPower: this.supportsPower };
+    const request = {
+      waitSeconds,
+      maxRequests: free,
+      supportsPower: this.supportsPower,
+      supportsRejoin: this.supportsRejoin,
+    };
     const { work } = await this.session.call(ProviderServiceService.pollMachineRequests, request, limits);
     const fresh = work.filter(({ requestId }) => !this.inFlight.has(requestId)).slice(0, free);
     const claims = await Promise.all(fresh.map((pending) => this.claim(pending)));
@@ -220,7 +230,7 @@ export class Agent {
       // A stop does not abort the claim: the server may already have granted the lease.
       const claim = await this.session.call(
         ProviderServiceService.claimMachineRequest,
-        { requestId, supportsPower: this.supportsPower },
+        { requestId, supportsPower: this.supportsPower, supportsRejoin: this.supportsRejoin },
         this.limits(),
       );
       if (claim.lease === undefined || claim.request === undefined) {
@@ -275,7 +285,7 @@ export class Agent {
     const listedAtMs = performance.now();
     let machines;
     try {
-      machines = (await unlessAborted(provider.list(limit.signal), limit.signal)).map(toMachine);
+      machines = await unlessAborted(provider.list(limit.signal), limit.signal);
     } catch (error) {
       if (!signal.aborted) {
         this.log.warn('the provider cannot list its machines', { reason: messageOf(error) });
@@ -285,9 +295,14 @@ export class Agent {
       limit.end();
     }
     const limits = { timeoutMs: CALL_MS, signal };
-    for (const reason of await reportInventory(this.session, machines, listedAtMs, limits)) {
+    const answer = await reportInventory(this.session, machines.map(toMachine), listedAtMs, limits);
+    for (const reason of answer.warnings) {
       this.log.warn('the server ignored the details of a machine', { reason });
     }
+    const refs = new Set(answer.installedMachineRefs);
+    const installed = machines.filter(({ machineRef }) => refs.has(machineRef));
+    const finishing = limitTime(FINISH_LIMIT_MS, [signal], new Error('timed out'));
+    await finishInstallations(provider, installed, this.log, finishing.signal).finally(finishing.end);
     return this.options.inventoryMs ?? INVENTORY_MS;
   }
 

@@ -6,6 +6,7 @@ export { PROVIDER_ERROR_CODES, ProviderError } from './infra-provider';
 export type {
   BaseProvider,
   InfraProvider,
+  InstallationControl,
   InventoryMachine,
   JoinConfiguration,
   JoinSigning,

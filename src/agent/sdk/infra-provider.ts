@@ -37,6 +37,13 @@ export interface WorkRequest {
   readonly identityConfirmed?: boolean;
   /** Provision: if Quorate cannot reach your machines, boot with this configuration and report `linked`. */
   readonly join?: JoinConfiguration;
+  /** Provision: the server will tell when the machine has booted from its disk. Older servers omit it. */
+  readonly reportsInstallation?: boolean;
+  /**
+   * Provision: the machine lost its link before Talos was installed. The SDK has just stopped it, and `join` has a fresh
+   * secret. Boot it with that. Never create another machine, and leave its disk as it is.
+   */
+  readonly rejoin?: boolean;
 }
 
 /** Makes Talos connect to Quorate by SideroLink. Use either field. Both contain a secret for this one machine. */
@@ -81,6 +88,10 @@ export interface InventoryMachine {
   readonly requestId?: string;
   /** The machine was booted with `WorkRequest.join`, and needs no address. */
   readonly linked?: boolean;
+  /** The linked machine can still boot the Talos image; see `InstallationControl`. */
+  readonly awaitsInstallation?: boolean;
+  /** Inventory only: such a machine runs in maintenance mode without its join configuration, so it cannot call Quorate. */
+  readonly lostJoin?: boolean;
 }
 
 export interface MachinePatch {
@@ -106,6 +117,17 @@ export interface PowerControl {
   on(machine: PowerTarget, signal: AbortSignal): Promise<void>;
   /** Cuts the power, then starts the machine. */
   cycle(machine: PowerTarget, signal: AbortSignal): Promise<void>;
+}
+
+/** Gives a linked machine that is reported with `awaitsInstallation` another attempt if its installation fails. */
+export interface InstallationControl {
+  /** Cuts the power, and resolves once `PowerControl.state` says `stopped`. `provision` follows, with `rejoin`. */
+  stop(machine: PowerTarget, signal: AbortSignal): Promise<void>;
+  /**
+   * The machine has booted from its disk, so remove its Talos image and join secret without restarting it. Called after
+   * each inventory that lists the machine with `awaitsInstallation`.
+   */
+  finish?(machine: PowerTarget, signal: AbortSignal): Promise<void>;
 }
 
 /** Lets a provider sign join tokens itself; see JoinSigning in provider.proto. */
@@ -148,6 +170,8 @@ export interface BaseProvider {
   readonly problem?: string | undefined;
   /** Lets Quorate power-cycle a hung machine, and confirm that a machine is down before replacing it. */
   readonly powerControl?: PowerControl;
+  /** Needs `powerControl` and `list`. */
+  readonly installation?: InstallationControl;
   /** Machines of different clusters cannot reach each other, so the platform may offer them to tenants as workers. */
   readonly isolatesClusters?: boolean;
   /** A firewall separates clusters, but may let crafted frames pass. Offered classes get replacements, but cannot grow. */

@@ -1,19 +1,20 @@
 import { status } from '@grpc/grpc-js';
-import { ProviderServiceService, type Machine } from '../../generated/proto/quorate/provider/v1/provider';
+import {
+  ProviderServiceService,
+  type Machine,
+  type ReportInventoryResponse,
+} from '../../generated/proto/quorate/provider/v1/provider';
 import type { AgentSession } from './agent-session';
 import { statusOf, type CallLimits } from './provider-connection';
 
-/**
- * Resolves to the server's warnings.
- * @param listedAtMs `performance.now()` when the listing began.
- */
+/** @param listedAtMs `performance.now()` when the listing began. */
 export async function reportInventory(
   session: Pick<AgentSession, 'call'>,
   all: Machine[],
   listedAtMs: number,
   limits: CallLimits,
-): Promise<readonly string[]> {
-  const send = async (machines: Machine[]): Promise<readonly string[]> => {
+): Promise<ReportInventoryResponse> {
+  const send = (machines: Machine[]): Promise<ReportInventoryResponse> => {
     const request = {
       machines,
       // A getter, because the message may be sent after a long wait for registration.
@@ -21,7 +22,7 @@ export async function reportInventory(
         return Math.ceil(performance.now() - listedAtMs);
       },
     };
-    return (await session.call(ProviderServiceService.reportInventory, request, limits)).warnings;
+    return session.call(ProviderServiceService.reportInventory, request, limits);
   };
   try {
     return await send(all);

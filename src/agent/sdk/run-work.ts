@@ -15,8 +15,10 @@ import {
   type InventoryMachine,
   type LeasedWork,
   type ProviderErrorCode,
+  type ProvisionedMachine,
   type WorkRequest,
 } from './infra-provider';
+import { stopForRejoin, supportsRejoin } from './installations';
 import { statusOf, messageOf, type Method } from './provider-connection';
 import { requireStopped } from './require-stopped';
 import { limitTime, throwIfAborted, unlessAborted } from './wait';
@@ -86,11 +88,12 @@ async function perform(context: WorkContext, request: MachineRequest, signal: Ab
   switch (request.action) {
     case Action.ACTION_PROVISION: {
       // A provider that ignores the signal must not block the agent.
-      const { patches = [], ...machine } = await unlessAborted(provider.provision(work), signal);
+      const { patches = [], ...machine } = await unlessAborted(provision(context, work), signal);
+      const awaitsInstallation = machine.awaitsInstallation === true && supportsRejoin(provider);
       const report = {
         requestId,
         fencingToken,
-        machine: toMachine({ ...machine, requestId }),
+        machine: toMachine({ ...machine, requestId, awaitsInstallation }),
         patches: [...patches],
       };
       throwIfAborted(signal);
@@ -112,6 +115,19 @@ async function perform(context: WorkContext, request: MachineRequest, signal: Ab
     case Action.UNRECOGNIZED:
       throw new ProviderError('INTERNAL', 'unsupported action; update the agent');
   }
+}
+
+async function provision(context: WorkContext, work: LeasedWork): Promise<ProvisionedMachine> {
+  const { provider, lease, log } = context;
+  if (work.request.rejoin !== true) {
+    return provider.provision(work);
+  }
+  log.info('stopping the machine, so that it can join again');
+  await stopForRejoin(provider, work);
+  throwIfAborted(work.signal);
+  const { requestId, fencingToken } = lease;
+  const { join } = await send(context, ProviderServiceService.renewJoin, { requestId, fencingToken });
+  return provider.provision({ ...work, request: { ...work.request, ...(join && { join }) } });
 }
 
 function workOf(context: WorkContext, request: MachineRequest, signal: AbortSignal): LeasedWork {
@@ -196,9 +212,19 @@ function isRefusedLease(error: unknown): boolean {
   return code === status.FAILED_PRECONDITION || code === status.NOT_FOUND;
 }
 
+/** A request has these only while they are true. */
+const FLAGS = [
+  'controlPlane',
+  'isRepair',
+  'identityConfirmed',
+  'reportsInstallation',
+  'rejoin',
+  'onlyIfStopped',
+] as const satisfies readonly (keyof WorkRequest)[];
+
 function toWorkRequest(request: MachineRequest): WorkRequest {
   const { requestId, name, shape, talosVersion, schematicId, machineRef, attempt } = request;
-  const { peerFailureDomains, ordinal, onlyIfStopped, keepDiskSeconds = 0 } = request;
+  const { peerFailureDomains, ordinal, keepDiskSeconds = 0 } = request;
   return {
     id: requestId,
     name,
@@ -215,11 +241,8 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
     peerFailureDomains,
     ordinal,
     clusterId: request.clusterId,
-    ...(request.controlPlane === true && { controlPlane: true }),
-    ...(request.isRepair === true && { isRepair: true }),
-    ...(onlyIfStopped === true && { onlyIfStopped }),
+    ...Object.fromEntries(FLAGS.filter((flag) => request[flag] === true).map((flag) => [flag, true])),
     ...(keepDiskSeconds > 0 && { keepDiskSeconds }),
-    ...(request.identityConfirmed === true && { identityConfirmed: true }),
   };
 }
 
@@ -235,5 +258,7 @@ export function toMachine(machine: InventoryMachine): Machine {
     requestId: requestId ?? '',
     failureDomain: failureDomain ?? '',
     ...(machine.linked === true && { linked: true }),
+    ...(machine.awaitsInstallation === true && { awaitsInstallation: true }),
+    ...(machine.lostJoin === true && { lostJoin: true }),
   };
 }

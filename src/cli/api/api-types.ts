@@ -39,6 +39,7 @@ export type ClusterRevision = Schemas['ClusterRevision'];
 export type Fleet = Schemas['Fleet'];
 export type FleetAgent = Schemas['FleetAgent'];
 export type FleetCluster = Schemas['FleetCluster'];
+export type LoggedMachine = Schemas['LoggedMachine'];
 export type FleetOperation = Schemas['FleetOperation'];
 export type FleetUpgrade = Schemas['FleetUpgrade'];
 export type FleetUpgradeCluster = Schemas['FleetUpgradeCluster'];

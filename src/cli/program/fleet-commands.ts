@@ -67,6 +67,21 @@ export function declareFleetCommands(program: Command): void {
     run: () => (require('../commands/clusters/control-plane-actions') as typeof planeActions).show,
   });
   leaf(fleet, {
+    usage: 'kernel-logs',
+    about: "List the platform's machines that have a kernel log, including those removed in the last 7 days",
+    examples: ['quorate fleet kernel-logs --cluster shop'],
+    options: [option('--cluster <name>', 'filter by cluster')],
+    asOperator: true,
+    run: () => load().kernelLogs,
+  });
+  leaf(fleet, {
+    usage: 'kernel-log <machine>',
+    about: "Show the kernel log of one of the platform's machines. The read is audited",
+    examples: ['quorate fleet kernel-log shop-control-plane-3f9c2a7d41be'],
+    asOperator: true,
+    run: () => load().kernelLog,
+  });
+  leaf(fleet, {
     usage: 'operations',
     about: 'List operations that ended in the last 24 hours, slowest first',
     examples: ['quorate fleet operations --kind create'],

@@ -43,10 +43,14 @@ export const isSafeFor = (agentId: string): Prisma.Sql => Prisma.sql`
     OR NOT EXISTS (SELECT FROM machine_classes k WHERE k.tenant_id = machine_requests.tenant_id AND k.name = offered_class
                    AND NOT k.shared_network))`;
 
+/** The request's machine exists, and must be stopped and booted with a fresh secret. */
+export const IS_REJOIN = Prisma.sql`(rejoin_asked_at IS NOT NULL AND deprovision_requested_at IS NULL)`;
+
 /**
  * An agent without power operations would ignore the condition `only_if_stopped`, and would not keep the disk of an
- * abandoned machine, so it gets neither kind of request.
+ * abandoned machine, so it gets neither kind of request. One that cannot rejoin a machine would take it for a new one.
  */
-export const fitsAgent = (supportsPower: boolean): Prisma.Sql => Prisma.sql`
+export const fitsAgent = (supportsPower: boolean, supportsRejoin = false): Prisma.Sql => Prisma.sql`
   (${supportsPower}::boolean OR abandoned_at IS NULL AND (NOT only_if_stopped
-    OR NOT (SELECT p.supports_power FROM providers p WHERE p.id = machine_requests.provider_id)))`;
+    OR NOT (SELECT p.supports_power FROM providers p WHERE p.id = machine_requests.provider_id)))
+  AND (${supportsRejoin}::boolean OR NOT ${IS_REJOIN})`;

@@ -1,6 +1,8 @@
 import { breakerIdsOf } from '../../domain/remediation/remediation-breaker';
 import type { ConfigChange } from '../../domain/machines/config-change';
 import { isGone, type Presence } from '../../domain/machines/machine-presence';
+import type { InstallFailure } from '../../domain/link/install-failure';
+import type { Rejoin } from '../../domain/machines/installation';
 import type { Repair } from '../../domain/machines/repair';
 import type {
   ConfigRejection,
@@ -55,6 +57,7 @@ export function machineOf(
     ...(m.configRejection !== null && { configRejection: withAt(m.configRejection) as ConfigRejection }),
     ...(m.configChange !== null && { configChange: withSentAt(m.configChange) as ConfigChange }),
     ...(m.linkAddress !== null && { linked: true }),
+    ...installationOf(m, request, m.tenantId !== cluster.tenantId),
     ...given('eventAt', m.eventAt),
     ...(breakers.some(({ id }) => breakerIds.includes(id)) && { remediationPaused: true }),
     firstSeenAt: m.firstSeenAt,
@@ -63,6 +66,25 @@ export function machineOf(
     ...(m.drain !== null && { drain: drainFrom(m.drain) }),
   };
 }
+
+function installationOf(
+  { installFailure }: ClusterRecords['machines'][number],
+  request: ClusterRecords['requests'][number] | undefined,
+  ofPlatform: boolean,
+): Pick<MachineRow, 'installFailure' | 'rejoin'> {
+  return {
+    ...(installFailure !== null && {
+      installFailure: { ...(withAt(installFailure) as InstallFailure), ofPlatform },
+    }),
+    ...(request?.canRejoin === true && { rejoin: rejoinOf(request) }),
+  };
+}
+
+const rejoinOf = ({ lostJoinAt, rejoinAskedAt, phase }: ClusterRecords['requests'][number]): Rejoin => ({
+  ...given('lostAt', lostJoinAt),
+  ...given('askedAt', rejoinAskedAt),
+  ...(phase !== 'Provisioned' && { isPending: true }),
+});
 
 const powerOf = ({
   powerAction,

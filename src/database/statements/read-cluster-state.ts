@@ -152,6 +152,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     ...given('bootstrapMachineId', r.bootstrapMachineId),
     ...given('bootstrapSentAt', r.bootstrapSentAt),
     ...given('bootstrapBootId', r.bootstrapBootId),
+    ...given('bootstrapRefusedAt', r.bootstrapRefusedAt),
     ...given('upgradeRetriedAt', r.upgradeRetriedAt),
     ...(r.pause !== null && { pause: holdFrom(r.pause) }),
     ...(r.upgradeHold !== null && { upgradeHold: upgradeHoldFrom(r.upgradeHold) }),

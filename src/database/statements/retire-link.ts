@@ -29,6 +29,6 @@ export async function retireLink(
   };
   await tx.machineLink.updateMany({
     where: { address: linkAddressOf(id), requestId: id, identified: true },
-    data: { ...withoutKey(id), removedAt: now, removal: json(removal), endpoint: null, kernelLog: '' },
+    data: { ...withoutKey(id), removedAt: now, removal: json(removal), endpoint: null },
   });
 }

@@ -207,6 +207,9 @@ export const ACCESS_MATRIX = [
   { resource: 'stuck-object', verb: 'list-all', reach: operatorsOwn },
   // The fleet view shows names, states and reasons of all clusters, but no contents.
   { resource: 'fleet', verb: 'get', reach: operatorsOwn },
+  // Only of the machines that the platform runs. Each read is audited.
+  { resource: 'kernel-log', verb: 'list', reach: operatorsOwn },
+  { resource: 'kernel-log', verb: 'get', reach: operatorsOwn },
   // A fleet upgrade affects all tenants' clusters, within each tenant's policy.
   { resource: 'fleet-upgrade', verb: 'start', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'pause', reach: { 'platform-admin': 'own' } },

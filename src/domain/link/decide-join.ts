@@ -5,6 +5,8 @@ export interface JoinClaim {
   readonly publicKey: string;
   /** The join token's ID; null if the machine uses its machine request's token. */
   readonly joinTokenId: string | null;
+  /** The request's token was issued after the provider had stopped the machine, and has admitted none yet. */
+  readonly isFresh?: boolean;
   /** The tenant's machine with the claimed UUID, or the request's machine. */
   readonly machine:
     { readonly id: string; readonly inCluster: boolean; readonly hasConfig: boolean } | undefined;
@@ -25,7 +27,11 @@ export interface JoinClaim {
  */
 export type JoinDecision = 'join' | 'repeat' | 'rejoin' | 'conflict';
 
-export function decideJoin({ machineId, publicKey, joinTokenId, machine, link }: JoinClaim): JoinDecision {
+export function decideJoin(claim: JoinClaim): JoinDecision {
+  const { machineId, publicKey, joinTokenId, machine, link } = claim;
+  if (claim.isFresh === true) {
+    return machine?.id === machineId ? 'rejoin' : 'conflict';
+  }
   // A request's token admits one machine. Another takes its place only if the provider has reported that other one.
   if (joinTokenId === null && link !== undefined && link.machineId !== machineId) {
     return machine?.id === machineId && !machine.hasConfig ? 'rejoin' : 'conflict';
@@ -43,3 +49,7 @@ export function decideJoin({ machineId, publicKey, joinTokenId, machine, link }:
   }
   return link?.joinTokenId === joinTokenId && !link.mayBeUp && !machine.inCluster ? 'rejoin' : 'conflict';
 }
+
+/** Whether a refused caller needs a fresh secret. Before its first config, a machine is admitted once its old tunnel has expired. */
+export const hasLostIdentity = (machine: JoinClaim['machine'], machineId: string): boolean =>
+  machine?.id === machineId && machine.hasConfig;

@@ -4,6 +4,8 @@ import { DAY_MS, MINUTE_MS } from '../shared/units';
 
 /** How long after its removal, or its last call, such a machine is still recognized. */
 export const REMEMBER_REMOVED_MS = 30 * DAY_MS;
+/** How long after its removal operators can read the kernel log of one of the platform's machines. */
+export const KEEP_KERNEL_LOG_MS = 7 * DAY_MS;
 /** How long after its last call it is reported, and may have a tunnel. Talos calls again within five minutes without one. */
 export const RETURN_VALID_MS = 15 * MINUTE_MS;
 

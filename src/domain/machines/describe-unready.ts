@@ -8,6 +8,9 @@ const CONDITIONS = new Map([
   ['time', 'time synchronization'],
 ]);
 
+/** The Talos services without which a machine cannot become ready, each before those that need it. */
+const SERVICES = ['cri', 'kubelet', 'etcd'];
+
 /** The back-off after five crashes in a row. An ordinary boot causes up to four. */
 const CRASH_LOOP_SECONDS = 160;
 
@@ -15,10 +18,16 @@ const CRASH_LOOP_SECONDS = 160;
 export function describeUnready({
   unmetConditions = [],
   containers = {},
+  services = {},
   ...facts
 }: MachineFacts): string | undefined {
   if (facts.apiServerRejectsFlags === true) {
     return `kube-apiserver keeps crashing: ${facts.apiServerError ?? 'one of its flags is invalid'}`;
+  }
+  // A service that keeps exiting alternates between Running and Waiting, and is unhealthy in both.
+  const failing = SERVICES.find((id) => services[id]?.healthy === false || services[id]?.state === 'Failed');
+  if (failing !== undefined) {
+    return `its ${failing} service ${services[failing]?.state === 'Failed' ? 'has failed' : 'is not healthy'}`;
   }
   // Components crash for a while as long as etcd or the API server is starting.
   const [crashing] =

@@ -100,15 +100,16 @@ describe('health history', () => {
     const still = remember({ history: away, factsAt: at(1) }, down, 'control-plane', at(2));
     const back = remember({ history: still, factsAt: at(2) }, healthy, 'control-plane', at(3));
     expect([seen, still, back]).toEqual([
-      { memberId: 'aa', healthyAt: at(0) },
+      { memberId: 'aa', disk: 'booted', healthyAt: at(0) },
       {
         memberId: 'aa',
+        disk: 'booted',
         healthyAt: at(0),
         unhealthySince: at(1),
         silentSince: at(1),
         outages: expect.any(Object) as object,
       },
-      { memberId: 'aa', healthyAt: at(0) },
+      { memberId: 'aa', disk: 'booted', healthyAt: at(0) },
     ]);
   });
 

@@ -1,5 +1,6 @@
 /** Machine state kept between probes. Stored as `machines.history`; only probes write it. */
 import type { Overlay } from '../schematic/schematic';
+import { advanceDisk, type DiskState } from './installation';
 import type { MachineFacts } from './machine-facts';
 import { evaluateMachineHealth, lacksNode } from './evaluate-machine-health';
 import { failingKinds, isSilent, OUTAGE_LIMIT_MS, trackOutages, type Outages } from './machine-outages';
@@ -21,6 +22,8 @@ export interface MachineHistory extends StartupProgress {
   readonly nodeId?: string;
   /** The kubelet process that was last seen with a Node, identified by `ServiceFact.since`. */
   readonly registeredKubelet?: string;
+  /** Absent until Talos is seen on its disk, and for a machine that only earlier releases have probed. */
+  readonly disk?: DiskState;
   /** When the machine was first seen healthy, if ever. */
   readonly healthyAt?: Date;
   /** When the Talos API last recovered after a failed probe. */
@@ -112,6 +115,7 @@ export function remember(
     ...(overlay && { overlay }),
     ...rememberNode(history, facts),
     ...rememberNodeId(history, facts),
+    ...rememberDisk(history, facts),
     ...rememberOutages(history, facts, timing),
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
@@ -148,6 +152,11 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
 function rememberNodeId(history: MachineHistory, facts: MachineFacts): MachineHistory {
   const nodeId = facts.nodeId ?? history.nodeId;
   return nodeId === undefined ? {} : { nodeId };
+}
+
+function rememberDisk(history: MachineHistory, facts: MachineFacts): MachineHistory {
+  const disk = advanceDisk(history.disk, facts);
+  return disk === undefined ? {} : { disk };
 }
 
 /** Moves `since` forward by the platform's downtime, during which the machine may have been healthy. */

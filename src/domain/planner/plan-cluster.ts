@@ -28,6 +28,7 @@ import { planMachineSupply } from './provision/plan-machine-supply';
 import { planManifests } from './manifests/plan-manifests';
 import { planNodeReturn } from './remediation/plan-node-return';
 import { planPowerChecks } from './remediation/plan-power-checks';
+import { planRejoins } from './provision/plan-rejoin';
 import { planSchematics } from './provision/plan-schematics';
 import { planSurplusTeardown } from './teardown/plan-surplus-teardown';
 import { planTeardown } from './teardown/plan-teardown';
@@ -76,6 +77,7 @@ function planFeatures(snapshot: ClusterSnapshot): Contribution {
     planMachineSupply(snapshot),
     planGatewayPort(snapshot),
     planSecrets(snapshot),
+    planRejoins(snapshot),
     planMachineConfigs(snapshot),
     planBootstrap(snapshot),
     planSurplusTeardown(snapshot),

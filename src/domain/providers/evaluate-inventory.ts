@@ -13,6 +13,8 @@ export interface InventoryItem {
   readonly kubernetesEndpoint: string;
   /** The SideroLink address that the server assigned to a provisioned machine. */
   readonly linkAddress?: string;
+  /** The provider can make the provisioned machine join again. */
+  readonly canRejoin?: true;
   /** The request that the provider created it for, according to its inventory. */
   readonly reportedRequestId?: string;
   /** The machine's failure domain; null if the provider has only one. */

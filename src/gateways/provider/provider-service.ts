@@ -56,7 +56,7 @@ export interface ProviderServiceParts {
   readonly power: AgentPower;
   readonly state: AgentState;
   /** Builds a request's join configuration; absent if the installation has no link role. */
-  readonly joinFor?: (requestId: string) => Promise<JoinConfiguration>;
+  readonly joinFor?: (requestId: string, revision: number) => Promise<JoinConfiguration>;
   /** Returns what a provider needs to sign join tokens; absent like `joinFor`. */
   readonly signingFor?: (providerId: string, secretRevision: number) => Promise<JoinSigning>;
   readonly caPem: () => Promise<string>;
@@ -151,22 +151,28 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       return { serverTime: new Date(), nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS };
     }),
     pollMachineRequests: known('PollMachineRequests', async (q, agent, call) => {
-      const caller = { ...agent, supportsPower: q.supportsPower };
+      const caller = { ...agent, supportsPower: q.supportsPower, supportsRejoin: q.supportsRejoin };
       const found = await holdOpen(agent, call, (waitMs, gone) =>
         agentWork.poll(caller, limitOf(q.maxRequests), waitMs, gone),
       );
       return { work: found.map(({ requestId, action }) => ({ requestId, action: ACTIONS[action] })) };
     }),
     claimMachineRequest: known('ClaimMachineRequest', async (q, agent) => {
-      const caller = { ...agent, supportsPower: q.supportsPower };
+      const caller = { ...agent, supportsPower: q.supportsPower, supportsRejoin: q.supportsRejoin };
       const claimed = await agentWork.claim(caller, readUuid('request_id', q.requestId));
-      const join = claimed.action === 'provision' ? await parts.joinFor?.(claimed.requestId) : undefined;
+      const isNew = claimed.action === 'provision' && !claimed.isRejoin;
+      const join = isNew ? await parts.joinFor?.(claimed.requestId, 0) : undefined;
       return describeClaim(claimed, agentWork.leaseSeconds, join);
     }),
     renewLease: known('RenewLease', async (q, agent) => {
       const { requestId, fencingToken } = heldOf(q);
       const { expiresAt, joinedMachineId } = await agentWork.renewLease(agent, requestId, fencingToken);
       return { lease: describeLease(fencingToken, expiresAt, agentWork.leaseSeconds), joinedMachineId };
+    }),
+    renewJoin: known('RenewJoin', async (q, agent) => {
+      const { requestId, fencingToken } = heldOf(q);
+      const revision = await agentWork.renewJoin(agent, requestId, fencingToken);
+      return { join: await parts.joinFor?.(requestId, revision) };
     }),
     reportProgress: known('ReportProgress', async (q, agent) => {
       const step = {
@@ -220,7 +226,13 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
     reportInventory: known('ReportInventory', async (q, agent) => {
       const { items, warnings } = readInventory(q.machines);
       const refused = await reports.inventory(agent, items, q.ageMs);
-      return { warnings: [...warnings, ...refused].slice(0, MAX_WARNINGS) };
+      const installing = q.machines
+        .filter(({ awaitsInstallation }) => awaitsInstallation)
+        .map(({ machineRef, lostJoin = false }) => ({ ref: machineRef, lostJoin }));
+      return {
+        warnings: [...warnings, ...refused].slice(0, MAX_WARNINGS),
+        installedMachineRefs: [...(await reports.installations(agent, installing))],
+      };
     }),
     leaseState: known('LeaseState', async (q, call) => {
       const { fencingToken, expiresAt, secretRevision } = await state.lease(call, tokenOf(q));
@@ -279,6 +291,8 @@ function describeClaim(
       ordinal: claimed.ordinal,
       clusterId: claimed.clusterId,
       join,
+      reportsInstallation: true,
+      ...(claimed.isRejoin && { rejoin: true }),
       ...(claimed.onlyIfStopped && { onlyIfStopped: true }),
       ...(claimed.keepDisk && { keepDiskSeconds: KEEP_DISK_SECONDS }),
       ...(claimed.identityConfirmed && { identityConfirmed: true }),

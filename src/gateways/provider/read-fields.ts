@@ -155,6 +155,7 @@ export function readMachine(path: string, machine: Machine | undefined, requestI
   const endpoints = linkAddress === undefined ? machine : linkEndpoints(linkAddress);
   return {
     ...(linkAddress !== undefined && { linkAddress }),
+    ...(linkAddress !== undefined && machine.awaitsInstallation === true && { canRejoin: true }),
     ref: readGivenText(`${path}.machine_ref`, machine.machineRef, 200),
     machineId: readUuid(`${path}.machine_id`, machine.machineId),
     addresses,

@@ -13,6 +13,8 @@ import {
   presentFleetCluster,
   presentFleetOperation,
 } from './fleet.schemas';
+import { ListKernelLogs, ReadFleetKernelLog } from './kernel-logs.query';
+import { listFleetKernelLogs, presentLoggedMachine, readFleetKernelLog } from './kernel-logs.schemas';
 
 @Controller()
 export class FleetController {
@@ -35,6 +37,25 @@ export class FleetController {
     const scope = ['fleet-clusters', input];
     const page = await this.queries.execute(new ListFleetClusters(this.pages.read(scope, call.query), input));
     return this.pages.write(scope, { ...page, items: page.items.map(presentFleetCluster) });
+  }
+
+  @Route(listFleetKernelLogs)
+  async kernelLogs(
+    @Checked() call: Call<typeof listFleetKernelLogs>,
+  ): Promise<ResponseOf<typeof listFleetKernelLogs>> {
+    const { tenant, cluster } = call.query;
+    const scope = ['fleet-kernel-logs', tenant, cluster];
+    const page = await this.queries.execute(
+      new ListKernelLogs(this.pages.read(scope, call.query), { tenant, cluster }),
+    );
+    return this.pages.write(scope, { ...page, items: page.items.map(presentLoggedMachine) });
+  }
+
+  @Route(readFleetKernelLog)
+  kernelLog(
+    @Checked() call: Call<typeof readFleetKernelLog>,
+  ): Promise<ResponseOf<typeof readFleetKernelLog>> {
+    return this.queries.execute(new ReadFleetKernelLog(call));
   }
 
   @Route(listFleetOperations)

@@ -7,6 +7,8 @@ import {
   ListFleetOperationsHandler,
 } from './fleet.query';
 import { FleetRepository } from './fleet.repository';
+import { KernelLogRepository } from './kernel-log.repository';
+import { ListKernelLogsHandler, ReadFleetKernelLogHandler } from './kernel-logs.query';
 
 @Module({
   controllers: [FleetController],
@@ -16,6 +18,9 @@ import { FleetRepository } from './fleet.repository';
     ListFleetClustersHandler,
     ListFleetOperationsHandler,
     ListFleetAgentsHandler,
+    KernelLogRepository,
+    ListKernelLogsHandler,
+    ReadFleetKernelLogHandler,
   ],
 })
 export class FleetModule {}

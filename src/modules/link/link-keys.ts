@@ -30,9 +30,14 @@ export class LinkKeys {
     return `${PREFIXES[kind]}${id}.${this.signer.mac(kind, id)}`;
   }
 
+  /** A request's first token has no revision, as in earlier releases. */
+  requestToken(requestId: string, revision: number): string {
+    return this.token('request', revision === 0 ? requestId : `${requestId}.${revision}`);
+  }
+
   /** Returns the token's ID, or undefined if the token is forged or of another kind. */
   verify(kind: TokenKind, token = ''): string | undefined {
-    const [, prefix, id = '', mac = ''] = /^(q._)([0-9a-f-]{36})\.([\w-]+)$/.exec(token) ?? [];
+    const [, prefix, id = '', mac = ''] = /^(q._)([0-9a-f-]{36}(?:\.\d+)?)\.([\w-]+)$/.exec(token) ?? [];
     return prefix === PREFIXES[kind] && this.signer.macFits(kind, id, mac) ? id : undefined;
   }
 

@@ -8,9 +8,13 @@ import { wipeRemoved, type WipeParts } from './wipe-removed';
 
 const CALLS_PER_TENANT = 8;
 const MAX_BACKOFF_MS = 60_000;
+/** Talos opens its API in the tunnel some time after the handshake, so the failures of about a minute are not reported. */
+const QUIET_FAILURES = 6;
 
 interface Attempts {
   count: number;
+  /** Consecutive failures. */
+  failures: number;
   nextAt: number;
 }
 
@@ -38,7 +42,10 @@ export class LinkOnboarding {
           peers.stateOf(address) === 'Joining' ||
           ((needsInspection || removal !== null) && peers.stateOf(address) === 'Connected'),
       )
-      .map((peer) => ({ peer, attempts: this.attempts.get(peer.publicKey) ?? { count: 0, nextAt: 0 } }));
+      .map((peer) => ({
+        peer,
+        attempts: this.attempts.get(peer.publicKey) ?? { count: 0, failures: 0, nextAt: 0 },
+      }));
     this.attempts = new Map(pending.map(({ peer, attempts }) => [peer.publicKey, attempts]));
     await Promise.all(pending.map(({ peer, attempts }) => this.attempt(peer, attempts)));
   }
@@ -61,8 +68,12 @@ export class LinkOnboarding {
         await links.recordInspection(peer.address, await machines.inspect(peer.address));
         await links.announce([peer.address]);
       }
+      attempts.failures = 0;
     } catch (error) {
-      onFailure(peer, error);
+      attempts.failures += 1;
+      if (attempts.failures > QUIET_FAILURES) {
+        onFailure(peer, error);
+      }
     } finally {
       attempts.nextAt = performance.now() + Math.min(MAX_BACKOFF_MS, 1_000 * 2 ** attempts.count++);
       release();

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
 import { lockAccess } from '../../database/access-lock';
 import { suspensionOf } from '../../domain/access/check-tenant-state';
-import { decideJoin } from '../../domain/link/decide-join';
+import { decideJoin, hasLostIdentity } from '../../domain/link/decide-join';
 import { linkAddressOf, relayAddressOf } from '../../domain/link/link-addresses';
 import { refuseBeyondQuota } from '../../domain/quota/check-quota';
 import { newId } from '../../platform/ids';
@@ -78,9 +78,13 @@ export class LinkProvisioning {
     if (link?.machineId !== call.machineId || link.removal !== null) {
       return undefined;
     }
-    await work.run(link.tenantId, (tx) =>
-      links.update(tx, link, { ...link, ...this.transport(call, link), identified: true }),
-    );
+    await work.run(link.tenantId, async (tx) => {
+      // Talos makes a new key at each boot.
+      if (link.requestId !== null && link.publicKey !== call.publicKey) {
+        await links.forbidRejoin(tx, link.requestId);
+      }
+      await links.update(tx, link, { ...link, ...this.transport(call, link), identified: true });
+    });
     return id;
   }
 
@@ -159,11 +163,12 @@ export class LinkProvisioning {
   /** Returns the link's ID, or undefined after recording a conflict. */
   private async join(tx: TenantTx, grant: JoinGrant, call: ProvisionCall): Promise<string | undefined> {
     const { links, peers, outbox } = this.parts;
-    const { machine, link } = await links.lockClaim(tx, grant, call.machineId);
+    const { machine, link, canRejoin } = await links.lockClaim(tx, grant, call.machineId);
     const decision = decideJoin({
       machineId: call.machineId,
       publicKey: call.publicKey,
       joinTokenId: grant.joinTokenId,
+      isFresh: canRejoin && grant.joinRevision > (link?.joinRevision ?? 0),
       machine,
       link: link && { ...link, mayBeUp: peers.mayBeUp(link.address) },
     });
@@ -176,6 +181,9 @@ export class LinkProvisioning {
     }
     if (grant.joinTokenId !== null && (await links.recordConflict(tx, call.machineId))) {
       await outbox.append(tx, { kind: 'Machine', objectId: call.machineId, change: 'updated' });
+    }
+    if (grant.requestId !== null && canRejoin && hasLostIdentity(machine, call.machineId)) {
+      await links.recordLostJoin(tx, grant.requestId);
     }
     return undefined;
   }

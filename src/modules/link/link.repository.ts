@@ -1,9 +1,15 @@
 import { Injectable } from '@nestjs/common';
 import type { TenantRef } from '../../domain/access/principal';
 import type { JoinClaim } from '../../domain/link/decide-join';
+import type { InstallFailure } from '../../domain/link/install-failure';
 import { linkAddressOf, linkEndpoints } from '../../domain/link/link-addresses';
 import type { MachineHardware } from '../../domain/machines/machine-facts';
-import { REMEMBER_REMOVED_MS, RETURN_VALID_MS, type LinkRemoval } from '../../domain/link/removed-machine';
+import {
+  KEEP_KERNEL_LOG_MS,
+  REMEMBER_REMOVED_MS,
+  RETURN_VALID_MS,
+  type LinkRemoval,
+} from '../../domain/link/removed-machine';
 import type { Labels } from '../../domain/machines/select-machines';
 import { Prisma } from '../../generated/prisma/client';
 import { json } from '../../database/statements/json-columns';
@@ -51,13 +57,17 @@ export interface RemovedLink extends Link {
 /** What a valid join token or request token allows. */
 export interface JoinGrant extends Pick<Link, 'tenantId' | 'requestId' | 'joinTokenId'> {
   readonly labels: Labels;
+  /** The revision of a request's token. It exceeds 0 once the provider has stopped the machine to make it join again. */
+  readonly joinRevision: number;
   /** Set for a join token. A request's machine joins in a suspended tenant too, because repairs continue. */
   readonly tenant?: TenantRef;
 }
 
 export interface Claimed {
   readonly machine: JoinClaim['machine'];
-  readonly link: Link | undefined;
+  readonly link: (Link & Pick<JoinGrant, 'joinRevision'>) | undefined;
+  /** The request's machine has never kept its identity over a reboot. */
+  readonly canRejoin: boolean;
 }
 
 export interface Inspection {
@@ -81,12 +91,14 @@ export class LinkRepository {
 
   async findGrant(kind: 'join' | 'request', id: string): Promise<JoinGrant | undefined> {
     if (kind === 'request') {
+      const [requestId = '', revision = '0'] = id.split('.');
+      const joinRevision = Number(revision);
       const request = await this.prisma.machineRequest.findFirst({
-        where: { id, deprovisionRequestedAt: null },
+        where: { id: requestId, joinRevision, deprovisionRequestedAt: null },
       });
       return request === null
         ? undefined
-        : { tenantId: request.tenantId, requestId: id, joinTokenId: null, labels: {} };
+        : { tenantId: request.tenantId, requestId, joinTokenId: null, joinRevision, labels: {} };
     }
     const token = await this.prisma.machineJoinToken.findFirst({
       where: { id, revokedAt: null, expiresAt: { gt: new Date() } },
@@ -97,6 +109,7 @@ export class LinkRepository {
           tenantId: token.tenantId,
           requestId: null,
           joinTokenId: id,
+          joinRevision: 0,
           labels: token.labels as Labels,
           tenant: await readTenantRef(this.prisma, token.tenantId),
         };
@@ -116,8 +129,8 @@ export class LinkRepository {
       SELECT r.tenant_id::text AS "tenantId", r.id::text AS "requestId"
       FROM provider_states s JOIN machine_requests r ON r.tenant_id = s.tenant_id AND r.provider_id = s.provider_id
       WHERE s.provider_id = ${providerId}::uuid AND s.secret_revision = ${revision} AND r.name = ${name}
-        AND r.deprovision_requested_at IS NULL`;
-    return request && { ...request, joinTokenId: null, labels: {} };
+        AND r.join_revision = 0 AND r.deprovision_requested_at IS NULL`;
+    return request && { ...request, joinTokenId: null, joinRevision: 0, labels: {} };
   }
 
   /** Lists all peers, or only the one with this link ID. */
@@ -138,12 +151,16 @@ export class LinkRepository {
         ${id === undefined ? Prisma.empty : Prisma.sql`AND l.id = ${id}::uuid`}`;
   }
 
-  /** Deletes the links of machine requests that have ended, once their machines need not be recognized. */
+  /** Deletes the links of machine requests that have ended, once their machines need not be recognized, and old logs. */
   async prune(): Promise<void> {
     await this.prisma.$executeRaw`
       DELETE FROM machine_links l
       WHERE request_id IS NOT NULL AND NOT EXISTS (SELECT FROM machine_requests r WHERE r.id = l.request_id)
         AND (removed_at IS NULL OR greatest(removed_at, returned_at) < ${inMs(-REMEMBER_REMOVED_MS)})`;
+    // No route shows the log of a tenant's removed machine.
+    await this.prisma.$executeRaw`
+      UPDATE machine_links SET kernel_log = '' WHERE removed_at IS NOT NULL AND kernel_log <> ''
+        AND (removed_at < ${inMs(-KEEP_KERNEL_LOG_MS)} OR tenant_id NOT IN (SELECT id FROM tenants WHERE kind = 'platform'))`;
   }
 
   async findRemoved(id: string): Promise<RemovedLink | undefined> {
@@ -195,6 +212,16 @@ export class LinkRepository {
     }
   }
 
+  async readKernelLog(id: string): Promise<string> {
+    const link = await this.prisma.machineLink.findFirst({ where: { id }, select: { kernelLog: true } });
+    return link?.kernelLog ?? '';
+  }
+
+  async recordInstallFailure(linkAddress: string, failure: InstallFailure | undefined): Promise<void> {
+    const installFailure = failure === undefined ? Prisma.DbNull : json(failure);
+    await this.prisma.machine.updateMany({ where: { linkAddress }, data: { installFailure } });
+  }
+
   /** Marks the machines' facts as stale, notifies watches, and reconciles the clusters that use or select them. */
   async announce(addresses: readonly string[]): Promise<void> {
     if (addresses.length > 0) {
@@ -208,9 +235,16 @@ export class LinkRepository {
   }
 
   /** Serializes the tenant's joins, and looks up the machine that the caller claims to be. */
-  async lockClaim(tx: TenantTx, { requestId }: JoinGrant, machineId: string): Promise<Claimed> {
+  async lockClaim(tx: TenantTx, { requestId, joinRevision }: JoinGrant, machineId: string): Promise<Claimed> {
     const client = clientOf(tx);
     await client.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('join:' || ${tx.tenantId}, 0))`;
+    // The request is locked before its machine, as in an agent's report. A renewed token waits for this join.
+    const [request] = await client.$queryRaw<{ canRejoin: boolean; joinRevision: number }[]>`
+      SELECT can_rejoin AS "canRejoin", join_revision AS "joinRevision" FROM machine_requests
+      WHERE id = ${requestId}::uuid FOR NO KEY UPDATE`;
+    if ((request?.joinRevision ?? joinRevision) !== joinRevision) {
+      throw linkRefused('the join token was replaced');
+    }
     // A machine has a config if its Kubernetes versions are recorded, which happens just before the first config is sent.
     const [machine] = await client.$queryRaw<
       { id: string; inCluster: boolean; hasConfig: boolean; address: string | null }[]
@@ -221,7 +255,7 @@ export class LinkRepository {
       FOR UPDATE`;
     const address = requestId === null ? (machine?.address ?? '') : linkAddressOf(requestId);
     const link = await client.machineLink.findUnique({ where: { address }, omit: { kernelLog: true } });
-    return { machine, link: link ?? undefined };
+    return { machine, link: link ?? undefined, canRejoin: request?.canRejoin === true };
   }
 
   countJoinedMachines(tx: TenantTx): Promise<number> {
@@ -229,11 +263,14 @@ export class LinkRepository {
   }
 
   /** Replaces any link at that address, and for a join token its machine. Throws LINK_REFUSED if the key is taken. */
-  async create(tx: TenantTx, link: Link, labels: Labels): Promise<void> {
+  async create(tx: TenantTx, link: NonNullable<Claimed['link']>, labels: Labels): Promise<void> {
     const { machine, machineLink } = clientOf(tx);
     const { tenantId, machineId: id, address: linkAddress } = link;
+    const former = await machineLink.findUnique({ where: { address: linkAddress } });
+    // The log of the earlier boot says why the machine had to join again.
+    const kernelLog = former?.machineId === id ? former.kernelLog : '';
     await machineLink.deleteMany({ where: { address: linkAddress } });
-    await translateUnique(machineLink.create({ data: link }), KEY_TAKEN);
+    await translateUnique(machineLink.create({ data: { ...link, kernelLog } }), KEY_TAKEN);
     if (link.requestId === null) {
       await machine.deleteMany({ where: { linkAddress } });
       await machine.create({
@@ -254,6 +291,24 @@ export class LinkRepository {
     }
     const data = { publicKey, relayAddress, ...(identified && { identified }) };
     await translateUnique(machineLink.updateMany({ where: { id }, data }), KEY_TAKEN);
+  }
+
+  /** Records, at most once a minute, that a request's machine has called without its identity. */
+  async recordLostJoin(tx: TenantTx, id: string): Promise<void> {
+    await clientOf(tx).machineRequest.updateMany({
+      where: { id, OR: [{ lostJoinAt: null }, { lostJoinAt: { lt: new Date(Date.now() - REPEAT_MS) } }] },
+      data: { lostJoinAt: new Date() },
+    });
+  }
+
+  /** A machine that keeps its identity over a reboot has Talos on its disk. A pending restart is withdrawn. */
+  async forbidRejoin(tx: TenantTx, id: string): Promise<void> {
+    const client = clientOf(tx);
+    await client.machineRequest.updateMany({ where: { id, canRejoin: true }, data: { canRejoin: false } });
+    await client.$executeRaw`
+      UPDATE machine_requests SET phase = 'Provisioned', lease_holder = NULL, lease_expires_at = NULL, step = NULL,
+        next_attempt_at = NULL, last_error = NULL, fencing_token = fencing_token + 1, version = version + 1
+      WHERE id = ${id}::uuid AND rejoin_asked_at IS NOT NULL AND phase IN ('Pending', 'Claimed', 'Provisioning', 'Failed')`;
   }
 
   /** Returns false if the conflict was already recorded within the last minute. */

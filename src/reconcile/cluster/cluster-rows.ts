@@ -8,6 +8,8 @@ import type { WeightedPatch } from '../../domain/machine-config/machine-config-i
 import type { PlatformConfig } from '../../domain/patch/platform-config';
 import type { MachineProjection, StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Presence } from '../../domain/machines/machine-presence';
+import type { InstallFailure } from '../../domain/link/install-failure';
+import type { Rejoin } from '../../domain/machines/installation';
 import type { Repair } from '../../domain/machines/repair';
 import type {
   BackupView,
@@ -102,6 +104,7 @@ export interface ClusterRow {
   readonly bootstrapMachineId?: string;
   readonly bootstrapSentAt?: Date;
   readonly bootstrapBootId?: string;
+  readonly bootstrapRefusedAt?: Date;
   readonly bootstrappedAt?: Date;
   readonly membershipChange?: MembershipChange;
   readonly strays: readonly StrayMember[];
@@ -162,6 +165,8 @@ export interface MachineRow extends Presence {
   readonly repair?: Repair;
   readonly remediationPaused?: true;
   readonly linked?: true;
+  readonly installFailure?: InstallFailure;
+  readonly rejoin?: Rejoin;
   /** Kernel arguments that connect the machine to SideroLink without a config. Set by `withImages`. */
   readonly linkArgs?: readonly string[];
   /** When the machine last reported a status change. */

@@ -194,13 +194,10 @@ export abstract class ClusterStateRepository {
     insteadOf: string | null,
     at: Date,
   ): Promise<void>;
-  /** Records an etcd Bootstrap call: before it is sent, with null if it was refused, and with `bootId` once accepted. */
-  abstract recordBootstrapSent(
-    lease: Lease,
-    clusterId: string,
-    at: Date | null,
-    bootId?: string,
-  ): Promise<void>;
+  /** Records an etcd Bootstrap call: before it is sent, and with `bootId` once accepted. */
+  abstract recordBootstrapSent(lease: Lease, clusterId: string, at: Date, bootId?: string): Promise<void>;
+  /** Takes back the record of a refused call. `sentAt` is the time of the call before it. */
+  abstract recordBootstrapRefused(lease: Lease, sentAt: Date | null, at: Date): Promise<void>;
   /** Records that etcd is bootstrapped. `made` holds the bootstrap manifests' versions, and is absent after a restore. */
   abstract recordBootstrapped(
     lease: Lease,
@@ -235,6 +232,7 @@ export abstract class ClusterStateRepository {
     leaving?: string,
   ): Promise<void>;
   abstract recordLeft(lease: Lease, machineId: string, at: Date): Promise<void>;
+  abstract askRejoin(lease: Lease, requestId: string, at: Date): Promise<void>;
   abstract checkPower(lease: Lease, requestId: string, at: Date): Promise<void>;
   /** Records a machine's repair action. A power action is queued for its provider in the same transaction, as of `checkedAt`. */
   abstract recordRepair(lease: Lease, machine: MachineRow, repair: Repair, checkedAt: Date): Promise<void>;

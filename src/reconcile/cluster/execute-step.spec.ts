@@ -28,13 +28,16 @@ test.each([
 ])('when Bootstrap is not available yet, bootstrapSentAt %s', async (_what, bootstrapSentAt, remains) => {
   const sent: (Date | null)[] = [];
   const tools = stepTools({
-    store: { recordBootstrapSent: async (_lease, _id, at) => void sent.push(at) },
+    store: {
+      recordBootstrapSent: async (_lease, _id, at) => void sent.push(at),
+      recordBootstrapRefused: async (_lease, sentAt, at) => void sent.push(sentAt, at),
+    },
     talos: { bootstrap: async () => 'not-yet' },
     now: () => NOW,
   });
   const rows = clusterRows({ cluster: { bootstrapSentAt }, machines: [aMachineRow('m')] });
   await executeStep(tools, { type: 'Bootstrap', machineId: 'm' } as ClusterStep, rows, {} as Lease);
-  expect(sent).toEqual([NOW, remains]);
+  expect(sent).toEqual([NOW, remains, NOW]);
 });
 
 test.each([

@@ -107,6 +107,12 @@ export async function executeStep(
       return revertPatches(tools, step, rows, lease);
     case 'RecordFailedInstall':
       return recordFailedInstall(tools, step, rows, lease);
+    case 'RejoinMachine': {
+      const message = `${step.target}: ${step.because}; restarting the machine for another attempt`;
+      return store
+        .withEvent({ type: 'Warning', reason: 'RetryingInstall', message })
+        .askRejoin(lease, step.requestId, now());
+    }
     case 'ReplaceImage':
       return replaceImage(tools, step, rows, lease);
     case 'PinBootstrap':

@@ -39,7 +39,7 @@ export interface PutMachineBody {
   /** The machine is a clone of a disk image, so Talos is installed and its first config runs no installer. */
   readonly diskImage?: boolean;
   readonly network?: ReportedNetwork;
-  /** Only the SideroLink kernel arguments have an effect. */
+  /** Only the SideroLink kernel arguments have an effect. A stopped, linked machine takes new ones for its next boot. */
   readonly kernelArgs?: readonly string[];
 }
 

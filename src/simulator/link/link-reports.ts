@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { finished } from 'node:stream/promises';
+import { pipeline } from 'node:stream/promises';
 import { EventSinkServiceService } from '../../generated/proto/talos/link/events';
 import type { Machine } from '../machine/machine-environment';
 import { statusEvents } from '../machine/api/status-events';
@@ -33,17 +33,19 @@ async function publishEvents(machine: Machine, sink: URL): Promise<void> {
   }
 }
 
-async function sendKernelLog({ alive, talosVersion }: Machine, { hostname, port }: URL): Promise<void> {
+async function sendKernelLog(
+  { alive, talosVersion, kernelLog }: Machine,
+  { hostname, port }: URL,
+): Promise<void> {
   const socket = connect({ host: hostname.replace(/[[\]]/g, ''), port: Number(port), timeout: 5_000 });
-  const entry = {
-    msg: `Talos v${talosVersion} booted (simulated)`,
-    'talos-time': new Date(),
-    'talos-level': 'info',
-    facility: 'kern',
-    priority: 'info',
-    seq: 0,
-    clock: 0,
-  };
-  socket.on('timeout', () => socket.destroy()).end(`${JSON.stringify(entry)}\n`);
-  await finished(socket.resume(), { signal: alive });
+  socket.on('timeout', () => socket.destroy()).once('connect', () => socket.setTimeout(0));
+  const entryOf = (msg: string): string =>
+    `${JSON.stringify({ msg, 'talos-time': new Date(), 'talos-level': 'info', facility: 'kern', priority: 'info', seq: 0, clock: 0 })}\n`;
+  async function* entries(): AsyncGenerator<string> {
+    yield entryOf(`Talos v${talosVersion} booted (simulated)`);
+    for await (const line of kernelLog.follow(alive)) {
+      yield entryOf(line);
+    }
+  }
+  await pipeline(entries, socket.resume(), { signal: alive });
 }

@@ -4,6 +4,8 @@ export const FAULT_KINDS = [
   'slow',
   'reject-config',
   'roll-back',
+  'fail-pull',
+  'fail-install',
   'break-install',
   'die',
   'none',
@@ -14,12 +16,14 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
  * unreachable: its Talos and Kubernetes APIs refuse connections, while its members still see each other;
  * hang: calls are taken and never answered; slow: every call waits delayMs first;
  * reject-config: no config is accepted; roll-back: an upgraded system does not come up, and the old one is booted again;
+ * fail-pull: the installer image cannot be pulled; Talos retries until the fault ends, or gives up after delayMs and reboots;
+ * fail-install: the installer fails before partitioning, and the machine reboots without its config;
  * break-install: the installer fails after partitioning, and the machine runs its config from the boot medium;
  * die: power failure until `none`, which also powers a machine on again.
  */
 export interface Fault {
   readonly kind: FaultKind;
-  /** The delay of the `slow` fault. */
+  /** The delay of the `slow` fault, or how long `fail-pull` retries. */
   readonly delayMs?: number;
 }
 

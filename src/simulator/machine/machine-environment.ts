@@ -9,6 +9,7 @@ import type { SitePartition } from '../site-partition';
 import type { MachineFiles, MachineRecord } from './machine-record';
 import type { Notifier } from './notifier';
 import type { MachineEtcd, MachineKubernetes } from './services/machine-services';
+import type { KernelLog } from './kernel-log';
 import type { Fault } from './faults';
 import type { BootBlocker } from './lifecycle/boot-blocker';
 import type { KubeBackend } from './backends/kube-backend';
@@ -72,6 +73,7 @@ export interface Machine {
   stage: Stage;
   readonly fault: Fault;
   readonly bootId: string;
+  readonly kernelLog: KernelLog;
   config: NodeConfig | undefined;
   readonly etcd: MachineEtcd | undefined;
   readonly kube: MachineKubernetes | undefined;

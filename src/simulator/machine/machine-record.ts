@@ -33,7 +33,7 @@ export interface MachineRecord {
   readonly platform?: string | undefined;
   readonly secureBoot?: boolean | undefined;
   readonly network?: ReportedNetwork | undefined;
-  readonly kernelArgs?: readonly string[];
+  kernelArgs?: readonly string[];
   /** Stands in for the LUKS headers of encrypted volumes. */
   keySlots?: readonly Readonly<Record<'volume' | 'endpoint' | 'sealed' | 'digest', string>>[];
   readonly ports: MachinePorts;

@@ -12,6 +12,7 @@ import { Apid } from './api/apid';
 import { cosiService } from './resources/cosi-service';
 import { EtcdService } from './services/etcd-service';
 import { NO_FAULT, type Fault } from './faults';
+import { KernelLog } from './kernel-log';
 import { KubeServices } from './services/kube-services';
 import { lifecycleService } from './api/lifecycle-service';
 import { machineService } from './api/machine-service';
@@ -35,6 +36,7 @@ export class SimulatedMachine implements Machine {
   stage: Stage = 'booting';
   fault: Fault = NO_FAULT;
   bootId = randomUUID();
+  kernelLog = new KernelLog();
   /** The active config; absent in maintenance mode. */
   config: NodeConfig | undefined;
   etcd: EtcdService | undefined;
@@ -119,6 +121,7 @@ export class SimulatedMachine implements Machine {
     this.life = new AbortController();
     bootWritten(this);
     this.bootId = randomUUID();
+    this.kernelLog = new KernelLog();
     this.leaving = false;
     this.listenerStarted = false;
     this.stage = 'booting';

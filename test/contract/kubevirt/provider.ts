@@ -118,6 +118,25 @@ function describeObjects(fixture: ProviderFixture): void {
     expect(await cluster.text(MACHINES)).not.toContain('join-secret');
   });
 
+  it('stops a linked machine, and starts it again with a fresh secret and the same disk', async () => {
+    const id = randomUUID();
+    const provider = fixture.provider({ link: true });
+    expect(await provider.provision(work(id, { join }))).toMatchObject({ awaitsInstallation: true });
+    const diskOf = (): Promise<unknown> => cluster.get(`${VOLUMES}/talos-${id}`, 'metadata.uid');
+    const disk = await diskOf();
+    await provider.installation.stop(targetOf(id), signal);
+    expect(await provider.powerControl.state(targetOf(id), signal)).toBe('stopped');
+    const rejoin = work(id, { rejoin: true, join: { ...join, configDocuments: 'fresh-secret' } });
+    await provider.provision(rejoin);
+    expect(await cluster.get(`${SECRETS}/talos-${id}`, 'data.userdata')).toBe(btoa('fresh-secret'));
+    expect([await provider.powerControl.state(targetOf(id), signal), await diskOf()]).toEqual([
+      'running',
+      disk,
+    ]);
+    await provider.deprovision(work(id));
+    await expect(provider.provision(rejoin)).rejects.toThrow('was deleted');
+  });
+
   it('creates objects that match the published schema', async () => {
     const schema = await publishedSchemas();
     const options = {

@@ -4,7 +4,12 @@ import {
   ProxmoxProvider,
   type ProxmoxProviderOptions,
 } from '../../../src/agent/providers/proxmox/proxmox-provider';
-import type { InventoryMachine, LeasedWork, WorkRequest } from '../../../src/agent/sdk/infra-provider';
+import type {
+  InventoryMachine,
+  LeasedWork,
+  PowerTarget,
+  WorkRequest,
+} from '../../../src/agent/sdk/infra-provider';
 import { GIB, uuidOf, type FakeVm, type Fields } from './cluster';
 import { FakeProxmox } from './fake-proxmox';
 import { readDrives, type BootedTalos } from './read-drives';
@@ -72,8 +77,23 @@ export class ProviderBench {
     return { request, vm: this.vmsOf(request)[0]! };
   }
 
-  power(action: 'state' | 'on' | 'cycle', { id }: WorkRequest, provider = this.provider): Promise<unknown> {
-    return provider.powerControl[action]({ requestId: id, machineRef: this.refs.get(id) ?? '' }, NEVER);
+  power(action: 'state' | 'on' | 'cycle', request: WorkRequest, provider = this.provider): Promise<unknown> {
+    return provider.powerControl[action](this.targetOf(request), NEVER);
+  }
+
+  /** As the SDK does it: the machine is stopped, and the server forgets its join. */
+  async rejoin(request: WorkRequest, secret: string, signal = NEVER): Promise<InventoryMachine> {
+    await this.provider.installation.stop(this.targetOf(request), signal);
+    this.joined.delete(request.id);
+    const join = {
+      kernelArgs: [],
+      configDocuments: `apiUrl: https://link.example/?jointoken=${JOIN_SECRET}-${secret}\n`,
+    };
+    return this.provision({ ...request, rejoin: true, join }, this.provider, signal);
+  }
+
+  async finish(request: WorkRequest, signal = NEVER): Promise<void> {
+    await this.provider.installation.finish?.(this.targetOf(request), signal);
   }
 
   vmsOf({ id }: WorkRequest): FakeVm[] {
@@ -91,6 +111,10 @@ export class ProviderBench {
     const before = this.fake.calls.length;
     await act();
     return this.fake.calls.slice(before).flatMap(({ route }) => (route.startsWith('GET') ? [] : route));
+  }
+
+  private targetOf({ id }: WorkRequest): PowerTarget {
+    return { requestId: id, machineRef: this.refs.get(id) ?? '' };
   }
 
   private boot(vm: FakeVm, talos: BootedTalos | undefined): void {

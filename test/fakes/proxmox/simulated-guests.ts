@@ -17,7 +17,8 @@ export class SimulatedGuests implements Guests {
 
   async start(vm: FakeVm, drives: readonly Iso[]): Promise<void> {
     const talos = readDrives(drives);
-    if (talos !== undefined && vm.starts === 0) {
+    // A machine that exists takes only the new join configuration.
+    if (talos !== undefined) {
       const { files, ...image } = talos;
       const machine: PutMachineBody = {
         ...image,
@@ -28,9 +29,8 @@ export class SimulatedGuests implements Guests {
         kernelArgs: kernelArgsOf(files['user-data'] ?? ''),
       };
       await this.api.expect('PUT', pathOf(vm), NEVER, machine);
-    } else {
-      await this.api.call('POST', `${pathOf(vm)}/power`, NEVER, { action: 'on' });
     }
+    await this.api.call('POST', `${pathOf(vm)}/power`, NEVER, { action: 'on' });
   }
 
   async stop(vm: FakeVm): Promise<void> {

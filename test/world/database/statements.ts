@@ -25,7 +25,13 @@ const msOf = (fragment: Sql): number => fragment.values[0] as number;
 const actionOf = (row: Row): ReturnType<typeof chooseAction> =>
   chooseAction(row as unknown as ClaimableView, new Date());
 
+const isRejoin = (row: Row): boolean =>
+  row['rejoinAskedAt'] !== null && row['deprovisionRequestedAt'] === null;
+
 const fitsAgent = (session: Session, row: Row, fragment: Sql): boolean =>
+  fitsPower(session, row, fragment) && (fragment.values[1] === true || !isRejoin(row));
+
+const fitsPower = (session: Session, row: Row, fragment: Sql): boolean =>
   fragment.values[0] === true ||
   (row['abandonedAt'] === null &&
     (row['onlyIfStopped'] === false ||
@@ -132,6 +138,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ],
   ['UPDATE machine_requests SET lease_holder = ?::uuid, lease_expires_at = ?, ?', claim],
   ['UPDATE machine_requests SET lease_expires_at = ? WHERE id', renew],
+  ['UPDATE machine_requests SET join_revision = join_revision + 1', renewJoin],
   [
     'SELECT id::text AS "machineId", provider_machine_ref AS ref',
     (session, providerId: string, refs: string[], ids: string[]) =>
@@ -244,6 +251,7 @@ function claim(
       action,
       only_if_stopped: row['onlyIfStopped'],
       keep_disk: row['keepDisk'],
+      is_rejoin: isRejoin(row),
       cluster_id: row['clusterId'],
       provider_machine_ref: row['providerMachineRef'],
       fencing_token: claimed?.['fencingToken'],
@@ -265,6 +273,21 @@ function renew(
     .table('machineRequest')
     .change(held, { leaseExpiresAt: fromNow(msOf(expires)) })
     .map((row) => ({ lease_expires_at: row['leaseExpiresAt'] }));
+}
+
+function renewJoin(
+  session: Session,
+  id: string,
+  providerId: string,
+  leaseHolder: string,
+  fencingToken: bigint,
+): readonly object[] {
+  const held = { id, providerId, leaseHolder, fencingToken, leaseExpiresAt: { gt: new Date() } };
+  const rejoins = { canRejoin: true, rejoinAskedAt: { not: null }, deprovisionRequestedAt: null };
+  return session
+    .table('machineRequest')
+    .change({ ...held, ...rejoins }, { joinRevision: { increment: 1 } })
+    .map((row) => ({ join_revision: row['joinRevision'] }));
 }
 
 function recordEvent(session: Session, { values }: Sql): number {

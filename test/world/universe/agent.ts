@@ -85,7 +85,12 @@ export class Agent {
     if (this.world.clock.now < this.faults.awayUntil) {
       throw new Error('the platform does not answer');
     }
-    return { agent: this.identity, callId: 'world', supportsPower: this.faults.hasPower };
+    return {
+      agent: this.identity,
+      callId: 'world',
+      supportsPower: this.faults.hasPower,
+      supportsRejoin: this.faults.hasPower,
+    };
   }
 
   private async poll(): Promise<void> {
@@ -147,7 +152,11 @@ export class Agent {
         .catch(() => undefined);
     }, RENEW_MS);
     try {
-      await (request.action === 'provision' ? this.make(request, held) : this.destroy(request, held));
+      if (request.isRejoin) {
+        await this.rejoin(request, held);
+      } else {
+        await (request.action === 'provision' ? this.make(request, held) : this.destroy(request, held));
+      }
     } finally {
       clearInterval(renewing);
     }
@@ -179,7 +188,29 @@ export class Agent {
     // Only configured machines: before that, the platform cannot detect a false report.
     const isOthers = (m: Machine): boolean => m.requestId !== request.requestId && m.config !== undefined;
     const told = (faults.lies ? machines.find(isOthers) : undefined) ?? machine;
-    await this.tell(() => this.serverPorts.reports.provisioned(this.call, held, itemOf(told), []));
+    const item = { ...itemOf(told), ...(faults.hasPower && { canRejoin: true as const }) };
+    await this.tell(() => this.serverPorts.reports.provisioned(this.call, held, item, []));
+  }
+
+  private async rejoin({ requestId, machineRef }: ClaimedRequest, held: Held): Promise<void> {
+    const { world, faults } = this;
+    const machine = this.find(requestId, machineRef);
+    if (machine === undefined) {
+      const failure = { code: 'DEPENDENCY', message: 'it is gone', retryable: true, retryAfterSeconds: 0 };
+      return this.tell(async () => this.serverPorts.reports.failure(this.call, held, failure));
+    }
+    if (world.center.etcdOf(machine)?.members.some(({ machineId }) => machineId === machine.id) === true) {
+      world.break(`rejoinSparesEtcd: ${machine.ref} is an etcd member, and was stopped to join again`);
+    }
+    world.note('rejoin', machine.ref);
+    machine.isOff = true;
+    await this.serverPorts.work.renewJoin(this.call, requestId, held.fencingToken);
+    await world.clock.sleep(faults.slow ? 60_000 : 5_000);
+    machine.lacksIdentity = false;
+    machine.powerOn();
+    machine.lastFaultAt = world.clock.now;
+    const item = { ...itemOf(machine), canRejoin: true } as const;
+    await this.tell(() => this.serverPorts.reports.provisioned(this.call, held, item, []));
   }
 
   private async destroy(request: ClaimedRequest, held: Held): Promise<void> {

@@ -13,6 +13,8 @@ export class DataCenter {
   readonly affiliates = new Map<string, Map<string, string>>();
   /** How long a learner needs until it can vote. */
   learnerMs = 10_000;
+  /** Talos cannot be installed until then. */
+  installsFailUntil = 0;
   isDiscoveryAway = false;
   discoveryAwayAt = -Infinity;
   /** Only the machines cannot reach discovery until then. */

@@ -37,6 +37,9 @@ export class Machine {
   /** It is powered on but unresponsive. */
   isHung = false;
   isOff = false;
+  isInstalled = false;
+  /** It rebooted without an installed Talos, and is unreachable until it boots with a fresh secret. */
+  lacksIdentity = false;
   /** It cannot be powered on. */
   isBroken = false;
   /** Its Talos API hangs, while etcd and Kubernetes serve. */
@@ -104,7 +107,7 @@ export class Machine {
   }
 
   get isReachable(): boolean {
-    return this.isUp && this.clock.now >= this.cutFromPlatformUntil;
+    return this.isUp && !this.lacksIdentity && this.clock.now >= this.cutFromPlatformUntil;
   }
 
   /** Since when it answers, if it does. */
@@ -174,6 +177,12 @@ export class Machine {
       this.isOff = false;
       this.reboot('fate');
     }
+  }
+
+  failInstallation(): void {
+    this.lacksIdentity = true;
+    this.reboot('fate');
+    this.lastFaultAt = this.clock.now;
   }
 
   wipe(): void {

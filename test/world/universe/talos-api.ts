@@ -138,6 +138,10 @@ export class FakeTalosApi extends TalosMachines {
       { anonymous: mode === 'maintenance' },
       (machine, _etcd, action) => {
         const isNew = mode === 'maintenance';
+        if (isNew && !machine.isInstalled && clock.now < this.world.center.installsFailUntil) {
+          machine.failInstallation();
+          return { outcome: 'applied', message: '' };
+        }
         const needsReboot = !isNew && markOf(machine.config?.text) !== markOf(text);
         if (needsReboot && mode === 'live') {
           return { outcome: 'needs-reboot', message: 'this change needs a reboot' };
@@ -151,6 +155,7 @@ export class FakeTalosApi extends TalosMachines {
           ...this.trustOf(target),
         };
         if (isNew) {
+          machine.isInstalled = true;
           machine.talosVersion = INSTALLER.exec(text)?.[1] ?? machine.talosVersion;
         }
         const cas = secrets === undefined ? '' : secrets.certs.k8s.crt + trustedBundle(secrets, 'k8s');

@@ -4,16 +4,18 @@ import { connect } from 'node:net';
 import {
   ProviderError,
   type InfraProvider,
+  type InstallationControl,
   type InventoryMachine,
   type PowerTarget,
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
+import { missingForRejoin } from '../../sdk/installations';
 import { notStopped } from '../../sdk/require-stopped';
 import { bootFailure } from './boot-failure';
 import { chooseZone, fullZoneOf } from './choose-zone';
 import { syncDisruptionBudget } from './disruption-budget';
-import { machineManifests, type MachineOptions } from './machine-manifests';
+import { joinSecret, machineManifests, type MachineOptions } from './machine-manifests';
 import { NamespaceClient } from './namespace-client';
 import { addressOf, annotationOf, ANNOTATIONS, imageName, LABELS, type Resource } from './resources';
 import { powerStateOf, VirtualMachines, type Observed } from './virtual-machines';
@@ -35,6 +37,10 @@ export interface KubeVirtProviderOptions extends MachineOptions {
 
 export class KubeVirtProvider implements InfraProvider {
   readonly powerControl: VirtualMachines;
+  /** A machine keeps its Talos image, and its Secret, whose token is spent once the machine has a config. */
+  readonly installation: InstallationControl = {
+    stop: (machine, signal) => this.powerControl.stop(machine, signal),
+  };
   /** Each machine has a NetworkPolicy. */
   readonly isolatesClusters = true;
   private readonly client: NamespaceClient;
@@ -52,7 +58,9 @@ export class KubeVirtProvider implements InfraProvider {
     const observed = await this.powerControl.observe(target, signal);
     await progress('create-machine', 1, 2, 'Creating the machine', target.machineRef);
     const full = fullZoneOf(observed, this.options.moveAfterMs ?? MOVE_AFTER_MS);
-    if (observed.machine === undefined) {
+    if (request.rejoin === true) {
+      await this.rejoin(request, observed, signal);
+    } else if (observed.machine === undefined) {
       await this.create(request, signal);
     } else if (full !== undefined && (await this.zoneFor(request, signal, full)) !== full) {
       await this.discard(target, observed.machine, signal);
@@ -68,7 +76,8 @@ export class KubeVirtProvider implements InfraProvider {
     const booted = await this.powerControl.wait(target, signal, BOOT_LIMIT_MS, (now) =>
       this.advanceBoot(now, signal),
     );
-    return this.describe(requireMachine(booted), booted.instance);
+    const machine = this.describe(requireMachine(booted), booted.instance);
+    return { ...machine, ...(machine.linked === true && { awaitsInstallation: true }) };
   }
 
   async deprovision({ request, signal }: Work): Promise<void> {
@@ -155,6 +164,20 @@ export class KubeVirtProvider implements InfraProvider {
         await this.client.create(manifest, signal);
       }
     });
+  }
+
+  /** The Secret is replaced, because the agent's Role may not change one. */
+  private async rejoin(
+    request: WorkRequest,
+    { name, machine }: Observed,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (machine === undefined) {
+      throw missingForRejoin();
+    }
+    await this.client.delete('Secret', name, signal);
+    await this.client.create(joinSecret(request, machine.metadata.labels ?? {}), signal);
+    await this.powerControl.keepRunning(machine, signal);
   }
 
   /** Deletes a machine that has never run, and its volumes, which can be bound to its zone. */

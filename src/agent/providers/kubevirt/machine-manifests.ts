@@ -47,15 +47,7 @@ export function machineManifests(
       ...(controlPlane && { readinessProbe: MEMBER_PROBE }),
     },
   };
-  const join: Manifest[] = options.link
-    ? [
-        {
-          kind: 'Secret',
-          metadata: { name, labels },
-          stringData: { userdata: requireJoin(request).configDocuments },
-        },
-      ]
-    : [];
+  const join = options.link ? [joinSecret(request, labels)] : [];
   return [
     { kind: 'NetworkPolicy', metadata: { name, labels }, spec: networkPolicy(id, clusterId, options) },
     ...join,
@@ -67,6 +59,13 @@ export function machineManifests(
     },
   ];
 }
+
+/** KubeVirt reads this Secret at each start of the machine. */
+export const joinSecret = (request: WorkRequest, labels: Readonly<Record<string, string>>): Manifest => ({
+  kind: 'Secret',
+  metadata: { name: machineName(request.id), labels },
+  stringData: { userdata: requireJoin(request).configDocuments },
+});
 
 /** The machine's DataVolumes. The VirtualMachine does not own them, so that a disk can outlive it. */
 function volumes(

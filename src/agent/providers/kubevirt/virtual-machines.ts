@@ -90,6 +90,20 @@ export class VirtualMachines implements PowerControl {
     return this.start(target, signal, true);
   }
 
+  async stop(target: PowerTarget, signal: AbortSignal): Promise<void> {
+    const { name, machine } = await this.observe(target, signal);
+    if (machine === undefined) {
+      return;
+    }
+    await this.client.patch(
+      { kind: 'VirtualMachine', metadata: { name }, spec: { runStrategy: 'Halted' } },
+      signal,
+    );
+    await this.wait(target, signal, POWER_LIMIT_MS, (now) =>
+      powerStateOf(now) === 'stopped' ? undefined : 'the machine to stop',
+    );
+  }
+
   async keepRunning({ metadata: { name }, spec }: Resource, signal: AbortSignal): Promise<void> {
     if (spec?.runStrategy !== 'Always') {
       await this.client.patch(

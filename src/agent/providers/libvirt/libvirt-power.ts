@@ -43,6 +43,14 @@ export class LibvirtPower implements PowerControl {
     await this.host.run(signal, 'start', requestId);
   }
 
+  /** Leaves a transient domain running, because stopping would delete it. */
+  async stop({ requestId }: PowerTarget, signal: AbortSignal): Promise<void> {
+    const isTransient = /^Persistent: +no$/m.test(await this.host.run(signal, 'dominfo', requestId));
+    if (!isTransient && (await this.host.isOn(requestId, signal))) {
+      await this.host.run(signal, 'destroy', requestId);
+    }
+  }
+
   /** Matches by name too: an older server gave a machine a new request ID when it adopted it. */
   private async isListed(id: string, name: string, signal: AbortSignal): Promise<boolean> {
     const domains = await this.host.domains(signal);

@@ -313,3 +313,45 @@ describe('with AGENT_LINK', () => {
     expect(left()).toEqual(NOTHING);
   });
 });
+
+describe('a linked machine without an installed Talos', () => {
+  const { signal } = new AbortController();
+  const target = { requestId: ID, machineRef: 'lab.quick-fox' };
+  const joining = (configDocuments: string, rejoin = false): Work =>
+    workOf({ join: { kernelArgs: [], configDocuments }, reportsInstallation: true, rejoin });
+  let machine: Awaited<ReturnType<typeof startFakeTalos>>;
+  let provider: LibvirtProvider;
+
+  beforeEach(async () => {
+    machine = await startFakeTalos({ answers: { applyConfiguration: { messages: [] } } });
+    provider = agent({ link: true, talosPort: machine.port });
+    expect(await provider.provision(joining('first'))).toMatchObject({ awaitsInstallation: true });
+  });
+  afterEach(() => machine.close());
+
+  it('is listed as having lost its join only while it serves maintenance mode outside its tunnel', async () => {
+    expect(await provider.list(signal)).toMatchObject([{ awaitsInstallation: true, lostJoin: true }]);
+    machine.close();
+    expect((await provider.list(signal)).map(({ lostJoin }) => lostJoin)).toEqual([undefined]);
+  });
+
+  it('is stopped, and then started with the fresh secret', async () => {
+    await provider.installation.stop(target, signal);
+    expect(await provider.powerControl.state(target, signal)).toBe('stopped');
+    await provider.provision(joining('fresh', true));
+    expect(machine.received.at(-1)).toMatchObject({ request: { data: Buffer.from('fresh') } });
+    expect(left().domains).toEqual(ONE_MACHINE.domains);
+  });
+
+  it('is not created again for a rejoin once it was deleted', async () => {
+    await provider.deprovision(workOf());
+    await expect(provider.provision(joining('fresh', true))).rejects.toThrow('was deleted');
+    expect(left()).toEqual(NOTHING);
+  });
+
+  it('is no longer probed once it has booted from its disk', async () => {
+    await provider.installation.finish?.(target, signal);
+    expect(Object.keys((await provider.list(signal))[0] ?? {})).not.toContain('awaitsInstallation');
+    expect(machine.received.map(({ method }) => method)).toEqual(['applyConfiguration']);
+  });
+});

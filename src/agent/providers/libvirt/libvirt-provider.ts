@@ -6,11 +6,13 @@ import { connect } from 'node:net';
 import {
   ProviderError,
   type InfraProvider,
+  type InstallationControl,
   type InventoryMachine,
   type ProvisionedMachine,
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
+import { missingForRejoin } from '../../sdk/installations';
 import { notStopped } from '../../sdk/require-stopped';
 import { pause, throwIfAborted } from '../../sdk/wait';
 import { domainXml, macOf } from './domain-xml';
@@ -21,7 +23,7 @@ import { MachineFiles } from './machine-files';
 import type { TalosImages } from './talos-images';
 import type { Virsh } from './virsh';
 import { requireJoin } from '../../sdk/require-join';
-import { sendJoin } from './send-join';
+import { lacksJoin, sendJoin } from './send-join';
 
 const STEPS = 3;
 const POLL_MS = 1_000;
@@ -46,6 +48,11 @@ export interface LibvirtProviderOptions {
 
 export class LibvirtProvider implements InfraProvider {
   readonly powerControl: LibvirtPower;
+  /** A machine keeps its Talos image, and no file has its secret. */
+  readonly installation: InstallationControl = {
+    stop: (machine, signal) => this.powerControl.stop(machine, signal),
+    finish: ({ requestId }) => this.files.markInstalled(requestId),
+  };
   private readonly host: LibvirtHost;
   private readonly files: MachineFiles;
   /** Serializes this agent's capacity checks and allocation. */
@@ -72,7 +79,10 @@ export class LibvirtProvider implements InfraProvider {
     const address = await this.waitForBoot(ref, request.id, signal);
     await this.keepAddress(request.id, address, signal);
     if (join !== undefined) {
-      await sendJoin(`${address}:${this.options.talosPort ?? TALOS_PORT}`, join);
+      await sendJoin(this.endpointOf(address), join);
+      if (request.reportsInstallation === true) {
+        await this.files.markInstalling(request.id);
+      }
     }
     return this.toMachine(ref, request.id, address);
   }
@@ -107,9 +117,10 @@ export class LibvirtProvider implements InfraProvider {
   async list(signal: AbortSignal): Promise<readonly InventoryMachine[]> {
     const domains = await this.host.domains(signal);
     const addresses = await this.addresses(signal);
-    return [...domains]
+    const machines = [...domains]
       .filter(([, name]) => name.startsWith(`${this.options.site}.`))
       .map(([id, name]) => this.toMachine(name, id, addresses.get(macOf(id))));
+    return Promise.all(machines.map((machine) => this.withLostJoin(machine)));
   }
 
   removeExpiredDisks(): Promise<void> {
@@ -125,6 +136,9 @@ export class LibvirtProvider implements InfraProvider {
     const { id, shape } = request;
     const domains = await this.host.domains(signal);
     if (!domains.has(id)) {
+      if (request.rejoin === true) {
+        throw missingForRejoin();
+      }
       if ([...domains.values()].includes(ref)) {
         const message = `machine ${ref} already exists and has a different owner`;
         throw new ProviderError('INVALID_CONFIG', message, { retryable: false });
@@ -213,7 +227,21 @@ export class LibvirtProvider implements InfraProvider {
       requestId: id,
       addresses: address === undefined ? [] : [address],
       ...(this.options.link === true && { linked: true }),
+      ...(this.options.link === true && this.files.isInstalling(id) && { awaitsInstallation: true }),
     };
+  }
+
+  private async withLostJoin(machine: InventoryMachine): Promise<InventoryMachine> {
+    const [address] = machine.addresses;
+    const isLost =
+      machine.awaitsInstallation === true &&
+      address !== undefined &&
+      (await lacksJoin(this.endpointOf(address)));
+    return isLost ? { ...machine, lostJoin: true } : machine;
+  }
+
+  private endpointOf(address: string): string {
+    return `${address}:${this.options.talosPort ?? TALOS_PORT}`;
   }
 
   private refOf({ name }: WorkRequest): string {

@@ -1,5 +1,5 @@
 /** Machine files, all in one directory. Disks are sparse. */
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { open, readdir, rename, rm, statfs, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ProviderError } from '../../sdk/infra-provider';
@@ -54,8 +54,21 @@ export class MachineFiles {
     await this.mapErrors(() => rm(this.definitionOf(id), { force: true }));
   }
 
+  async markInstalling(id: string): Promise<void> {
+    await this.mapErrors(() => writeFile(this.markOf(id), ''));
+  }
+
+  async markInstalled(id: string): Promise<void> {
+    await this.mapErrors(() => rm(this.markOf(id), { force: true }));
+  }
+
+  isInstalling(id: string): boolean {
+    return existsSync(this.markOf(id));
+  }
+
   async remove(id: string): Promise<void> {
     await this.removeDefinition(id);
+    await this.markInstalled(id);
     await this.mapErrors(() => rm(this.diskOf(id), { force: true }));
   }
 
@@ -77,6 +90,10 @@ export class MachineFiles {
         }
       }
     });
+  }
+
+  private markOf(id: string): string {
+    return `${this.diskOf(id)}.installing`;
   }
 
   private definitionOf(id: string): string {

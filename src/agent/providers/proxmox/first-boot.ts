@@ -1,4 +1,4 @@
-/** Boots a new VM from the Talos image and its join ISO, and ejects both once the machine has joined. */
+/** Boots a new VM from the Talos image and its join ISO, and ejects both once the machine has booted from its disk. */
 import { ProviderError, type LeasedWork } from '../../sdk/infra-provider';
 import { requireJoin } from '../../sdk/require-join';
 import type { IsoStorage } from './iso-storage';
@@ -19,19 +19,36 @@ export interface BootOptions {
   readonly firewallDelayMs?: number;
 }
 
-export const hasJoined = ({ ide2 }: VmConfig): boolean => /vm-\d+-cloudinit/.test(ide2 ?? '');
+export const hasTalosImage = ({ ide0 }: VmConfig): boolean => ide0?.includes('.iso') === true;
+
+/** Proxmox's cloud-init image has taken the place of the join ISO. */
+export const hasCloudInit = ({ ide2 }: VmConfig): boolean => /vm-\d+-cloudinit/.test(ide2 ?? '');
+
+/** A VM is created with empty drives, and loses its Talos image only in the change that adds the cloud-init image. */
+export const mayHaveBooted = (config: VmConfig): boolean => hasTalosImage(config) || hasCloudInit(config);
+
+/** Proxmox's own cloud-init image gives later boots the same address. It has no secret, and migrates with the VM. */
+export async function ejectInstallMedia(vm: OwnedVm, storage: string): Promise<void> {
+  const config = await vm.config();
+  if (!hasCloudInit(config)) {
+    await attachCloudInit(vm, storage, { ide0: EMPTY_DRIVE });
+  } else if (hasTalosImage(config)) {
+    await vm.configure({ ide0: EMPTY_DRIVE });
+  }
+}
 
 export async function bootAndJoin(
   api: ProxmoxApi,
   vm: OwnedVm,
   isos: IsoStorage,
   work: LeasedWork,
-  { storage, bootLimitMs = BOOT_LIMIT_MS, firewallDelayMs = FIREWALL_DELAY_MS }: BootOptions,
+  { bootLimitMs = BOOT_LIMIT_MS, firewallDelayMs = FIREWALL_DELAY_MS }: BootOptions,
 ): Promise<void> {
   const { request } = work;
   const { host } = vm.place;
   const config = await vm.config();
-  if (config.ide2?.includes(request.id) !== true || (await vm.powerState()) !== 'running') {
+  const hasSecret = request.rejoin !== true && config.ide2?.includes(request.id) === true;
+  if (!hasSecret || (await vm.powerState()) !== 'running') {
     await vm.stop();
     const talos = await isos.fetchTalos(api, host, request);
     await api.pause(firewallDelayMs);
@@ -39,19 +56,21 @@ export async function bootAndJoin(
     await vm.configure({ ide0: `${talos},media=cdrom`, ide2: `${join},media=cdrom` });
   }
   // The server also remembers a join from an earlier boot, which says nothing about this one.
-  const isRejoin = (await work.joinedMachineId()) !== undefined;
+  const hadJoined = (await work.joinedMachineId()) !== undefined;
   await vm.start();
   const isUp = await api.until(bootLimitMs, async () => {
     const hasCalled = (await work.joinedMachineId()) !== undefined;
-    return hasCalled && (!isRejoin || ((await vm.status()).uptime ?? 0) >= BOOTED_SECONDS);
+    return hasCalled && (!hadJoined || ((await vm.status()).uptime ?? 0) >= BOOTED_SECONDS);
   });
   if (!isUp) {
     await vm.stop();
     await vm.configure({ ide2: EMPTY_DRIVE });
     await isos.removeJoin(api, host, request.id);
-    const message = `${vm.label} did not join in time; check that its address and gateway can reach the server's LINK_URL`;
+    const advice =
+      request.rejoin === true
+        ? 'see its console: the Talos image refuses to boot once an installer has partitioned the disk'
+        : "check that its address and gateway can reach the server's LINK_URL";
+    const message = `${vm.label} did not join in time; ${advice}`;
     throw new ProviderError('DEPENDENCY', message);
   }
-  // Proxmox's own cloud-init image gives later boots the same address. It has no secret, and migrates with the VM.
-  await attachCloudInit(vm, storage, { ide0: EMPTY_DRIVE });
 }

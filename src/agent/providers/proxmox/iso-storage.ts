@@ -9,6 +9,21 @@ import { macOf, propertyOf, type VmConfig } from './vm-config';
 /** The download timeout allows for a few hundred megabytes on a slow link. */
 const DOWNLOAD_MS = 20 * 60_000;
 
+/** A join ISO is removed after this long, even if the server never reports its machine installed. */
+const JOIN_LIFETIME_MS = 24 * 3_600_000;
+
+export interface JoinIso {
+  /** The UUID of its machine. */
+  readonly uuid: string;
+  readonly isExpired: boolean;
+}
+
+interface Content {
+  readonly volid: string;
+  /** When the file was written, in Unix seconds. */
+  readonly ctime?: number;
+}
+
 export class IsoStorage {
   /** The last download of each image to each host. */
   private readonly downloads = new Map<string, Promise<unknown>>();
@@ -58,20 +73,23 @@ export class IsoStorage {
     return this.volumeOf(filename);
   }
 
-  /** The UUIDs of this site's machines that have a join ISO on the host. */
-  async listJoins(api: ProxmoxApi, host: string): Promise<string[]> {
+  /** This site's join ISOs on the host. */
+  async listJoins(api: ProxmoxApi, host: string): Promise<JoinIso[]> {
     const { isoStorage } = this.options;
     if (findStorage(await readStorages(api, host), isoStorage, 'iso') === undefined) {
       return [];
     }
     const prefix = this.volumeOf(this.joinPrefix);
     return (await this.list(api, host))
-      .filter((volume) => volume.startsWith(prefix))
-      .flatMap((volume) => /^([-0-9a-f]{36})\.iso$/.exec(volume.slice(prefix.length))?.[1] ?? []);
+      .filter(({ volid }) => volid.startsWith(prefix))
+      .flatMap(({ volid, ctime = Infinity }) => {
+        const uuid = /^([-0-9a-f]{36})\.iso$/.exec(volid.slice(prefix.length))?.[1];
+        return uuid === undefined ? [] : { uuid, isExpired: Date.now() - ctime * 1000 >= JOIN_LIFETIME_MS };
+      });
   }
 
   async removeJoin(api: ProxmoxApi, host: string, uuid: string): Promise<void> {
-    if ((await this.listJoins(api, host)).includes(uuid)) {
+    if ((await this.listJoins(api, host)).some((join) => join.uuid === uuid)) {
       const volume = this.volumeOf(`${this.joinPrefix}${uuid}.iso`);
       await api.change('DELETE', `${this.pathOn(host)}/content/${encodeURIComponent(volume)}`);
     }
@@ -79,7 +97,8 @@ export class IsoStorage {
 
   private async download(api: ProxmoxApi, host: string, url: string, filename: string): Promise<string> {
     const volume = this.volumeOf(filename);
-    const isThere = async (): Promise<boolean> => (await this.list(api, host)).includes(volume);
+    const isThere = async (): Promise<boolean> =>
+      (await this.list(api, host)).some(({ volid }) => volid === volume);
     try {
       if (!(await isThere())) {
         await api.change(
@@ -101,9 +120,8 @@ export class IsoStorage {
     return volume;
   }
 
-  private async list(api: ProxmoxApi, host: string): Promise<string[]> {
-    const volumes = await api.get<{ volid: string }[]>(`${this.pathOn(host)}/content`, { content: 'iso' });
-    return volumes.map(({ volid }) => volid);
+  private list(api: ProxmoxApi, host: string): Promise<Content[]> {
+    return api.get(`${this.pathOn(host)}/content`, { content: 'iso' });
   }
 
   private get joinPrefix(): string {

@@ -1,5 +1,5 @@
 /** The agent dies after each call that changes Proxmox, before it sees the answer. Another agent continues. */
-import { aRequest, ProviderBench } from '../../../../test/fakes/proxmox/provider-bench';
+import { aRequest, NEVER, ProviderBench } from '../../../../test/fakes/proxmox/provider-bench';
 import type { WorkRequest } from '../../sdk/infra-provider';
 
 type Act = (bench: ProviderBench, request: WorkRequest, signal: AbortSignal) => Promise<unknown>;
@@ -88,4 +88,42 @@ it.each([
     },
   );
   expect(steps).toBe(2);
+});
+
+describe('after a creation that keeps the ISOs', () => {
+  const kept = (request: WorkRequest): WorkRequest => ({ ...request, reportsInstallation: true });
+  const prepare = (bench: ProviderBench, request: WorkRequest): Promise<unknown> =>
+    bench.provision(kept(request));
+
+  it('a crash at any step of a rejoin, then a retry, leaves the one VM running with the latest secret', async () => {
+    const steps = await crashAtEachChange(
+      prepare,
+      (bench, request, signal) => bench.rejoin(kept(request), 'revoked', signal),
+      async (bench, request) => {
+        await bench.fake.finishTasks();
+        await bench.rejoin(kept(request), 'latest');
+        expect([...bench.fake.vms.values()]).toMatchObject([{ isRunning: true }]);
+        expect(bench.boots.at(-1)?.files['user-data']).toContain('latest');
+      },
+    );
+    expect(steps).toBeGreaterThan(3);
+  });
+
+  it('a crash at any step of the ejection, then the next inventory and sweep, leaves no secret', async () => {
+    const steps = await crashAtEachChange(
+      prepare,
+      (bench, request, signal) => bench.finish(request, signal),
+      async (bench, request) => {
+        if ((await bench.provider.list(NEVER))[0]?.awaitsInstallation === true) {
+          await bench.finish(request);
+        }
+        await bench.provider.removeExpiredDisks(NEVER);
+        expect([[...bench.fake.vms.values()], bench.secrets]).toMatchObject([
+          [{ isRunning: true, starts: 1 }],
+          [],
+        ]);
+      },
+    );
+    expect(steps).toBe(2);
+  });
 });

@@ -17,7 +17,7 @@ afterEach(() => fake.close());
 const failure = (code: string, text: string): object => ({ code, message: expect.stringContaining(text) });
 
 describe('provisioning', () => {
-  it('a request boots the nocloud image with its join and address, and leaves no ISO in the VM and no secret', async () => {
+  it('a request of an older server boots the nocloud image with its join and address, and leaves no ISO in the VM and no secret', async () => {
     const request = aRequest();
     const machine = await bench.provision(request);
     const vm = fake.vms.get(8000)!;
@@ -150,6 +150,48 @@ describe('provisioning', () => {
     };
     await bench.provision(request);
     expect([...fake.vms.keys()]).toEqual([8005]);
+  });
+});
+
+describe('until the server reports the installation', () => {
+  const DRIVES = { ide0: 'none,media=cdrom', ide2: 'local-lvm:vm-8000-cloudinit,media=cdrom' };
+  const create = (): ReturnType<ProviderBench['create']> => bench.create({ reportsInstallation: true });
+
+  it('a machine can boot and join again, and then loses both ISOs without a restart', async () => {
+    const { request, vm } = await create();
+    await bench.provider.removeExpiredDisks(NEVER);
+    await bench.power('cycle', request);
+    expect(bench.boots.map(({ files }) => files['user-data'])).toEqual(
+      Array(2).fill(request.join?.configDocuments),
+    );
+    expect(await bench.provider.list(NEVER)).toMatchObject([{ awaitsInstallation: true }]);
+    await bench.finish(request);
+    expect([vm.config, vm.starts, bench.secrets]).toMatchObject([DRIVES, 2, []]);
+    expect((await bench.provider.list(NEVER)).map((one) => one.awaitsInstallation)).toEqual([undefined]);
+    expect(await bench.changesOf(() => bench.finish(request))).toEqual([]);
+  });
+
+  it('a rejoin boots the same VM and disk with only the fresh secret', async () => {
+    const { request, vm } = await create();
+    const { scsi0 } = vm.config;
+    expect(await bench.rejoin(request, 'fresh')).toMatchObject({ awaitsInstallation: true });
+    expect(bench.boots.at(-1)?.files['user-data']).toContain('fresh');
+    expect([...fake.vms.values()]).toMatchObject([{ isRunning: true, starts: 2, config: { scsi0 } }]);
+    expect(bench.secrets).toHaveLength(1);
+  });
+
+  it('a rejoin of a deleted machine creates no VM', async () => {
+    const { request } = await create();
+    await bench.deprovision(request);
+    await expect(bench.rejoin(request, 'fresh')).rejects.toThrow('was deleted');
+    expect(fake.vms.size).toBe(0);
+  });
+
+  it("the audit repairs a machine's firewall", async () => {
+    const { vm } = await create();
+    vm.firewall.options['enable'] = '0';
+    await bench.provider.list(NEVER);
+    expect(vm.firewall.options['enable']).toBe('1');
   });
 });
 

@@ -3,6 +3,7 @@ import { isIPv4 } from 'node:net';
 import {
   ProviderError,
   type BaseProvider,
+  type InstallationControl,
   type InventoryMachine,
   type LeasedWork,
   type PowerControl,
@@ -10,10 +11,18 @@ import {
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
+import { missingForRejoin } from '../../sdk/installations';
 import { chooseHost } from './choose-host';
 import { readHosts } from './cluster-view';
 import { createVm } from './create-vm';
-import { bootAndJoin, hasJoined, type BootOptions } from './first-boot';
+import {
+  bootAndJoin,
+  ejectInstallMedia,
+  hasCloudInit,
+  hasTalosImage,
+  mayHaveBooted,
+  type BootOptions,
+} from './first-boot';
 import { fleetWarnings } from './fleet-warnings';
 import { IsoStorage } from './iso-storage';
 import { SiteIsolation } from './isolation/site-isolation';
@@ -24,6 +33,7 @@ import type { SiteOptions } from './proxmox-options';
 import { destroyVm, removeVm } from './remove-vm';
 import { addressOf, type VmConfig } from './vm-config';
 import { VmFinder, type Machine, type Survey } from './vm-finder';
+import { attachCloudInit } from './volumes';
 
 const STEPS = 3;
 
@@ -39,6 +49,15 @@ export class ProxmoxProvider implements BaseProvider {
       const vm = await this.findLive(target, signal);
       await vm?.stop();
       await vm?.start();
+    },
+  };
+  readonly installation: InstallationControl = {
+    stop: async (target, signal) => (await this.findLive(target, signal))?.stop(),
+    finish: async (target, signal) => {
+      const vm = await this.findLive(target, signal);
+      if (vm !== undefined) {
+        await this.finish(this.apiFor(signal), vm);
+      }
     },
   };
   /** The result of the last inventory. */
@@ -79,12 +98,13 @@ export class ProxmoxProvider implements BaseProvider {
     }
     await progress('boot', 3, STEPS, 'Waiting for the machine to boot and join', this.refOf(request.id));
     await this.inTurn(() => this.isolation.admit(api, vm));
-    if (hasJoined(await vm.config())) {
-      await vm.start();
-    } else {
-      await bootAndJoin(api, vm, this.isos, work, this.options);
+    const config = await vm.config();
+    const isFinished = request.rejoin !== true && hasCloudInit(config) && !hasTalosImage(config);
+    await (isFinished ? vm.start() : bootAndJoin(api, vm, this.isos, work, this.options));
+    // An older server never tells of the installation, and would not admit the machine again.
+    if (isFinished || request.reportsInstallation !== true) {
+      await this.finish(api, vm);
     }
-    await this.isos.removeJoin(api, vm.place.host, request.id);
     return this.describe(request.id, vm.place, await vm.config());
   }
 
@@ -118,18 +138,22 @@ export class ProxmoxProvider implements BaseProvider {
     }
   }
 
-  /** Also removes the join ISOs that no machine needs, such as one on a host that was offline. */
+  /** Also removes the join ISOs that no machine needs, such as one on a host that was offline, and expired ones. */
   async removeExpiredDisks(signal: AbortSignal): Promise<void> {
     const api = this.apiFor(signal);
     const hosts = (await readHosts(api)).filter(({ isOnline }) => isOnline);
     // Listed first: a VM is created before its ISO, so the survey has the VM of every ISO that is in use.
     const joins = await inBatches(hosts, async ({ name }) =>
-      (await this.isos.listJoins(api, name)).map((uuid) => ({ host: name, uuid })),
+      (await this.isos.listJoins(api, name)).map((join) => ({ ...join, host: name })),
     );
     const survey = await this.finder.settledSurvey(api);
-    const booting = this.finder.liveMachinesOf(survey).filter(({ config }) => !hasJoined(config));
-    for (const { host, uuid } of joins.flat()) {
-      if (booting.every(({ identity }) => identity.uuid !== uuid)) {
+    const booting = this.finder.liveMachinesOf(survey).filter(({ config }) => !hasCloudInit(config));
+    for (const { host, uuid, isExpired } of joins.flat()) {
+      const isInUse = booting.some(({ identity }) => identity.uuid === uuid);
+      if (isInUse && isExpired) {
+        await this.ejectJoin(api, uuid);
+      }
+      if (!isInUse || isExpired) {
         await this.isos.removeJoin(api, host, uuid);
       }
     }
@@ -143,7 +167,23 @@ export class ProxmoxProvider implements BaseProvider {
     }
   }
 
+  private async finish(api: ProxmoxApi, vm: OwnedVm): Promise<void> {
+    await ejectInstallMedia(vm, this.options.storage);
+    await this.isos.removeJoin(api, vm.place.host, vm.identity.uuid);
+  }
+
+  /** A VM cannot start while its drive names a missing ISO. It keeps the Talos image. */
+  private async ejectJoin(api: ProxmoxApi, uuid: string): Promise<void> {
+    const vm = await this.finder.find(api, uuid);
+    if (vm !== undefined && (await vm.config()).ide2?.includes(uuid) === true) {
+      await attachCloudInit(vm, this.options.storage, {});
+    }
+  }
+
   private async create(api: ProxmoxApi, { request, progress }: Work): Promise<OwnedVm> {
+    if (request.rejoin === true) {
+      throw missingForRejoin();
+    }
     await progress('fetch-image', 1, STEPS, `Downloading the Talos ${request.talosVersion} image`);
     // No VM is created for an image that does not exist. The host is chosen again after the download.
     const host = await chooseHost(api, await this.finder.survey(api), request, this.options);
@@ -163,9 +203,7 @@ export class ProxmoxProvider implements BaseProvider {
       this.isolation.level = 'none';
       throw error;
     });
-    // A VM without a Talos image has never booted.
-    const mayRun = ({ config }: Machine): boolean =>
-      hasJoined(config) || config.ide0?.includes('.iso') === true;
+    const mayRun = ({ config }: Machine): boolean => mayHaveBooted(config);
     const problems = [
       ...(await this.isolation.audit(api, survey, mayRun)),
       ...fleetWarnings(this.finder.machinesOf(survey), survey),
@@ -209,6 +247,7 @@ export class ProxmoxProvider implements BaseProvider {
       addresses: [addressOf(config) ?? ''].filter((address) => isIPv4(address)),
       failureDomain: host,
       linked: true,
+      ...(hasTalosImage(config) && { awaitsInstallation: true }),
     };
   }
 

@@ -1,11 +1,13 @@
 import type {
   MachineList,
   MachineView,
+  PowerSwitch,
   PutMachineBody,
 } from '../../../simulator/control-api/control-api-types';
 import {
   ProviderError,
   type InfraProvider,
+  type InstallationControl,
   type InventoryMachine,
   type PowerControl,
   type PowerState,
@@ -39,6 +41,9 @@ export class SimulatedProvider implements InfraProvider {
     on: (machine, signal) => this.setPower(machine, 'on', signal),
     cycle: (machine, signal) => this.setPower(machine, 'cycle', signal),
   };
+  readonly installation: InstallationControl = {
+    stop: (machine, signal) => this.setPower(machine, 'off', signal),
+  };
   private readonly api: ControlApiClient;
 
   constructor(private readonly options: SimulatedProviderOptions) {
@@ -52,8 +57,12 @@ export class SimulatedProvider implements InfraProvider {
     throwIfAborted(signal);
     const made = await this.api.expect<MachineView>('PUT', path(ref), signal, this.bodyOf(request));
     this.requireOurs(made, request);
+    if (request.rejoin === true) {
+      await this.setPower({ requestId: request.id, machineRef: ref }, 'on', signal);
+    }
     await progress('boot', 2, STEPS, 'Waiting for the machine to boot', ref);
-    return toInventory(await this.waitForBoot(ref, signal));
+    const machine = toInventory(await this.waitForBoot(ref, signal));
+    return { ...machine, ...(machine.linked === true && { awaitsInstallation: true }) };
   }
 
   async deprovision({ request, signal }: Work): Promise<void> {
@@ -91,7 +100,7 @@ export class SimulatedProvider implements InfraProvider {
     return machine.state === 'stopped' ? 'stopped' : 'running';
   }
 
-  private async setPower(machine: PowerTarget, action: 'on' | 'cycle', signal: AbortSignal): Promise<void> {
+  private async setPower(machine: PowerTarget, action: PowerSwitch, signal: AbortSignal): Promise<void> {
     const state = await this.powerState(machine, signal);
     if (state === 'running' || state === 'stopped') {
       await this.api.expect('POST', `${path(machine.machineRef)}/power`, signal, { action });

@@ -1,7 +1,7 @@
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { duration, relativeAge } from '../../output/relative-age';
 import { type Session, countFlag } from '../session';
-import type { Fleet, FleetCluster, FleetOperation, FleetAgent } from '../../api/api-types';
+import type { Fleet, FleetCluster, FleetOperation, FleetAgent, LoggedMachine } from '../../api/api-types';
 import { healthCell, incidentOf, workersCell } from '../../output/verdict-text';
 import { displayLabel } from '../../../domain/shared/display-labels';
 
@@ -128,4 +128,29 @@ const agentShape = (now: number): ListShape<FleetAgent> => ({
 
 export async function agents(session: Session): Promise<void> {
   await printList(session, await session.api.list('/fleet/agents'), agentShape(session.now));
+}
+
+const loggedMachineShape = (now: number): ListShape<LoggedMachine> => ({
+  noun: 'machine',
+  name: (m) => m.name,
+  none: 'No kernel logs. Only machines that connect by SideroLink send one.',
+  columns: [
+    { title: 'MACHINE', cell: (m) => m.name },
+    { title: 'TENANT', cell: (m) => m.tenant ?? '-' },
+    { title: 'CLUSTER', cell: (m) => m.cluster ?? '-' },
+    { title: 'REMOVED', cell: (m) => (m.removedAt === null ? '-' : relativeAge(m.removedAt, now)) },
+  ],
+});
+
+export async function kernelLogs(
+  session: Session,
+  { cluster }: { readonly cluster?: string },
+): Promise<void> {
+  const found = await session.api.list('/fleet/kernel-logs', { query: { cluster } });
+  await printList(session, found, loggedMachineShape(session.now));
+}
+
+export async function kernelLog(session: Session, machine: string): Promise<void> {
+  const log = await session.api.get('/fleet/kernel-logs/{machine}', { machine });
+  await printOne(session, log, { noun: 'machine', name: () => machine, columns: [] }, ({ text }) => text);
 }

@@ -28,6 +28,7 @@ import {
 import { awaitsUpgrade } from '../observe/changes/upgrade-hold';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { planImageReplacement } from './plan-image-replacement';
+import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { mayOldEtcdRun } from '../observe/etcd/observe-restore';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
@@ -132,6 +133,9 @@ export function isStuckBooting({ now }: ClusterSnapshot, { facts, history, role 
 
 function waitingFor(snapshot: ClusterSnapshot, machine: MachineView): Contribution['waiting'] {
   const on = machine.hostname;
+  if (machine.facts?.contact !== 'maintenance' && describeInstallTrouble(snapshot, machine) !== undefined) {
+    return [];
+  }
   switch (machine.facts?.contact) {
     case undefined:
       return [{ on, message: 'not probed yet' }];

@@ -4,14 +4,12 @@ import { step, type ClusterStep } from '../model/cluster-step';
 import { whyNotJoin } from '../../machines/evaluate-join';
 import { findAddressClash } from '../../network/address-clash';
 import { clashingAddress } from '../observe/supply/observe-move';
+import { describeCause } from '../observe/health/describe-installation';
 import { platformAddresses } from '../observe/health/platform-addresses';
 
-/** Talos reboots into maintenance mode when its installer fails before partitioning, and reports nothing. */
-export function installStep(
-  { cluster }: ClusterSnapshot,
-  machine: MachineView,
-  because: string,
-): ClusterStep {
+/** Talos reboots into maintenance mode when its installer fails before partitioning. Only its kernel log says why. */
+export function installStep(snapshot: ClusterSnapshot, machine: MachineView, because: string): ClusterStep {
+  const { cluster } = snapshot;
   const { id: machineId, hostname, configHash, configRejection, resetSentAt, history } = machine;
   const { configAppliedAt = machine.firstSeenAt } = machine;
   const wasWiped =
@@ -19,7 +17,8 @@ export function installStep(
     (cluster.restore?.begunAt !== undefined && configAppliedAt <= cluster.restore.begunAt);
   if (configHash === machine.desiredConfigHash && !wasWiped && history.healthyAt === undefined) {
     const earlier = configRejection?.hash === configHash ? (configRejection.failedInstalls ?? 0) : 0;
-    const fields = { machineId, count: earlier + 1 };
+    const cause = machine.installFailure && describeCause(snapshot, machine, machine.installFailure);
+    const fields = { machineId, count: earlier + 1, ...(cause !== undefined && { cause }) };
     return step('RecordFailedInstall', hostname, 'the machine is back in maintenance mode', fields);
   }
   return step('ApplyConfig', hostname, because, { machineId, mode: 'maintenance' });
@@ -29,6 +28,10 @@ export function installStep(
 export function whyNotInstall(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   const { spec } = snapshot.cluster;
   const { facts, linked, awaitsGatewayPort } = machine;
+  // Until it reports, the provider may stop the machine again.
+  if (facts?.contact === 'maintenance' && machine.rejoin?.isPending === true) {
+    return 'the machine is being restarted';
+  }
   if (facts?.contact === 'maintenance' && awaitsGatewayPort === true) {
     return 'a machine without SideroLink needs a gateway port, which the cluster does not have yet';
   }

@@ -3,6 +3,8 @@ import type { AutoscaleRange, ClusterSpec, RepairPolicy } from '../../clusters/c
 import type { Turnover } from '../../clusters/turnover';
 import type { ComponentVersions } from '../../kubernetes/components';
 import type { ConfigChange } from '../../machines/config-change';
+import type { InstallFailure } from '../../link/install-failure';
+import type { Rejoin } from '../../machines/installation';
 import type { MachineFacts } from '../../machines/machine-facts';
 import type { Presence } from '../../machines/machine-presence';
 import type { Repair, RepairRequest } from '../../machines/repair';
@@ -39,6 +41,8 @@ export interface ClusterView {
   readonly bootstrapSentAt?: Date;
   /** The machine's boot ID when it accepted the etcd Bootstrap call. */
   readonly bootstrapBootId?: string;
+  /** When Talos last answered that it cannot bootstrap yet. */
+  readonly bootstrapRefusedAt?: Date | undefined;
   readonly bootstrappedAt?: Date;
   readonly hasSecrets: boolean;
   /** The journal cannot be written, and lacks the cluster's newest secrets or would lack those of its CA rotation. */
@@ -413,6 +417,10 @@ export interface MachineView extends Presence {
   readonly remediationPaused?: true;
   /** The machine is connected through SideroLink. */
   readonly linked?: true;
+  /** The latest failure in its kernel log. A tenant must not see the message if the platform runs the machine. */
+  readonly installFailure?: InstallFailure;
+  /** Absent unless its provider can make it join again. */
+  readonly rejoin?: Rejoin;
   /** The machine would connect to the cluster's own gateway port, and the cluster has none. */
   readonly awaitsGatewayPort?: true;
   readonly removal?: Removal;

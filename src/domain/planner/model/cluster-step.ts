@@ -72,7 +72,8 @@ export type ClusterStep =
   /** Reverts a machine set to its last good patches. */
   | Of<'RevertPatches', { readonly setId: string; readonly rejectedAtOnce?: true }>
   /** Records that a machine failed to install Talos and is back in maintenance mode, for the `count`th time. */
-  | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number }>
+  | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number; readonly cause?: string }>
+  | Of<'RejoinMachine', { readonly requestId: string }>
   /** Upgrades a machine that booted from a disk image, before its first config. Versions have no `v` prefix. */
   | Of<
       'ReplaceImage',

@@ -185,6 +185,16 @@ export const STEP_RULES = {
     effect: 'none',
     wipeWarning: null,
   },
+  RejoinMachine: {
+    deadlineMs: 10 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'none',
+    wipeWarning: null,
+  },
   ReplaceImage: {
     deadlineMs: 15 * MINUTE_MS,
     isParallel: true,

@@ -21,6 +21,8 @@ import { awaitsBootstrap } from '../observe/etcd/observe-bootstrap';
 export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
 /** The minimum time between two etcd Bootstrap calls during a restore, in which etcd takes longer to start. */
 const RECOVERY_SETTLE_MS = 5 * 60_000;
+/** The pause after Talos has refused a call, for example because its clock is not synchronized yet. */
+export const BOOTSTRAP_RETRY_MS = 3_000;
 
 export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   const { cluster } = snapshot;
@@ -65,7 +67,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
     return { steps: [], waiting: [{ on: leaving.hostname, message }] };
   }
   const { restore } = cluster;
-  return awaitsBootstrap(pinned) && !isStarting(snapshot, pinned)
+  return mayCall(snapshot, pinned)
     ? {
         steps: [
           step(
@@ -81,6 +83,11 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
         steps: [],
         waiting: [{ on: pinned.hostname, message: 'etcd will be bootstrapped once the machine has booted' }],
       };
+}
+
+function mayCall(snapshot: ClusterSnapshot, pinned: MachineView): boolean {
+  const refusedAgoMs = snapshot.now.getTime() - (snapshot.cluster.bootstrapRefusedAt?.getTime() ?? 0);
+  return awaitsBootstrap(pinned) && !isStarting(snapshot, pinned) && refusedAgoMs >= BOOTSTRAP_RETRY_MS;
 }
 
 /** Bootstrap waits for departing machines to be wiped: one that kept its config would join etcd and break its quorum. */

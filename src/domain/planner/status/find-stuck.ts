@@ -26,6 +26,7 @@ import {
   adviseOnUnreplaced,
   adviseReplacement,
 } from './stuck-advice';
+import { stuckInstallations } from './stuck-installations';
 import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
 import { TENANT_FLAG } from './ways-out';
 
@@ -57,6 +58,7 @@ export function findStuck(
   ];
   return [
     ...drafts.map((draft) => ({ ...draft, forceable: false })),
+    ...stuckInstallations(snapshot),
     ...unwiped(snapshot),
     ...snapshot.requests.flatMap((r) => stuckRequestOf(snapshot, r) ?? []),
   ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
@@ -224,7 +226,8 @@ const fixConfig = (cluster: string): string =>
 function refusing(snapshot: ClusterSnapshot): Draft[] {
   return snapshot.machines.flatMap((machine) => {
     const rejection = finalRejection(snapshot, machine);
-    return rejection === undefined
+    const isExplained = rejection?.failedInstalls !== undefined && machine.installFailure !== undefined;
+    return rejection === undefined || isExplained
       ? []
       : [
           {

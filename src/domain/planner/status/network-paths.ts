@@ -3,7 +3,8 @@ import type { ObservedLink } from '../../link/link-state';
 import type { Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { lacksDiscovery, NO_DISCOVERY } from '../observe/health/observe-discovery';
-import { isRunByPlatform } from './is-run-by-platform';
+import { describeInstallTrouble } from '../observe/health/describe-installation';
+import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 
@@ -31,6 +32,9 @@ export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
 }
 
 function describePath(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  if (describeInstallTrouble(snapshot, machine) !== undefined) {
+    return undefined;
+  }
   const message = brokenPath(snapshot, machine);
   return isRunByPlatform(snapshot, machine)
     ? message?.replace(/: .*/, '; the platform runs this machine')

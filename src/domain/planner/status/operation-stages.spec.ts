@@ -73,6 +73,15 @@ test.each([
     'waiting for the control-plane pods',
   ],
   [{ containers: CRASHING, kubernetesReady: false }, undefined],
+  [
+    { services: { kubelet: { state: 'Waiting', healthy: false } }, unmetConditions: ['services'] },
+    'its kubelet service is not healthy',
+  ],
+  [{ services: { etcd: { state: 'Failed', healthy: 'unknown' } } }, 'its etcd service has failed'],
+  [
+    { services: { kubelet: { state: 'Waiting', healthy: 'unknown' } }, unmetConditions: ['services'] },
+    'waiting for its services',
+  ],
 ] as const)('a machine with the facts %j is explained as %s', (facts, expected) => {
   expect(describeUnready({ contact: 'configured', ...facts })).toBe(expected);
 });

@@ -10,6 +10,7 @@ import type {
   MachineSetView,
   MachineView,
 } from '../model/cluster-snapshot';
+import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { isLeader, isMachineReady } from '../observe/health/machine-health';
 import type { ConditionReason } from '../../shared/condition-names';
 
@@ -22,13 +23,14 @@ export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] 
     const leaving = new Set(requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id));
     const waiting = requests.filter((r) => !served.has(r.id));
     return [
-      ...machines.map((m) => fromMachine(set, m, leaving)),
+      ...machines.map((m) => fromMachine(snapshot, set, m, leaving)),
       ...waiting.map((r) => fromRequest(set, r, lost)),
     ];
   });
 }
 
 function fromMachine(
+  snapshot: ClusterSnapshot,
   set: MachineSetView,
   machine: MachineView,
   leaving: ReadonlySet<string>,
@@ -52,7 +54,7 @@ function fromMachine(
     ready,
     ...(version === undefined ? {} : { talosVersion: version }),
     ...(kubernetesVersion === undefined ? {} : { kubernetesVersion }),
-    message: ready ? '' : (worstOf(conditions)?.message ?? ''),
+    message: ready ? '' : (describeInstallTrouble(snapshot, machine) ?? worstOf(conditions)?.message ?? ''),
     conditions: isLeader(machine) ? [...conditions, LEADS] : conditions,
   };
 }

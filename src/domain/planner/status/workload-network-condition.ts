@@ -11,7 +11,7 @@ import { firstFew } from '../../shared/first-few';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import { platformAddresses } from '../observe/health/platform-addresses';
-import { isRunByPlatform } from './is-run-by-platform';
+import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
 
 type Addons = NonNullable<MachineFacts['networkAddons']>;
 

@@ -42,6 +42,7 @@ import type { Lease } from '../../../reconcile/runtime/lease';
 import { allocateMachine, pinBootstrap, recordMembershipChange, resizeRequestSet } from './write-membership';
 import { addRequests, addRequestSet } from '../provision/add-machine-requests';
 import { abandonMachines } from '../provision/abandon-machines';
+import { askRejoin } from '../provision/ask-rejoin';
 import { advanceMove } from '../provision/advance-move';
 import { assignGatewayPort } from '../provision/assign-gateway-port';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
@@ -156,10 +157,18 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
   recordBootstrapSent(
     lease: Lease,
     clusterId: string,
-    bootstrapSentAt: Date | null,
+    bootstrapSentAt: Date,
     bootId?: string,
   ): Promise<void> {
     return this.changeCluster(lease, clusterId, { bootstrapSentAt, bootstrapBootId: bootId ?? null });
+  }
+
+  recordBootstrapRefused(
+    lease: Lease,
+    bootstrapSentAt: Date | null,
+    bootstrapRefusedAt: Date,
+  ): Promise<void> {
+    return this.changeCluster(lease, lease.id, { bootstrapSentAt, bootstrapRefusedAt });
   }
 
   recordBootstrapped(lease: Lease, id: string, at: Date, made?: BootstrapManifests): Promise<void> {
@@ -255,6 +264,10 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     leaving?: string,
   ): Promise<void> {
     return this.write(lease, (tx) => recordMembershipChange(tx, id, change, leaving));
+  }
+
+  askRejoin(lease: Lease, requestId: string, at: Date): Promise<void> {
+    return this.write(lease, (tx) => askRejoin(tx, requestId, at));
   }
 
   checkPower(lease: Lease, requestId: string, at: Date): Promise<void> {

@@ -29,6 +29,9 @@ const NEW_EPOCH: readonly string[] = [
   `UPDATE reconcile_keys SET fence = fence + ${EPOCH}, lease_expires_at = '-infinity', due_at = now(), failures = 0`,
   // A lease without an owner or an expiry stops provider agents from acting on the restored machine requests.
   `UPDATE machine_requests SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = '9999-12-31Z', power_action = NULL`,
+  // A machine may have installed Talos and joined etcd since the last record, so none is restarted to join again.
+  `UPDATE machine_requests SET phase = 'Provisioned' WHERE rejoin_asked_at IS NOT NULL AND phase NOT LIKE 'Deprovision%'`,
+  `UPDATE machine_requests SET can_rejoin = false WHERE can_rejoin`,
   // A deletion may have been carried out since the last record, and the machine's ID reused. What allowed it has expired.
   `UPDATE machine_requests SET deletion_approved_at = NULL WHERE deletion_approved_at IS NOT NULL`,
   `DELETE FROM machine_marks WHERE kind = 'end' AND is_override`,

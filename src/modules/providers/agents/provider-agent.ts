@@ -14,4 +14,5 @@ export interface AgentCall {
   readonly callId: string;
   /** The agent declares power support on each call that needs it, so that a downgrade is recognized at once. */
   readonly supportsPower?: boolean | undefined;
+  readonly supportsRejoin?: boolean | undefined;
 }

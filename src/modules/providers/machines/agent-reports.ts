@@ -42,6 +42,12 @@ export interface Held {
   readonly fencingToken: bigint;
 }
 
+/** A listed machine that can still boot the Talos image. */
+export interface InstallingMachine {
+  readonly ref: string;
+  readonly lostJoin: boolean;
+}
+
 export interface FailureReport {
   readonly code: string;
   readonly message: string;
@@ -108,7 +114,11 @@ export class AgentReports {
       }
       await this.machines.putForRequest(tx, owner, item, new Date());
       await this.machines.replacePatches(tx, request.clusterId, machineId, patches);
-      return this.requests.recordProvisioned(tx, holder, { ref, machineId });
+      return this.requests.recordProvisioned(tx, holder, {
+        ref,
+        machineId,
+        canRejoin: item.canRejoin === true,
+      });
     };
     return this.report(call, held, 'provisioned', write, isSame);
   }
@@ -177,6 +187,26 @@ export class AgentReports {
         });
       }
       return warnings;
+    });
+  }
+
+  /** Records which of the listed machines have lost their join, and returns the references of the installed ones. */
+  async installations(
+    { agent }: AgentCall,
+    listed: readonly InstallingMachine[],
+  ): Promise<readonly string[]> {
+    if (listed.length === 0) {
+      return [];
+    }
+    const { providerId, tenantId } = agent;
+    const lost = listed.filter(({ lostJoin }) => lostJoin).map(({ ref }) => ref);
+    return this.work.run(tenantId, async (tx) => {
+      await this.requests.recordLostJoins(tx, providerId, lost);
+      return this.machines.findInstalled(
+        tx,
+        providerId,
+        listed.map(({ ref }) => ref),
+      );
     });
   }
 

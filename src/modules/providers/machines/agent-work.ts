@@ -47,24 +47,24 @@ export class AgentWork {
 
   /** Returns as soon as there is work, or empty after `waitMs` or when the caller disconnects. */
   poll(
-    { agent, supportsPower = false }: AgentCall,
+    { agent, supportsPower = false, supportsRejoin }: AgentCall,
     limit: number,
     waitMs: number,
     gone: AbortSignal,
   ): Promise<readonly PendingWork[]> {
     return longPoll(this.signal, { providerId: agent.providerId, kind: 'requests' }, waitMs, gone, () =>
       this.work.run(agent.tenantId, (tx) =>
-        this.requests.listClaimable(tx, { ...agent, supportsPower }, limit),
+        this.requests.listClaimable(tx, { ...agent, supportsPower, supportsRejoin }, limit),
       ),
     );
   }
 
-  claim({ agent, supportsPower = false }: AgentCall, requestId: string): Promise<Claim> {
+  claim({ agent, supportsPower = false, supportsRejoin }: AgentCall, requestId: string): Promise<Claim> {
     const { providerId, agentId } = agent;
     return this.work.run(agent.tenantId, async (tx) => {
       const claimed = await this.requests.claim(
         tx,
-        { providerId, agentId, supportsPower },
+        { providerId, agentId, supportsPower, supportsRejoin },
         requestId,
         this.settings.leaseMs,
       );
@@ -92,6 +92,20 @@ export class AgentWork {
       const expiresAt = await this.requests.renewLease(tx, held, this.settings.leaseMs);
       if (expiresAt !== undefined) {
         return { expiresAt, joinedMachineId: await this.requests.findJoinedMachine(tx, requestId) };
+      }
+      throw (await this.requests.find(tx, providerId, requestId)) === undefined
+        ? requestNotFound()
+        : leaseStale();
+    });
+  }
+
+  /** Returns the revision of the request's new token. */
+  renewJoin({ agent }: AgentCall, requestId: string, fencingToken: bigint): Promise<number> {
+    const { providerId, agentId } = agent;
+    return this.work.run(agent.tenantId, async (tx) => {
+      const revision = await this.requests.renewJoin(tx, { providerId, requestId, agentId, fencingToken });
+      if (revision !== undefined) {
+        return revision;
       }
       throw (await this.requests.find(tx, providerId, requestId)) === undefined
         ? requestNotFound()

@@ -17,6 +17,7 @@ import {
   CLAIMABLE,
   FAIR_ORDER,
   fitsAgent,
+  IS_REJOIN,
   HELD,
   inMs,
   isSafeFor,
@@ -43,6 +44,7 @@ export interface ClaimedRequest extends PendingWork, DeprovisionTerms {
   readonly ordinal: number;
   readonly controlPlane: boolean;
   readonly isRepair: boolean;
+  readonly isRejoin: boolean;
   readonly fencingToken: bigint;
   readonly leaseExpiresAt: Date;
 }
@@ -53,6 +55,7 @@ export interface Claimant {
   readonly agentId: string;
   /** Whether the agent has power operations. Some deletions need them; see `fitsAgent`. */
   readonly supportsPower: boolean;
+  readonly supportsRejoin?: boolean | undefined;
 }
 
 export interface RequestRow extends HeldView {
@@ -105,6 +108,7 @@ interface ClaimedRow {
   readonly ordinal: number;
   readonly only_if_stopped: boolean;
   readonly keep_disk: boolean;
+  readonly is_rejoin: boolean;
 }
 
 /** Selects the other active machine requests of the same machine set. */
@@ -127,7 +131,7 @@ export class MachineRequestRepository {
   /** Lists the requests that this agent may claim now, oldest first. */
   listClaimable(
     tx: TenantTx,
-    { providerId, agentId, supportsPower }: Claimant,
+    { providerId, agentId, supportsPower, supportsRejoin }: Claimant,
     limit: number,
   ): Promise<readonly PendingWork[]> {
     return clientOf(tx).$queryRaw<PendingWork[]>`
@@ -136,23 +140,23 @@ export class MachineRequestRepository {
                ordered_by IS NOT DISTINCT FROM standby_tenant_id() AND deprovision_requested_at IS NULL AS is_refill
         FROM machine_requests
         WHERE provider_id = ${providerId}::uuid AND ${OPEN} AND (${CLAIMABLE} OR ${HELD})
-          AND ${fitsAgent(supportsPower)} AND ${isSafeFor(agentId)}) line
+          AND ${fitsAgent(supportsPower, supportsRejoin)} AND ${isSafeFor(agentId)}) line
       WHERE claimable ORDER BY is_refill, turn, id LIMIT ${limit}`;
   }
 
   /** Claims a request atomically: only one of several concurrent agents gets it. */
   async claim(
     tx: TenantTx,
-    { providerId, agentId, supportsPower }: Claimant,
+    { providerId, agentId, supportsPower, supportsRejoin }: Claimant,
     requestId: string,
     leaseMs: number,
   ): Promise<ClaimedRequest | undefined> {
     const [row] = await clientOf(tx).$queryRaw<ClaimedRow[]>`
       UPDATE machine_requests SET lease_holder = ${agentId}::uuid, lease_expires_at = ${inMs(leaseMs)}, ${CLAIM}
-      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower)}
+      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower, supportsRejoin)}
         AND ${isSafeFor(agentId)}
       RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,
-                fencing_token, lease_expires_at, only_if_stopped, keep_disk,
+                fencing_token, lease_expires_at, only_if_stopped, keep_disk, ${IS_REJOIN} AS is_rejoin,
                 (SELECT name FROM machine_request_sets s WHERE s.id = request_set_id) AS set_name,
                 (SELECT count(*)::int FROM ${PEERS} AND p.id < machine_requests.id) AS ordinal,
                 ARRAY(SELECT m.failure_domain FROM machines m
@@ -173,13 +177,39 @@ export class MachineRequestRepository {
     return row?.lease_expires_at;
   }
 
-  /** The UUID of the machine that joined by SideroLink for a request. */
+  /** Replaces the token of a machine that must join again, and returns the new revision. */
+  async renewJoin(tx: TenantTx, held: HeldRequest): Promise<number | undefined> {
+    const { requestId, providerId, agentId, fencingToken } = held;
+    const [row] = await clientOf(tx).$queryRaw<{ join_revision: number }[]>`
+      UPDATE machine_requests SET join_revision = join_revision + 1
+      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND lease_holder = ${agentId}::uuid
+        AND fencing_token = ${fencingToken} AND lease_expires_at > now() AND can_rejoin AND ${IS_REJOIN}
+      RETURNING join_revision`;
+    return row?.join_revision;
+  }
+
+  /** The UUID of the machine that joined by SideroLink with a request's current token. */
   async findJoinedMachine(tx: TenantTx, requestId: string): Promise<string | undefined> {
-    const link = await clientOf(tx).machineLink.findUnique({
+    const { machineLink, machineRequest } = clientOf(tx);
+    const link = await machineLink.findUnique({
       where: { address: linkAddressOf(requestId), requestId },
-      select: { machineId: true },
+      select: { machineId: true, joinRevision: true },
     });
-    return link?.machineId;
+    const isCurrent =
+      link !== null &&
+      (await machineRequest.count({ where: { id: requestId, joinRevision: link.joinRevision } })) > 0;
+    return isCurrent ? link.machineId : undefined;
+  }
+
+  /** Skips locked requests, to avoid deadlocks. The next inventory reports them again. */
+  async recordLostJoins(tx: TenantTx, providerId: string, refs: readonly string[]): Promise<void> {
+    if (refs.length > 0) {
+      await clientOf(tx).$executeRaw`
+        UPDATE machine_requests SET lost_join_at = now() WHERE id IN (
+          SELECT id FROM machine_requests
+          WHERE provider_id = ${providerId}::uuid AND provider_machine_ref = ANY(${[...refs]}::text[])
+            AND can_rejoin AND phase = 'Provisioned' FOR NO KEY UPDATE SKIP LOCKED)`;
+    }
   }
 
   async findIdentityEvidence(tx: TenantTx, requestId: string): Promise<IdentityEvidence> {
@@ -224,13 +254,15 @@ export class MachineRequestRepository {
   recordProvisioned(
     tx: TenantTx,
     held: HeldRequest,
-    { ref, machineId }: { ref: string; machineId: string },
+    { ref, machineId, canRejoin }: { ref: string; machineId: string; canRejoin: boolean },
   ): Promise<boolean> {
     return this.write(tx, held, {
       ...ENDED,
       phase: 'Provisioned',
       providerMachineRef: ref,
       machineId,
+      canRejoin,
+      lostJoinAt: null,
       lastError: Prisma.DbNull,
       nextAttemptAt: null,
     });
@@ -301,6 +333,7 @@ function claimedOf(row: ClaimedRow): ClaimedRequest {
     ordinal: row.ordinal,
     controlPlane: row.set_name === CONTROL_PLANE_SET,
     isRepair: row.spec.isRepair === true,
+    isRejoin: row.is_rejoin,
     onlyIfStopped: row.only_if_stopped,
     keepDisk: row.keep_disk,
     fencingToken: row.fencing_token,

@@ -62,6 +62,15 @@ export class ProviderMachineRepository {
     return rows.map((row) => ({ ...row, isBusy: !held.has(row.machineId) }));
   }
 
+  /** Returns those of the references whose machines have booted from their disks. */
+  async findInstalled(tx: TenantTx, providerId: string, refs: readonly string[]): Promise<string[]> {
+    const rows = await clientOf(tx).$queryRaw<{ ref: string }[]>`
+      SELECT provider_machine_ref AS ref FROM machines
+      WHERE provider_id = ${providerId}::uuid AND provider_machine_ref = ANY(${[...refs]}::text[])
+        AND history ->> 'disk' = 'booted'`;
+    return rows.map(({ ref }) => ref);
+  }
+
   /** Returns the machine IDs that exist at the owner's other providers. */
   async findIdsElsewhere(
     tx: TenantTx,

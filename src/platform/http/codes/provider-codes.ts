@@ -1,6 +1,11 @@
 import { gone, type ProblemCode } from './problem-code';
 
 export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
+  KERNEL_LOG_NOT_FOUND: {
+    status: 404,
+    title: 'Kernel log not found',
+    help: 'quorate fleet kernel-logs lists the machines that have one.',
+  },
   MACHINE_NOT_FOUND: { status: 404, title: 'Machine not found', help: 'quorate machine list shows the IDs.' },
   MACHINE_NOT_REMOVABLE: {
     status: 409,

@@ -169,12 +169,15 @@ function recordRejection(
 
 export function recordFailedInstall(
   { store, now }: StepTools,
-  { machineId, count }: StepOf<'RecordFailedInstall'>,
+  { machineId, count, cause }: StepOf<'RecordFailedInstall'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
   const { hostname, configHash = '' } = findMachine(rows, machineId);
-  const message = `returned to maintenance mode after accepting its config (attempt ${count}). Check its install disk, installer image and boot order.`;
+  const message =
+    cause === undefined
+      ? `returned to maintenance mode after accepting its config (attempt ${count}). Check its install disk, installer image and boot order.`
+      : `could not install Talos (attempt ${count}): ${cause}`;
   const rejection = { hash: configHash, message, at: now(), failedInstalls: count };
   return store
     .withEvent({ type: 'Warning', reason: 'ReturnedToMaintenance', message: `${hostname} ${message}` })

@@ -42,6 +42,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       poolNodes: cluster.poolNodes,
       servingApproval: cluster.servingApproval,
       maintenance: cluster.maintenance,
+      bootstrapRefusedAt: cluster.bootstrapRefusedAt,
       hasSecrets: cluster.hasSecrets,
       wasReady: wasReady(cluster),
       ...(usesKonnectivity(withFeaturesInForce(rows)) && { konnectivity: true }),

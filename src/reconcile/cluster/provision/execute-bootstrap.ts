@@ -21,7 +21,7 @@ export async function bootstrap(
   const target = await targetOf(tools, rows, machine);
   await store.recordBootstrapSent(lease, id, now());
   if ((await talos.bootstrap(target, from)) === 'not-yet') {
-    await store.recordBootstrapSent(lease, id, bootstrapSentAt);
+    await store.recordBootstrapRefused(lease, bootstrapSentAt, now());
   } else {
     await store.recordBootstrapSent(lease, id, now(), machine.facts?.bootId);
   }

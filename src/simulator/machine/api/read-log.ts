@@ -59,7 +59,10 @@ export function listContainers({ kube, hostname }: Machine, namespace: string): 
 }
 
 /** Talos sends one message for each kernel record. */
-export const readKernelLog = ({ talosVersion, bootId }: Machine): Data[] =>
-  [`Talos v${talosVersion}`, `boot ID ${bootId}`, 'no kernel runs here: this machine is simulated'].map(
-    (text) => toMessage(`kern:    info: [${new Date().toISOString()}]: ${text}`),
-  );
+export const readKernelLog = ({ talosVersion, bootId, kernelLog }: Machine): Data[] =>
+  [
+    `Talos v${talosVersion}`,
+    `boot ID ${bootId}`,
+    'no kernel runs here: this machine is simulated',
+    ...kernelLog.lines,
+  ].map((text) => toMessage(`kern:    info: [${new Date().toISOString()}]: ${text}`));

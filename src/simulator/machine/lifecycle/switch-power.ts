@@ -1,5 +1,6 @@
 /** A machine's power switch. Cutting the power ends the fault `hang`; a machine with the fault `die` stays off. */
 import type { PowerSwitch } from '../../control-api/control-api-types';
+import { bootsLinked } from '../../link/link-settings';
 import { NO_FAULT } from '../faults';
 import type { SimulatedMachine } from '../simulated-machine';
 
@@ -15,4 +16,16 @@ export async function switchPower(machine: SimulatedMachine, action: PowerSwitch
     machine.powerOn();
   }
   machine.save();
+}
+
+/** Stands for a new boot medium with another join secret. */
+export function replaceKernelArgs(
+  machine: SimulatedMachine,
+  kernelArgs: readonly string[] | undefined,
+): void {
+  const { record } = machine;
+  if (kernelArgs !== undefined && record.power === 'off' && bootsLinked(record)) {
+    record.kernelArgs = kernelArgs;
+    machine.save();
+  }
 }

@@ -1,3 +1,4 @@
+import { Link } from 'react-router';
 import type { ControlPlane, PlaneMachine } from '../../../api/control-plane';
 import { bytes, displayLabel, nameOfOperation } from '../../../ui/format';
 import { Empty, Section } from '../../../ui/page';
@@ -30,6 +31,11 @@ export function PlaneOverviewPage() {
             <span className="q-dim">
               {machines.filter(({ ready }) => ready).length} of {machines.length} ready
             </span>
+            <Link
+              to={`/platform/kernel-logs?${new URLSearchParams({ tenant: plane.tenant, cluster: plane.cluster.name })}`}
+            >
+              Kernel logs
+            </Link>
             <MoveButton plane={plane} />
           </>
         }

@@ -15,6 +15,8 @@ import { isUnhealthyFromKubernetes } from '../changes/observe-kubernetes';
 import { isUpgrading } from '../changes/observe-talos-versions';
 import { currentRejection } from '../changes/config-status';
 import type { ConditionReason } from '../../../shared/condition-names';
+import { describeInstallTrouble } from './describe-installation';
+import { awaitsInstallRetry } from './observe-installation';
 import { dependsOnDiscovery } from './observe-discovery';
 import { isOutOfSpace } from '../etcd/observe-etcd-space';
 
@@ -108,7 +110,7 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   }
   if (
     facts === undefined ||
-    isWaiting(machine) ||
+    isWaiting(snapshot, machine) ||
     // A full etcd does not make its machine unhealthy: neither a reboot nor a new machine would free space.
     (facts.etcd?.leaderId !== undefined && isOutOfSpace(snapshot)) ||
     isUnhealthyFromKubernetes(machine) ||
@@ -143,12 +145,17 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const isTenantControlled = !hasMachineFault(facts, role);
   // Time in which only tenant-controlled checks failed does not count against the machine itself.
   const overdue = isLate && (isTenantControlled || hasOutageFor(machine, 'machine', limitMs, now));
-  return { machine, since: began, overdue, isTenantControlled, reason, message };
+  const cause = describeInstallTrouble(snapshot, machine);
+  return { machine, since: began, overdue, isTenantControlled, reason, message: cause ?? message };
 }
 
 /** Whether the machine is waiting for its config, or that config is the cause. Replacing it would not help. */
-function isWaiting(machine: MachineView): boolean {
+function isWaiting(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const isFresh = machine.facts?.contact === 'maintenance' && machine.configAppliedAt === undefined;
   const rejection = currentRejection(machine);
-  return isFresh || (rejection !== undefined && rejection.curedNothing !== true);
+  return (
+    isFresh ||
+    (rejection !== undefined && rejection.curedNothing !== true) ||
+    awaitsInstallRetry(snapshot, machine, startupLimitOf(snapshot))
+  );
 }

@@ -6,7 +6,7 @@ import type { Advice } from '../../model/verdict';
 import { webhookThatBlocks } from '../../observe/health/observe-controllers';
 import { planRemediation } from '../../remediation/plan-remediation';
 import { adviseStarting } from '../advise-starting';
-import { isRunByPlatform } from '../is-run-by-platform';
+import { isRunByPlatform } from '../../observe/supply/is-run-by-platform';
 
 const platform = (next: string): Advice => ({ actor: 'platform', next });
 const tenant = (next: string): Advice => ({ actor: 'tenant', next });

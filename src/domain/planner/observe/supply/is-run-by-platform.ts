@@ -1,4 +1,4 @@
-import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 
 /** A tenant cannot reach the hardware or network of a managed or offered machine, so it gets no advice about them. */
 export const isRunByPlatform = ({ sets }: ClusterSnapshot, { setId }: MachineView): boolean =>

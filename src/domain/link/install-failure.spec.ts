@@ -1,0 +1,34 @@
+import { concernsInstallation, findLoggedFailure } from './install-failure';
+
+const TASK = '[talos] task install (1/1):';
+const PULL = 'failed to pull image "r.test/installer:v1": r.test/installer:v1: not found';
+const RETRY = `[talos] retrying error: ${PULL}`;
+const EXIT = `${TASK} failed: task "upgrade" failed: exit code 1`;
+
+test.each<[string, string[], object | undefined]>([
+  ['an installation that runs', [`${TASK} starting`, '[talos] pulling "x"'], undefined],
+  ['a pull that is retried', [`${TASK} starting`, RETRY], { kind: 'pull', message: PULL }],
+  ['a pull that succeeds later', [RETRY, `${TASK} done, 50s`], undefined],
+  ["a service's pull after the installation", [`${TASK} done, 50s`, RETRY], { kind: 'pull', message: PULL }],
+  [
+    'a pull that was given up',
+    [`${TASK} failed: 2 error(s) occurred:`, PULL, 'timeout'],
+    { kind: 'install', message: PULL },
+  ],
+  [
+    'an installer that fails after a retried pull',
+    [RETRY, 'Error: disk is too small', EXIT],
+    { kind: 'install', message: 'disk is too small' },
+  ],
+  ['an installer that dies', [EXIT], { kind: 'install', message: 'task "upgrade" failed: exit code 1' }],
+  ['a new attempt after a failure', [EXIT, `${TASK} starting`], undefined],
+  [
+    'a signed URL',
+    ['failed to pull image "a": Get "https://cdn.test/blob?sig=secret": EOF'],
+    { kind: 'pull', message: 'failed to pull image "a": Get "https://cdn.test/blob": EOF' },
+  ],
+])('the log of %s gives %j', (_, lines, expected) => {
+  const stored = lines.map((line) => `2026-01-01T00:00:00Z ${line}`);
+  expect(findLoggedFailure(`${stored.join('\n')}\n`)).toEqual(expected);
+  expect(stored.some(concernsInstallation)).toBe(true);
+});
