@@ -70,7 +70,8 @@ module.exports = {
     ...base,
     ...settings,
     displayName,
-    testMatch: testMatchOf(displayName),
+    // CI runs the Terraform suite only under OpenTofu.
+    testMatch: testMatchOf(displayName === 'hashicorp-terraform' ? 'terraform' : displayName),
   })),
   collectCoverageFrom: ['src/**/*.ts', '!src/generated/**', '!**/*.spec.ts'],
   coverageReporters: ['text-summary', 'lcov'],

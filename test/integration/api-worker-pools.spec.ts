@@ -184,6 +184,38 @@ test('a class in use can be neither deleted nor hidden by a class of the tenant'
   expect(codesOf(await acme('DELETE', 'machine-classes/small'))).toBe('MACHINE_CLASS_NOT_FOUND');
 });
 
+test('an agent that isolates clusters partly stops a class from growing, which is not shown as shared', async () => {
+  await connectAgent('proxmox', false);
+  await api.sql.query(`UPDATE provider_agents SET partly_isolates_clusters = true WHERE name = 'proxmox'`);
+  expect(codesOf(await acme('POST', 'clusters/shop:scale', { machines: { workers: 3 } }))).toBe(
+    'MACHINE_CLASS_UNAVAILABLE',
+  );
+  expect(codesOf(await offer('another'))).toBe('PROVIDER_NOT_ISOLATED');
+  expect((await staff('GET', 'offered-classes')).body.items).toContainEqual(
+    expect.objectContaining({ name: 'small', isolation: 'unknown', acceptSharedNetwork: false }),
+  );
+  await staff('DELETE', `tenants/platform/providers/${PROVIDER}/agents/proxmox`);
+});
+
+test("a set's first requests are no repairs, and those that follow leaving machines are", async () => {
+  const id = await requestMachines('shop');
+  const repairs = async (): Promise<unknown[]> => {
+    const sql = `SELECT DISTINCT spec -> 'isRepair' AS is FROM machine_requests
+                 WHERE cluster_id = $1 AND deprovision_requested_at IS NULL`;
+    return (await api.sql.query(sql, [id])).rows.map(({ is }) => is);
+  };
+  expect(await repairs()).toEqual([null]);
+  await api.sql.query('UPDATE machine_requests SET deprovision_requested_at = now() WHERE cluster_id = $1', [
+    id,
+  ]);
+  await requestMachines('shop');
+  expect(await repairs()).toEqual([true]);
+  await api.sql.query(
+    'DELETE FROM machine_requests WHERE cluster_id = $1 AND deprovision_requested_at IS NOT NULL',
+    [id],
+  );
+});
+
 test('an agent that does not isolate clusters stops a class from growing, but not from shrinking', async () => {
   await connectAgent('libvirt', false);
   expect(codesOf(await acme('POST', 'clusters/shop:scale', { machines: { workers: 3 } }))).toBe(

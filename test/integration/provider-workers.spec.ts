@@ -48,6 +48,17 @@ test.each([
   },
 );
 
+test('a claim says whether its machine is for a repair', async () => {
+  const requestId = await world.request(provider);
+  await world.sql(`UPDATE machine_requests SET spec = spec || '{"isRepair": true}' WHERE id = $1`, [
+    requestId,
+  ]);
+  const claims = [requestId, await world.request(provider)].map((id) =>
+    agent.call('claimMachineRequest', { requestId: id, leaseSeconds: 30 }),
+  );
+  expect((await Promise.all(claims)).map(({ request }) => request?.isRepair)).toEqual([true, undefined]);
+});
+
 test('a patch of the hostname is accepted for a worker of an offered class, and refused for a managed machine', async () => {
   const report = async (offeredClass: string | null): Promise<unknown> => {
     const requestId = await world.request(provider, { offered_class: offeredClass });

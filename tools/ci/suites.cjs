@@ -103,7 +103,11 @@ const SUITES = [
       'docs/',
     ],
     seconds: 240,
-    slow: { 'src/agent/check/check-provider.spec.ts': 40, 'src/agent/sdk/agent.spec.ts': 30 },
+    slow: {
+      'src/agent/check/check-provider.spec.ts': 40,
+      'src/agent/sdk/agent.spec.ts': 30,
+      'test/unit/proxmox-stage.spec.ts': 40,
+    },
   },
   {
     // Real PostgreSQL, in process.
@@ -507,12 +511,12 @@ const SUITES = [
     load: 'alone',
   },
   {
-    // The Terraform provider under OpenTofu, and under HashiCorp Terraform if that is installed.
+    // The Terraform provider under OpenTofu. `npm run test:terraform` repeats it under HashiCorp Terraform.
     name: 'terraform',
     stage: 'terraform',
     tier: 'default',
     files: ['test/terraform/'],
-    projects: ['terraform', 'hashicorp-terraform'],
+    projects: ['terraform'],
     needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
     covers: [
       'test/terraform/',

@@ -22,9 +22,9 @@ import { serviceDefinition } from './service-definition';
 import { Refusal } from '../sdk/refusal';
 
 const CONTRACT_VERSION = 'v1';
-const TALOS_VERSION = '1.13.9';
+export const TALOS_VERSION = '1.13.9';
 /** The schematic without extensions. */
-const SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
+export const SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 const POLL_MS = 50;
 
 export type Outcome = 'provisioned' | 'failed' | 'deprovisioned';

@@ -72,6 +72,8 @@ function reachIsos(call: Call, ...anyOf: string[]): FakeHost {
   return reachHost(call);
 }
 
+const now = (): number => Math.floor(Date.now() / 1000);
+
 const volumeOf = ({ given: { storage = '', filename = '' } }: Call): string => `${storage}:iso/${filename}`;
 
 export const CLUSTER_ROUTES: Routes = {
@@ -141,11 +143,14 @@ export const CLUSTER_ROUTES: Routes = {
       }));
   },
   'GET /nodes/{node}/storage/{storage}/content': (call) =>
-    [...reachIsos(call, 'Datastore.Audit', 'Datastore.AllocateSpace').isos].map(([volid, { content }]) => ({
-      volid,
-      format: 'iso',
-      size: content?.length ?? 2 ** 28,
-    })),
+    [...reachIsos(call, 'Datastore.Audit', 'Datastore.AllocateSpace').isos].map(
+      ([volid, { content, ctime }]) => ({
+        volid,
+        format: 'iso',
+        ctime,
+        size: content?.length ?? 2 ** 28,
+      }),
+    ),
   'DELETE /nodes/{node}/storage/{storage}/content/{volume}': (call) => {
     const { name, isos } = reachIsos(call, 'Datastore.Allocate');
     return call.cluster.startTask(name, 'imgdel', '', () => void isos.delete(call.given['volume'] ?? ''));
@@ -158,7 +163,12 @@ export const CLUSTER_ROUTES: Routes = {
       throw new ApiError(HANG_UP, 'the API server drops the connection after five seconds');
     }
     const { upload: content = Buffer.alloc(0) } = call;
-    return call.cluster.startTask(serving, 'imgcopy', '', () => void isos.set(volumeOf(call), { content }));
+    return call.cluster.startTask(
+      serving,
+      'imgcopy',
+      '',
+      () => void isos.set(volumeOf(call), { content, ctime: now() }),
+    );
   },
   'POST /nodes/{node}/storage/{storage}/download-url': (call) => {
     const { name, isos } = reachIsos(call, 'Datastore.AllocateTemplate');
@@ -172,7 +182,7 @@ export const CLUSTER_ROUTES: Routes = {
             : 'ERROR 404: Not Found.\ndownload failed: exit code 8',
         );
       }
-      isos.set(volumeOf(call), { url });
+      isos.set(volumeOf(call), { url, ctime: now() });
     });
   },
 };

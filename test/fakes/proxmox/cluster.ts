@@ -21,6 +21,8 @@ export const badParameter = (name: string, reason: string): ApiError =>
 export interface Iso {
   readonly url?: string;
   readonly content?: Buffer;
+  /** When the file was written, in Unix seconds. */
+  ctime: number;
 }
 
 /**

@@ -106,6 +106,24 @@ it("a start whose cause is only in the task's log is reported as capacity, in th
   });
 });
 
+it('a task that Proxmox gives up before it has begun is started again in the same attempt', async () => {
+  const refused = new Set<string>();
+  fake.beforeCall = ({ route }) => {
+    if (route.endsWith('/status/start') && !refused.has(route)) {
+      refused.add(route);
+      throw new Error('got no worker upid - start worker failed');
+    }
+  };
+  expect([(await bench.create()).vm.isRunning, refused.size]).toEqual([true, 1]);
+});
+
+it('a stop that times out on the lock file after a power cycle is repeated in the same attempt', async () => {
+  const { request } = await bench.create();
+  fake.taskFailures.set('qmstop', "can't lock file '/var/lock/qemu-server/lock-8000.conf' - got timeout");
+  await bench.deprovision(request);
+  expect([fake.vms.size, fake.taskFailures.size]).toEqual([0, 0]);
+});
+
 it('a chosen processor model is given to new VMs', async () => {
   await bench.provision(aRequest(), bench.newProvider({ PROXMOX_CPU_TYPE: 'x86-64-v3' }));
   expect(fake.vms.get(8000)?.config['cpu']).toBe('x86-64-v3');

@@ -1,10 +1,13 @@
 /** One VM of this provider. Proxmox reuses IDs, so its UUID is read again before every change. */
 import { ProviderError, type PowerState } from '../../sdk/infra-provider';
-import type { Method, Parameters, ProxmoxApi } from './proxmox-api';
+import { ProxmoxError, type Method, type Parameters, type ProxmoxApi } from './proxmox-api';
 import { uuidOf, type VmConfig, type VmIdentity } from './vm-config';
 
 /** Shorter than a power operation's minute. */
 const WAIT_MS = 45_000;
+/** If a VM starts right after it stopped, Proxmox's clean-up holds its lock file for 30 seconds. A task waits for ten. */
+const BUSY = /can't lock file .* got timeout/;
+const BUSY_ATTEMPTS = 4;
 
 export interface VmPlace {
   readonly vmid: number;
@@ -75,16 +78,16 @@ export class OwnedVm {
 
   /** The digest makes Proxmox refuse the change if the VM has changed since its UUID was read. */
   async configure(parameters: Parameters): Promise<void> {
-    const { digest } = await this.unlocked();
-    await this.api.change('POST', `${pathOf(this.place)}/config`, { ...parameters, digest });
+    await this.whileOwned(({ digest }) =>
+      this.api.change('POST', `${pathOf(this.place)}/config`, { ...parameters, digest }),
+    );
   }
 
   /** Also resumes a VM that was paused, by an operator or by an I/O error. */
   async start(): Promise<void> {
     await this.switchTo('running', 'start');
     if (isHalted((await this.status()).qmpstatus)) {
-      await this.unlocked();
-      await this.api.change('POST', `${pathOf(this.place)}/status/resume`);
+      await this.whileOwned(() => this.api.change('POST', `${pathOf(this.place)}/status/resume`));
     }
   }
 
@@ -93,9 +96,8 @@ export class OwnedVm {
   }
 
   /** Returns the task's log. Proxmox refuses to destroy a running VM. */
-  async destroy(): Promise<string[]> {
-    await this.unlocked();
-    return this.api.changeAndReadLog('DELETE', pathOf(this.place), { purge: 1 });
+  destroy(): Promise<string[]> {
+    return this.whileOwned(() => this.api.changeAndReadLog('DELETE', pathOf(this.place), { purge: 1 }));
   }
 
   private async switchTo(wanted: string, action: 'start' | 'stop'): Promise<void> {
@@ -103,11 +105,23 @@ export class OwnedVm {
     if (await isThere()) {
       return;
     }
-    await this.unlocked();
-    await this.api.change('POST', `${pathOf(this.place)}/status/${action}`);
+    await this.whileOwned(() => this.api.change('POST', `${pathOf(this.place)}/status/${action}`));
     // For a VM under high availability, the task only passes the request on.
     if (!(await this.api.until(WAIT_MS, isThere))) {
       throw new ProviderError('DEPENDENCY', `${this.label} did not ${action} in time`);
+    }
+  }
+
+  /** Makes a change right after the UUID was read, and again if its task did not get to begin. */
+  private async whileOwned<T>(change: (config: VmConfig) => Promise<T>): Promise<T> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await change(await this.unlocked());
+      } catch (error) {
+        if (!(error instanceof ProxmoxError && BUSY.test(error.message)) || attempt === BUSY_ATTEMPTS) {
+          throw error;
+        }
+      }
     }
   }
 

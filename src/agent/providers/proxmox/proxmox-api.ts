@@ -13,6 +13,9 @@ const CALL_MS = 40_000;
 const TASK_MS = 5 * 60_000;
 const PARALLEL_CALLS = 8;
 const LACK_OF_ROOM = /no space left|out of space|insufficient free|not enough|cannot allocate memory/i;
+/** Proxmox gives up a task before it has begun if another task ends at that moment. The call can be repeated. */
+const NOT_STARTED = 'got no worker upid';
+const STARTS = 3;
 /** Proxmox returns 50 lines of a task's log unless it is asked for more. */
 const LOG_LINES = 1_000;
 /** How many of a failed task's last lines are quoted. */
@@ -212,6 +215,18 @@ export class ProxmoxApi {
 
   /** @param url is used instead of the operation's host, and no other host is tried. */
   private async send(method: Method, path: string, body?: Body, url?: string): Promise<unknown> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await this.sendOnce(method, path, body, url);
+      } catch (error) {
+        if (!(error instanceof ProxmoxError && error.message.includes(NOT_STARTED)) || attempt === STARTS) {
+          throw error;
+        }
+      }
+    }
+  }
+
+  private async sendOnce(method: Method, path: string, body?: Body, url?: string): Promise<unknown> {
     throwIfAborted(this.signal);
     const { signal, end } = limitTime(CALL_MS, [this.signal], new Error('the call timed out'));
     const exchange = (base: string): Promise<IncomingMessage> =>

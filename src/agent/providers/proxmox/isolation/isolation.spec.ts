@@ -33,6 +33,14 @@ describe("at a worker's first boot", () => {
     expect(packets.map((packet) => passes(bench.boots[2]!.vm, packet))).toEqual([true, true, false]);
   });
 
+  it("it cannot reach a host's SSH at the address of another bridge", () => {
+    const to = (dest: string): Packet => ({ direction: 'out', source: OWN, dest, proto: 'tcp', dport: 22 });
+    expect([to('203.0.113.13'), to('203.0.113.99')].map((one) => passes(bench.boots[2]!.vm, one))).toEqual([
+      false,
+      true,
+    ]);
+  });
+
   it("its cluster's older machine admits it, and another cluster's does not", () => {
     expect([8000, 8001].map((id) => passes(bench.fake.vms.get(id)!, from(OWN, 'tcp', 50000)))).toEqual([
       true,

@@ -35,6 +35,11 @@ export interface Fleet {
   readonly hostsSet: WantedSet;
 }
 
+/** A new VM's firewall is switched on once its sets and rules are written. */
+export async function isFirewallOn(api: ProxmoxApi, machine: Machine): Promise<boolean> {
+  return (await api.get<{ enable?: number }>(`${pathOf(machine)}/firewall/options`)).enable === 1;
+}
+
 /** @throws unless the machine's firewall is as wanted afterwards. */
 export async function protect(
   api: ProxmoxApi,

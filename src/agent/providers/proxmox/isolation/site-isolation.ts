@@ -6,7 +6,7 @@ import { inBatches, type ProxmoxApi } from '../proxmox-api';
 import type { SiteOptions } from '../proxmox-options';
 import type { Machine, Survey, VmFinder } from '../vm-finder';
 import { findGaps, type Gap } from './find-gap';
-import { protect, readHostsSet, type Fleet } from './protect';
+import { isFirewallOn, protect, readHostsSet, type Fleet } from './protect';
 
 /** From the weakest to the strongest. `partial` means that Proxmox's firewall is in force, but crafted frames may pass. */
 const LEVELS = ['none', 'partial', 'full'] as const;
@@ -45,12 +45,12 @@ export class SiteIsolation {
       });
     }
     await protect(api, own, fleet, this.options);
-    // The next audit repeats and reports what fails for the others.
-    await this.protectAll(
-      api,
+    // A firewall that is still off is being written by another agent. The next audit repeats and reports what fails here.
+    const others = await inBatches(
       cluster.filter((one) => one !== own),
-      fleet,
+      async (one) => ((await isFirewallOn(api, one).catch(() => false)) ? [one] : []),
     );
+    await this.protectAll(api, others.flat(), fleet);
   }
 
   /**

@@ -1,0 +1,62 @@
+/** The faults of `npm run test:proxmox`, on the fake. */
+import type { VmPlace } from '../../../src/agent/providers/proxmox/owned-vm';
+import type { FrameSite } from '../../proxmox/frames/frame-site';
+import { HIDDEN_STORAGE, type HostFaults } from '../../proxmox/host-faults';
+import type { FakeCluster } from './cluster';
+import { fakeFrames } from './filter-packet';
+
+export class FakeFaults implements HostFaults {
+  constructor(private readonly fake: FakeCluster) {}
+
+  async volumes({ host, vmid }: VmPlace, storage: string): Promise<string[]> {
+    return [...this.fake.host(host).volumes].filter((volume) => volume.startsWith(`${storage}:vm-${vmid}-`));
+  }
+
+  async setStorageActive(_host: string, storage: string, isActive: boolean): Promise<void> {
+    this.fake.hosts.forEach(({ inactiveStorages }) => inactiveStorages[isActive ? 'delete' : 'add'](storage));
+  }
+
+  async hideDisk({ host, vmid }: VmPlace): Promise<void> {
+    const { config } = this.fake.vms.get(vmid)!;
+    const [volume = ''] = config['scsi0']!.split(',');
+    const moved = volume.replace(/^[^:]+/, HIDDEN_STORAGE);
+    this.fake.host(host).volumes.add(moved).delete(volume);
+    config['scsi0'] = config['scsi0']!.replace(volume, moved);
+  }
+
+  async forgetVm({ vmid }: VmPlace): Promise<void> {
+    this.fake.vms.delete(vmid);
+  }
+
+  async destroyWithLeftovers({ host, vmid }: VmPlace): Promise<void> {
+    const { volumes } = this.fake.host(host);
+    await this.fake.destroy(this.fake.vms.get(vmid)!);
+    [...volumes]
+      .filter((volume) => volume.includes(`:vm-${vmid}-`))
+      .forEach((volume) => volumes.delete(volume));
+  }
+
+  async breakCorosync(host: string, how: 'stopped' | 'cut'): Promise<void> {
+    this.fake.setCorosync(host, how);
+  }
+
+  async setGuardRunning(host: string, isRunning: boolean): Promise<void> {
+    this.fake.host(host).guard = isRunning ? 'running' : 'stopped';
+  }
+
+  async sendFrames(site: FrameSite): Promise<Record<string, boolean>> {
+    return fakeFrames(this.fake, site);
+  }
+
+  async heal(): Promise<void> {
+    for (const host of this.fake.hosts) {
+      this.fake.setCorosync(host.name, 'running');
+      host.inactiveStorages.clear();
+      host.guard = 'running';
+    }
+  }
+
+  async cleanUp(): Promise<void> {
+    this.fake.hosts.forEach(({ volumes }) => volumes.clear());
+  }
+}
