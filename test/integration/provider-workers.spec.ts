@@ -54,7 +54,7 @@ test('a claim says whether its machine is for a repair', async () => {
     requestId,
   ]);
   const claims = [requestId, await world.request(provider)].map((id) =>
-    agent.call('claimMachineRequest', { requestId: id, leaseSeconds: 30 }),
+    agent.call('claimMachineRequest', { requestId: id }),
   );
   expect((await Promise.all(claims)).map(({ request }) => request?.isRepair)).toEqual([true, undefined]);
 });

@@ -16,12 +16,10 @@ export class FakeFaults implements HostFaults {
     this.fake.hosts.forEach(({ inactiveStorages }) => inactiveStorages[isActive ? 'delete' : 'add'](storage));
   }
 
-  async hideDisk({ host, vmid }: VmPlace): Promise<void> {
-    const { config } = this.fake.vms.get(vmid)!;
-    const [volume = ''] = config['scsi0']!.split(',');
-    const moved = volume.replace(/^[^:]+/, HIDDEN_STORAGE);
-    this.fake.host(host).volumes.add(moved).delete(volume);
-    config['scsi0'] = config['scsi0']!.replace(volume, moved);
+  async addHiddenDisk({ host, vmid }: VmPlace): Promise<void> {
+    const volume = `${HIDDEN_STORAGE}:vm-${vmid}-disk-0`;
+    this.fake.host(host).volumes.add(volume);
+    this.fake.vms.get(vmid)!.config['scsi1'] = `${volume},size=1G`;
   }
 
   async forgetVm({ vmid }: VmPlace): Promise<void> {
