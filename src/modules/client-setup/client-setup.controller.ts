@@ -1,20 +1,27 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { Controller, Header } from '@nestjs/common';
+import { Controller, Header, Res } from '@nestjs/common';
+import type { FastifyReply } from 'fastify';
 import { Config } from '../../platform/config/config';
 import { Route, type ResponseOf } from '../../platform/http/route';
+import { SharedBody } from '../../platform/http/shared-body';
 import { downloadCli, getClientSetup, getRootCa } from './client-setup.schemas';
 
 /** tools/bundle-cli.mjs writes it. */
 const CLI_FILE = path.resolve(__dirname, '../../../dist/bundle/quorate');
 
-const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
+const sha256 = (content: Buffer): string => createHash('sha256').update(content).digest('hex');
+
+interface Cli {
+  readonly body: SharedBody;
+  readonly sha256: string;
+}
 
 @Controller()
 export class ClientSetupController {
   /** Read once, so that anonymous requests cost no disk access or hashing. */
-  private cli: { readonly text: string; readonly sha256: string } | undefined;
+  private cli: Promise<Cli> | undefined;
 
   constructor(private readonly config: Config) {}
 
@@ -31,9 +38,8 @@ export class ClientSetupController {
   }
 
   @Route(downloadCli)
-  @Header('content-type', downloadCli.contentType)
-  async download(): Promise<ResponseOf<typeof downloadCli>> {
-    return (await this.readCli()).text;
+  async download(@Res() reply: FastifyReply): Promise<void> {
+    await (await this.readCli()).body.sendTo(reply);
   }
 
   @Route(getRootCa)
@@ -43,11 +49,14 @@ export class ClientSetupController {
     return TLS_ROOT_CERT === undefined ? '' : `${TLS_ROOT_CERT}\n`;
   }
 
-  private async readCli(): Promise<{ readonly text: string; readonly sha256: string }> {
-    if (this.cli === undefined) {
-      const text = await readFile(CLI_FILE, 'utf8');
-      this.cli = { text, sha256: sha256(text) };
-    }
+  private readCli(): Promise<Cli> {
+    this.cli ??= readFile(CLI_FILE).then(
+      (content) => ({ body: new SharedBody(content, downloadCli.contentType), sha256: sha256(content) }),
+      (error: unknown) => {
+        this.cli = undefined;
+        throw error;
+      },
+    );
     return this.cli;
   }
 }

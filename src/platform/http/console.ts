@@ -2,6 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { share } from './shared-body';
 
 export const CONSOLE_DIR = path.resolve(__dirname, '../../../dist-console');
 
@@ -31,10 +32,10 @@ export function serveConsole(fastify: FastifyInstance, { dir, isSecure }: Consol
   for (const file of assetsOf(dir)) {
     const bodies = new Map(
       Object.entries(ENCODINGS).flatMap(([encoding, suffix]) =>
-        existsSync(file + suffix) ? [[encoding, readFileSync(file + suffix)]] : [],
+        existsSync(file + suffix) ? [[encoding, share(readFileSync(file + suffix))]] : [],
       ),
     );
-    const plain = readFileSync(file);
+    const plain = share(readFileSync(file));
     const type = TYPES[path.extname(file)] ?? 'application/octet-stream';
     fastify.get(`/${path.relative(dir, file).split(path.sep).join('/')}`, (request, reply) => {
       const accepted = String(request.headers['accept-encoding']).split(/[\s,;]+/);

@@ -17,6 +17,7 @@ import {
   TEMPLATE_BODY_LIMIT_BYTES,
 } from './body-limits';
 import { serializeInSlices } from './serialize-in-slices';
+import { limitUnreadResponses } from './unread-responses';
 
 /** Timeout for receiving a request, and for a stalled reader. Watches send keepalives more often. */
 const SILENCE_MS = 2 * 60_000;
@@ -65,6 +66,7 @@ export function createFastifyAdapter({
   limitBodies(adapter);
   compressAnswers(adapter.getInstance());
   closeAbandonedResponses(adapter.getInstance());
+  limitUnreadResponses(adapter.getInstance());
   adapter.getInstance().addHook('onRequest', (request, reply, done) => {
     void reply
       .header('x-request-id', request.id)

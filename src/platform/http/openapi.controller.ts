@@ -1,8 +1,10 @@
-import { Controller } from '@nestjs/common';
+import { Controller, Res } from '@nestjs/common';
+import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import { describeApi } from './openapi';
 import { Route, declareRoute } from './route';
 import { RouteRegistry } from './route-registry';
+import { SharedBody } from './shared-body';
 
 export const API_VERSION = '0.6.0';
 
@@ -19,13 +21,16 @@ const getOpenApi = declareRoute({
 
 @Controller()
 export class OpenApiController {
-  private document: Record<string, unknown> | undefined;
+  private document: SharedBody | undefined;
 
   constructor(private readonly registry: RouteRegistry) {}
 
   @Route(getOpenApi)
-  get(): Record<string, unknown> {
-    this.document ??= describeApi(this.registry.routes, API_VERSION);
-    return this.document;
+  get(@Res() reply: FastifyReply): Promise<void> {
+    this.document ??= new SharedBody(
+      Buffer.from(JSON.stringify(describeApi(this.registry.routes, API_VERSION))),
+      'application/json; charset=utf-8',
+    );
+    return this.document.sendTo(reply);
   }
 }

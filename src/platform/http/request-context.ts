@@ -23,6 +23,10 @@ export function requestContext(request: FastifyRequest): RequestContext {
   return context;
 }
 
+/** Undefined for an anonymous request. */
+export const callerTenantOf = (request: FastifyRequest): string | undefined =>
+  contexts.get(request)?.principal.tenantName;
+
 /** The actor in audit rows and operations. For a support session, it names the operator and the tenant. */
 export function actorOf({ name, tenantName, support, isPerson }: Principal): string {
   if (support !== undefined) {

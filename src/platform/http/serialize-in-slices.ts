@@ -5,6 +5,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 const SLICE_CHARACTERS = 32 * 1024;
 
+const held = new WeakMap<Readable, number>();
+
 /** Serializes a value as JSON: to a stream if it has long strings, and otherwise to a string. */
 export function serializeInSlices(value: unknown): string | Readable {
   const marker = randomUUID();
@@ -16,8 +18,20 @@ export function serializeInSlices(value: unknown): string | Readable {
     texts.push(inner);
     return marker;
   });
-  return texts.length === 0 ? outline : Readable.from(interleave(outline.split(marker), texts));
+  if (texts.length === 0) {
+    return outline;
+  }
+  const stream = Readable.from(interleave(outline.split(marker), texts));
+  held.set(
+    stream,
+    texts.reduce((sum, { length }) => sum + length, outline.length),
+  );
+  return stream;
 }
+
+/** Roughly how much memory a stream from `serializeInSlices` keeps until it has been read. Zero for any other payload. */
+export const heldBytesOf = (payload: unknown): number =>
+  payload instanceof Readable ? (held.get(payload) ?? 0) : 0;
 
 async function* interleave(parts: readonly string[], texts: readonly string[]): AsyncGenerator<string> {
   for (const [index, part] of parts.entries()) {
