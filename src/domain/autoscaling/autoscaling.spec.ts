@@ -51,6 +51,14 @@ test('the template Node of a pool without labels has those that every worker get
   });
 });
 
+test("the template Node has the pool's taints, except those that an agent removes at start-up", () => {
+  const more = `nodeTaints: {node.cilium.io/agent-not-ready: 'true:NoExecute', cni.istio.io/not-ready: NoSchedule, gpu: NoSchedule}`;
+  const spec = parseTemplate({ text: template(RANGE, { more }) }).spec!;
+  const shape = { cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
+  const { taints } = templateNode(spec, spec.workers[0]!, { shape, contractVersion: '1.11.6' });
+  expect(taints).toEqual([{ key: 'gpu', value: '', effect: 'NoSchedule' }]);
+});
+
 test("the template Node has the labels, taints and pod limit of the pool's kubelet flags", () => {
   const flags =
     "{node-labels: 'a=b,c=d', register-with-taints: 'gpu=yes:NoSchedule,spot:NoExecute', max-pods: '30'}";

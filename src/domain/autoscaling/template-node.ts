@@ -4,7 +4,7 @@ import type { ConfigValue } from '../machine-config/config-document';
 import { mapIn, textIn } from '../machine-config/validate/field-rule';
 import { MIB } from '../shared/units';
 import type { MachineShape } from '../sizes/size-tiers';
-import { labelsAndTaintsOf, taintOf, type Taint } from '../kubernetes/labels-and-taints';
+import { isStartupTaint, labelsAndTaintsOf, taintOf, type Taint } from '../kubernetes/labels-and-taints';
 import { pairsIn, taintsIn } from '../templates/check-kubelet';
 import { isReservedLabel } from '../templates/check-worker-node';
 import { reservedBy } from './reserved-resources';
@@ -77,6 +77,7 @@ export function templateNode(
       ...Object.fromEntries(ofTalos.some(([key]) => isReservedLabel(key)) ? [] : ofTalos),
       ...ofPool.labels,
     },
+    // No pod would fit a Node with a start-up taint, so the pool would never grow.
     taints: [
       ...ofPool.taints,
       ...taintsIn(kubelet['registerWithTaints']),
@@ -84,7 +85,7 @@ export function templateNode(
       ...(talosHas('registersNodeTaints', spec.talosVersion)
         ? entriesIn(read('machine.nodeTaints', 'KubeNodeConfig.taints')).map(taintOf)
         : []),
-    ],
+    ].filter((taint) => !isStartupTaint(taint)),
     capacity: quantities(shape, pods),
     allocatable: quantities(allocatableOf(shape, reservedBy(kubelet, flags, shape)), pods),
   };

@@ -11,11 +11,23 @@ export interface Taint {
   readonly effect: string;
 }
 
+/** As the Kubernetes API returns it. */
+export type NodeTaint = Omit<Taint, 'value'> & { readonly value?: string | undefined };
+
+/** A cloud controller removes it. */
+export const UNINITIALIZED_TAINT = 'node.cloudprovider.kubernetes.io/uninitialized';
+
 /** The text is `value:Effect` or `Effect`. */
 export function taintOf([key, text]: readonly [string, string]): Taint {
   const at = text.lastIndexOf(':');
   return { key, value: text.slice(0, Math.max(0, at)), effect: text.slice(at + 1) };
 }
+
+export const printTaint = ({ key, value = '', effect }: NodeTaint): string => `${key}=${value}:${effect}`;
+
+/** By convention, the agent of a CNI, a service mesh or a storage driver removes such a taint once it runs on a Node. */
+export const isStartupTaint = ({ key }: Taint): boolean =>
+  /(^|[/-])not-?ready$/i.test(key) || key === UNINITIALIZED_TAINT;
 
 export const isLabelValue = (text: string): boolean => /^([a-z\d]([\w.-]{0,61}[a-z\d])?)?$/i.test(text);
 

@@ -43,6 +43,27 @@ test("sets missing IDs, and never removes a tenant's own protection", async () =
   });
 });
 
+test('a taint is written with its record, and is not written again after an agent has removed it', async () => {
+  const taint = { key: 'node.cilium.io/agent-not-ready', value: 'true', effect: 'NoExecute' };
+  const patches: { metadata: { annotations: object }; spec: object }[] = [];
+  const wanted = {
+    nodes: [{ name: 'a', pool: 'web' }],
+    pools: { web: { labels: {}, taints: [taint] } },
+    taintKeys: [],
+  };
+  const update = (annotations: object) =>
+    syncPoolNodes(
+      {
+        get: async () => JSON.stringify({ metadata: {}, items: [node('a', undefined, annotations)] }),
+        patch: async (_name, body) => void patches.push(body as (typeof patches)[0]),
+      },
+      wanted,
+    );
+  await update({ 'quorate.dev/owned-taints': '' });
+  await update(patches[0]!.metadata.annotations);
+  expect(patches.map(({ spec }) => spec)).toEqual([{ taints: [taint] }]);
+});
+
 test('a Node that awaits its cloud controller gets no ID', async () => {
   const taint = { key: 'node.cloudprovider.kubernetes.io/uninitialized', effect: 'NoSchedule' };
   expect(await sync([node('a', undefined, {}, [taint])], scaled('a'))).toEqual({

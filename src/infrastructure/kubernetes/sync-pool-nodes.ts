@@ -1,8 +1,13 @@
 /** Patches workers' Nodes. Annotations record which labels and taints are Quorate's, so that all others stay. */
-import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { providerIdOf } from '../../domain/autoscaling/autoscaler-identity';
-import { POOL_LABEL, type LabelsAndTaints } from '../../domain/kubernetes/labels-and-taints';
+import {
+  POOL_LABEL,
+  printTaint,
+  UNINITIALIZED_TAINT,
+  type LabelsAndTaints,
+} from '../../domain/kubernetes/labels-and-taints';
+import { updateTaints } from '../../domain/kubernetes/update-taints';
 import type { PoolNode, SyncedNodes, WantedNodes } from '../../domain/planner/model/autoscaling-view';
 import { DomainError } from '../../domain/shared/errors';
 import { parseResponse } from './kubernetes-response';
@@ -13,7 +18,7 @@ const SCALE_DOWN_DISABLED = 'cluster-autoscaler.kubernetes.io/scale-down-disable
 const PROTECTED = 'quorate.dev/scale-down-disabled';
 const OWNED_LABELS = 'quorate.dev/owned-labels';
 const OWNED_TAINTS = 'quorate.dev/owned-taints';
-const UNINITIALIZED = 'node.cloudprovider.kubernetes.io/uninitialized';
+const WRITTEN_TAINTS = 'quorate.dev/written-taints';
 const MAX_ID_LENGTH = 512;
 /** A Node that has just registered is written by several controllers at once. */
 const ATTEMPTS = 4;
@@ -107,7 +112,13 @@ function patchOf(
   const former = Object.fromEntries((keysIn(notes[OWNED_LABELS]) ?? []).map((key) => [key, null]));
   const labels = changesOf(has, pool ? { ...former, ...pool.labels } : {});
   const annotations = changesOf(notes, { ...protectionOf(notes, own), ...(pool && ownershipOf(pool)) });
-  const taints = pool && taintsOf(node, pool, keysIn(notes[OWNED_TAINTS]) ?? taintKeys);
+  const taints =
+    pool &&
+    updateTaints(
+      node.spec.taints ?? [],
+      { keys: keysIn(notes[OWNED_TAINTS]), taints: keysIn(notes[WRITTEN_TAINTS]) },
+      { wanted: pool.taints, newerKeys: own.newerTaintKeys ?? [], formerKeys: taintKeys },
+    );
   const providerID = node.spec.providerID || awaitsCloud(node) ? undefined : own?.providerId;
   const spec = { ...(taints && { taints }), ...(providerID !== undefined && { providerID }) };
   // A patch replaces the whole list of taints, so it must not cross another write.
@@ -132,27 +143,12 @@ const ownershipOf = ({ labels, taints }: LabelsAndTaints): Changes => ({
     .map(({ key }) => key)
     .sort()
     .join(),
+  [WRITTEN_TAINTS]: taints.length === 0 ? null : taints.map(printTaint).sort().join(),
 });
-
-/** The Node's new taints; undefined if it has them. */
-function taintsOf(
-  { spec }: Node,
-  { taints }: LabelsAndTaints,
-  owned: readonly string[],
-): object[] | undefined {
-  const isOurs = ({ key }: { key: string }): boolean =>
-    owned.includes(key) || taints.some((one) => one.key === key);
-  const printed = (list: readonly { key: string; value?: string | undefined; effect: string }[]): string[] =>
-    list.map(({ key, value = '', effect }) => `${key}=${value}:${effect}`).sort();
-  const current = spec.taints ?? [];
-  return isDeepStrictEqual(printed(current.filter(isOurs)), printed(taints))
-    ? undefined
-    : [...current.filter((one) => !isOurs(one)), ...taints];
-}
 
 /** Its cloud controller would fail on an ID of ours, and Kubernetes lets nobody change one. */
 const awaitsCloud = ({ spec }: Node): boolean =>
-  spec.taints?.some(({ key }) => key === UNINITIALIZED) === true;
+  spec.taints?.some(({ key }) => key === UNINITIALIZED_TAINT) === true;
 
 /** A kubelet can choose its Node's ID, so one that could name another machine is not used. */
 function readIds(found: readonly Node[], wanted: ReadonlyMap<string, PoolNode>): SyncedNodes {

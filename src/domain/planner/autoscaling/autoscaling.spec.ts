@@ -201,3 +201,27 @@ describe("the pools' Nodes", () => {
     expect(conditionOf(pool().with(record(values)), 'Autoscaling')?.reason).toBe(reason);
   });
 });
+
+test("a taint is newer than a worker's config only if its pool was seen without it after that config", () => {
+  const newerKeysAfter = (taintTimes: PoolNodesRecord['taintTimes']): unknown => {
+    const snapshot = pool().build();
+    const poolNodes = {
+      fingerprint: '',
+      at: T0.toISOString(),
+      isRunning: true,
+      conflicts: [],
+      ...(taintTimes && { taintTimes }),
+    };
+    const workers = [{ name: 'batch', nodeTaints: { gpu: 'NoSchedule' } }];
+    const cluster = {
+      ...snapshot.cluster,
+      poolNodes,
+      spec: { ...snapshot.cluster.spec, workers },
+    } as unknown as ClusterView;
+    const [step] = planPoolNodes({ ...snapshot, cluster }).steps;
+    return step?.type === 'SyncPoolNodes' ? step.nodes[0]?.newerTaintKeys : 'no step';
+  };
+  const at = (time: string | null) => ({ batch: { 'gpu=:NoSchedule': time } });
+  const records = [undefined, at(null), at('2000-01-01T00:00:00Z'), { batch: {} }, at(LATE.toISOString())];
+  expect(records.map(newerKeysAfter)).toEqual([undefined, undefined, undefined, ['gpu'], ['gpu']]);
+});

@@ -3,10 +3,10 @@
  * protects those that the autoscaler must not drain. Only those are checked again while nothing changes.
  */
 import { providerIdOf } from '../../autoscaling/autoscaler-identity';
-import { labelsAndTaintsOf } from '../../kubernetes/labels-and-taints';
+import { labelsAndTaintsOf, printTaint } from '../../kubernetes/labels-and-taints';
 import { nodeNameOf } from '../../machines/reported-names';
 import { sortKeys } from '../../shared/sort-keys';
-import type { PoolNode, PoolNodesRecord, WantedNodes } from '../model/autoscaling-view';
+import type { PoolNode, PoolNodesRecord, TaintTimes, WantedNodes } from '../model/autoscaling-view';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
@@ -74,9 +74,16 @@ export function planPoolNodes(snapshot: ClusterSnapshot): Contribution {
   }
   const keys = Object.values(pools).flatMap(({ taints }) => taints.map(({ key }) => key));
   const taintKeys = [...new Set([...keys, ...(last?.taintKeys ?? [])])].slice(0, MOST_TAINT_KEYS);
+  const taintTimes = taintTimesOf(snapshot, pools);
   const fields = {
     viaMachineId: via.id,
-    nodes: listed.map(({ node }) => node),
+    nodes: listed.map(({ node, machine: { configAppliedAt = snapshot.now } }) => {
+      const newer = (pools[node.pool]?.taints ?? []).filter(
+        (taint) => Date.parse(taintTimes[node.pool]?.[printTaint(taint)] ?? '') >= configAppliedAt.getTime(),
+      );
+      return newer.length === 0 ? node : { ...node, newerTaintKeys: newer.map(({ key }) => key) };
+    }),
+    taintTimes,
     pools,
     taintKeys,
     fingerprint,
@@ -85,6 +92,21 @@ export function planPoolNodes(snapshot: ClusterSnapshot): Contribution {
     steps: [step('SyncPoolNodes', name, "the workers' Nodes must match their pools", fields)],
     waiting: [],
   };
+}
+
+/** The taints of a pool that is seen for the first time are in the configs of all its machines. */
+function taintTimesOf({ cluster, now }: ClusterSnapshot, pools: WantedNodes['pools']): TaintTimes {
+  const before = new Map(Object.entries(cluster.poolNodes?.taintTimes ?? {}));
+  return Object.fromEntries(
+    Object.entries(pools).map(([pool, { taints }]) => {
+      const known = before.get(pool);
+      const times = taints.map(printTaint).map((taint): [string, string | null] => {
+        const time = known === undefined ? null : known[taint];
+        return [taint, time === undefined ? now.toISOString() : time];
+      });
+      return [pool, Object.fromEntries(times)];
+    }),
+  );
 }
 
 function problemOf({ failure, isAutoscaled, isRunning, awaitsIds }: PoolNodesRecord): string | undefined {

@@ -19,7 +19,12 @@ export interface PoolNode {
   readonly providerId?: string;
   /** The autoscaler must not drain it. */
   readonly isProtected?: boolean;
+  /** The keys of the taints that its pool got after its config, so that its kubelet does not register them. */
+  readonly newerTaintKeys?: readonly string[];
 }
+
+/** When each pool got each of its taints, by pool and by `key=value:Effect`. Null means that all its machines have it. */
+export type TaintTimes = Readonly<Partial<Record<string, Readonly<Partial<Record<string, string | null>>>>>>;
 
 export interface WantedNodes {
   readonly nodes: readonly PoolNode[];
@@ -48,5 +53,6 @@ export interface PoolNodesRecord extends Partial<SyncedNodes> {
   readonly isRunning: boolean;
   readonly conflicts: readonly string[];
   readonly taintKeys?: readonly string[];
+  readonly taintTimes?: TaintTimes;
   readonly failure?: string;
 }

@@ -6,7 +6,7 @@ import type { MachineShape } from '../../sizes/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { BlockedDrain, ComponentFailure, EtcdUpkeep } from './cluster-snapshot';
 import type { Step } from './plan';
-import type { WantedNodes } from './autoscaling-view';
+import type { TaintTimes, WantedNodes } from './autoscaling-view';
 import { STEP_RULES, type ClusterStepType } from './step-rules';
 
 /** Only a step that has an entry in `STEP_RULES` compiles. */
@@ -250,7 +250,14 @@ export type ClusterStep =
   | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>
   /** Applies the bootstrap manifests, such as CoreDNS, as the given control-plane machine now renders them. */
   | Of<'SyncBootstrapManifests', { readonly viaMachineId: string }>
-  | Of<'SyncPoolNodes', WantedNodes & { readonly viaMachineId: string; readonly fingerprint: string }>
+  | Of<
+      'SyncPoolNodes',
+      WantedNodes & {
+        readonly viaMachineId: string;
+        readonly fingerprint: string;
+        readonly taintTimes: TaintTimes;
+      }
+    >
   | Of<
       'ApproveServingCertificates',
       {

@@ -15,7 +15,7 @@ export async function syncPoolNodes(
   lease: Lease,
 ): Promise<void> {
   const { nodes, store, now } = tools;
-  const { viaMachineId, fingerprint, taintKeys } = step;
+  const { viaMachineId, fingerprint, taintKeys, taintTimes } = step;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const isAutoscaled = hasAutoscaledPool(rows.cluster.spec);
   const found = await Promise.all([
@@ -40,6 +40,7 @@ export async function syncPoolNodes(
     ...found,
     isAutoscaled,
     taintKeys,
+    taintTimes,
     fingerprint,
     at: now().toISOString(),
   });
