@@ -7,9 +7,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import type { ConditionDraft } from '../../src/domain/shared/condition';
 import { ProvisionServiceService } from '../../src/generated/proto/talos/link/link';
+import { uuidOf, type FakeVm, type Iso } from '../fakes/proxmox/cluster';
 import { FakeProxmox } from '../fakes/proxmox/fake-proxmox';
 import { SimulatedGuests } from '../fakes/proxmox/simulated-guests';
-import { CLOUD_URL, SIMULATOR_TOKEN } from '../network/support/cloud';
+import { callSimulator, CLOUD_URL, SIMULATOR_TOKEN } from '../network/support/cloud';
 import { eventually, hasTimedOut } from '../network/support/eventually';
 import { daemon, QUORATE, sh } from '../network/support/hosts';
 import { LINK_PORT, Platform } from '../network/support/platform';
@@ -328,9 +329,22 @@ describe('a provider that clones a disk image', () => {
   );
 });
 
-test('a control plane moves from the bridge to the Proxmox provider, and the bridge deletes its machine', async () => {
+/** Talos gives up the pull of its installer in a VM's first boot, and the cause is gone in the next. */
+class GuestsThatFailOnce extends SimulatedGuests {
+  override async start(vm: FakeVm, drives: readonly Iso[]): Promise<void> {
+    const fault = {
+      machine: `vm-${uuidOf(vm)}`,
+      kind: vm.starts === 0 ? 'fail-pull' : 'none',
+      delayMs: 5_000,
+    };
+    await super.start(vm, drives);
+    await callSimulator(cloud, 'PUT', '/faults', JSON.stringify(fault));
+  }
+}
+
+test('a control plane moves from the bridge to the Proxmox provider, whose machine installs at its second attempt', async () => {
   const { dir, port, quickstart } = platform.installation;
-  const proxmox = await FakeProxmox.start(new SimulatedGuests(CLOUD_URL, SIMULATOR_TOKEN));
+  const proxmox = await FakeProxmox.start(new GuestsThatFailOnce(CLOUD_URL, SIMULATOR_TOKEN));
   await operator('/tenants/platform/providers', { name: 'pve' });
   const { token } = await operator<{ token: string }>('/tenants/platform/providers/pve/join-tokens', {});
   daemon([process.execPath, 'dist/agent/main.js'], `${dir}/logs/pve.log`, {
@@ -354,12 +368,19 @@ test('a control plane moves from the bridge to the Proxmox provider, and the bri
       ' ',
     ),
   );
-  expect([await sites(), proxmox.vms.size]).toEqual([['proxmox'], 1]);
+  expect([await sites(), [...proxmox.vms.values()]]).toMatchObject([['proxmox'], [{ starts: 2 }]]);
+  const events = JSON.stringify(await platform.get('events?cluster=moved&pageSize=500'));
+  expect(events).toContain('the Talos installation failed: an image could not be pulled');
+  expect(events).not.toContain('connection refused');
+  const isos = (): string[] => proxmox.hosts.flatMap((host) => [...host.isos.keys()]);
+  await eventually(async () => expect(isos().filter((iso) => iso.includes('join'))).toEqual([]));
+  const [{ name } = { name: '' }] = await requests();
   await eventually(async () =>
     expect(await platform.get('clusters/moved')).toMatchObject({ state: 'Ready' }),
   );
   await platform.cli('cluster', 'delete', 'moved', '--yes');
   await eventually(async () => expect(await requests()).toEqual([]));
+  expect(await platform.cli('fleet', 'kernel-log', name)).toContain('connection refused');
 });
 
 test('quorate-provider-check --link passes for the bridge', async () => {
