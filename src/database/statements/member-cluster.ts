@@ -7,7 +7,7 @@ const FAILED_ON = Prisma.sql`
   FROM jsonb_to_recordset(c.stuck) AS stuck (name text, "waitsFor" text)
   JOIN machines x ON x.cluster_id = c.id AND x.hostname = stuck.name
   JOIN machine_sets s ON s.id = x.machine_set_id
-  WHERE stuck."waitsFor" = ANY (${[...HALTS, 'ConfigRejected']}::text[])`;
+  WHERE stuck."waitsFor" = ANY (${[...HALTS, 'ConfigRejected', 'InstallFailed']}::text[])`;
 
 const REMAINING_WORKERS = Prisma.sql`
   CASE WHEN (SELECT bool_and(ltrim(x.talos_version, 'v') IS NOT DISTINCT FROM c.spec ->> 'talosVersion'

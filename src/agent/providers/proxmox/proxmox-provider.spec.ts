@@ -180,6 +180,28 @@ describe('until the server reports the installation', () => {
     expect(bench.secrets).toHaveLength(1);
   });
 
+  it.each([
+    [23, 1, 'quorate-join'],
+    [24, 0, 'cloudinit'],
+  ])(
+    'after %i hours, the sweep leaves %i secrets, and the machine can still boot and rejoin',
+    async (hours, secrets, drive) => {
+      const { request, vm } = await create();
+      for (const iso of fake.host(vm.host).isos.values()) {
+        iso.ctime = Date.now() / 1000 - hours * 3600;
+      }
+      await bench.provider.removeExpiredDisks(NEVER);
+      expect([bench.secrets.length, vm.starts]).toEqual([secrets, 1]);
+      expect(vm.config).toMatchObject({
+        ide0: expect.stringContaining('talos-'),
+        ide2: expect.stringContaining(drive),
+      });
+      await bench.rejoin(request, 'fresh');
+      await bench.finish(request);
+      expect([vm.config, bench.secrets]).toMatchObject([DRIVES, []]);
+    },
+  );
+
   it('a rejoin of a deleted machine creates no VM', async () => {
     const { request } = await create();
     await bench.deprovision(request);
