@@ -236,6 +236,15 @@ describe("the kernel log of a platform's machine", () => {
     expect((await world.send('GET', `machines/${id}/kernel-log`)).status).toBe(404);
   });
 
+  it('has no join secret, although Talos logs it', async () => {
+    const { id } = await configured();
+    await log(
+      id,
+      ...[0, 12].map((revision) => `"https://link/?jointoken=${world.keys.requestToken(id, revision)}"`),
+    );
+    expect((await read(`/${id}`)).body.text).toBe('"https://link/?jointoken=[redacted]"\n'.repeat(2));
+  });
+
   it('stays for seven days after its removal', async () => {
     const { id } = await configured();
     await log(id, 'last words');

@@ -456,6 +456,17 @@ test('a restore from an empty store, or into a database that is in use, is refus
   ]);
 });
 
+test('a restore withdraws the restart of a machine that may have installed Talos since', async () => {
+  const { api, create } = await install();
+  const id = v7();
+  await api.sql.query(`
+    INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec, can_rejoin, rejoin_asked_at)
+    VALUES ('${id}', '${api.tenantIds.acme}', '${id}', '${id}', '${id}', 'a', '{}', true, now())`);
+  await create('shop');
+  const { rows } = await (await restore()).sql.query('SELECT phase, can_rejoin FROM machine_requests');
+  expect(rows).toEqual([{ phase: 'Provisioned', can_rejoin: false }]);
+});
+
 test('a restore ends the approval and the reset that would let a provider delete by a reused ID', async () => {
   const { api, create } = await install();
   const id = v7();

@@ -103,13 +103,13 @@ describe('statements of a reconcile pass', () => {
   });
 
   test('a single-statement update with an old fence writes neither the row nor its event', async () => {
-    await store.recordBootstrapSent(lease, lease.id, new Date(), 'current');
+    await store.recordBootstrapSent(lease, lease.id, new Date(0), 'current');
     const stale = { ...lease, fence: lease.fence - 1n };
     const writer = store.withEvent({ ...events[0], reason: 'Stale' });
     await expect(writer.recordBootstrapSent(stale, lease.id, new Date(), 'stale')).rejects.toThrow(FencedOut);
     expect(await prisma.cluster.findUnique({ where: { id: lease.id } })).toMatchObject({
       bootstrapBootId: 'current',
-      bootstrapSentAt: null,
+      bootstrapSentAt: new Date(0),
     });
     expect(await prisma.event.count({ where: { reason: 'Stale' } })).toBe(0);
   });
