@@ -1,13 +1,27 @@
 /** The operator's pages for tenants, support sessions, policies and the fleet. */
 import { READY_MS, until } from '../../e2e/support/installation';
 import { barriers, barriersBehind, cutOff } from '../support/browser';
-import { collisions } from '../support/pages';
+import { collisions, faultsOf } from '../support/pages';
 import { failingMachinesSql } from '../../support/failing-machines';
 import { enter, installation, LONG, order, startConsole } from './fixture';
 
 startConsole();
 
 describe('the platform in the console', () => {
+  test("shows a removed machine's kernel log as text", async () => {
+    await installation.sql(`
+      INSERT INTO machine_links (id, tenant_id, machine_id, address, public_key, kernel_log, removed_at, removal)
+      SELECT gen_random_uuid(), id, gen_random_uuid(), 'old', 'removed:old', 'failed to pull <b>image</b>', now(),
+             '{"name": "shop-control-plane-3f9c2a7d41be"}'
+      FROM tenants WHERE kind = 'platform'`);
+    const page = await enter(installation.quickstart.operatorToken);
+    expect(await faultsOf(page, '/platform/kernel-logs')).toEqual([]);
+    await page.getByRole('link', { name: 'shop-control-plane-3f9c2a7d41be' }).click();
+    expect(await page.getByRole('log', { name: 'Kernel log' }).innerText()).toBe(
+      'failed to pull <b>image</b>',
+    );
+  });
+
   test('marks a support session clearly, until its tenant ends it', async () => {
     await order('visited');
     await order('private');

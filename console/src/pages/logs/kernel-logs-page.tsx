@@ -15,12 +15,12 @@ const PATH = '/platform/kernel-logs';
 const columns: readonly Column<LoggedMachine>[] = [
   {
     title: 'Machine',
-    room: 'some',
     cell: ({ name }) => <Link to={`${PATH}?${new URLSearchParams({ machine: name })}`}>{name}</Link>,
   },
   {
     title: 'Cluster',
     width: '34%',
+    room: 'some',
     cell: ({ tenant, cluster }) =>
       tenant === null || cluster === null ? (
         'Standby or deleted'
