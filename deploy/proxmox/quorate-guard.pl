@@ -12,7 +12,7 @@ use strict;
 use warnings;
 
 use Digest::SHA qw(sha256);
-use JSON::PP qw(decode_json);
+use JSON::PP ();
 use MIME::Base64 qw(decode_base64);
 
 my $PROGRAM = '/usr/local/sbin/quorate-guard';
@@ -33,6 +33,14 @@ sub read_file {
     open(my $file, '<', $path) or die "cannot read $path: $!\n";
     local $/;
     return scalar(<$file>) // '';
+}
+
+# Proxmox has the first, which is much faster on a long list of guests. The second comes with Perl.
+my $JSON = eval { require JSON::XS; JSON::XS->new } // JSON::PP->new;
+
+sub read_cluster_file {
+    my ($name) = @_;
+    return $JSON->decode(read_file("$CLUSTER_FILES/$name"));
 }
 
 sub run {
@@ -57,10 +65,10 @@ my %configs;
 
 # The machines of all hosts, so that a migrating machine finds its rules in place. Dies unless it has read them all.
 sub read_machines {
-    my $own_host = decode_json(read_file("$CLUSTER_FILES/.members"))->{nodename};
+    my $own_host = read_cluster_file('.members')->{nodename};
     # The versions of configs are counted from the start of the cluster's file system.
-    my $started = decode_json(read_file("$CLUSTER_FILES/.version"))->{starttime};
-    my $guests = decode_json(read_file("$CLUSTER_FILES/.vmlist"))->{ids} // {};
+    my $started = read_cluster_file('.version')->{starttime};
+    my $guests = read_cluster_file('.vmlist')->{ids} // {};
     delete @configs{ grep { !$guests->{$_} } keys %configs };
     my @machines;
     for my $id (sort grep { $guests->{$_}{type} eq 'qemu' } keys %$guests) {
