@@ -11,10 +11,17 @@ export interface Attachment {
   readonly vlan: string;
 }
 
-const TESTED: Readonly<Record<FirewallKind, readonly string[]>> = {
-  iptables: ['a plain bridge'],
-  nftables: [],
-};
+/** Each was tested with both firewalls. */
+const TESTED: ReadonlySet<string> = new Set([
+  'a plain bridge',
+  'a VLAN-aware bridge',
+  'a VLAN on a plain bridge',
+  'a VLAN on a VLAN-aware bridge',
+  'a VNet in a zone of type simple',
+  'a VNet in a zone of type vlan on a plain bridge',
+  'a VNet in a zone of type vlan on a VLAN-aware bridge',
+  'a VNet in a zone of type vxlan',
+]);
 
 /** Describes the attachment if it is not of a tested kind. A host without the bridge runs no machine on it. */
 export async function describeUntested(
@@ -28,7 +35,7 @@ export async function describeUntested(
     return undefined;
   }
   const kind = `${vlan === '' ? '' : 'a VLAN on '}${await kindOf(api, bridges, found)}`;
-  return TESTED[firewall].includes(kind) ? undefined : `${kind} (${bridge}) with the ${firewall} firewall`;
+  return TESTED.has(kind) ? undefined : `${kind} (${bridge}) with the ${firewall} firewall`;
 }
 
 async function kindOf(
