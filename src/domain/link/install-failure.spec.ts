@@ -20,7 +20,28 @@ test.each<[string, string[], object | undefined]>([
     [RETRY, 'Error: disk is too small', EXIT],
     { kind: 'install', message: 'disk is too small' },
   ],
-  ['an installer that dies', [EXIT], { kind: 'install', message: 'task "upgrade" failed: exit code 1' }],
+  [
+    'an installer of Talos 1.14, which prints its error without a prefix',
+    [
+      'XFS (sda3): Ending clean mount',
+      'failed to install bootloader: failed to open PE file',
+      'XFS (sda3): Unmounting Filesystem',
+      '[talos] volume status {"phase": "failed -> failed", "error": "error evaluating disk locator"}',
+      EXIT,
+      'udevd: failed to stop',
+    ],
+    { kind: 'install', message: 'failed to install bootloader: failed to open PE file' },
+  ],
+  [
+    'a missing disk',
+    ['ACPI Error: x', `${TASK} failed: lstat /dev/sdz`],
+    { kind: 'install', message: 'lstat /dev/sdz' },
+  ],
+  [
+    'an installer that dies',
+    ['level=info msg=fetch failed after status: 404', EXIT],
+    { kind: 'install', message: 'task "upgrade" failed: exit code 1' },
+  ],
   ['a new attempt after a failure', [EXIT, `${TASK} starting`], undefined],
   [
     'a signed URL',

@@ -18,8 +18,12 @@ const MAX_MESSAGE = 700;
 const STARTED_OR_DONE = /task install \(\d+\/\d+\): (?:starting|done)/;
 const FAILED = /task install \(\d+\/\d+\): failed: (.*)/;
 const PULL_ERROR = /(failed to pull image ".*)/;
-/** The installer's own last words. Talos reports only its exit code. */
-const INSTALLER_ERROR = /^\S* ?Error: (.*)/;
+/**
+ * Talos reports only the installer's exit code. The installer prints its error without a prefix, after the log's
+ * timestamp, and among the lines of Talos, containerd and the kernel.
+ */
+const INSTALLER_ERROR =
+  /^\S* (?!\[talos\]|level=)(?=.*\b(?:fail(?:ed|ure)|error|cannot|unable)\b)(?:Error: )?(.*)/i;
 
 /** Whether a line can change the result of `findLoggedFailure`. */
 export const concernsInstallation = (line: string): boolean =>
@@ -31,17 +35,27 @@ export const isPullError = ({ message }: LoggedFailure): boolean => PULL_ERROR.t
 export function findLoggedFailure(log: string): LoggedFailure | undefined {
   const all = log.split('\n');
   const lines = all.slice(all.findLastIndex((line) => STARTED_OR_DONE.test(line)) + 1);
-  const last = (pattern: RegExp): string | undefined =>
-    pattern.exec(lines.findLast((line) => pattern.test(line)) ?? '')?.[1];
-  const failed = last(FAILED);
-  const pull = last(PULL_ERROR);
+  const failed = findLast(lines, FAILED);
+  const pull = findLast(lines, PULL_ERROR);
   if (failed === undefined) {
     return pull === undefined ? undefined : { kind: 'pull', message: shorten(pull) };
   }
+  if (failed.includes('exit code')) {
+    const before = lines.slice(
+      0,
+      lines.findLastIndex((line) => FAILED.test(line)),
+    );
+    return { kind: 'install', message: shorten(findLast(before, INSTALLER_ERROR) ?? failed) };
+  }
   // The errors of a pull follow on lines of their own.
-  const cause = /error\(s\) occurred/.test(failed) ? pull : last(INSTALLER_ERROR);
-  return { kind: 'install', message: shorten(cause ?? failed) };
+  return {
+    kind: 'install',
+    message: shorten(failed.includes('error(s) occurred') ? (pull ?? failed) : failed),
+  };
 }
+
+const findLast = (lines: readonly string[], pattern: RegExp): string | undefined =>
+  pattern.exec(lines.findLast((line) => pattern.test(line)) ?? '')?.[1];
 
 /** A registry's redirect has a signature in its query. */
 const shorten = (message: string): string =>

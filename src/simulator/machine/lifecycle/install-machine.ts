@@ -46,7 +46,7 @@ async function runInstaller(machine: Machine, config: NodeConfig): Promise<void>
   }
   const schematic = await pull(machine, config.installImage);
   if (machine.fault.kind === 'fail-install') {
-    machine.kernelLog.write(`Error: failed to wipe blockdevice ${disk}: input/output error`);
+    machine.kernelLog.write(`failed to wipe blockdevice ${disk}: input/output error`);
     throw new Error('task "upgrade" failed: exit code 1');
   }
   if (machine.fault.kind === 'break-install') {
