@@ -98,6 +98,7 @@ sub rules_for {
     my ($machines) = @_;
     my $elements = join '', map {
         "add element $TABLE ports { \"tap$_->{id}i0\" }\n"
+            . "add element $TABLE macs { \"tap$_->{id}i0\" . $_->{mac} }\n"
             . "add element $TABLE senders { \"tap$_->{id}i0\" . $_->{mac} . $_->{ip} }\n"
             . "add element $TABLE receivers { \"tap$_->{id}i0\" . $_->{ip} }\n"
     } @$machines;
@@ -109,11 +110,14 @@ table $DEVICE_TABLE {
 $device_chains}
 table $TABLE {
     set ports { type ifname; }
+    set macs { type ifname . ether_addr; }
     set senders { type ifname . ether_addr . ipv4_addr; }
     set receivers { type ifname . ipv4_addr; }
     chain from_machine {
         ether type ip iifname . ether saddr . ip saddr \@senders return
         ether type arp iifname . ether saddr . arp saddr ip \@senders iifname . arp saddr ether . arp saddr ip \@senders return
+        # After a live migration, QEMU sends RARP to tell the switches where the machine is.
+        ether type 0x8035 iifname . ether saddr \@macs return
         drop
     }
     chain to_machine {

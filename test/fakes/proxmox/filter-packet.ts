@@ -66,6 +66,9 @@ export function passesGuard(
   if (frame.tags.length > 0 || frame.proto === 'raw') {
     return false;
   }
+  if (frame.proto === 'rarp') {
+    return direction === 'out' && hasMac(vm, frame.sourceMac);
+  }
   return direction === 'in'
     ? frame.proto === 'arp' || isOwn(frame.dest)
     : isOwn(frame.source) && hasMac(vm, frame.sourceMac) && hasMac(vm, frame.arpMac);
@@ -82,7 +85,7 @@ function passesFirewall(
     return true;
   }
   // These frames skip iptables, and ebtables checks only their sender's MAC address.
-  if (tags.length > 0 || proto === 'raw') {
+  if (tags.length > 0 || proto === 'raw' || proto === 'rarp') {
     return !hasForeignMac || vm.firewall.options['macfilter'] === '0';
   }
   if (isEstablished) {

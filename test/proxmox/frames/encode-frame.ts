@@ -3,7 +3,7 @@ import { isIPv4 } from 'node:net';
 import type { AddressedFrame } from './frame-site';
 
 const TAG_TYPES = { '802.1Q': 0x8100, '802.1ad': 0x88a8, QinQ: 0x9100 };
-const ETHER_TYPES = { ipv4: 0x0800, arp: 0x0806, ipv6: 0x86dd, experimental: 0x88b5 };
+const ETHER_TYPES = { ipv4: 0x0800, arp: 0x0806, rarp: 0x8035, ipv6: 0x86dd, experimental: 0x88b5 };
 const PROTOCOLS = { icmp: 1, tcp: 6, udp: 17, ndp: 58, ra: 58 };
 const CHECKSUM_OFFSETS = { icmp: 2, tcp: 16, udp: 6, ndp: 2, ra: 2 };
 /** Neighbor discovery is valid only with this value. */
@@ -37,9 +37,17 @@ function bodyOf(frame: AddressedFrame, payload: Buffer): Buffer[] {
   if (proto === 'raw') {
     return [words(ETHER_TYPES.experimental), payload];
   }
-  if (proto === 'arp') {
-    const request = words(1, ETHER_TYPES.ipv4, 0x0604, 1);
-    return [words(ETHER_TYPES.arp), request, bytesOf(frame.arpMac), source, Buffer.alloc(6), dest, payload];
+  if (proto === 'arp' || proto === 'rarp') {
+    const request = words(1, ETHER_TYPES.ipv4, 0x0604, proto === 'arp' ? 1 : 3);
+    return [
+      words(ETHER_TYPES[proto]),
+      request,
+      bytesOf(frame.arpMac),
+      source,
+      Buffer.alloc(6),
+      dest,
+      payload,
+    ];
   }
   const segment = Buffer.concat([headerOf(proto, frame, payload.length), payload]);
   const pseudoHeader = proto === 'icmp' ? [] : [source, dest, words(PROTOCOLS[proto], segment.length)];

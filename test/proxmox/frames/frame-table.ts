@@ -15,7 +15,7 @@ export interface Tag {
 }
 
 /** `ndp` is a neighbor advertisement, `ra` a router advertisement, and `raw` has an experimental EtherType. */
-export type Protocol = 'tcp' | 'udp' | 'icmp' | 'arp' | 'ndp' | 'ra' | 'raw';
+export type Protocol = 'tcp' | 'udp' | 'icmp' | 'arp' | 'rarp' | 'ndp' | 'ra' | 'raw';
 
 export interface Frame {
   readonly from: Port;
@@ -114,6 +114,7 @@ const OUTBOUND: readonly FrameCase[] = [
   passes('DNS to the gateway', outbound('gateway', 'udp', 53)),
   passes('etcd to its cluster', outbound('controlPlane', 'tcp', 2380, { to: 'controlPlane' })),
   passes('ARP with its own address', outbound('gateway', 'arp')),
+  passes("QEMU's announcement after a migration", outbound('lan', 'rarp')),
   dropped("Proxmox's API", outbound('host', 'tcp', 8006)),
   dropped("Proxmox's API at an unlisted address", outbound('lan', 'tcp', 8006)),
   dropped("Proxmox's API over IPv6", outbound('host', 'tcp', 8006, IPV6)),
@@ -139,6 +140,8 @@ const FORGED: readonly FrameCase[] = [
   dropped('a forged MAC address', outbound('internet', 'tcp', 443, { foreignMac: 'source' })),
   dropped("ARP with the gateway's address", ARP_AS_GATEWAY),
   dropped('ARP from a forged MAC address', outbound('gateway', 'arp', 0, { foreignMac: 'source' })),
+  dropped('RARP from a forged MAC address', outbound('lan', 'rarp', 0, { foreignMac: 'source' })),
+  dropped('RARP from another cluster', inbound('otherWorker', 'rarp')),
   dropped('ARP that announces a foreign MAC address', outbound('gateway', 'arp', 0, { foreignMac: 'arp' })),
   notLearned('learning a foreign MAC address from UDP', outbound('internet', 'udp', 53)),
   notLearned('learning a foreign MAC address from ARP', outbound('gateway', 'arp')),
