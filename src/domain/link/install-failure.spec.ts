@@ -3,6 +3,9 @@ import { concernsInstallation, findLoggedFailure } from './install-failure';
 const TASK = '[talos] task install (1/1):';
 const PULL = 'failed to pull image "r.test/installer:v1": r.test/installer:v1: not found';
 const RETRY = `[talos] retrying error: ${PULL}`;
+const CANCELED =
+  '[talos] retrying error: failed to pull image "r.test/etcd:3.7.1": failed to resolve reference "r.test/etcd:3.7.1": ' +
+  'failed to do request: Head "https://r.test/v2/etcd/manifests/3.7.1": context canceled';
 const EXIT = `${TASK} failed: task "upgrade" failed: exit code 1`;
 
 test.each<[string, string[], object | undefined]>([
@@ -10,6 +13,8 @@ test.each<[string, string[], object | undefined]>([
   ['a pull that is retried', [`${TASK} starting`, RETRY], { kind: 'pull', message: PULL }],
   ['a pull that succeeds later', [RETRY, `${TASK} done, 50s`], undefined],
   ["a service's pull after the installation", [`${TASK} done, 50s`, RETRY], { kind: 'pull', message: PULL }],
+  ["etcd's pull, which a bootstrap call cancels", [`${TASK} done, 50s`, CANCELED], undefined],
+  ['a failed pull, and then a canceled one', [RETRY, CANCELED], { kind: 'pull', message: PULL }],
   [
     'a pull that was given up',
     [`${TASK} failed: 2 error(s) occurred:`, PULL, 'timeout'],

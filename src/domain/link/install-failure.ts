@@ -17,7 +17,8 @@ const MAX_MESSAGE = 700;
 
 const STARTED_OR_DONE = /task install \(\d+\/\d+\): (?:starting|done)/;
 const FAILED = /task install \(\d+\/\d+\): failed: (.*)/;
-const PULL_ERROR = /(failed to pull image ".*)/;
+/** Talos also logs a pull that it cancels itself, as it does with etcd's when a bootstrap call restarts that service. */
+const PULL_ERROR = /(failed to pull image "(?!.*context canceled).*)/;
 /**
  * Talos reports only the installer's exit code. The installer prints its error without a prefix, after the log's
  * timestamp, and among the lines of Talos, containerd and the kernel.
