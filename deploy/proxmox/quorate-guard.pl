@@ -7,7 +7,7 @@
 #
 # The agent has only the API, which lists no nftables rules but does list tap devices. So while its rules are loaded, the
 # guard holds marker devices open: one for itself, and one for each machine on this host. They carry no traffic, and the
-# kernel removes them when the guard ends. The rules stay. src/agent/providers/proxmox/guard.ts reads the markers.
+# kernel removes them when the guard ends. The rules stay. The agent reads the markers in its isolation/guard.ts.
 use strict;
 use warnings;
 
