@@ -76,7 +76,7 @@ it('does not deadlock with a transaction that writes machines in another order',
     await Promise.race([inventory, pause(500)]);
     await write(low);
   });
-  expect(await inventory).toEqual({ warnings: [] });
+  expect(await inventory).toEqual({ warnings: [], installedMachineRefs: [] });
 });
 
 describe('a machine that is adopted after a platform restore', () => {

@@ -200,8 +200,10 @@ describe('an unauthenticated client', () => {
 
   it('is disconnected after a refusal if it keeps the connection open', async () => {
     const { port, stop } = await small({ unauthenticatedMs: 50, resolve: () => Promise.resolve([]) });
+    // The gateway's timer starts with the connection, so the ClientHello must be ready by then.
+    const hello = await helloOf('other.test');
     const socket = connect({ host: '127.0.0.1', port, allowHalfOpen: true }).on('error', () => undefined);
-    socket.write(await helloOf('other.test'));
+    socket.write(hello);
     await once(socket.resume(), 'end');
     // Keep writing, because a client notices a closed connection only when it writes.
     const more = setInterval(() => socket.write('more'), 10);
