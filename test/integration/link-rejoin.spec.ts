@@ -190,8 +190,8 @@ it('tells an agent which of its machines have booted from their disks, and takes
     { ref: installed, lostJoin: false },
     { ref: partitioned, lostJoin: true },
   ];
-  const stranger = { ...call, agent: { ...call.agent, providerId: randomUUID() } };
-  expect(await reports.installations(stranger, listed)).toEqual([]);
+  const otherProvider = { ...call, agent: { ...call.agent, providerId: randomUUID() } };
+  expect(await reports.installations(otherProvider, listed)).toEqual([]);
   expect((await rowOf(partitioned)).lostJoinAt).toBeNull();
   expect(await reports.installations(call, listed)).toEqual([installed]);
   expect([(await rowOf(installed)).lostJoinAt, (await rowOf(partitioned)).lostJoinAt]).toEqual([

@@ -12,7 +12,7 @@ export function failInstalls(simulation: IncidentTarget, luck: number): void {
   simulation.faultsUntil = Math.max(simulation.faultsUntil, center.installsFailUntil);
   const callLink = (): void => {
     for (const machine of center.machines.filter((one) => one.isUp)) {
-      // Whoever holds the old secret of an etcd member can make the same call.
+      // Anyone with the old secret of an etcd member can make the same call.
       if (machine.lacksIdentity || machine.memberId !== undefined) {
         database.table('machineRequest').change({ id: machine.requestId }, { lostJoinAt: new Date() });
       }
