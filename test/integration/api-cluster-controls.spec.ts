@@ -258,6 +258,24 @@ describe('actions on a cluster', () => {
       expect(trail.rows).toEqual([{ reason: 'fire' }]);
     });
 
+    test('forcing a removal that waits for the Kubernetes API skips only the drain', async () => {
+      await sync(managed('apiless'));
+      const since = '2026-01-01T00:00:00.000Z';
+      const entry = { kind: 'Machine', name: 'w', waitsFor: 'KubernetesApi', since, message: '', action: '' };
+      await api.sql.query(
+        `WITH c AS (UPDATE clusters SET stuck = $1 WHERE name = 'apiless' RETURNING *)
+         INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready)
+         SELECT gen_random_uuid(), tenant_id, id, 's', 'w', 'worker', false, 'Deleting', false FROM c`,
+        [JSON.stringify([{ ...entry, forceable: true }])],
+      );
+      const force = (query = ''): Promise<Answered> =>
+        post(`apiless/machines/w:force-end${query}`, { reason: 'no pods' });
+      expect((await force('?dryRun=true')).body.consequences).toEqual([
+        { what: expect.stringContaining('without a drain'), destructive: true },
+      ]);
+      expect((await force()).body.marks).toMatchObject([{ kind: 'skip-drain', reason: 'no pods' }]);
+    });
+
     test("the deletion of a silent offered worker is the operator's to approve, with a warning about reused IDs", async () => {
       const staff = await api.token('platform', 'platform-admin');
       await sync(managed('silent'));

@@ -214,6 +214,7 @@ test("a set's first requests are no repairs, and those that follow leaving machi
     'DELETE FROM machine_requests WHERE cluster_id = $1 AND deprovision_requested_at IS NOT NULL',
     [id],
   );
+  await requestMachines('shop');
 });
 
 test('an agent that does not isolate clusters stops a class from growing, but not from shrinking', async () => {
@@ -247,6 +248,68 @@ test("an emptied pool that changes its class gets its next machines from that cl
     [await requestMachines('shop')],
   );
   expect(rows).toEqual([{ name: 'own-rack', tenant_id: api.tenantIds.acme, offered_class: null, cpus: 8 }]);
+});
+
+describe("with a quota of one machine of each of two classes, a tenant's", () => {
+  let token: string;
+  let id: string;
+  const sync = async (pool: string, className: string): Promise<void> => {
+    const workers = `---\nkind: Workers\nname: ${pool}\nmachineClass: { name: ${className}, size: 1 }\n`;
+    const body = { template: managedTemplate('tight') + workers };
+    const answer = await api.send('POST', 'tenants/globex/templates:sync', { token, body });
+    expect(answer.status).toBe(202);
+    id = (await api.send('GET', 'tenants/globex/clusters/tight', { token })).body.id as string;
+  };
+  /** Asks several times at once for far more workers than the pool needs, and counts the tenant's. */
+  const request = async (pool: string, terms: Parameters<typeof addRequests>[4]): Promise<unknown> => {
+    const prisma = api.app.get(SystemPrisma);
+    const { cluster, sets } = rowsOf((await readClusterRecords(prisma, id))!);
+    const set = sets.find(({ name }) => name === pool)!;
+    await addRequestSet(prisma, cluster, set);
+    const times = terms?.isRemediation ? [1] : [1, 2, 3];
+    await Promise.all(
+      times.map(() => prisma.$transaction((tx) => addRequests(tx, cluster, set, 100, terms))),
+    );
+    const sql = 'SELECT offered_class FROM machine_requests WHERE cluster_id = $1 ORDER BY 1';
+    return (await api.sql.query({ text: sql, values: [id], rowMode: 'array' })).rows.flat();
+  };
+  const beginRemovals = (): Promise<unknown> =>
+    api.sql.query('UPDATE machine_requests SET deprovision_requested_at = now() WHERE cluster_id = $1', [id]);
+
+  beforeAll(async () => {
+    token = await api.token('globex', 'admin');
+    await offer('one', { defaultQuota: 1 });
+    await offer('two', { defaultQuota: 1 });
+  });
+
+  test('pool that changes its class back and forth gets no worker while the old ones are leaving', async () => {
+    for (const className of ['one', 'two', 'one', 'two']) {
+      await sync('web', className);
+      await request('web', { surge: { exist: true, shareClass: false } });
+      await beginRemovals();
+    }
+    expect(await request('web', {})).toEqual(['one', 'two']);
+  });
+
+  test('renamed pool is accepted, and gets one worker more for its surge', async () => {
+    await sync('web-v2', 'two');
+    expect(await request('web-v2', {})).toEqual(['one', 'two']);
+    expect(await request('web-v2', { surge: { exist: true, shareClass: true } })).toEqual([
+      'one',
+      'two',
+      'two',
+    ]);
+  });
+
+  test('repair gets its one machine all the same', async () => {
+    await beginRemovals();
+    expect(await request('web-v2', { isRemediation: true })).toEqual(['one', 'two', 'two', 'two']);
+  });
+
+  test('quota of all machines counts those of every class', async () => {
+    await staff('PUT', 'tenants/globex/quota', { machines: 5, classes: { two: 100 } });
+    expect(await request('web-v2', {})).toHaveLength(5);
+  });
 });
 
 test("deleting a class waits for a sync that checked it, so that the sync's sets cannot fall to an offered class", async () => {

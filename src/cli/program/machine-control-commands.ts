@@ -60,7 +60,7 @@ export function declareMachineControlCommands(cluster: Command): void {
   leaf(machine, {
     usage: 'force-delete <cluster> <machine>',
     formerly: ['force-delete-machine', 'force-end'],
-    about: 'Stop waiting for a provider to destroy a machine; it may still exist',
+    about: "Force a stuck machine's removal, without waiting for its drain or its provider",
     examples: [
       'quorate cluster machine force-delete shop shop-pool-4k2 --reason "rack is gone for good" --dry-run',
     ],

@@ -77,6 +77,7 @@ function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineR
     givenUp: r.phase === 'Failed' && r.nextAttemptAt === null,
     outdated,
     ...given('machineId', r.machineId),
+    ...given('offeredClass', r.offeredClass),
     ...given('deprovisionRequestedAt', r.deprovisionRequestedAt),
     ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
     ...given('gateOpenedAt', r.gateOpenedAt),

@@ -1,4 +1,9 @@
-import { turnoverAfterSync, type StoredPool, type Turnover } from '../../domain/clusters/turnover';
+import {
+  firstTargetOf,
+  turnoverAfterSync,
+  type StoredPool,
+  type Turnover,
+} from '../../domain/clusters/turnover';
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
@@ -43,9 +48,10 @@ export async function writeMachineSets(
   }
   const ids = new Map<string, string>();
   const targets = await readSetTargets(tx, clusterId);
+  const firstTarget = firstTargetOf(stored, sets);
   for (const set of sets) {
     const { name, role, sourceKind, source, drainTimeoutSeconds = null } = set;
-    const replicas = replicasAfterSync(set, targets.get(name));
+    const replicas = replicasAfterSync(set, targets.get(name) ?? firstTarget);
     const fields = {
       role,
       sourceKind,

@@ -1,5 +1,5 @@
 import type { MachineSetDraft } from './list-machine-sets';
-import { turnoverAfterSync, type StoredPool, type Turnover } from './turnover';
+import { firstTargetOf, turnoverAfterSync, type StoredPool, type Turnover } from './turnover';
 
 const pool = (name: string, replicas: number, className = 'small'): MachineSetDraft => ({
   name,
@@ -22,6 +22,10 @@ const stored = (name: string, replicas: number, machines: string, turnover: Turn
   source: replicas === 0 ? {} : { className: 'small' },
   machines: machines.split('').map((id) => ({ id, name: id, ready: id === id.toLowerCase() })),
 });
+const fromZero: MachineSetDraft = {
+  ...pool('v2', 0),
+  source: { kind: 'class', className: 'small', size: 0, autoscale: { min: 0, max: 5 } },
+};
 const WEB = stored('web', 3, 'abc');
 const SWAPPED = stored('web', 0, 'abc', { swap: { leaving: 3, successors: { v2: 0 } } });
 
@@ -52,6 +56,12 @@ test.each<[string, StoredPool[], MachineSetDraft[], object | undefined]>([
     [pool('v3', 3)],
     { leaving: 3, successors: { v3: 0 } },
   ],
+  [
+    'swaps a pool for one that autoscales from zero',
+    [WEB],
+    [fromZero],
+    { leaving: 3, successors: { v2: 0 } },
+  ],
   ['brings the old pool back', [SWAPPED, stored('v2', 3, 'XYZ')], [pool('web', 3)], undefined],
   [
     'lists another machine in place of one',
@@ -61,6 +71,14 @@ test.each<[string, StoredPool[], MachineSetDraft[], object | undefined]>([
   ],
 ])('a sync that %s records only the new workers that old ones must wait for', (_, before, after, swap) => {
   expect(turnoverAfterSync(before, after).get('web')?.swap).toEqual(swap);
+});
+
+test.each([
+  ['replaces the old pool', [fromZero], 1],
+  ['stands beside the old pool', [pool('web', 3), fromZero], 0],
+  ['comes with another successor', [pool('v3', 3), fromZero], 0],
+])('a new pool that autoscales from zero and %s starts with the expected target', (_, after, target) => {
+  expect(firstTargetOf([WEB], after)).toBe(target);
 });
 
 test('a pool keeps its first class through later changes, and its pace after its removal', () => {

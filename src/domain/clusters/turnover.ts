@@ -39,9 +39,14 @@ interface PoolChange {
   readonly grows: boolean;
 }
 
-function compare(name: string, was: StoredPool | undefined, is: MachineSetDraft | undefined): PoolChange {
+function compare(
+  name: string,
+  was: StoredPool | undefined,
+  is: MachineSetDraft | undefined,
+  first: number,
+): PoolChange {
   const { machines = [], replicas = 0, source } = was ?? {};
-  const wanted = is === undefined ? 0 : replicasAfterSync(is, replicas);
+  const wanted = is === undefined ? 0 : replicasAfterSync(is, was?.replicas ?? first);
   const named = is?.source.kind === 'machines' ? is.source.machineIds : undefined;
   const staying = machines.filter(({ id }) => named?.includes(id) ?? is !== undefined);
   const isUnlimited = is?.source.kind === 'class' && is.source.size === 'unlimited';
@@ -56,17 +61,31 @@ function compare(name: string, was: StoredPool | undefined, is: MachineSetDraft 
   };
 }
 
+function compareAll(
+  stored: readonly StoredPool[],
+  sets: readonly MachineSetDraft[],
+  firstTarget: number,
+): PoolChange[] {
+  const before = new Map(stored.map((pool) => [pool.name, pool]));
+  const after = new Map(sets.filter(({ role }) => role === 'worker').map((set) => [set.name, set]));
+  return [...new Set([...before.keys(), ...after.keys()])].map((name) =>
+    compare(name, before.get(name), after.get(name), firstTarget),
+  );
+}
+
+/** The target of a new autoscaled pool. It starts with a worker if old ones leave and have no other successor to wait for. */
+export function firstTargetOf(stored: readonly StoredPool[], sets: readonly MachineSetDraft[]): number {
+  const changes = compareAll(stored, sets, 0);
+  return changes.some(({ leaving }) => leaving > 0) && !changes.some(({ grows }) => grows) ? 1 : 0;
+}
+
 /** The turnover of each pool after a sync, by name. `first` are the machines that the sync's user chose for removal. */
 export function turnoverAfterSync(
   stored: readonly StoredPool[],
   sets: readonly MachineSetDraft[],
   first: readonly string[] = [],
 ): Map<string, Turnover> {
-  const before = new Map(stored.map((pool) => [pool.name, pool]));
-  const after = new Map(sets.filter(({ role }) => role === 'worker').map((set) => [set.name, set]));
-  const changes = [...new Set([...before.keys(), ...after.keys()])].map((name) =>
-    compare(name, before.get(name), after.get(name)),
-  );
+  const changes = compareAll(stored, sets, firstTargetOf(stored, sets));
   const growing = changes.filter(({ grows }) => grows);
   const unfinished = changes.filter(({ ready, wanted }) => ready < wanted);
   return new Map(

@@ -2,7 +2,7 @@
  * Tracks how long, and over how many probes, each part of a machine has been failing. One probe decides nothing: every
  * step that reboots, wipes or replaces a machine, or skips a backup, needs a confirmed outage.
  */
-import { hasMachineFault, type MachineRole } from './evaluate-machine-health';
+import { hasMachineFault, lacksNode, type MachineRole } from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
 
 /** The default of `MACHINE_OUTAGE_SECONDS`. A shorter outage is usually a reboot or a network problem. */
@@ -21,7 +21,7 @@ export interface Outage {
 
 type Check = (facts: MachineFacts, role: MachineRole) => boolean;
 
-const isTalosDown = ({ contact }: MachineFacts): boolean =>
+export const isTalosDown = ({ contact }: MachineFacts): boolean =>
   contact === 'unreachable' || contact === 'foreign';
 
 /** Neither API of the machine answers. An answer from another cluster's machine at its address does not count. */
@@ -46,6 +46,8 @@ const CHECKS = {
     (etcd?.leaderId === undefined || etcd.isLearner || etcd.alarms.some((alarm) => alarm !== 'NOSPACE')),
   /** The etcd member has no leader, and its machine knows no other machine. */
   discovery: ({ seesOnlyItself }) => seesOnlyItself === true,
+  /** Kubernetes says that the Node is not Ready, or the machine has none. A silent Talos API says nothing about it. */
+  node: (facts) => facts.nodeReady === false || lacksNode(facts),
   /** Any check fails that the cluster's users cannot make fail through Kubernetes. */
   machine: hasMachineFault,
 } satisfies Readonly<Record<string, Check>>;

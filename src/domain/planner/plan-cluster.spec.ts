@@ -208,6 +208,7 @@ describe('building a cluster', () => {
 describe('shrinking', () => {
   const workers = { id: 'workers', name: 'workers', role: 'worker', replicas: 0 } as const;
   const living = (): SnapshotBuilder => aCluster(1).with({ bootstrappedAt: T0 }).machine('a', 'ready');
+  const drain = { startedAt: T0, triedAt: T0, left: [], endedAt: T0 };
   test.each<Row>([
     {
       name: 'a set removed from the template releases its machines',
@@ -217,18 +218,18 @@ describe('shrinking', () => {
       steps: ['RequestDeprovision w'],
     },
     {
-      name: 'a departing worker is reset before it is deprovisioned',
+      name: 'a drained worker is reset before it is deprovisioned',
       given: living()
         .set({ ...workers, sourceKind: 'class' })
-        .machine('w', 'ready', { setId: 'workers' })
+        .machine('w', 'ready', { setId: 'workers', drain })
         .leaving('w'),
       steps: ['ResetMachine w'],
     },
     {
-      name: 'a worker that the template no longer lists is wiped',
+      name: 'a drained worker that the template no longer lists is wiped',
       given: living()
         .set({ ...workers, sourceKind: 'machines' })
-        .bare('w', 'ready', { setId: 'workers' }),
+        .bare('w', 'ready', { setId: 'workers', drain }),
       steps: ['ResetMachine w'],
     },
     {
@@ -254,7 +255,7 @@ describe('shrinking', () => {
       given: living()
         .at(later(silentMs))
         .set({ ...workers, sourceKind: 'machines' })
-        .bare('w', 'down', { setId: 'workers', history: { unhealthySince: T0 } }),
+        .bare('w', 'down', { setId: 'workers', drain, history: { unhealthySince: T0 } }),
       steps,
     })),
     {

@@ -29,6 +29,23 @@ export const previewApprovedDeletion = (machine: string): Consequence[] => [
 ];
 
 /** Previews a forced removal without the provider. */
+export const previewSkippedDrain = (machine: string): Consequence[] => [
+  {
+    what: `${machine} is wiped without a drain: its pods stop at once, whatever their disruption budgets say`,
+    destructive: true,
+  },
+];
+
+export const previewSuccession = (machine: string, maxSurge: number): Consequence[] => [
+  harmless(
+    maxSurge === 0
+      ? 'a new worker joins afterwards, because the pool has maxSurge: 0'
+      : 'a new worker joins first, and nothing is drained until it is Ready',
+  ),
+  harmless(`${machine} is drained within its disruption budgets`),
+  { what: `${machine} is wiped and released`, destructive: true },
+];
+
 export function previewForcedEnd({
   machine,
   cluster,

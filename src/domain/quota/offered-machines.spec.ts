@@ -9,7 +9,8 @@ const HOLDINGS: readonly ClassHolding[] = [
 test.each([
   { change: 'scaling up', sets: [{ set: 'a', wanted: 5 }], machines: 7 },
   { change: 'scaling down before the machines are destroyed', sets: [{ set: 'a', wanted: 1 }], machines: 5 },
-  { change: 'replacing a pool with another', sets: [{ set: 'c', wanted: 3 }], machines: 8 },
+  { change: 'replacing a pool with another', sets: [{ set: 'c', wanted: 3 }], machines: 5 },
+  { change: 'replacing a pool with a larger one', sets: [{ set: 'c', wanted: 4 }], machines: 6 },
 ])('$change counts as $machines machines', ({ sets, machines }) => {
   const after = withWanted(
     HOLDINGS,

@@ -13,11 +13,18 @@ export interface ClassHolding {
   readonly held: number;
 }
 
-/** A removed machine counts until it is destroyed, so pausing a cluster and scaling it down frees no quota. */
-export const countMachines = (holdings: readonly ClassHolding[], className: string): number =>
-  holdings
-    .filter((holding) => holding.className === className)
-    .reduce((sum, { wanted, held }) => sum + Math.max(wanted, held), 0);
+/**
+ * A removed machine counts until it is destroyed, so pausing a cluster and scaling it down frees no quota. Within a cluster,
+ * new workers take the place of old ones: their requests wait until the quota has room.
+ */
+export function countMachines(holdings: readonly ClassHolding[], className: string): number {
+  const clusters = new Map<string, { wanted: number; held: number }>();
+  for (const { cluster, wanted, held } of holdings.filter((holding) => holding.className === className)) {
+    const sum = clusters.get(cluster) ?? { wanted: 0, held: 0 };
+    clusters.set(cluster, { wanted: sum.wanted + wanted, held: sum.held + held });
+  }
+  return [...clusters.values()].reduce((sum, { wanted, held }) => sum + Math.max(wanted, held), 0);
+}
 
 /** The holdings after a sync gives one cluster these sets. */
 export function withWanted(

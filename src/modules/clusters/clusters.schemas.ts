@@ -224,7 +224,7 @@ export const ClusterMachineView = z
     marks: z
       .array(z.strictObject({ kind: z.enum(MARK_KINDS), by: z.string(), at: Time, reason: z.string() }))
       .describe(
-        'lock: no changes. keep: no automatic replacement. replace: replacement requested. end: removal forced. restart-kubelet, reboot, power-cycle: repair requested.',
+        'lock: no changes. keep: no automatic replacement. replace: replacement requested. end: removal forced. skip-drain: removal without a drain forced. restart-kubelet, reboot, power-cycle: repair requested.',
       ),
     createdAt: Time,
     updatedAt: Time,

@@ -136,10 +136,15 @@ function admitGrowth(offer: VisibleOffer, after: readonly ClassHolding[]): void 
     return;
   }
   if (wanted > limit) {
+    const asked = countMachines(
+      after.map((holding) => ({ ...holding, held: 0 })),
+      name,
+    );
+    const old = asked < wanted ? ', counting removed workers until they are destroyed' : '';
     throw new DomainError(
       'limited',
       'QUOTA_EXCEEDED',
-      `the quota is ${limit} machines of class ${name}; ${wanted} requested`,
+      `the quota is ${limit} machines of class ${name}; ${wanted} requested${old}`,
     );
   }
   if (!isOfferSafe(offer)) {

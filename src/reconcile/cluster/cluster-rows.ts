@@ -40,6 +40,7 @@ import type {
 import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';
+import type { MachineQuota } from '../../domain/quota/machine-quotas';
 import type { Condition } from '../../domain/shared/condition';
 import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import type { MoveView } from '../../domain/planner/model/move-view';
@@ -210,6 +211,7 @@ export interface ClusterRows {
   readonly sets: readonly MachineSetView[];
   readonly requests: readonly MachineRequestView[];
   readonly machines: readonly MachineRow[];
+  readonly quotas?: readonly MachineQuota[];
   readonly named: readonly NamedMachineRow[];
   readonly remediations: readonly RemediationView[];
   readonly marks: readonly MarkRow[];

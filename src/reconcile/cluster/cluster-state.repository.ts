@@ -1,5 +1,4 @@
 /** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
-import type { StepOf } from '../../domain/planner/model/cluster-step';
 import type { ServingApproval } from '../../domain/metrics-server/serving-certificates';
 import type { PortRange } from '../../domain/clusters/gateway-ports';
 import type { ConfigChange } from '../../domain/machines/config-change';
@@ -7,7 +6,7 @@ import type { MachineFacts } from '../../domain/machines/machine-facts';
 import type { MachineHistory } from '../../domain/machines/machine-history';
 import type { Repair } from '../../domain/machines/repair';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
-import type { GateReason, RemediationOutcome } from '../../domain/planner/model/cluster-step';
+import type { GateReason, RemediationOutcome, StepOf } from '../../domain/planner/model/cluster-step';
 import type {
   BackupView,
   BlockedDrain,
@@ -166,12 +165,12 @@ export abstract class ClusterStateRepository {
     replicas: number,
     shape: MachineShape,
   ): Promise<void>;
-  /** Creates machine requests until the set has the given number of active ones, and never more. */
+  /** Creates machine requests until the set has the given number of active ones, or its tenant's quotas are used up. */
   abstract createRequests(
     lease: Lease,
     cluster: ClusterRow,
     set: MachineSetView,
-    alive: number,
+    growth: Pick<StepOf<'CreateRequests'>, 'alive' | 'surge'>,
   ): Promise<void>;
   abstract allocateMachine(
     lease: Lease,

@@ -72,9 +72,7 @@ export async function executeStep(
   const { cluster } = rows;
   const tools = withOperatorPatchHidden(ports, cluster);
   const { store, secrets, now } = tools;
-  if ('skippedBackup' in step && step.skippedBackup !== undefined) {
-    await store.recordEvent(lease, { type: 'Warning', reason: 'BackupSkipped', message: step.skippedBackup });
-  }
+  await warnOfSkips(tools, step, lease);
   switch (step.type) {
     case 'CreateSecrets':
       return createSecrets(tools, rows);
@@ -94,7 +92,7 @@ export async function executeStep(
     case 'AbandonMachines':
       return abandonMachines(tools, step, rows, lease);
     case 'CreateRequests':
-      return store.createRequests(lease, cluster, findSet(rows, step.setId), step.alive);
+      return store.createRequests(lease, cluster, findSet(rows, step.setId), step);
     case 'AllocateMachine':
       return store.allocateMachine(lease, cluster, step.machineId, step.setId, step.hostname);
     case 'ApplyConfig':
@@ -254,6 +252,15 @@ export async function executeStep(
       return store.deleteCluster(lease, cluster);
     default:
       return assertNever(step);
+  }
+}
+
+async function warnOfSkips({ store }: StepTools, step: ClusterStep, lease: Lease): Promise<void> {
+  if ('skippedBackup' in step && step.skippedBackup !== undefined) {
+    await store.recordEvent(lease, { type: 'Warning', reason: 'BackupSkipped', message: step.skippedBackup });
+  }
+  if ('skippedDrain' in step && step.skippedDrain !== undefined) {
+    await store.recordEvent(lease, { type: 'Warning', reason: 'DrainSkipped', message: step.skippedDrain });
   }
 }
 

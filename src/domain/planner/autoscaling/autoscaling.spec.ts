@@ -53,7 +53,7 @@ describe('removing Nodes', () => {
     ['is locked', { locked: true }],
     ['is excluded from replacement', { kept: word }],
     ['is being upgraded or reconfigured', { configChange: A_CONFIG_CHANGE }],
-    ['is starting or being repaired', { replacementAsked: word }],
+    ['is starting or being repaired', { replacementAsked: word, history: {} }],
     ['is starting or being repaired', { facts: { contact: 'unreachable' } }],
     ['is starting or being repaired', { facts: { contact: 'maintenance' }, history: {} }],
   ])('keeps a machine that %s, and removes the other', (why, marks) => {

@@ -10,7 +10,7 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { nodeNameOf } from '../../machines/reported-names';
-import { countQueued, poolRequests } from '../observe/supply/observe-turnover';
+import { countQueued, poolRequests, poolsGivingWayTo } from '../observe/supply/observe-turnover';
 import { whyHeld } from './protect-machine';
 
 /** How many more machines a tenant may have. */
@@ -49,7 +49,10 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
     }
     const { room, cap } = roomFor(set, headroom);
     // With both limits at the target, the autoscaler drains no Node and asks for none.
-    const minSize = isHeld || countQueued(snapshot, set) > 0 ? replicas : autoscale.min;
+    const minSize =
+      isHeld || countQueued(snapshot, set) > 0
+        ? replicas
+        : Math.max(autoscale.min, successorsNeeded(snapshot, set));
     const maxSize =
       isHeld || startsUnasked(snapshot, set)
         ? replicas
@@ -66,6 +69,10 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
     ];
   });
 }
+
+/** A pool that the autoscaler emptied would no longer be waited for, and the old workers would leave without a successor. */
+const successorsNeeded = (snapshot: ClusterSnapshot, set: MachineSetView): number =>
+  poolsGivingWayTo(snapshot, set).length > 0 ? Math.min(1, set.replicas) : 0;
 
 /** A machine that has not started within this time no longer keeps its pool from growing. */
 const START_MS = 10 * 60_000;

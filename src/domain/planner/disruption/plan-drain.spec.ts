@@ -1,7 +1,7 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import type { NodeDrain } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
-import { DRAIN_RETRY_MS, DRAIN_LIMIT_MS, NO_API_LIMIT_MS } from './plan-drain';
+import { DRAIN_RETRY_MS, DRAIN_LIMIT_MS } from './plan-drain';
 
 const NOW = later(3_600_000);
 const ago = (ms: number): Date => new Date(NOW.getTime() - ms);
@@ -73,7 +73,9 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
   },
   {
     name: 'a drain ends at its timeout',
-    given: living('abcd').marked('d', begun(DRAIN_LIMIT_MS)).leaving('d', leaving),
+    given: living('abcd')
+      .marked('d', begun(DRAIN_LIMIT_MS, { triedAt: NOW }))
+      .leaving('d', leaving),
     steps: ['GiveUpDrain d'],
   },
   {
@@ -87,27 +89,6 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     name: 'a machine without a Node is not drained',
     given: living('abcd').seen('d', { nodeReady: undefined }).leaving('d', leaving),
     steps: ['LeaveEtcd d'],
-  },
-  {
-    name: 'a machine with a dead kubelet is not drained',
-    given: living('abcd').seen('d', { nodeReady: false }).leaving('d', leaving),
-    steps: ['LeaveEtcd d'],
-  },
-  {
-    name: 'a drain waits for an unavailable API server',
-    given: living('a')
-      .seen('a', { kubernetesReady: false })
-      .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 0 })
-      .leaving('w', leaving),
-    steps: [],
-  },
-  {
-    name: 'a drain waits for an API server for one minute at most',
-    given: living('a')
-      .seen('a', { kubernetesReady: false })
-      .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 0 })
-      .leaving('w', { ...leaving, deprovisionRequestedAt: ago(NO_API_LIMIT_MS) }),
-    steps: ['ResetMachine w'],
   },
   {
     name: 'deleting a cluster drains nothing',

@@ -1,12 +1,11 @@
 /**
- * Drains a machine before it goes down, within disruption budgets and a time limit, and uncordons machines that stay.
+ * Drains a machine before it reboots, within disruption budgets and a time limit, and uncordons machines that stay.
  * The platform's own upgrades and reboots are deferred if a budget still blocks them at the limit.
- * A worker that a new one replaces waits for its budgets without a limit.
- * A machine without a Node or a working kubelet is not drained.
+ * A machine without a Node or a working kubelet reboots without a drain. See `plan-removal-drain.ts` for removals.
  */
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
-import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
+import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import {
   activeMachines,
   controlPlaneSet,
@@ -15,7 +14,7 @@ import {
   type NodeDrain,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { step, type ClusterStep } from '../model/cluster-step';
+import { step, type ClusterStep, type StepOf } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/changes/observe-talos-versions';
 import { haltedRollouts, waitsForReboot } from '../observe/changes/config-status';
@@ -27,66 +26,68 @@ import {
   holdsTenantChange,
   isPlatformWork,
 } from '../observe/changes/platform-work';
-import { isBeingReplaced } from '../observe/supply/observe-turnover';
 import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/changes/upgrade-hold';
 
 /** How long a drain may take, unless the machine's set has another limit. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
 /** Delay between pod eviction attempts. A PodDisruptionBudget allows more evictions once other pods become ready. */
 export const DRAIN_RETRY_MS = 5_000;
-/** How long a drain waits for an available API server. */
-export const NO_API_LIMIT_MS = 60_000;
+/** How long the drain before a reboot waits for an available API server. */
+const NO_API_LIMIT_MS = 60_000;
 
-/**
- * Plans the drain of a machine; undefined once it is done. `since` is when the machine was first due to go down, and
- * `reboot` is why, if it is to come back.
- */
+export const AWAITS_API = 'the drain is waiting for the Kubernetes API';
+
+/** Plans the drain before a reboot; undefined once it is done. `since` is when the machine was first due to go down. */
 export function drainFirst(
   snapshot: ClusterSnapshot,
   machine: MachineView,
   since: Date,
-  reboot?: BlockedDrain['kind'],
+  reboot: BlockedDrain['kind'],
 ): Decision | undefined {
-  const { id: machineId, hostname, drain, facts } = machine;
-  const { now } = snapshot;
-  const ago = (at: Date): number => now.getTime() - at.getTime();
-  const holds = `${hostname} is being drained`;
-  const wait = (message: string): Decision => ({ steps: [], holds, waiting: [{ on: hostname, message }] });
+  const { drain, facts } = machine;
   const isServing = facts?.contact === 'configured' && facts.nodeReady === true;
   if (drain?.endedAt !== undefined || !isServing) {
     return undefined;
   }
   const end = drain && endDrain(snapshot, machine, drain, reboot);
   if (end !== undefined) {
-    return { steps: [end], holds, waiting: [] };
+    return draining(machine, { steps: [end], waiting: [] });
   }
   const peer = findApiServer(snapshot, machine);
   if (peer === undefined) {
-    const mayReturn = drain !== undefined || (hasPeers(snapshot, machine) && ago(since) < NO_API_LIMIT_MS);
-    return mayReturn ? wait('the drain is waiting for the Kubernetes API') : undefined;
+    const isEarly = snapshot.now.getTime() - since.getTime() < NO_API_LIMIT_MS;
+    const mayReturn = drain !== undefined || (hasPeers(snapshot, machine) && isEarly);
+    return mayReturn ? draining(machine, waitingFor(machine.hostname, AWAITS_API)) : undefined;
   }
-  if (drain !== undefined && ago(drain.triedAt) < DRAIN_RETRY_MS) {
-    return wait(describeWait(drain));
+  return evictPods(snapshot, machine, { viaMachineId: peer.id });
+}
+
+export const draining = ({ hostname }: MachineView, next: Contribution): Decision => ({
+  ...next,
+  holds: `${hostname} is being drained`,
+});
+
+/** Plans the next attempt to evict a machine's pods, or waits until it is due. */
+export function evictPods(
+  { now }: ClusterSnapshot,
+  machine: MachineView,
+  terms: Pick<StepOf<'DrainNode'>, 'viaMachineId' | 'awaitsVolumes'>,
+): Decision {
+  const { id: machineId, hostname, drain } = machine;
+  if (drain !== undefined && now.getTime() - drain.triedAt.getTime() < DRAIN_RETRY_MS) {
+    return draining(machine, waitingFor(hostname, describeWait(drain)));
   }
   const because = 'the node must be drained before it goes down';
-  const fields = {
-    machineId,
-    viaMachineId: peer.id,
-    ...(reboot === undefined && { awaitsVolumes: true as const }),
-  };
-  return { steps: [step('DrainNode', hostname, because, fields)], holds, waiting: [] };
+  return draining(machine, {
+    steps: [step('DrainNode', hostname, because, { machineId, ...terms })],
+    waiting: [],
+  });
 }
 
 const describeWait = (drain: NodeDrain): string =>
   drain.failure === undefined
     ? `waiting to evict ${listed(drain.left)}${blockedBy(drain)}`
     : `cannot drain the node: ${drain.failure}`;
-
-/** A failed attempt does not show that the budgets are satisfied. */
-export const isHeldByBudget = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.drain?.endedAt === undefined &&
-  ((machine.drain?.budgets?.length ?? 0) > 0 || machine.drain?.failure !== undefined) &&
-  isBeingReplaced(snapshot, machine);
 
 export const drainLimitOf = ({ sets }: ClusterSnapshot, { setId }: MachineView): number =>
   sets.find(({ id }) => id === setId)?.drainLimitMs ?? DRAIN_LIMIT_MS;
@@ -96,21 +97,15 @@ function endDrain(
   snapshot: ClusterSnapshot,
   machine: MachineView,
   drain: NodeDrain,
-  reboot: BlockedDrain['kind'] | undefined,
+  reboot: BlockedDrain['kind'],
 ): ClusterStep | undefined {
   const { id: machineId, hostname } = machine;
-  const { startedAt, blockedAt, budgets = [] } = drain;
-  // The pods that a budget held back get the whole time to stop.
-  const isReplaced = reboot === undefined && isBeingReplaced(snapshot, machine);
-  const countedFrom = isReplaced ? (blockedAt ?? startedAt) : startedAt;
-  const keepsBudgets = reboot !== undefined && isPlatformWork(snapshot, machine, reboot);
+  const { startedAt, budgets = [] } = drain;
+  const keepsBudgets = isPlatformWork(snapshot, machine, reboot);
   const isForced = keepsBudgets && areBudgetsOverridden(snapshot, reboot);
   const ownLimitMs = drainLimitOf(snapshot, machine);
   const limitMs = isForced ? Math.min(ownLimitMs, DRAIN_LIMIT_MS) : ownLimitMs;
-  if (
-    snapshot.now.getTime() - countedFrom.getTime() < limitMs ||
-    (isReplaced && isHeldByBudget(snapshot, machine))
-  ) {
+  if (snapshot.now.getTime() - startedAt.getTime() < limitMs) {
     return undefined;
   }
   const because = describeTimeout(drain, limitMs);
@@ -120,7 +115,7 @@ function endDrain(
   return deferDrain(snapshot, machine, { kind: reboot, budgets }, because);
 }
 
-function describeTimeout(drain: NodeDrain, limitMs: number): string {
+export function describeTimeout(drain: NodeDrain, limitMs: number): string {
   const cause = drain.failure === undefined ? '' : `: ${drain.failure}`;
   const limit = limitMs % 60_000 === 0 ? counted(limitMs / 60_000, 'minute') : `${limitMs / 1000} seconds`;
   return `${listed(drain.left)} could not be evicted within ${limit}${blockedBy(drain)}${cause}`;
@@ -172,18 +167,6 @@ const hasPeers = (snapshot: ClusterSnapshot, { id }: MachineView): boolean =>
   snapshot.machines.some((m) => m.setId === controlPlaneSet(snapshot)?.id && m.id !== id && !m.gone);
 
 const listed = (pods: readonly string[]): string => (pods.length === 0 ? 'the pods' : firstFew(pods));
-
-/** Drains a worker before the reset step of its teardown. */
-export function withDrain(
-  snapshot: ClusterSnapshot,
-  machine: MachineView,
-  since: Date,
-  end: Contribution,
-): Contribution {
-  return end.steps.some((s) => s.type === 'ResetMachine')
-    ? (drainFirst(snapshot, machine, since) ?? end)
-    : end;
-}
 
 /** Uncordons drained machines that are back, or no longer due to go down. */
 export function planUncordon(snapshot: ClusterSnapshot): Contribution {

@@ -21,7 +21,7 @@ import {
 } from '../observe/etcd/leaving-machines';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { planMachineTeardown, planRequestTeardown, planWipe } from '../disruption/plan-machine-teardown';
-import { drainFirst } from '../disruption/plan-drain';
+import { withDrain } from '../disruption/plan-removal-drain';
 import { planScaleDown } from './plan-scale-down';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 import { isBootstrapAbandoned } from '../observe/etcd/observe-bootstrap';
@@ -157,7 +157,7 @@ function nextToLeave(
 function leave(
   snapshot: ClusterSnapshot,
   membership: Extract<Membership, { known: true }>,
-  { machine, memberId, requestedAt }: Candidate,
+  { machine, memberId }: Candidate,
 ): Decision {
   const { now } = snapshot;
   const { id: machineId, hostname, facts, removal } = machine;
@@ -172,14 +172,10 @@ function leave(
     );
   }
   if (answers && !isLearner && now.getTime() - triedSince.getTime() < LEAVE_LIMIT_MS) {
-    // Drain the machine before it leaves etcd, while its kubelet can still reach an API server.
-    const drain = drainFirst(snapshot, machine, requestedAt);
-    if (drain !== undefined) {
-      return drain;
-    }
     const fields = { machineId, memberId, forfeitLeadership: isLeader(machine) };
     const leaving = step('LeaveEtcd', hostname, 'being removed; etcd keeps its quorum', fields);
-    return { steps: [{ ...leaving, disruptive: true }], waiting: [] };
+    // Drain the machine before it leaves etcd, while its kubelet can still reach an API server.
+    return withDrain(snapshot, machine, { steps: [{ ...leaving, disruptive: true }], waiting: [] });
   }
   // Until its outage is confirmed, the machine may still return and leave etcd by itself.
   if (!machine.gone && !answers && !hasOutage(machine, 'etcd')) {
@@ -197,5 +193,5 @@ function leave(
   }
   const because = isLearner ? 'the learner was never promoted' : 'the machine cannot leave etcd gracefully';
   const removing = step('RemoveMember', hostname, because, { memberId, viaMachineId: peer.id });
-  return { steps: [{ ...removing, disruptive: true }], waiting: [] };
+  return withDrain(snapshot, machine, { steps: [{ ...removing, disruptive: true }], waiting: [] });
 }

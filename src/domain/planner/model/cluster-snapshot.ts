@@ -10,6 +10,7 @@ import type { Presence } from '../../machines/machine-presence';
 import type { Repair, RepairRequest } from '../../machines/repair';
 import type { ServingApproval } from '../../metrics-server/serving-certificates';
 import type { ProviderHealth } from '../../providers/evaluate-heartbeat';
+import type { MachineQuota } from '../../quota/machine-quotas';
 import type { VersionPart } from '../../version/resolve-versions';
 import type { RestartStage } from '../../kubernetes/restart-stages';
 import type { KubernetesComponent } from '../../kubernetes/components';
@@ -341,6 +342,7 @@ export interface MachineRequestView {
   /** No provider agent has claimed the machine request, so the provider has nothing to clean up. */
   readonly neverClaimed: boolean;
   readonly machineId?: string;
+  readonly offeredClass?: string;
   readonly deprovisionRequestedAt?: Date;
   readonly gateOpenedAt?: Date;
   /** The provider must not destroy the machine while it may be running. */
@@ -406,6 +408,8 @@ export interface MachineView extends Presence {
   /** A user excluded the machine from automatic replacement. */
   readonly kept?: Hold;
   readonly replacementAsked?: Hold;
+  /** A user forced the machine's removal to go on without a drain. */
+  readonly drainSkipAsked?: Hold | undefined;
   /** An operator's request to repair the machine. It stays until its outcome is known. */
   readonly repairAsked?: RepairRequest;
   readonly upgrade?: SentUpgrade;
@@ -600,6 +604,8 @@ export interface ClusterSnapshot {
   readonly sets: readonly MachineSetView[];
   readonly requests: readonly MachineRequestView[];
   readonly machines: readonly MachineView[];
+  /** The tenant's quotas. They are read only while a pool changes. */
+  readonly quotas?: readonly MachineQuota[] | undefined;
   readonly wanted: readonly WantedMachineView[];
   readonly unregistered: readonly UnregisteredSchematic[];
   readonly manifests: readonly ManifestView[];

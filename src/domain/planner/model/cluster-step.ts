@@ -2,6 +2,7 @@
 import type { MoveState } from './move-view';
 import type { KubernetesComponent } from '../../kubernetes/components';
 import type { Repair } from '../../machines/repair';
+import type { Predecessors } from '../../quota/machine-quotas';
 import type { MachineShape } from '../../sizes/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { BlockedDrain, ComponentFailure, EtcdUpkeep } from './cluster-snapshot';
@@ -15,6 +16,11 @@ type Of<T extends ClusterStepType, Fields = unknown> = Step & { readonly type: T
 export interface WithoutBackup {
   /** Why the step goes ahead without the backup that normally precedes it. It is reported in an event. */
   readonly skippedBackup?: string;
+}
+
+interface WithoutDrain {
+  /** Why the machine is removed although it was not drained. It is reported in an event. */
+  readonly skippedDrain?: string;
 }
 
 interface Checked {
@@ -49,8 +55,16 @@ export type ClusterStep =
     >
   /** Leaves machines of a lost site behind, and places the control plane with that site's successor. */
   | Of<'AbandonMachines', { readonly requestIds: readonly string[] }>
-  /** Creates machine requests until the set has the given number of active ones. */
-  | Of<'CreateRequests', { readonly setId: string; readonly requestSetId: string; readonly alive: number }>
+  /** Creates machine requests until the set has the given number of active ones, as far as the quotas allow. */
+  | Of<
+      'CreateRequests',
+      {
+        readonly setId: string;
+        readonly requestSetId: string;
+        readonly alive: number;
+        readonly surge: Predecessors;
+      }
+    >
   | Of<'AllocateMachine', { readonly machineId: string; readonly setId: string; readonly hostname: string }>
   | Of<
       'ApplyConfig',
@@ -114,10 +128,14 @@ export type ClusterStep =
   | Of<'MarkStrays', { readonly memberIds: readonly string[] }>
   | Of<
       'LeaveEtcd',
-      { readonly machineId: string; readonly memberId: string; readonly forfeitLeadership: boolean }
+      {
+        readonly machineId: string;
+        readonly memberId: string;
+        readonly forfeitLeadership: boolean;
+      } & WithoutDrain
     >
   /** Removes an etcd member that cannot leave by itself, through another member. */
-  | Of<'RemoveMember', { readonly memberId: string; readonly viaMachineId: string }>
+  | Of<'RemoveMember', { readonly memberId: string; readonly viaMachineId: string } & WithoutDrain>
   | Of<'RecordLeft', { readonly machineId: string }>
   | Of<'BeginEtcdUpkeep', { readonly cause: EtcdUpkeep['cause'] }>
   /** Makes an etcd learner a voter, as Talos would some time later. */
@@ -186,7 +204,7 @@ export type ClusterStep =
   | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId?: string }>
   /** Tries a refused deletion or uncordon of the target Node again. */
   | Of<'CleanUpNode', { readonly viaMachineId: string }>
-  | Of<'ResetMachine', { readonly machineId: string }>
+  | Of<'ResetMachine', { readonly machineId: string } & WithoutDrain>
   | Of<
       'UpgradeTalos',
       {
@@ -241,10 +259,10 @@ export type ClusterStep =
   | Of<'UpgradeKubeProxy', { readonly machineId: string; readonly version: string }>
   /** Records the outcome of a Kubernetes component's upgrade. `failure` is null on success. */
   | Of<'EndComponent', { readonly machineId: string; readonly failure: ComponentFailure | null }>
-  | Of<'OpenGate', { readonly requestId: string; readonly reason: GateReason }>
+  | Of<'OpenGate', { readonly requestId: string; readonly reason: GateReason } & WithoutDrain>
   /** Deletes a machine request's record. With `forced`, it does not wait for the provider to destroy the machine. */
   | Of<'ForgetRequest', { readonly requestId: string; readonly forced: boolean }>
-  | Of<'ReleaseMachine', { readonly machineId: string }>
+  | Of<'ReleaseMachine', { readonly machineId: string } & WithoutDrain>
   | Of<'ForgetMachineSet', { readonly setId: string }>
   | Of<'ApplyManifest', { readonly name: string; readonly viaMachineId: string }>
   | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>

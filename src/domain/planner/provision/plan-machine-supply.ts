@@ -1,17 +1,20 @@
 /** Supplies machines to each set: one request per replica, or one allocation per listed machine. */
+import { describeShortage } from '../../quota/machine-quotas';
 import { counted } from '../../shared/counted';
 import { describeSet } from '../../shared/display-labels';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { withDrain } from '../disruption/plan-drain';
+import { withDrain } from '../disruption/plan-removal-drain';
 import { planDecidedEnd, planMachineTeardown } from '../disruption/plan-machine-teardown';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
-import type { Contribution } from '../model/cluster-plan';
+import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import {
   type ClusterSnapshot,
   type MachineRequestView,
   type MachineSetView,
 } from '../model/cluster-snapshot';
 import { mustSuspendMove } from '../observe/supply/observe-move';
+import { findFullQuota, mayRemoveFirst, surgeFor } from '../observe/supply/observe-quota';
+import { maxSurgeOf, poolRequests } from '../observe/supply/observe-turnover';
 import { aliveRequests, wantedRequests } from '../observe/supply/observe-requests';
 import { chooseUnnamed, planRequestRemoval, wantedWorkers } from './plan-worker-removal';
 
@@ -72,8 +75,7 @@ function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribut
     const downSince = m.facts?.contact === 'unreachable' ? m.history.outages?.talos?.since : undefined;
     const since = downSince ?? (m.facts?.contact === 'maintenance' ? m.firstSeenAt : snapshot.now);
     const end = planMachineTeardown(snapshot, m, undefined, since);
-    // A listed worker's removal time is not recorded, so its drain does not wait for an unavailable API server.
-    return withNodeCleanup(snapshot, m, withDrain(snapshot, m, new Date(0), end));
+    return withNodeCleanup(snapshot, m, withDrain(snapshot, m, end));
   });
   return [...ends, { steps: [], waiting }];
 }
@@ -97,23 +99,42 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
           waiting: [],
         };
   }
-  const requestSetId = set.requestSet.id;
   const alive = aliveRequests(snapshot, set.id);
-  const steps = resize(set, set.requestSet);
-  const wanted = set.role === 'worker' ? wantedWorkers(snapshot, set) : wantedMembers(snapshot, set);
+  const growth = planGrowth(snapshot, set, set.requestSet.id);
   const removal = planRequestRemoval(snapshot, set);
-  if (alive.length < wanted) {
-    const because =
-      wanted > set.replicas
-        ? 'new machines replace those with an outdated spec'
-        : `${alive.length} of ${counted(set.replicas, 'machine is', 'machines are')} requested`;
-    steps.push(step('CreateRequests', set.name, because, { setId: set.id, requestSetId, alive: wanted }));
-  }
   return {
-    steps: [...steps, ...alive.flatMap(planDecidedEnd), ...removal.steps],
-    waiting: [...waitingForProvider(alive), ...removal.waiting],
+    steps: [
+      ...resize(set, set.requestSet),
+      ...growth.steps,
+      ...alive.flatMap(planDecidedEnd),
+      ...removal.steps,
+    ],
+    waiting: [...growth.waiting, ...waitingForProvider(alive), ...removal.waiting],
   };
 }
+
+function planGrowth(snapshot: ClusterSnapshot, set: MachineSetView, requestSetId: string): Contribution {
+  const alive = aliveRequests(snapshot, set.id);
+  const wanted = set.role === 'worker' ? wantedWorkers(snapshot, set) : wantedMembers(snapshot, set);
+  const full = findFullQuota(snapshot, set);
+  const isRolling = poolRequests(snapshot, set).old.length > 0;
+  if (full !== undefined && (alive.length < wanted || (isRolling && waitsForRoom(snapshot, set)))) {
+    return waitingFor(describeSet(set.name), `no new worker can be requested: ${describeShortage(full)}`);
+  }
+  if (alive.length >= wanted) {
+    return NOTHING;
+  }
+  const because =
+    wanted > set.replicas
+      ? 'new machines replace old ones'
+      : `${alive.length} of ${counted(set.replicas, 'machine is', 'machines are')} requested`;
+  const fields = { setId: set.id, requestSetId, alive: wanted, surge: surgeFor(snapshot, set) };
+  return { steps: [step('CreateRequests', set.name, because, fields)], waiting: [] };
+}
+
+/** Such a pool asks for no worker until an old one has left, and none may leave. */
+const waitsForRoom = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
+  maxSurgeOf(set) === 0 && !mayRemoveFirst(snapshot, set);
 
 /** A move that is about to be suspended adds no further member. */
 const wantedMembers = (snapshot: ClusterSnapshot, set: MachineSetView): number =>

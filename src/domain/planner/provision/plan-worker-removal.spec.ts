@@ -1,6 +1,7 @@
 import { later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import { ago, LATE, living } from '../../../../test/support/a-running-control-plane';
+import { ago, LATE, living, word } from '../../../../test/support/a-running-control-plane';
 import { listNodeGroups } from '../autoscaling/node-groups';
+import type { ClusterPlan } from '../model/cluster-plan';
 import type { MachineSetView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 
@@ -54,6 +55,12 @@ const swap = (
     set,
   );
 
+const die = (given: SnapshotBuilder, name: string): SnapshotBuilder =>
+  given
+    .with({ availableSince: T0 })
+    .seen(name, { contact: 'unreachable', nodeReady: false })
+    .marked(name, { history: { healthyAt: T0, unhealthySince: ago(180_000) } });
+
 const stepsOf = (given: SnapshotBuilder): string[] =>
   planCluster(given.build()).steps.flatMap((step) =>
     step.type === 'CreateRequests'
@@ -89,11 +96,8 @@ test.each<[string, SnapshotBuilder, string[]]>([
   ],
   ['a plain removal takes one worker at a time', pool(0, 'rrr'), ['remove w2']],
   ['and waits for the one that is being drained', pool(0, 'rrr').leaving('w2'), []],
-  [
-    'but not for one that is unreachable',
-    pool(0, 'rrr').leaving('w2').seen('w2', { contact: 'unreachable' }),
-    ['remove w1'],
-  ],
+  ['even if its Talos API hangs', pool(0, 'rrr').leaving('w2').seen('w2', { contact: 'unreachable' }), []],
+  ['but not for one that is dead', die(pool(0, 'rrr').leaving('w2'), 'w2'), ['remove w1']],
   [
     'deleteStrategy lets more go at once',
     pool(0, 'rrr', { turnover: { parallelism: 1000 } }),
@@ -127,6 +131,118 @@ test.each([
   expect(progress.at(-1)).toMatchObject({ name: 'Workers removed', state: 'running' });
 });
 
+describe('with a quota of three machines of the class small', () => {
+  const supply = { providerId: 'p', shape: { cpus: 2, memoryBytes: 4, diskBytes: 8 }, offeredClass: 'small' };
+  const NO_SURGE = { supply, maxSurge: 0 };
+  const small = (given: SnapshotBuilder): SnapshotBuilder => given.requested('w0', { offeredClass: 'small' });
+  const planWith = (given: SnapshotBuilder, held: number): ClusterPlan =>
+    planCluster({
+      ...given.build(),
+      quotas: [
+        { className: 'small', limit: 3, held },
+        { limit: 100, held },
+      ],
+    });
+
+  test.each<[string, number, SnapshotBuilder, string[], boolean]>([
+    ['a pool grows within it', 2, pool(3, 'rr', { supply }), ['CreateRequests'], false],
+    [
+      'a pool does not grow while a leaving worker fills it',
+      3,
+      pool(3, 'rrr', { supply }).leaving('w2'),
+      [],
+      true,
+    ],
+    ['a roll from another class gets no allowance', 3, pool(2, 'oo', { supply, maxSurge: 100 }), [], true],
+    [
+      'a swap within the class gets the allowance',
+      3,
+      small(swap('rrr', 3, '', { supply })),
+      ['CreateRequests'],
+      false,
+    ],
+    ['a swap gets no more than the allowance', 4, small(swap('rrr', 3, 's', { supply })), [], true],
+    [
+      'a swap with maxSurge: 0 removes a worker first',
+      3,
+      small(swap('rrr', 3, '', NO_SURGE)),
+      ['RequestDeprovision'],
+      true,
+    ],
+    ['but none whose successor it would refuse', 4, small(swap('rrr', 3, '', NO_SURGE)), [], true],
+    ['nor does a roll with maxSurge: 0', 3, pool(2, 'oo', NO_SURGE), [], true],
+  ])('%s, when the tenant has %i', (_, held, given, steps, namesQuota) => {
+    const plan = planWith(given, held);
+    expect(plan.steps.map(({ type }) => type).filter((type) => type.includes('Request'))).toEqual(steps);
+    expect(
+      plan.explain.waiting.some(({ message }) => message.includes('the quota is 3 machines of class small')),
+    ).toBe(namesQuota);
+  });
+
+  test.each([
+    [4, 'DrainNode'],
+    [5, 'GiveUpDrain'],
+  ])(
+    'a repaired worker with a long drain timeout, when the tenant has %i, gets %s after an hour',
+    (held, type) => {
+      const drain = { startedAt: T0, triedAt: ago(9_000), left: ['default/web'], budgets: ['default/web'] };
+      const given = small(pool(1, 'rr', { supply, drainLimitMs: 6 * 3_600_000 }))
+        .leaving('w0')
+        .marked('w0', { drain })
+        .remediated({ hostname: 'w0', setId: 'w', endedAt: LATE });
+      expect(planWith(given, held).steps).toMatchObject([{ type, target: 'w0' }]);
+    },
+  );
+});
+
+test('the autoscaler cannot empty a pool for which old workers wait', () => {
+  const headroom = { isSuspended: false, machines: 100, classes: new Map() };
+  const minSizeOf = (old: string): number | undefined =>
+    listNodeGroups(swap(old, 1, 's', { autoscale: { min: 0, max: 5 } }).build(), headroom)[0]?.minSize;
+  expect([minSizeOf('rrr'), minSizeOf('')]).toEqual([1, 0]);
+});
+
+describe('a request to replace the worker w0', () => {
+  const asked = (given: SnapshotBuilder): SnapshotBuilder => given.marked('w0', { replacementAsked: word });
+  const typesOf = (given: SnapshotBuilder): string[] =>
+    planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`);
+  const hung = { history: { healthyAt: T0, unhealthySince: T0 } };
+
+  test.each<[string, SnapshotBuilder, string[]]>([
+    ['first requests its successor', pool(1, 'r'), ['CreateRequests w']],
+    [
+      'does so too if its Talos API hangs',
+      pool(1, 'r').seen('w0', { contact: 'unreachable' }).marked('w0', hung),
+      ['CreateRequests w'],
+    ],
+    ['drains nothing while the successor starts', pool(1, 'rs'), []],
+    ['removes it when the successor is ready', pool(1, 'rr'), ['RequestDeprovision w0']],
+    ['removes it first with maxSurge: 0', pool(1, 'r', { maxSurge: 0 }), ['RequestDeprovision w0']],
+    [
+      'then requests nothing until it is destroyed',
+      pool(1, 'r', { maxSurge: 0 }).leaving('w0'),
+      ['DrainNode w0'],
+    ],
+    ['goes first in a roll, within the same surge', pool(2, 'oor'), ['RequestDeprovision w0']],
+    ['does not wait for a successor if it is dead', die(pool(1, 'r'), 'w0'), ['Remediate w0']],
+    ['is refused if it is protected', pool(1, 'r').marked('w0', { kept: word }), ['RefuseReplacement w0']],
+  ])('%s', (_, given, steps) => {
+    expect(typesOf(asked(given))).toEqual(steps);
+  });
+
+  test('says so when no successor can come', () => {
+    const given = asked(pool(1, 'r').request('w1', { setId: 'w', phase: 'Failed', givenUp: true }));
+    const { explain, complete } = planCluster(given.build());
+    expect(complete).toBe(false);
+    expect(explain.waiting).toEqual(
+      expect.arrayContaining([
+        { on: 'pool w', message: expect.stringMatching(/1 worker is to be replaced.*maxSurge: 0/) },
+        { on: 'w1', message: expect.stringContaining('the provider cannot create this machine') },
+      ]),
+    );
+  });
+});
+
 test('workers that a pool no longer lists are drained one at a time', () => {
   const given = living(1).set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'machines', replicas: 0 });
   ['x', 'y'].forEach((name) =>
@@ -152,6 +268,11 @@ describe('a drain that has taken an hour', () => {
       true,
     ],
     ['waits for a budget in a roll', pool(1, 'lr').marked('w0', { drain: blocked }), false],
+    [
+      'waits for a budget in a requested replacement',
+      pool(1, 'rr').leaving('w0').marked('w0', { drain: blocked, replacementAsked: word }),
+      false,
+    ],
     ['waits for a budget in a swap', swap('r', 1, 'r').leaving('w0').marked('w0', { drain: blocked }), false],
     [
       'gives a pod that a budget has just released its time to stop',

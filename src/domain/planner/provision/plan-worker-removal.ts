@@ -13,6 +13,7 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { mayRemoveFirst } from '../observe/supply/observe-quota';
 import { step } from '../model/cluster-step';
 import {
   countQueued,
@@ -27,17 +28,17 @@ import {
 
 const NO_SURGE = 'To remove an old worker first, set maxSurge: 0';
 
-/** How many requests a pool should have now, with those of its earlier class. */
+/** How many requests a pool should have now, with the old ones. */
 export function wantedWorkers(snapshot: ClusterSnapshot, set: MachineSetView): number {
   const { old } = poolRequests(snapshot, set);
   if (shrinksToo(snapshot, set)) {
     return old.length + set.replicas;
   }
   // An old machine uses its capacity until it is destroyed. A deletion that waits for a person holds nothing up.
-  const leaving = snapshot.requests.filter(
-    (r) =>
-      r.setId === set.id && r.outdated && r.deprovisionRequestedAt !== undefined && r.undecided === undefined,
-  );
+  const machines = machinesByRequest(snapshot);
+  const leaving = snapshot.requests
+    .filter((r) => r.setId === set.id && r.deprovisionRequestedAt !== undefined && r.undecided === undefined)
+    .filter((r) => r.outdated || machines.get(r.id)?.replacementAsked !== undefined);
   return set.replicas + Math.min(old.length, maxSurgeOf(set) - leaving.length);
 }
 
@@ -52,18 +53,25 @@ export function planRequestRemoval(snapshot: ClusterSnapshot, set: MachineSetVie
   }
   const machines = machinesByRequest(snapshot);
   const emptying = snapshot.requests.filter(
-    (r) => r.setId === set.id && r.deprovisionRequestedAt !== undefined && isEmptying(machines.get(r.id)),
+    (r) =>
+      r.setId === set.id &&
+      r.deprovisionRequestedAt !== undefined &&
+      isEmptying(snapshot, machines.get(r.id)),
   ).length;
   const queue = surplus.length > 0 ? surplus : old;
   const unused = queue.filter(({ id }) => isDispensable(machines.get(id)));
   const { count, waiting } =
     surplus.length > 0 ? paceRemoval(snapshot, set, emptying) : paceRoll(snapshot, set, emptying);
-  const because =
-    surplus.length > 0
-      ? `${describeSet(set.name)} has ${counted(surplus.length, 'machine')} more than the desired ${set.replicas}`
-      : `${describeSet(set.name)} has another machine class now`;
-  const remove = ({ id, name }: MachineRequestView): Contribution['steps'][number] =>
-    step('RequestDeprovision', name, because, { requestId: id });
+  const remove = ({ id, name, outdated }: MachineRequestView): Contribution['steps'][number] => {
+    const whyOld = outdated
+      ? `${describeSet(set.name)} has another machine class now`
+      : 'its replacement was requested';
+    const because =
+      surplus.length > 0
+        ? `${describeSet(set.name)} has ${counted(surplus.length, 'machine')} more than the desired ${set.replicas}`
+        : whyOld;
+    return step('RequestDeprovision', name, because, { requestId: id });
+  };
   return {
     steps: (unused.length > 0 ? unused : queue.slice(0, count)).map(remove),
     waiting: unused.length > 0 ? [] : waiting,
@@ -77,13 +85,14 @@ export function chooseUnnamed(
 ): { readonly machines: readonly MachineView[] } & Pick<Contribution, 'waiting'> {
   const all = unnamedWorkers(snapshot, set);
   const queue = queuedWorkers(snapshot, set).filter(
-    (machine) => !isDispensable(machine) && isEmptying(machine),
+    (machine) => !isDispensable(machine) && isEmptying(snapshot, machine),
   );
   const begun = all.filter((machine) => !queue.includes(machine));
   if (queue.length === 0) {
     return { machines: begun, waiting: [] };
   }
-  const { count, waiting } = paceRemoval(snapshot, set, begun.filter(isEmptying).length);
+  const emptying = begun.filter((machine) => isEmptying(snapshot, machine));
+  const { count, waiting } = paceRemoval(snapshot, set, emptying.length);
   return { machines: [...begun, ...queue.slice(0, count)], waiting };
 }
 
@@ -94,10 +103,11 @@ interface Pace extends Pick<Contribution, 'waiting'> {
 
 function paceRemoval(snapshot: ClusterSnapshot, set: MachineSetView, emptying: number): Pace {
   const free = Math.max(0, (set.turnover?.parallelism ?? 1) - emptying);
-  const { awaited, credit } = observeSwap(snapshot);
+  const { awaited, credit: earned } = observeSwap(snapshot);
   if (set.turnover?.swap === undefined || awaited.length === 0) {
     return { count: free, waiting: [] };
   }
+  const credit = earned + (awaited.some((pool) => mayRemoveFirst(snapshot, pool)) ? 1 : 0);
   const count = firstToGiveWay(snapshot) === set ? Math.min(free, Math.max(0, credit)) : 0;
   const pools = awaited.map(({ name }) => describeSet(name)).join(' and ');
   const advice = awaited.every((pool) => maxSurgeOf(pool) > 0) ? `. ${NO_SURGE} there` : '';
@@ -116,8 +126,11 @@ function paceRoll(snapshot: ClusterSnapshot, set: MachineSetView, emptying: numb
   const spare =
     shrinksToo(snapshot, set) && ready < set.replicas
       ? 0
-      : ready + old.length - set.replicas + (maxSurge === 0 ? 1 : 0);
+      : ready + old.length - set.replicas + (mayRemoveFirst(snapshot, set) ? 1 : 0);
   const count = Math.max(0, Math.min(spare, Math.max(1, maxSurge) - emptying));
-  const message = `${counted(old.length, 'worker has', 'workers have')} the earlier class, and each leaves when a new one is ready${maxSurge > 0 ? `. ${NO_SURGE}` : ''}`;
+  const which = old.every(({ outdated }) => outdated)
+    ? `${counted(old.length, 'worker has', 'workers have')} the earlier class`
+    : `${counted(old.length, 'worker is', 'workers are')} to be replaced`;
+  const message = `${which}, and each leaves when a new one is ready${maxSurge > 0 ? `. ${NO_SURGE}` : ''}`;
   return { count, waiting: spare > 0 ? [] : [{ on: describeSet(set.name), message }] };
 }

@@ -8,11 +8,12 @@ import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { oncePer } from '../../shared/once-per';
 import { awaitsProbes, describeQuorum, type Objection } from '../disruption/operator-requests';
 import type { Decision } from '../model/cluster-plan';
-import type {
-  ClusterSnapshot,
-  MachineSetView,
-  MachineView,
-  RemediationView,
+import {
+  activeMachines,
+  type ClusterSnapshot,
+  type MachineSetView,
+  type MachineView,
+  type RemediationView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { memberOf } from '../observe/etcd/leaving-machines';
@@ -35,6 +36,7 @@ import {
   needsRestartForWipe,
   type HealthProblem,
 } from '../observe/health/unhealthy-machines';
+import { awaitsSuccessor, mayAwaitSuccessor } from '../observe/supply/observe-turnover';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
@@ -60,7 +62,8 @@ export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => 
 });
 
 function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
-  const problems = [...healthProblems(snapshot, set)].sort(
+  const toRepair = healthProblems(snapshot, set).filter(({ machine }) => !awaitsSuccessor(snapshot, machine));
+  const problems = toRepair.sort(
     (a, b) =>
       Number(hasVote(membership, a)) - Number(hasVote(membership, b)) ||
       a.since.getTime() - b.since.getTime() ||
@@ -132,10 +135,11 @@ const countUnhealthy = (
 const QUORUM_REASONS: readonly string[] = ['QuorumLost', 'QuorumAtRisk', 'TooManyUnhealthy'];
 
 /** Explains why a request to replace the machine would not run now; undefined if it would. */
-export function objectToReplacement(
-  observed: ClusterSnapshot,
-  { id, setId }: MachineView,
-): Objection | undefined {
+export function objectToReplacement(observed: ClusterSnapshot, asked: MachineView): Objection | undefined {
+  const { id, setId } = asked;
+  if (mayAwaitSuccessor(observed, asked) && activeMachines(observed).includes(asked)) {
+    return undefined;
+  }
   const replacementAsked = { by: '', at: observed.now, reason: '' };
   const machines = observed.machines.map((m) => (m.id === id ? { ...m, replacementAsked } : m));
   const snapshot = { ...observed, machines };

@@ -11,7 +11,6 @@ import { observeKubernetes } from '../observe/changes/observe-kubernetes';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { blockedWork, describeBudgetHold, DISRUPTION_BUDGET } from '../observe/changes/platform-work';
-import { blockedBy, drainLimitOf, isHeldByBudget } from '../disruption/plan-drain';
 import { AWAITS_WIPE } from '../disruption/plan-machine-teardown';
 import { describeRejection, finalRejection, finalReverts } from '../observe/changes/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
@@ -26,6 +25,7 @@ import {
   adviseOnUnreplaced,
   adviseReplacement,
 } from './stuck-advice';
+import { stuckDrains } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
 import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
 import { TENANT_FLAG } from './ways-out';
@@ -47,7 +47,6 @@ export function findStuck(
     ...restoring(snapshot),
     ...halted(snapshot),
     ...blocked(snapshot),
-    ...heldByBudgets(snapshot),
     ...refusing(snapshot),
     ...halfInstalled(snapshot),
     ...undiscovered(snapshot),
@@ -58,6 +57,7 @@ export function findStuck(
   ];
   return [
     ...drafts.map((draft) => ({ ...draft, forceable: false })),
+    ...stuckDrains(snapshot),
     ...stuckInstallations(snapshot),
     ...unwiped(snapshot),
     ...snapshot.requests.flatMap((r) => stuckRequestOf(snapshot, r) ?? []),
@@ -198,26 +198,6 @@ function blocked(snapshot: ClusterSnapshot): Draft[] {
           ...(managed && { operatorAction }),
         },
       ];
-}
-
-/** Reports workers whose replacement a disruption budget has held for longer than a drain may take. */
-function heldByBudgets(snapshot: ClusterSnapshot): Draft[] {
-  return snapshot.machines.flatMap((machine) => {
-    const { drain, hostname } = machine;
-    const isLate =
-      drain !== undefined &&
-      snapshot.now.getTime() - drain.startedAt.getTime() >= drainLimitOf(snapshot, machine);
-    return isLate && drain.budgets?.length && isHeldByBudget(snapshot, machine)
-      ? {
-          kind: 'Machine',
-          name: hostname,
-          waitsFor: DISRUPTION_BUDGET,
-          since: drain.startedAt,
-          message: `its replacement waits${blockedBy(drain)}`,
-          action: 'Let the budget allow an eviction, or delete its pods on that Node yourself.',
-        }
-      : [];
-  });
 }
 
 const fixConfig = (cluster: string): string =>

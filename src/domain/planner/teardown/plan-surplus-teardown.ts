@@ -7,7 +7,7 @@ import {
   type MachineRequestView,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { withDrain } from '../disruption/plan-drain';
+import { withDrain } from '../disruption/plan-removal-drain';
 import { planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 
@@ -33,7 +33,7 @@ function planWorkerTeardown(
   const ofMachine =
     machine === undefined
       ? NOTHING
-      : withDrain(snapshot, machine, since, planMachineTeardown(snapshot, machine, request, since));
+      : withDrain(snapshot, machine, planMachineTeardown(snapshot, machine, request, since));
   const ofRequest = planRequestTeardown(request, machine !== undefined);
   return [ofMachine, machine === undefined ? ofRequest : withNodeCleanup(snapshot, machine, ofRequest)];
 }

@@ -125,7 +125,7 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
     withWorker(cluster({}, maintenance, more)).marked('w', { ...NEEDS_REBOOT, ...drainedFor(5) });
   const leaving = (minutes: number, limitMs?: number): SnapshotBuilder =>
     withWorker(cluster({}), limitMs)
-      .marked('w', drainedFor(minutes))
+      .marked('w', drainedFor(minutes + 1))
       .leaving('w', { neverClaimed: false, deprovisionRequestedAt: ago(1000) });
 
   test.each<[string, SnapshotBuilder, string]>([

@@ -1,4 +1,4 @@
-import type { GateReason, RemediationOutcome } from '../../../domain/planner/model/cluster-step';
+import type { GateReason, RemediationOutcome, StepOf } from '../../../domain/planner/model/cluster-step';
 import type {
   BlockedDrain,
   BootstrapManifests,
@@ -45,6 +45,7 @@ import { abandonMachines } from '../provision/abandon-machines';
 import { askRejoin } from '../provision/ask-rejoin';
 import { advanceMove } from '../provision/advance-move';
 import { assignGatewayPort } from '../provision/assign-gateway-port';
+import { withQuotas } from '../provision/read-machine-quotas';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
 import {
   deleteClusterRows,
@@ -89,7 +90,7 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
 
   async load(clusterId: string): Promise<ClusterRows | undefined> {
     const records = await readClusterRecords(this.prisma, clusterId);
-    return records && rowsOf(records);
+    return records && withQuotas(this.prisma, rowsOf(records));
   }
 
   writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void> {
@@ -124,8 +125,13 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.write(lease, (tx) => advanceMove(tx, cluster, step));
   }
 
-  createRequests(lease: Lease, cluster: ClusterRow, set: MachineSetView, alive: number): Promise<void> {
-    return this.write(lease, (tx) => addRequests(tx, cluster, set, alive));
+  createRequests(
+    lease: Lease,
+    cluster: ClusterRow,
+    set: MachineSetView,
+    { alive, surge }: Pick<StepOf<'CreateRequests'>, 'alive' | 'surge'>,
+  ): Promise<void> {
+    return this.write(lease, (tx) => addRequests(tx, cluster, set, alive, { surge }));
   }
 
   allocateMachine(

@@ -1,6 +1,8 @@
 import type { MachineRequestSet, Prisma } from '../../../generated/prisma/client';
 import { machineHostname } from '../../../domain/clusters/machine-hostname';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import { NO_PREDECESSORS, roomIn, type Predecessors } from '../../../domain/quota/machine-quotas';
+import { readMachineQuotas } from './read-machine-quotas';
 import { newId } from '../../../platform/ids';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
 import { json } from '../../../database/statements/json-columns';
@@ -8,26 +10,32 @@ import { isDeepStrictEqual } from 'node:util';
 
 type Tx = Prisma.TransactionClient;
 
-/**
- * Creates machine requests until the set has `wanted` of them, and returns the new IDs.
- * @param isNewSet is true for a set's first requests, which replace nothing.
- */
+interface RequestTerms {
+  /** These are a set's first requests, which replace nothing. */
+  readonly isNewSet?: true;
+  /** A remediation has just given up one machine, and gets one new machine whatever the quotas say. */
+  readonly isRemediation?: true;
+  readonly surge?: Predecessors;
+}
+
+/** Creates machine requests until the set has `wanted` of them or a quota is used up, and returns the new IDs. */
 export async function addRequests(
   tx: Tx,
   cluster: ClusterRow,
   set: MachineSetView,
   wanted: number,
-  isNewSet = false,
+  terms: RequestTerms = {},
 ): Promise<string[]> {
   const requestSet = await tx.machineRequestSet.findUnique({ where: { machineSetId: set.id } });
   if (requestSet === null) {
     return [];
   }
+  const room = await lockRoom(tx, cluster, set, terms);
   const { id: requestSetId, tenantId, providerId, shape } = await followClass(tx, requestSet, set);
   const removed =
     set.autoscale === undefined ? 0 : Math.max(0, set.replicas - (await lockTarget(tx, set.id)));
   const alive = await tx.machineRequest.count({ where: { requestSetId, deprovisionRequestedAt: null } });
-  const made = Array.from({ length: Math.max(0, wanted - removed - alive) }, () => newId());
+  const made = Array.from({ length: Math.max(0, Math.min(room, wanted - removed - alive)) }, () => newId());
   const { schematicId } = set;
   const spec = {
     shape,
@@ -35,7 +43,7 @@ export async function addRequests(
     schematicId,
     className: set.supply?.className,
   };
-  const repairs = isNewSet ? 0 : await countRepairs(tx, set, requestSetId);
+  const repairs = terms.isNewSet ? 0 : await countRepairs(tx, set, requestSetId);
   const orderedBy = cluster.tenantId;
   const common = {
     tenantId,
@@ -54,6 +62,29 @@ export async function addRequests(
     })),
   });
   return made;
+}
+
+/**
+ * Counts the machines that a set may get now. The tenant's other pools wait until the transaction ends. No quota limits a
+ * control plane, which has at most one machine more than a sync admitted.
+ */
+async function lockRoom(
+  tx: Tx,
+  { tenantId }: ClusterRow,
+  { role, supply }: MachineSetView,
+  { isRemediation, surge = NO_PREDECESSORS }: RequestTerms,
+): Promise<number> {
+  if (role === 'control-plane') {
+    return Infinity;
+  }
+  if (isRemediation) {
+    return 1;
+  }
+  // A sync takes its quota lock after it has locked the sets, so sharing that lock would deadlock.
+  await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('workers:' || ${tenantId}, 0))`;
+  const classNames = supply?.offeredClass === undefined ? [] : [supply.offeredClass];
+  const quotas = await readMachineQuotas(tx, tenantId, classNames);
+  return Math.min(...quotas.map((quota) => roomIn(quota, surge)));
 }
 
 /** Every later machine of a control plane keeps it alive. A pool's new machines are repairs as far as others are leaving. */
@@ -119,5 +150,5 @@ export async function addRequestSet(
       shape: supply.shape as unknown as Prisma.InputJsonValue,
     },
   });
-  await addRequests(tx, cluster, set, set.replicas, true);
+  await addRequests(tx, cluster, set, set.replicas, { isNewSet: true });
 }

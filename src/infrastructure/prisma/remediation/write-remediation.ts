@@ -80,7 +80,9 @@ export async function remediate(
   if (count === 0) {
     return;
   }
-  const [replacementRequestId = null] = await addRequests(tx, cluster, set, set.replicas);
+  const [replacementRequestId = null] = await addRequests(tx, cluster, set, set.replicas, {
+    isRemediation: true,
+  });
   const { tenantId, id: clusterId } = cluster;
   const row = { id: newId(), tenantId, clusterId, machineSetId: set.id, requestId, startedAt: at };
   await tx.remediation.create({

@@ -3,7 +3,7 @@ import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import type { Caller } from '../machines/admit-to-machine';
-import { admitToForcedEnd, refuseUnlessForceable } from '../machines/check-machine-end';
+import { admitToForcedEnd, awaitsDrain, refuseUnlessForceable } from '../machines/check-machine-end';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
@@ -12,7 +12,7 @@ import { existing, existingMachine } from '../existing-cluster';
 
 /**
  * Deletes a stuck machine's record without waiting for its provider; the machine may still exist. With `destroy`, it
- * approves a deletion for which the provider wants a person's word.
+ * approves a deletion for which the provider wants a person's word. If the removal waits for an API server, it skips only the drain.
  */
 export class ForceEnd extends Command<ClusterMachineRow> {
   constructor(
@@ -43,8 +43,10 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
       const found = await this.machines.findByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
       admitToForcedEnd(caller, cluster, machine);
+      const skipsDrain = !destroy && awaitsDrain(cluster, machine);
+      const kind = skipsDrain ? 'skip-drain' : 'end';
       // An approval expires, so it can be repeated.
-      if (!destroy && machine.marks.some(({ kind, isOverride }) => kind === 'end' && isOverride !== true)) {
+      if (!destroy && machine.marks.some((mark) => mark.kind === kind && mark.isOverride !== true)) {
         return machine;
       }
       refuseUnlessForceable(cluster, machine, destroy);
@@ -54,14 +56,14 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
         reason,
         ...(destroy && { isOverride: true as const }),
       };
-      const marked = await this.machines.mark(tx, machine, 'end', mark);
+      const marked = await this.machines.mark(tx, machine, kind, mark);
       await this.operations.announce(tx, cluster.id, machine.id);
       await this.audit.allowed(
         tx,
         invocation,
         'machine.force-end',
         `cluster/${cluster.name}/machine/${machine.name}`,
-        { reason, ...(destroy && { destroy }) },
+        { reason, ...(destroy && { destroy }), ...(skipsDrain && { skipsDrain }) },
       );
       return marked;
     });

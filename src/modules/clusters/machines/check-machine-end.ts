@@ -1,3 +1,4 @@
+import { KUBERNETES_API } from '../../../domain/planner/status/stuck-drains';
 import { DELETION_DECISION } from '../../../domain/planner/status/stuck-requests';
 import { DomainError } from '../../../domain/shared/errors';
 import type { OperationRow } from '../../operations/operation.repository';
@@ -18,6 +19,10 @@ export function admitToForcedEnd(caller: Caller, { stuck }: ClusterRow, machine:
   admitToMachine(caller, { resource: 'cluster-machine', verb: 'force-end' }, { ...machine, managed });
 }
 
+/** Forcing such a removal skips only its drain. The machine is still wiped, and destroyed by its provider. */
+export const awaitsDrain = ({ stuck }: ClusterRow, { name }: ClusterMachineRow): boolean =>
+  stuck.some((one) => one.name === name && one.waitsFor === KUBERNETES_API);
+
 export function refuseUnlessForceable(
   { stuck }: ClusterRow,
   { name }: ClusterMachineRow,
@@ -25,7 +30,7 @@ export function refuseUnlessForceable(
 ): void {
   const entries = stuck.filter((one) => one.forceable && one.name === name);
   if (entries.length === 0) {
-    const message = `the removal of machine ${name} is not waiting for an offline provider or for a decision`;
+    const message = `the removal of machine ${name} is not waiting for an offline provider, a decision or the Kubernetes API`;
     throw new DomainError('refused', 'NOT_FORCEABLE', message);
   }
   if (destroy && !entries.some(({ waitsFor }) => waitsFor === DELETION_DECISION)) {

@@ -75,9 +75,9 @@ export const forceEnd = declareRoute({
   method: 'POST',
   path: `${PATH}:force-end`,
   tag: 'Clusters',
-  summary: 'Stops waiting for a provider to destroy a machine, or approves a deletion that it is unsure of',
+  summary: 'Forces the removal of a stuck machine, or approves a deletion that its provider is unsure of',
   description:
-    'Only for machines listed as stuck and forceable. Deletes the machine record; the machine may still exist, and is listed as unowned when its provider reconnects. Only platform operators can do this on a managed control plane, or decide on the deletion of an offered worker. Use dryRun to preview.',
+    'Only for machines listed as stuck and forceable. Deletes the machine record; the machine may still exist, and is listed as unowned when its provider reconnects. If the machine waits for KubernetesApi, only its drain is skipped. Only platform operators can do this on a managed control plane, or decide on the deletion of an offered worker. Use dryRun to preview.',
   access: { resource: 'cluster-machine', verb: 'force-end' },
   params: Params,
   query: DryRun,
@@ -93,7 +93,7 @@ export const remediateMachine = declareRoute({
   tag: 'Clusters',
   summary: 'Replaces a machine now, without waiting for the unhealthy timeout',
   description:
-    'All other safety checks apply. A failed check fails the operation with REPLACEMENT_REFUSED, the reason and the calculation. Repeating the request returns the running operation. Only platform operators can do this on a managed control plane. Use dryRun to preview.',
+    'A working worker of a pool gets its successor first, within maxSurge. All other safety checks apply. A failed check fails the operation with REPLACEMENT_REFUSED, the reason and the calculation. Repeating the request returns the running operation. Only platform operators can do this on a managed control plane. Use dryRun to preview.',
   access: { resource: 'cluster-machine', verb: 'remediate' },
   params: Params,
   query: DryRun,

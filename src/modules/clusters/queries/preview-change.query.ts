@@ -1,6 +1,8 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { RequestedRepair } from '../../../domain/machines/repair';
 import type { Objection } from '../../../domain/planner/disruption/operator-requests';
+import type { ClusterSnapshot } from '../../../domain/planner/model/cluster-snapshot';
+import { mayAwaitSuccessor, maxSurgeOf } from '../../../domain/planner/observe/supply/observe-turnover';
 import { checkDefragmentation, checkMachineAction } from '../../../domain/planner/status/check-actions';
 import {
   previewDefragmentation,
@@ -10,6 +12,8 @@ import {
   previewRepair,
   previewReplacement,
   previewResume,
+  previewSkippedDrain,
+  previewSuccession,
 } from '../../../domain/preview/dry-run';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
@@ -18,6 +22,7 @@ import { admitToCluster, admitToMachine, admitToPause, type Caller } from '../ma
 import {
   refuseMaintenance,
   admitToForcedEnd,
+  awaitsDrain,
   refuseUnlessForceable,
   refuseUnlessReplaceable,
 } from '../machines/check-machine-end';
@@ -109,6 +114,9 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
     if (verb === 'force-end' && asked.isOverride) {
       return { consequences: previewApprovedDeletion(machine.name) };
     }
+    if (verb === 'force-end' && awaitsDrain(cluster, machine)) {
+      return { consequences: previewSkippedDrain(machine.name) };
+    }
     if (verb === 'force-end') {
       const consequences = previewForcedEnd({
         machine: machine.name,
@@ -127,10 +135,23 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
       machine.role === 'control-plane' && items.filter(({ role }) => role === 'control-plane').length === 1;
     const consequences =
       verb === 'remediate'
-        ? previewReplacement(machine.name, no, isOnlyMember)
+        ? previewRequestedReplacement(snapshot, machine.name, no, isOnlyMember)
         : previewRepair(machine.name, verb, no, isOnlyMember);
     return { consequences, blocked: no };
   }
+}
+
+function previewRequestedReplacement(
+  snapshot: ClusterSnapshot,
+  name: string,
+  no: Objection | undefined,
+  isOnlyMember: boolean,
+): Consequence[] {
+  const machine = snapshot.machines.find(({ hostname }) => hostname === name);
+  const set = snapshot.sets.find(({ id }) => id === machine?.setId);
+  return no === undefined && machine && set && mayAwaitSuccessor(snapshot, machine)
+    ? previewSuccession(name, maxSurgeOf(set))
+    : previewReplacement(name, no, isOnlyMember);
 }
 
 export class PreviewDefragmentation extends Query<CheckedPreview> {

@@ -80,6 +80,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       return revert === undefined ? set : { ...set, revert };
     }),
     requests,
+    quotas: rows.quotas,
     machines: rows.machines.flatMap((machine) => viewOf(rows, machine, settings)),
     wanted: sets.flatMap((set) =>
       set.wantedMachineIds.map((machineId) => ({
@@ -123,6 +124,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
   const lock = marked('lock');
   const kept = marked('keep');
   const replacementAsked = marked('replace');
+  const drainSkipAsked = marked('skip-drain');
   const isLocked = rows.cluster.spec.machines.some((m) => m.machineId === machine.id && m.locked);
   const { configRejection, ...rest } = machine;
   const { cluster } = rows;
@@ -139,6 +141,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
       ...(kept && { kept }),
       ...(replacementAsked && { replacementAsked }),
       ...(repairAsked && { repairAsked }),
+      drainSkipAsked,
       desiredConfigHash,
       ...(mayAwaitWindow && onlyTogglesAutoscaler(rows, machine, settings, input) && { needsNoWindow: true }),
       ...((configRejection?.rolledBack ?? configRejection?.rejectedAtOnce) && {

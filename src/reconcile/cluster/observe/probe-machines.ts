@@ -1,6 +1,7 @@
 /** Probes a cluster's machines before planning. An unreachable machine is a probe result, not an error. */
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { remember } from '../../../domain/machines/machine-history';
+import { isTalosDown } from '../../../domain/machines/machine-outages';
 import { isGone } from '../../../domain/machines/machine-presence';
 import { refuseImpostor } from '../../../domain/machines/refuse-impostor';
 import type { MachineView } from '../../../domain/planner/model/cluster-snapshot';
@@ -144,17 +145,17 @@ function withNodeReadiness(
     seen.map(async (one) => {
       const { facts, history, at, machineId } = one;
       const since = history.unhealthySince ?? at;
-      const isSilent = facts.contact === 'unreachable' && at.getTime() - since.getTime() >= SILENT_MS;
+      const isSilent = isTalosDown(facts) && at.getTime() - since.getTime() >= SILENT_MS;
       const machine = machines.find((m) => m.id === machineId);
       if (!isSilent || machine === undefined || peer === undefined || secrets === undefined) {
         return one;
       }
       const via = { ...peer, role: 'control-plane', secrets } as const;
-      // One failed lookup must not make a Node that was Ready look lost.
+      // A failed lookup must neither make a Node that was Ready look lost, nor prolong its outage.
       const known = before.machines.find((m) => m.id === machineId)?.facts;
       const nodeReady = await nodes
         .isReady(via, nodeNameOf(machine))
-        .catch(() => (known?.contact === 'unreachable' ? known.nodeReady : undefined));
+        .catch(() => (known && isTalosDown(known) && known.nodeReady === true ? true : undefined));
       return nodeReady === undefined ? one : { ...one, facts: { ...facts, nodeReady } };
     }),
   );

@@ -6,6 +6,7 @@ export const MARKS: Readonly<Record<string, string>> = {
   keep: 'protected',
   replace: 'replacement pending',
   end: 'removal forced',
+  'skip-drain': 'drain skipped',
   'restart-kubelet': 'kubelet restart requested',
   reboot: 'reboot requested',
   'power-cycle': 'power cycle requested',

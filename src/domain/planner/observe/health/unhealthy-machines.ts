@@ -18,6 +18,7 @@ import type { ConditionReason } from '../../../shared/condition-names';
 import { describeInstallTrouble } from './describe-installation';
 import { awaitsInstallRetry } from './observe-installation';
 import { dependsOnDiscovery } from './observe-discovery';
+import { awaitsSuccessor } from '../supply/observe-turnover';
 import { isOutOfSpace } from '../etcd/observe-etcd-space';
 
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
@@ -46,7 +47,7 @@ export interface HealthProblem {
   readonly message: string;
 }
 
-/** A set's unhealthy machines, and those a user asked to replace. Excludes machines being removed or upgraded. */
+/** A set's unhealthy machines, and those to replace at once for a user. Excludes machines being removed or upgraded. */
 export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): readonly HealthProblem[] {
   const leaving = new Set(
     snapshot.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id),
@@ -61,7 +62,10 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
         m.removal?.requestedAt === undefined &&
         !isUpgrading(m),
     )
-    .flatMap((machine) => askedFor(machine, healthProblem(snapshot, machine)) ?? []);
+    .flatMap((machine) => {
+      const problem = healthProblem(snapshot, machine);
+      return (awaitsSuccessor(snapshot, machine) ? problem : askedFor(machine, problem)) ?? [];
+    });
 }
 
 /**

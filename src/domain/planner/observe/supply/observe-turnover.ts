@@ -10,6 +10,7 @@ import {
   type MachineView,
 } from '../../model/cluster-snapshot';
 import { isMachineReady } from '../health/machine-health';
+import { isNodeDown, isWorking, mayRunPods } from '../health/observe-node';
 import { aliveRequests } from './observe-requests';
 import { scaleDownOrder } from './scale-down-order';
 
@@ -18,15 +19,31 @@ export const maxSurgeOf = ({ maxSurge = 1 }: MachineSetView): number => maxSurge
 /** Whether the machine has never run pods, or no longer exists, so that its removal takes nothing away. */
 export const isDispensable = (machine: MachineView | undefined): boolean =>
   machine === undefined ||
-  machine.gone ||
-  (machine.history.healthyAt === undefined && !isMachineReady(machine));
+  (machine.facts?.nodeReady !== true &&
+    (machine.gone || (machine.history.healthyAt === undefined && !isMachineReady(machine))));
 
-/** Whether a machine's removal has begun, and it may still run pods. */
-export const isEmptying = (machine: MachineView | undefined): boolean =>
-  machine?.gone === false && machine.resetSentAt === undefined && machine.facts?.contact === 'configured';
+/** Whether a machine whose removal has begun may still run pods. */
+export function isEmptying(snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean {
+  if (machine === undefined || !mayRunPods(snapshot, machine)) {
+    return false;
+  }
+  const isDrained = machine.drain?.endedAt !== undefined;
+  return machine.facts?.contact === 'configured' || (!isDrained && !isNodeDown(snapshot, machine));
+}
+
+/** Whether a request to replace the machine makes it an old worker, which leaves once its successor is ready. */
+export const mayAwaitSuccessor = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.role === 'worker' &&
+  machine.requestId !== undefined &&
+  !machine.locked &&
+  machine.kept === undefined &&
+  isWorking(snapshot, machine);
+
+export const awaitsSuccessor = (snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean =>
+  machine?.replacementAsked !== undefined && mayAwaitSuccessor(snapshot, machine);
 
 export interface PoolRequests {
-  /** The requests to replace with ones of the pool's class, in the order of their removal. */
+  /** The requests to replace, because of their class or at a user's request, in the order of their removal. */
   readonly old: readonly MachineRequestView[];
   /** The others. A locked or protected machine keeps its class. */
   readonly current: readonly MachineRequestView[];
@@ -41,7 +58,8 @@ const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
   const ofPool = ({ id, replicas }: MachineSetView): PoolRequests => {
     const alive = aliveRequests(snapshot, id);
     const isOld = (request: MachineRequestView): boolean =>
-      request.outdated && !isHeld(machines.get(request.id));
+      (request.outdated && !isHeld(machines.get(request.id))) ||
+      awaitsSuccessor(snapshot, machines.get(request.id));
     const old = alive.filter(isOld);
     const current = alive.filter((request) => !isOld(request));
     if (old.length === 0 && current.length <= replicas) {
@@ -86,10 +104,17 @@ export function countReady(snapshot: ClusterSnapshot, set: MachineSetView): numb
   ).length;
 }
 
+/** Lists the pools that still have workers which wait for those of `successor`. */
+export const poolsGivingWayTo = (snapshot: ClusterSnapshot, successor: MachineSetView): MachineSetView[] =>
+  snapshot.sets.filter(
+    (set) =>
+      Object.hasOwn(set.turnover?.swap?.successors ?? {}, successor.name) && countQueued(snapshot, set) > 0,
+  );
+
 export interface SwapProgress {
   /** The new pools that lack ready workers. */
   readonly awaited: readonly MachineSetView[];
-  /** How many more old workers may leave meanwhile. */
+  /** How many more old workers the ready new ones make up for. */
   readonly credit: number;
 }
 
@@ -106,18 +131,18 @@ export const observeSwap = oncePer((snapshot: ClusterSnapshot): SwapProgress => 
     (sum, { set, leaving }) => sum + Math.max(0, leaving - countQueued(snapshot, set)),
     0,
   );
-  const advance = awaited.some((set) => maxSurgeOf(set) === 0) ? 1 : 0;
-  return { awaited, credit: gained + advance - removed };
+  return { awaited, credit: gained - removed };
 });
 
 /** Whether a new worker takes this one's place. Its drain then keeps to every disruption budget, however long that takes. */
 export function isBeingReplaced(
   { sets, requests }: ClusterSnapshot,
-  { setId, requestId, role }: MachineView,
+  { setId, requestId, role, replacementAsked }: MachineView,
 ): boolean {
   return (
     role === 'worker' &&
-    (sets.some(({ id, turnover }) => id === setId && turnover?.swap !== undefined) ||
+    (replacementAsked !== undefined ||
+      sets.some(({ id, turnover }) => id === setId && turnover?.swap !== undefined) ||
       requests.some(({ id, outdated }) => id === requestId && outdated))
   );
 }

@@ -36,8 +36,11 @@ export function scaleDownOrder(
     return machine?.gone === false && (machine.locked || machine.kept !== undefined);
   };
   const chosen = new Set(snapshot.sets.flatMap(({ turnover }) => turnover?.first ?? []));
+  const isChosen = ({ id, name }: MachineRequestView): boolean =>
+    chosen.has(name) ||
+    (machines.get(id)?.role === 'worker' && machines.get(id)?.replacementAsked !== undefined);
   return (a, b) =>
-    Number(chosen.has(b.name)) - Number(chosen.has(a.name)) ||
+    Number(isChosen(b)) - Number(isChosen(a)) ||
     Number(isHeld(a)) - Number(isHeld(b)) ||
     rankOf(a) - rankOf(b) ||
     crowdOf(b) - crowdOf(a) ||

@@ -67,7 +67,8 @@ test('a requested replacement runs although repair is off, and is no loss', () =
   const given = pool('ready', 0, { repair: { enabled: false } }).marked('x', {
     replacementAsked: PAUSED.pause,
   });
-  expect([isReplaced(given), verdictOf(given).workers]).toEqual([true, { ready: 2, wanted: 2 }]);
+  expect(planCluster(given.build()).steps).toMatchObject([{ type: 'CreateRequests', alive: 3 }]);
+  expect(verdictOf(given).workers).toEqual({ ready: 2, wanted: 2 });
 });
 
 test('a loss is announced once, and the recovery only when the replacements are ready', () => {

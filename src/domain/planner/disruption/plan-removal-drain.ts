@@ -1,0 +1,90 @@
+/**
+ * Drains a machine before it is removed. That needs only an API server, so it does not depend on the machine's Talos API.
+ * Only a confirmed outage or a person skips the drain. A worker that a new one replaces waits for its budgets without a limit.
+ */
+import { servesKubernetes } from '../../machines/machine-outages';
+import { type Decision, waitingFor } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView, NodeDrain } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { findApiServer } from '../observe/health/find-api-server';
+import { mayServe } from '../observe/health/is-available';
+import { isNodeDown, mayRunPods } from '../observe/health/observe-node';
+import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
+import { isBeingReplaced } from '../observe/supply/observe-turnover';
+import { AWAITS_API, describeTimeout, DRAIN_LIMIT_MS, draining, drainLimitOf, evictPods } from './plan-drain';
+
+/** Puts a machine's drain before `removal`, which is what takes it out of service. */
+export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, removal: Decision): Decision {
+  const { id: machineId, hostname, drain } = machine;
+  if (!needsDrain(snapshot, machine) || removal.steps.length + removal.waiting.length === 0) {
+    return removal;
+  }
+  const why = whySkipDrain(snapshot, machine);
+  if (why !== undefined) {
+    const skippedDrain = `${hostname}: removing the machine without a drain, because ${why}`;
+    return { ...removal, steps: removal.steps.map((one) => ({ ...one, skippedDrain })) };
+  }
+  const via = findDrainServer(snapshot, machine);
+  if (via === undefined) {
+    return draining(machine, waitingFor(hostname, AWAITS_API));
+  }
+  const limitMs = limitOf(snapshot, machine);
+  if (
+    drain !== undefined &&
+    triedForMs(snapshot, machine, drain) >= limitMs &&
+    !isHeldByBudget(snapshot, machine)
+  ) {
+    const giveUp = step('GiveUpDrain', hostname, describeTimeout(drain, limitMs), { machineId });
+    return draining(machine, { steps: [giveUp], waiting: [] });
+  }
+  return evictPods(snapshot, machine, { viaMachineId: via.id, awaitsVolumes: true });
+}
+
+/** Whether a machine that is being removed cannot be drained, because no API server is available. */
+export const awaitsApiServer = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  needsDrain(snapshot, machine) &&
+  whySkipDrain(snapshot, machine) === undefined &&
+  findDrainServer(snapshot, machine) === undefined;
+
+/** A failed attempt does not show that the budgets are satisfied. */
+export const isHeldByBudget = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.drain?.endedAt === undefined &&
+  ((machine.drain?.budgets?.length ?? 0) > 0 || machine.drain?.failure !== undefined) &&
+  isBeingReplaced(snapshot, machine) &&
+  whySkipDrain(snapshot, machine) === undefined;
+
+const needsDrain = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.drain?.endedAt === undefined && mayRunPods(snapshot, machine);
+
+function whySkipDrain(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  if (machine.drainSkipAsked !== undefined) {
+    return `the removal was forced: ${machine.drainSkipAsked.reason}`;
+  }
+  const isWorker = machine.role === 'worker';
+  // Replacing a control-plane machine may be the only way to get an API server again.
+  if (!isWorker && !mayServe(snapshot)) {
+    return 'every API server is down';
+  }
+  // Without an API server, nothing says whether a worker's Node still runs pods.
+  const isKnown = !isWorker || findDrainServer(snapshot, machine) !== undefined;
+  return isKnown && isNodeDown(snapshot, machine) ? 'its Node is down' : undefined;
+}
+
+/** Any API server that serves will do, also on a machine that is unhealthy in other ways. */
+const findDrainServer = (snapshot: ClusterSnapshot, machine: MachineView): MachineView | undefined =>
+  findApiServer(snapshot, machine) ??
+  snapshot.machines.find(({ gone, facts }) => !gone && facts !== undefined && servesKubernetes(facts));
+
+/** No quota holds up a repair, so a tenant's long drains must not let the repaired machines pile up. */
+function limitOf(snapshot: ClusterSnapshot, machine: MachineView): number {
+  const limitMs = drainLimitOf(snapshot, machine);
+  return isRepairedBeyondQuota(snapshot, machine) ? Math.min(limitMs, DRAIN_LIMIT_MS) : limitMs;
+}
+
+/** How long evictions have been tried. Pods get the whole time again after an outage of the control plane. */
+function triedForMs(snapshot: ClusterSnapshot, machine: MachineView, drain: NodeDrain): number {
+  // So do the pods that a budget has held back in a replacement.
+  const blockedAt = isBeingReplaced(snapshot, machine) ? drain.blockedAt : undefined;
+  const starts = [drain.startedAt, blockedAt, snapshot.cluster.availableSince];
+  return drain.triedAt.getTime() - Math.max(...starts.map((at) => at?.getTime() ?? 0));
+}

@@ -1,0 +1,41 @@
+/** What is known about a machine's Kubernetes Node. It may run pods whatever the machine's Talos API does. */
+import { hasOutage, OUTAGE_LIMIT_MS } from '../../../machines/machine-outages';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import { hasConfig } from './machine-health';
+
+/** Whether the machine may have a Node with pods. A control-plane machine counts only if it was seen with a Node. */
+export function mayRunPods({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
+  const { role, destroyed, resetSentAt, facts, history } = machine;
+  const hadKubernetes = cluster.wasReady || cluster.bootstrappedAt !== undefined;
+  const isWiped = destroyed === true || resetSentAt !== undefined || facts?.contact === 'maintenance';
+  const registers = role === 'worker' || (facts?.nodeReady ?? history.registeredKubelet) !== undefined;
+  return hadKubernetes && hasConfig(machine) && !isWiped && registers;
+}
+
+/** Whether the outage of the machine's Node is confirmed. Only a control-plane machine has a second API to probe. */
+export function isNodeDown({ cluster, now }: ClusterSnapshot, machine: MachineView): boolean {
+  const { role, gone, facts, history } = machine;
+  if (facts?.nodeReady === true) {
+    return false;
+  }
+  if (gone || (role === 'control-plane' && hasOutage(machine, 'silence'))) {
+    return true;
+  }
+  // No kubelet can report without an API server, so each gets its full time after the control plane has returned.
+  const { availableSince } = cluster;
+  const since = history.outages?.node?.since ?? now;
+  const couldReport =
+    availableSince !== undefined &&
+    (availableSince <= since || now.getTime() - availableSince.getTime() >= OUTAGE_LIMIT_MS);
+  return couldReport && hasOutage(machine, 'node');
+}
+
+/** Whether a worker has run, and no outage of it is confirmed that stops its pods. */
+export function isWorking(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  return (
+    machine.history.healthyAt !== undefined &&
+    mayRunPods(snapshot, machine) &&
+    !isNodeDown(snapshot, machine) &&
+    (machine.facts?.nodeReady === true || !hasOutage(machine, 'machine'))
+  );
+}

@@ -1,0 +1,60 @@
+/** What the tenant's quotas allow a pool to do now. */
+import {
+  countsPredecessor,
+  NO_PREDECESSORS,
+  quotasOf,
+  roomIn,
+  surgeAllowance,
+  type MachineQuota,
+  type Predecessors,
+} from '../../../quota/machine-quotas';
+import type { ClusterSnapshot, MachineSetView, MachineView } from '../../model/cluster-snapshot';
+import { countReady, maxSurgeOf, poolRequests, poolsGivingWayTo } from './observe-turnover';
+
+const poolQuotas = ({ quotas = [] }: ClusterSnapshot, { role, supply }: MachineSetView): MachineQuota[] =>
+  role === 'worker' ? quotasOf(quotas, supply?.offeredClass) : [];
+
+function predecessorsOf(snapshot: ClusterSnapshot, set: MachineSetView): Predecessors {
+  const pools = poolsGivingWayTo(snapshot, set);
+  const { old } = poolRequests(snapshot, set);
+  const waiting = [...old, ...pools.flatMap((pool) => poolRequests(snapshot, pool).surplus)];
+  const wanted = set.supply?.offeredClass;
+  return {
+    exist: old.length + pools.length > 0,
+    shareClass: wanted !== undefined && waiting.some(({ offeredClass }) => offeredClass === wanted),
+  };
+}
+
+/** The old workers for which a pool may use the allowance for surge. */
+export const surgeFor = (snapshot: ClusterSnapshot, set: MachineSetView): Predecessors =>
+  maxSurgeOf(set) === 0 ? NO_PREDECESSORS : predecessorsOf(snapshot, set);
+
+/** Finds a quota that allows the pool no further worker. */
+export function findFullQuota(snapshot: ClusterSnapshot, set: MachineSetView): MachineQuota | undefined {
+  const surge = surgeFor(snapshot, set);
+  return poolQuotas(snapshot, set).find((quota) => roomIn(quota, surge) === 0);
+}
+
+/** With `maxSurge: 0` an old worker leaves before its successor exists, but only if the quotas then allow one. */
+export function mayRemoveFirst(snapshot: ClusterSnapshot, set: MachineSetView): boolean {
+  if (maxSurgeOf(set) > 0) {
+    return false;
+  }
+  const isRequested = poolRequests(snapshot, set).current.length > countReady(snapshot, set);
+  const predecessors = predecessorsOf(snapshot, set);
+  const hasRoomThen = (quota: MachineQuota): boolean =>
+    quota.held - (countsPredecessor(quota, predecessors) ? 1 : 0) < quota.limit;
+  return isRequested || poolQuotas(snapshot, set).every(hasRoomThen);
+}
+
+/** Whether a repair has replaced the machine, and its tenant is beyond a quota and its allowance. */
+export function isRepairedBeyondQuota(
+  { quotas = [], requests, remediations }: ClusterSnapshot,
+  { requestId }: MachineView,
+): boolean {
+  const request = requests.find(({ id }) => id === requestId);
+  return (
+    remediations.some((remediation) => remediation.requestId === requestId) &&
+    quotasOf(quotas, request?.offeredClass).some((quota) => quota.held > quota.limit + surgeAllowance(quota))
+  );
+}
