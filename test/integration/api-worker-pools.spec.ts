@@ -250,6 +250,36 @@ test("an emptied pool that changes its class gets its next machines from that cl
   expect(rows).toEqual([{ name: 'own-rack', tenant_id: api.tenantIds.acme, offered_class: null, cpus: 8 }]);
 });
 
+test("a tenant's provider is deleted with its free machines and join tokens, once no class or cluster uses it", async () => {
+  const remove = (name = 'old-rack'): Promise<Answered> => acme('DELETE', `providers/${name}`);
+  await acme('POST', 'providers', { name: 'old-rack' });
+  await acme('POST', 'providers/old-rack/join-tokens', {});
+  await acme('POST', 'machine-classes', { name: 'old', provider: 'old-rack', ...SHAPE });
+  const { rows } = await api.sql.query(
+    `INSERT INTO machines (id, tenant_id, provider_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id)
+     SELECT gen_random_uuid(), tenant_id, id, n::text, '', '', (SELECT id FROM clusters WHERE name = 'shop' AND n = 1)
+     FROM providers, generate_series(1, 2) n WHERE name = 'old-rack' RETURNING provider_id`,
+  );
+  const id = [rows[0].provider_id];
+  const left = async (): Promise<unknown> => {
+    const sql = `SELECT (SELECT count(*)::int FROM machines WHERE provider_id = $1) AS machines,
+      (SELECT count(*)::int FROM provider_join_tokens WHERE provider_id = $1 AND revoked_at IS NULL) AS tokens`;
+    return (await api.sql.query(sql, id)).rows[0];
+  };
+  expect((await remove()).body).toMatchObject({
+    code: 'PROVIDER_IN_USE',
+    detail: expect.stringContaining('the machine class old, 1 machine in clusters'),
+  });
+  expect(await left()).toEqual({ machines: 2, tokens: 1 });
+  await acme('DELETE', 'machine-classes/old');
+  await api.sql.query('UPDATE machines SET cluster_id = NULL WHERE provider_id = $1', id);
+  expect([(await remove()).status, await left()]).toEqual([204, { machines: 0, tokens: 0 }]);
+  expect([codesOf(await remove()), codesOf(await remove(PROVIDER))]).toEqual([
+    'PROVIDER_NOT_FOUND',
+    'PROVIDER_NOT_FOUND',
+  ]);
+});
+
 describe("with a quota of one machine of each of two classes, a tenant's", () => {
   let token: string;
   let id: string;

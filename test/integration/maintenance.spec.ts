@@ -409,6 +409,25 @@ describe('outside the window', () => {
     expect(JSON.stringify(rows)).toContain('disabled: true');
   });
 
+  test("a tenant's change that starts the platform's waiting config is recorded as carrying it", async () => {
+    await sync('carrier', 'v1.35.1', CLOSED);
+    const waiting = {
+      type: 'ConfigUpToDate',
+      status: 'False',
+      reason: 'OutsideWindow',
+      message: '',
+      lastTransitionTime: new Date(),
+    };
+    await api.sql.query("UPDATE clusters SET conditions = $1 WHERE name = 'carrier'", [
+      JSON.stringify([waiting]),
+    ]);
+    await sync('carrier', 'v1.35.1', `${CLOSED}\npatches: [{name: a, inline: {machine: {env: {A: b}}}}]`);
+    const { rows } = await api.sql.query(
+      "SELECT maintenance -> 'carried' AS carried FROM clusters WHERE name = 'carrier'",
+    );
+    expect(rows).toEqual([{ carried: { request: 1, hasTenantChange: true } }]);
+  });
+
   test('patches that wait with a blocked reboot do not become the last good ones', async () => {
     const patch = (name: string): string =>
       `${CLOSED}\npatches: [{name: ${name}, inline: {machine: {nodeLabels: {patch: ${name}}}}}]`;

@@ -336,6 +336,7 @@ const SUITES = [
       'outlives-its-machine',
       'package',
       'pool-changes',
+      'pool-successors',
       'real-control-plane',
       'real-moves',
       'security-review',

@@ -95,9 +95,9 @@ function declareProviders(program: Command): void {
   declareRetirementCommands(provider);
   leaf(provider, {
     usage: 'delete <name>',
-    about: 'Operators only: delete an empty provider of the platform, and revoke its agents',
+    about: "Delete an unused provider and revoke its agents; an operator deletes one of the platform's",
     examples: ['quorate provider delete rack-1'],
-    asOperator: true,
+    asOperator: ({ tenant }: { readonly tenant?: string }) => tenant === undefined,
     run: () => load().deleteProvider,
   });
   leaf(provider, {

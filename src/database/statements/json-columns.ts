@@ -19,7 +19,11 @@ import type {
   StrayMember,
   UpgradeHold,
 } from '../../domain/planner/model/cluster-snapshot';
-import { platformVersionsOf, type MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
+import {
+  carriedConfigOf,
+  platformVersionsOf,
+  type MaintenanceRecord,
+} from '../../domain/maintenance/maintenance-record';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Hold } from '../../domain/shared/hold';
 import type { ClusterRow, ManifestRecord } from '../../reconcile/cluster/cluster-rows';
@@ -82,6 +86,7 @@ export function maintenanceFrom(row: {
     requested: row.requestedChanges,
     settled: row.settledChanges,
     platformVersions: platformVersionsOf(record),
+    ...given('carried', carriedConfigOf(record, row.settledChanges) ?? null),
     ...given('requestedAt', row.changesRequestedAt),
     ...given('reachedTalos', row.reachedTalos),
     ...dated('patchedAt', record.patchedAt),
@@ -230,7 +235,8 @@ export function upgradeHoldFrom(stored: unknown): UpgradeHold {
 }
 
 export function backupFrom(stored: unknown): BackupView {
-  const { newest, askedAt, failures, drill, lastFailure, minIntervalSeconds } = stored as {
+  const { newest, askedAt, failures, drill, lastFailure, minIntervalSeconds, minorUpgrade } = stored as {
+    minorUpgrade?: { goal: string; askedAt: string };
     lastFailure?: { at: string; message: string };
     minIntervalSeconds?: number;
     newest?: { id: string; takenAt: string };
@@ -244,6 +250,7 @@ export function backupFrom(stored: unknown): BackupView {
     ...(lastFailure && { lastFailure: { ...lastFailure, at: new Date(lastFailure.at) } }),
     ...(minIntervalSeconds !== undefined && { minIntervalSeconds }),
     ...dated('askedAt', askedAt),
+    ...(minorUpgrade && { minorUpgrade: { ...minorUpgrade, askedAt: new Date(minorUpgrade.askedAt) } }),
     ...(drill && { drill: { ...drill, at: new Date(drill.at) } }),
   };
 }

@@ -4,7 +4,7 @@ import { formatTime } from '../../domain/shared/format-time';
 import type { BackupReason } from '../../reconcile/backup/backup-schedule.repository';
 import type { ClusterRow, ClusterRows } from '../../reconcile/cluster/cluster-rows';
 import type { KnownBackup, RestoreRefusal } from '../../reconcile/cluster/cluster-state.repository';
-import { abandonHistory, recountNewest } from './backup-status';
+import { abandonHistory, mergeBackupStatus, recountNewest } from './backup-status';
 import { failOperations, recordEvent } from './write-cluster-state';
 import { json, restoreFrom } from './json-columns';
 import { syncDeprovisionTerms } from './write-deprovision';
@@ -20,6 +20,7 @@ export async function askForBackup(
   { id: clusterId, tenantId, name: clusterName }: Pick<ClusterRow, 'id' | 'tenantId' | 'name'>,
   reason: BackupReason,
   at: Date,
+  goal?: string,
 ): Promise<void> {
   const turn = { dueAt: at, reason };
   await tx.backupSchedule.upsert({
@@ -30,6 +31,9 @@ export async function askForBackup(
   await tx.$executeRaw`
     UPDATE clusters SET backup = coalesce(backup, '{"failures": 0}') || jsonb_build_object('askedAt', ${at.toISOString()}::text)
     WHERE id = ${clusterId}::uuid RETURNING pg_notify(${BACKUP_CHANNEL}, '')`;
+  if (goal !== undefined) {
+    await mergeBackupStatus(tx, clusterId, { minorUpgrade: { goal, askedAt: at } });
+  }
 }
 
 /** Updates a cluster's restore record. Throws `stale` if another restore was requested since the step was planned. */

@@ -83,6 +83,8 @@ test.each([
   { more: { reason: 'request' }, afterHours: 167, isKept: true },
   { more: { reason: 'request' }, afterHours: 169, isKept: false },
   { more: { reason: 'restore' }, afterHours: 72, isKept: true },
+  { more: { reason: 'minor-upgrade' }, afterHours: 14 * 24 - 1, isKept: true },
+  { more: { reason: 'minor-upgrade' }, afterHours: 14 * 24 + 1, isKept: false },
   { more: { inUse: true }, afterHours: 25, isKept: true },
 ])('a backup with $more is kept after $afterHours hours: $isKept', ({ more, afterHours, isKept }) => {
   const kept = run([backupAt(T0, more)], T0, afterHours * HOUR);

@@ -31,6 +31,7 @@ const RECENT = 12;
 /** Scheduled backups do not displace these within minutes: the newest `count` stay for `ms`. */
 const SPECIAL = [
   { reason: 'restore', count: 2, ms: 14 * DAY_MS },
+  { reason: 'minor-upgrade', count: 20, ms: 14 * DAY_MS },
   { reason: 'upgrade', count: 3, ms: DAY_MS },
   { reason: 'request', count: 10, ms: 7 * DAY_MS },
 ];

@@ -19,6 +19,8 @@ export interface MaintenanceRecord {
   readonly startedAt?: string;
   /** When an operator last let blocked work ignore disruption budgets. */
   readonly budgetsOverriddenAt?: string;
+  /** The latest request for changes that also started a config change of the platform. It counts until it is settled. */
+  readonly carried?: { readonly request: number; readonly hasTenantChange: boolean };
   /** The tenant postponed the planned patch upgrades. */
   readonly postponedUntil?: string;
   /** The latest time that an operator ignored the window. */
@@ -64,6 +66,38 @@ export function recordChange(
     ...(platform?.isImmediate === false && { upgradedAt: now.toISOString() }),
   };
 }
+
+/** Reasons of the condition ConfigUpToDate with which machines still get a config change. */
+const PENDING = ['OutsideWindow', 'DisruptionBudget', 'Applying', 'WaitingForReboot', 'Rebooting'];
+
+interface RequestState {
+  readonly requestedChanges: number;
+  readonly settledChanges: number;
+  readonly conditions: readonly { readonly type: string; readonly reason: string }[];
+}
+
+/** The record after someone asks for changes at once. A pending config that nobody had asked for is the platform's. */
+export function recordRequest(
+  record: MaintenanceRecord,
+  { requestedChanges, settledChanges, conditions }: RequestState,
+  isTenantChange: boolean,
+): MaintenanceRecord {
+  const open = carriedConfigOf(record, settledChanges);
+  const isPending = conditions.some(
+    ({ type, reason }) => type === 'ConfigUpToDate' && PENDING.includes(reason),
+  );
+  if (open === undefined && !(isPending && requestedChanges === settledChanges)) {
+    return record;
+  }
+  const hasTenantChange = isTenantChange || open?.hasTenantChange === true;
+  return { ...record, carried: { request: requestedChanges + 1, hasTenantChange } };
+}
+
+export const carriedConfigOf = (
+  { carried }: MaintenanceRecord,
+  settledChanges: number,
+): MaintenanceRecord['carried'] =>
+  carried !== undefined && carried.request > settledChanges ? carried : undefined;
 
 /** The versions in the spec that the platform chose. */
 export const platformVersionsOf = ({ upgradedFrom }: MaintenanceRecord): VersionPart[] =>

@@ -7,6 +7,7 @@ import { planConfigRollout } from './config/plan-config-rollout';
 import { afterPatchBackup } from './disruption/await-backup';
 import type { DisruptionRow } from './disruption/choose-disruption';
 import { kubernetesHoldOf, rebootHoldOf, talosHoldOf } from './observe/changes/upgrade-hold';
+import { afterMinorBackup } from './upgrades/await-minor-backup';
 import { afterHealthChecks } from './upgrades/gate-on-health-checks';
 import { unlessHeld } from './upgrades/hold-upgrades';
 import { planKubernetesUpgrade } from './upgrades/plan-kubernetes-upgrade';
@@ -39,14 +40,17 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'ConfigRollout', decide: planConfigRollout },
   {
     name: 'TalosUpgrade',
-    decide: afterHealthChecks('Talos', unlessHeld(afterPatchBackup(planTalosUpgrade), talosHoldOf)),
+    decide: afterMinorBackup(
+      'Talos',
+      afterHealthChecks('Talos', unlessHeld(afterPatchBackup(planTalosUpgrade), talosHoldOf)),
+    ),
   },
   { name: 'ConfigReboot', decide: afterHealthChecks('reboot', unlessHeld(planConfigReboots, rebootHoldOf)) },
   {
     name: 'KubernetesUpgrade',
-    decide: afterHealthChecks(
+    decide: afterMinorBackup(
       'Kubernetes',
-      unlessHeld(afterPatchBackup(planKubernetesUpgrade), kubernetesHoldOf),
+      afterHealthChecks('Kubernetes', unlessHeld(afterPatchBackup(planKubernetesUpgrade), kubernetesHoldOf)),
     ),
   },
   { name: 'EtcdDefragmentation', decide: planDefragmentation },

@@ -44,3 +44,23 @@ export function admitDeletion(provider: ProviderUse): void {
     throw new DomainError('refused', 'PROVIDER_IN_USE', `provider ${name} still has ${uses.join(', ')}`);
   }
 }
+
+/** What depends on a tenant's own provider. */
+export interface TenantProviderUse {
+  readonly classes: readonly string[];
+  /** Its machines and requests that belong to a cluster. */
+  readonly machines: number;
+}
+
+/** Throws PROVIDER_IN_USE. */
+export function admitTenantDeletion(name: string, { classes, machines }: TenantProviderUse): void {
+  const uses = [
+    ...classes.map((className) => `the machine class ${className}`),
+    ...(machines > 0 ? [`${counted(machines, 'machine')} in clusters`] : []),
+  ];
+  if (uses.length > 0) {
+    throw new DomainError('refused', 'PROVIDER_IN_USE', `provider ${name} still has ${uses.join(', ')}`, {
+      help: 'Remove its machines from their clusters, then delete its classes with quorate machine-class delete.',
+    });
+  }
+}

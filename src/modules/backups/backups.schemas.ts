@@ -14,7 +14,9 @@ export const BackupView = z
     clusterId: z.string(),
     managed: z.boolean().describe('Backups of managed control planes can be downloaded only in an export.'),
     takenAt: Time.describe('The backup contains all etcd writes before this time.'),
-    reason: z.string().describe('schedule, request, upgrade, deletion or restore (taken before one)'),
+    reason: z
+      .string()
+      .describe('schedule, request, upgrade, minor-upgrade, deletion or restore (taken before one)'),
     snapshotBytes: Bytes,
     storedBytes: Bytes.describe('Compressed and encrypted.'),
     sha256: z.string().describe('SHA-256 of the snapshot.'),

@@ -4,7 +4,7 @@ import type { ClusterSpec, ManifestSpec } from '../../domain/clusters/cluster-sp
 import type { MachineSetDraft } from '../../domain/clusters/list-machine-sets';
 import type { TenantPatchDraft } from '../../domain/clusters/list-tenant-patches';
 import { newClusterDefaults } from '../../domain/machine-config/render/new-cluster-defaults';
-import type { MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
+import { recordRequest, type MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
 import { handOverManifests } from '../../domain/manifest/hand-over-manifests';
 import { Prisma, type Cluster } from '../../generated/prisma/client';
 import { findOverview, listOverviews } from './cluster-overview.repository';
@@ -203,11 +203,25 @@ export class ClusterRepository {
   }
 
   /** Lets the pending upgrades and config changes run to their end, whatever the maintenance window. */
-  async requestChanges(tx: TenantTx, id: string): Promise<void> {
-    await clientOf(tx).cluster.updateMany({
+  async requestChanges(tx: TenantTx, id: string, isTenantChange = false): Promise<void> {
+    const [after] = await clientOf(tx).cluster.updateManyAndReturn({
       where: { id },
       data: { requestedChanges: { increment: 1 }, changesRequestedAt: new Date() },
+      select: { maintenance: true, requestedChanges: true, settledChanges: true, conditions: true },
     });
+    if (after === undefined) {
+      return;
+    }
+    const record = after.maintenance as MaintenanceRecord;
+    const before = {
+      requestedChanges: after.requestedChanges - 1,
+      settledChanges: after.settledChanges,
+      conditions: after.conditions as unknown as ClusterRow['conditions'],
+    };
+    const changed = recordRequest(record, before, isTenantChange);
+    if (changed !== record) {
+      await this.setMaintenance(tx, id, changed);
+    }
   }
 
   /** Whether the workers of an older release still reconcile the clusters, as during a rolling upgrade. */

@@ -14,6 +14,7 @@ import {
   createJoinToken,
   createProvider,
   deleteProvider,
+  deleteTenantProvider,
   pointAlias,
   listAgents,
   listJoinTokens,
@@ -24,6 +25,7 @@ import {
   revokeAgent,
   revokeJoinToken,
 } from './providers.schemas';
+import { DeleteTenantProvider } from './delete-tenant-provider.command';
 import { DeleteProvider, PointAlias } from './placement.command';
 import { getProvider, presentProviderDetails } from './provider-details.schemas';
 import { RevokeAgent } from './agents/revoke-agent.command';
@@ -68,6 +70,11 @@ export class ProvidersController {
   @Route(deleteProvider)
   async delete(@Checked() call: Call<typeof deleteProvider>): Promise<void> {
     await this.commands.execute(new DeleteProvider(invocationOf(call), call.params.name));
+  }
+
+  @Route(deleteTenantProvider)
+  async deleteOwn(@Checked() call: Call<typeof deleteTenantProvider>): Promise<void> {
+    await this.commands.execute(new DeleteTenantProvider(invocationOf(call), call.params.name));
   }
 
   @Route(listAgents)

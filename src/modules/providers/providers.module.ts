@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { CreateJoinTokenHandler } from './agents/create-join-token.command';
 import { CreateProviderHandler } from './create-provider.command';
+import { DeleteTenantProviderHandler } from './delete-tenant-provider.command';
 import { GetProviderHandler } from './get-provider.query';
 import { ListAgentsHandler } from './agents/list-agents.query';
 import { ListJoinTokensHandler } from './agents/list-join-tokens.query';
@@ -20,6 +21,7 @@ import { TenantProviderRepository } from './tenant-provider.repository';
     PlacementRepository,
     PointAliasHandler,
     DeleteProviderHandler,
+    DeleteTenantProviderHandler,
     CreateProviderHandler,
     GetProviderHandler,
     CreateJoinTokenHandler,

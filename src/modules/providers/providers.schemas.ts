@@ -98,6 +98,19 @@ export const deleteProvider = declareRoute({
   status: 204,
 });
 
+export const deleteTenantProvider = declareRoute({
+  id: 'deleteTenantProvider',
+  method: 'DELETE',
+  path: 'tenants/{tenant}/providers/{name}',
+  tag: 'Providers',
+  summary: "Deletes one of the tenant's providers, and revokes its agents",
+  description:
+    'It must have no machine class, and no machine in a cluster. Its free machines are forgotten, not destroyed.',
+  access: { resource: 'provider', verb: 'delete' },
+  params: TenantParams.extend({ name: PathName }),
+  status: 204,
+});
+
 export const AgentView = z
   .strictObject({
     name: z.string(),

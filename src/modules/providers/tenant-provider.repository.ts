@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { TenantProviderUse } from '../../domain/providers/placement';
 import { DomainError } from '../../domain/shared/errors';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
@@ -112,6 +113,25 @@ export class TenantProviderRepository {
               at: failed.updatedAt,
             },
     };
+  }
+
+  /** Deletes the records of the machines that are in no cluster, so that none can take them, and returns their IDs. */
+  async forgetFreeMachines(tx: TenantTx, providerId: string): Promise<string[]> {
+    const client = clientOf(tx);
+    const forgotten = await client.$queryRaw<{ id: string; address: string | null }[]>`
+      DELETE FROM machines WHERE provider_id = ${providerId}::uuid AND cluster_id IS NULL
+      RETURNING id::text, link_address AS address`;
+    const addresses = forgotten.flatMap(({ address }) => address ?? []);
+    await client.machineLink.deleteMany({ where: { address: { in: addresses } } });
+    return forgotten.map(({ id }) => id);
+  }
+
+  async useOf(tx: TenantTx, providerId: string): Promise<TenantProviderUse> {
+    const { machineClass, machine, machineRequest } = clientOf(tx);
+    const classes = await machineClass.findMany({ where: { providerId }, orderBy: { name: 'asc' } });
+    const listed = await machine.count({ where: { providerId, clusterId: { not: null }, requestId: null } });
+    const requested = await machineRequest.count({ where: { providerId } });
+    return { classes: classes.map(({ name }) => name), machines: listed + requested };
   }
 
   /** Sorted by name and not paginated: a provider has few agents. */

@@ -5,7 +5,14 @@ import type { ClusterBackup } from '../../domain/backups/thin-backups';
 import type { DrilledContent, SkippedDrill } from '../ports/restore-drill';
 import type { BackupName, StoredSnapshot } from './backup-archive';
 
-export const BACKUP_REASONS = ['schedule', 'request', 'upgrade', 'deletion', 'restore'] as const;
+export const BACKUP_REASONS = [
+  'schedule',
+  'request',
+  'upgrade',
+  'minor-upgrade',
+  'deletion',
+  'restore',
+] as const;
 export type BackupReason = (typeof BACKUP_REASONS)[number];
 
 export interface DueSchedule extends DueBackup {

@@ -204,7 +204,13 @@ export abstract class ClusterStateRepository {
     at: Date,
     made?: BootstrapManifests,
   ): Promise<void>;
-  abstract askForBackup(lease: Lease, cluster: ClusterRow, reason: BackupReason, at: Date): Promise<void>;
+  abstract askForBackup(
+    lease: Lease,
+    cluster: ClusterRow,
+    reason: BackupReason,
+    at: Date,
+    goal?: string,
+  ): Promise<void>;
   /** Begins a restore by marking the cluster's etcd as not bootstrapped. */
   abstract beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void>;
   abstract endRestore(lease: Lease, cluster: ClusterRow): Promise<void>;

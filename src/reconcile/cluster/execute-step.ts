@@ -120,7 +120,7 @@ export async function executeStep(
     case 'Recover':
       return recover(tools, step, rows, lease);
     case 'AskForBackup':
-      return store.askForBackup(lease, cluster, step.occasion, now());
+      return store.askForBackup(lease, cluster, step.occasion, now(), step.goal);
     case 'BeginRestore':
       return beginRestore(tools, rows, lease);
     case 'EndRestore':

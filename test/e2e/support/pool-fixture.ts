@@ -42,9 +42,13 @@ export function startWeb(size: number): void {
     await sh(
       'quorate offered-class create large --provider workers --cpus 4 --memory-gib 8 --default-quota 10 --accept-shared-network',
     );
-    await sh('kubectl apply --validate=false -f workload', { workload: WORKLOAD });
-    await eventually('three pods are ready', async () => expect((await count()).pods).toBe(3));
+    await runWorkload();
   });
+}
+
+export async function runWorkload(): Promise<void> {
+  await sh('kubectl apply --validate=false -f workload', { workload: WORKLOAD });
+  await eventually('three pods are ready', async () => expect((await count()).pods).toBe(3));
 }
 
 export const workers = (): Promise<readonly CloudMachine[]> => installation.cloudMachines('workers');

@@ -57,7 +57,8 @@ export async function pointAlias({ terminal, api }: Session, alias: string, prov
 }
 
 export async function deleteProvider({ terminal, api }: Session, name: string): Promise<void> {
-  await api.delete('/fleet/providers/{name}', { name });
+  const isOperator = (await api.get('/whoami')).role.startsWith('platform-');
+  await api.delete(isOperator ? '/fleet/providers/{name}' : 'providers/{name}', { name });
   terminal.err(`Deleted the provider ${name}\n`);
 }
 

@@ -24,14 +24,12 @@ import {
   AWAITS_RETRY,
   awaitsRetry,
   configAwaitsWindow,
-  describeRejection,
   finalRejection,
   haltedRollouts,
   needsLiveConfig,
   workersAwaitIssuers,
 } from '../observe/changes/config-status';
 import { whyWorkersAwaitAgents } from '../observe/changes/await-agents';
-import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { awaitedWindow, describeWindow } from '../observe/changes/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
 import { isMachineReady } from '../observe/health/machine-health';
@@ -41,6 +39,7 @@ import {
   observeConfigChange,
   unreadyApiServer,
 } from '../observe/changes/observe-config-change';
+import { planRevert } from './plan-revert';
 
 /** How long an unhealthy machine keeps an unverified config before a corrected one may replace it. */
 export const SUPERSEDE_AFTER_MS = 2 * 60_000;
@@ -86,26 +85,6 @@ function awaitWindow(snapshot: ClusterSnapshot, due: readonly MachineView[]): Co
         : NOTHING,
     ),
   );
-}
-
-/** Reverts a machine set to its last good patches after a rollback or a rejection, if only patches and features caused the config change. */
-function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
-  const machine = [...haltedRollouts(snapshot).values()].find(
-    (m) =>
-      m.goodConfigHash !== undefined &&
-      m.goodConfigHash === m.configHash &&
-      // An older Talos may accept the patches once it is upgraded.
-      (m.configRejection?.rolledBack === true ||
-        talosVersionState(m, snapshot.cluster.spec.talosVersion) !== 'behind') &&
-      // After a mere timeout, only the outcome of the rollback shows whether the patches are to blame.
-      (m.configRejection?.timedOut !== true || finalRejection(snapshot, m) !== undefined),
-  );
-  if (machine?.configRejection === undefined) {
-    return [];
-  }
-  const { hostname, setId, configRejection } = machine;
-  const fields = { setId, ...(configRejection.rejectedAtOnce && { rejectedAtOnce: true as const }) };
-  return [step('RevertPatches', hostname, `${hostname} ${describeRejection(configRejection)}`, fields)];
 }
 
 function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {

@@ -104,6 +104,8 @@ export interface MaintenanceView {
   readonly requestedAt?: Date;
   /** The value of `requested` when such work last ended. */
   readonly settled: number;
+  /** The requested work includes a config change that the platform had pending. */
+  readonly carried?: { readonly hasTenantChange: boolean };
   /** When the latest patch upgrade began. */
   readonly patchedAt?: Date;
   /** When the platform last began an upgrade that keeps to the window. */
@@ -237,6 +239,8 @@ export interface BackupView {
   readonly minIntervalSeconds?: number;
   /** When a backup was last requested. Only a backup taken after that time satisfies the request. */
   readonly askedAt?: Date;
+  /** The latest request for a backup before a minor upgrade, such as one to `Kubernetes 1.37`. */
+  readonly minorUpgrade?: { readonly goal: string; readonly askedAt: Date };
   /** When the backup that is being taken now began. */
   readonly runningSince?: Date;
   /** The latest restore drill, the number of consecutive failed drills, and the etcd version that a skipped one lacked. */
@@ -296,6 +300,8 @@ export interface MachineSetView {
   readonly requestSet?: RequestSetView;
   /** The config failure that made this machine set revert to its last good patches. */
   readonly revert?: ConfigRejection;
+  /** A config has failed that had other changes too. Only new and restored machines get the last good patches. */
+  readonly sparesNewMachines?: true;
   /** How many of the set's machines may upgrade at once. */
   readonly upgradeParallelism: number;
   /** How many of the set's machines may take a config change at once. */
@@ -390,7 +396,7 @@ export interface MachineView extends Presence {
   readonly configSent?: true;
   /** A hash of the inputs of the config that the machine should have. */
   readonly desiredConfigHash: string;
-  /** After a rollback or a rejection, the hash of the desired config with the last good patches. */
+  /** After a rollback, a rejection or a call for a reboot, the hash of the desired config with the last good patches. */
   readonly goodConfigHash?: string;
   /** The desired config only starts or stops the autoscaler, which disturbs nothing. */
   readonly needsNoWindow?: true;
@@ -450,6 +456,8 @@ export interface ConfigRejection {
   readonly timedOut?: true;
   /** After such a timeout, the machine stayed unhealthy with its previous config too. */
   readonly curedNothing?: true;
+  /** In the record of a set that reverted: it did so only for new and restored machines. */
+  readonly onlyNewMachines?: true;
   /** How often this config has been rolled back on the machine. */
   readonly rollbacks?: number;
   /** How often installing Talos with this config failed, leaving the machine in maintenance mode. */

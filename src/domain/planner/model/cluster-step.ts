@@ -83,8 +83,11 @@ export type ClusterStep =
       'RollBackConfig',
       { readonly machineId: string; readonly component?: string; readonly timedOut?: true }
     >
-  /** Reverts a machine set to its last good patches. */
-  | Of<'RevertPatches', { readonly setId: string; readonly rejectedAtOnce?: true }>
+  /** Reverts a machine set to its last good patches. With `machines`, that is only for its new ones, or no longer for any. */
+  | Of<
+      'RevertPatches',
+      { readonly setId: string; readonly rejectedAtOnce?: true; readonly machines?: 'new' | 'none' }
+    >
   /** Records that a machine failed to install Talos and is back in maintenance mode, for the `count`th time. */
   | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number; readonly cause?: string }>
   | Of<'RejoinMachine', { readonly requestId: string }>
@@ -98,7 +101,14 @@ export type ClusterStep =
   /** Bootstraps etcd from a backup. */
   | Of<'Recover', { readonly machineId: string }>
   | Of<'RecordBootstrapped'>
-  | Of<'AskForBackup', { readonly occasion: 'upgrade' | 'deletion' | 'request' | 'restore' }>
+  /** `goal` names the minor version that the backup precedes. */
+  | Of<
+      'AskForBackup',
+      {
+        readonly occasion: 'upgrade' | 'minor-upgrade' | 'deletion' | 'request' | 'restore';
+        readonly goal?: string;
+      }
+    >
   /** Starts a restore, and clears the recorded state of the etcd that it replaces. */
   | Of<'BeginRestore'>
   | Of<

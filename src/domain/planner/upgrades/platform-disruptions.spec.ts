@@ -115,6 +115,9 @@ const NEEDS_REBOOT = {
 /** The platform's reboot was blocked, and then the tenant changed the machine's config. */
 const CHANGED_SINCE = { ...blocked({ kind: 'config', goal: 'platform' }), ...ASKED };
 
+/** The tenant changed a config before the platform had tried its own reboot. */
+const CARRIED = { ...ASKED, carried: { hasTenantChange: true } };
+
 describe('a drain that a disruption budget has blocked for 5 minutes', () => {
   const upgrading = (maintenance: Partial<MaintenanceView> = {}): SnapshotBuilder =>
     behind(cluster({}, maintenance)).marked('w', drainedFor(5));
@@ -154,6 +157,12 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
     ],
     ["the tenant's upgrade", upgrading({ ...ASKED, platformVersions: [] }), 'GiveUpDrain'],
     ["the tenant's config", rebooting(ASKED), 'GiveUpDrain'],
+    ["the platform's config that a tenant's change started", rebooting(CARRIED), 'DeferDrain'],
+    [
+      'that change, on a machine for which the platform has none',
+      rebooting(CARRIED).marked('w', { goodConfigHash: 'hash' }),
+      'GiveUpDrain',
+    ],
     ["the platform's blocked reboot, after a tenant's change", rebooting(CHANGED_SINCE), 'DeferDrain'],
     [
       "the platform's blocked reboot, after an override and a tenant's change",
@@ -178,6 +187,7 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
     ["the platform's config alone", {}, false],
     ['a newer config of the platform', blocked({ kind: 'config', goal: 'platform' }), false],
     ["a tenant's change since the block", CHANGED_SINCE, true],
+    ["a tenant's change before the first attempt", CARRIED, true],
     [
       'a later attempt with that change',
       blocked({ kind: 'config', goal: 'new', at: ago(25 * HOUR), holdsTenantChange: true }),

@@ -5,6 +5,8 @@ import {
   wantedBackupSeconds,
 } from '../../../domain/backups/backup-interval';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import { backupVersions } from '../../../domain/backups/backup-versions';
+import type { MachineKubernetes } from '../../../domain/planner/model/cluster-snapshot';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { KEPT_AFTER_DELETION_MS } from '../../../domain/backups/retain-backups';
 import { FIRST_READ_MS } from '../../../domain/backups/schedule-inspection';
@@ -135,8 +137,13 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       failures: schedule.failures,
       wantedSeconds: wantedBackupSeconds(spec),
       minIntervalSeconds: backupFrom(cluster.backup ?? {}).minIntervalSeconds ?? 0,
-      talosVersion: spec.talosVersion,
-      kubernetesVersion: spec.kubernetesVersion,
+      ...backupVersions(
+        spec,
+        machines.map(({ facts, kubernetes }) => ({
+          talosVersion: (facts as unknown as MachineFacts).talosVersion,
+          kubernetesVersion: (kubernetes as unknown as MachineKubernetes | null)?.versions.apiServer,
+        })),
+      ),
       machines: machines.map(({ id, hostname, facts, talosEndpoint, kubernetesEndpoint }) => ({
         hostname: hostname ?? id,
         facts: facts as unknown as MachineFacts,

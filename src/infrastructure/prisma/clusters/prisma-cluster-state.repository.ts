@@ -182,8 +182,14 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.write(lease, (tx) => tx.cluster.updateMany({ where: { id, bootstrappedAt: null }, data }));
   }
 
-  askForBackup(lease: Lease, cluster: ClusterRow, reason: BackupReason, at: Date): Promise<void> {
-    return this.write(lease, (tx) => askForBackup(tx, cluster, reason, at));
+  askForBackup(
+    lease: Lease,
+    cluster: ClusterRow,
+    reason: BackupReason,
+    at: Date,
+    goal?: string,
+  ): Promise<void> {
+    return this.write(lease, (tx) => askForBackup(tx, cluster, reason, at, goal));
   }
 
   beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void> {

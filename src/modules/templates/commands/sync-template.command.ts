@@ -134,9 +134,6 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     };
     if (existing !== undefined) {
       await this.revisions.keep(tx, existing, invocation.actor);
-      if (terms.platform?.isImmediate ?? changesMachines(existing.spec, spec)) {
-        await this.clusters.requestChanges(tx, existing.id);
-      }
     }
     const fixes = await this.configFixes(tx, plan);
     const cluster =
@@ -162,6 +159,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
             // A new target version ends the abort of an earlier upgrade.
             upgradeHold: upgradeHoldOf({ ...existing, spec }) === undefined ? null : existing.upgradeHold,
           });
+    await this.requestChanges(tx, plan, terms);
     const kinds = existing === undefined ? (['create'] as const) : kindsOf(plan, existing);
     const operation = await this.operations.startInOrder(tx, cluster, kinds, invocation.actor);
     await this.planner.admit(tx, compiled, plan);
@@ -177,6 +175,17 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     return existing === undefined && terms.awaitAcknowledgement === true
       ? this.operations.awaitAcknowledgement(tx, operation)
       : operation;
+  }
+
+  /** Call it after the cluster's update, which would overwrite the record of the request. */
+  private async requestChanges(
+    tx: TenantTx,
+    { existing, spec }: SyncPlan,
+    { platform }: SyncTerms,
+  ): Promise<void> {
+    if (existing !== undefined && (platform?.isImmediate ?? changesMachines(existing.spec, spec))) {
+      await this.clusters.requestChanges(tx, existing.id, platform === undefined);
+    }
   }
 
   /** An older worker would ignore the fixes, and its successor would then restart the API servers to apply them. */

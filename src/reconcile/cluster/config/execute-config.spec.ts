@@ -144,11 +144,16 @@ describe('a patch that Talos rejects', () => {
     expect(await rollout.followUp()).toEqual([]);
   });
 
-  test('stays in force on a machine with an older Talos, which may accept it after its upgrade', async () => {
+  test('stays in force on a machine with an older Talos, which may accept it after its upgrade, but not on a new one', async () => {
     const rollout = rejecting();
-    rollout.change({ facts: { ...RUNNING, talosVersion: '1.12.0' } });
+    rollout.change({ facts: { ...RUNNING, talosVersion: '1.12.0' }, history: { healthyAt: T0 } });
     await rollout.run(APPLY);
-    expect(await rollout.followUp()).toEqual([]);
+    const rejected = hashOf(rollout.rows, rollout.machine);
+    expect([await rollout.followUp(), await rollout.followUp()]).toEqual([['RevertPatches'], []]);
+    expect(hashOf(rollout.rows, rollout.machine)).toBe(rejected);
+    expect(hashOf(rollout.rows, { ...rollout.machine, facts: { contact: 'maintenance' } })).not.toBe(
+      rejected,
+    );
   });
 });
 

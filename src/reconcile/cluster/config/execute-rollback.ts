@@ -68,7 +68,7 @@ export async function rollBackConfig(
 
 export function revertPatches(
   { store, now }: StepTools,
-  { setId, rejectedAtOnce, because: message }: StepOf<'RevertPatches'>,
+  { setId, rejectedAtOnce, machines, because: message }: StepOf<'RevertPatches'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -77,8 +77,10 @@ export function revertPatches(
     message,
     at: now(),
     ...(rejectedAtOnce && { rejectedAtOnce }),
+    ...(machines === 'new' && { onlyNewMachines: true as const }),
   };
-  return store.recordRevertedSets(lease, { ...rows.cluster.revertedSets, [setId]: revert });
+  const { [setId]: _earlier, ...others } = rows.cluster.revertedSets ?? {};
+  return store.recordRevertedSets(lease, machines === 'none' ? others : { ...others, [setId]: revert });
 }
 
 /** Ends the verification of a config. After a timeout, a rollback that cured nothing clears the config of blame. */

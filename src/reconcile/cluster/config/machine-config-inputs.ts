@@ -13,7 +13,7 @@ import type { MachineSetView } from '../../../domain/planner/model/cluster-snaps
 import { sortKeys } from '../../../domain/shared/sort-keys';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
-import { goodPatchesOf, revertOf, withGoodFeatures } from './reverted-patches';
+import { goodPatchesOf, revertOf, sparesNewMachines, withGoodFeatures } from './reverted-patches';
 import { schematicIdFor } from '../provision/wanted-image';
 import { TUNNEL_ENDPOINT } from '../../../domain/link/join-configuration';
 import { memoizeText } from '../../../domain/shared/memoize-text';
@@ -89,10 +89,25 @@ export function machineConfigInput(
   settings: ConfigSettings,
 ): SecretlessInput {
   const input = inputFrom(rows, set, machine, settings);
+  if (sparesNewMachines(rows, set.id)) {
+    const good = goodInput(rows, set, machine, settings);
+    return isStarting(rows, machine, good) ? good : input;
+  }
   const usesTemplate =
     revertOf(rows, set.id) === undefined ||
     (machine.facts?.contact !== 'maintenance' && machine.configHash === inputHash(input));
   return usesTemplate ? input : goodInput(rows, set, machine, settings);
+}
+
+/** Whether the machine gets its first config, or does not serve with that one yet. No rollback protects it until then. */
+function isStarting({ cluster }: ClusterRows, machine: MachineRow, good: SecretlessInput): boolean {
+  const { facts, configAppliedAt, configHash, history } = machine;
+  const hasServed = history.healthyAt !== undefined && cluster.restore === undefined;
+  return (
+    facts?.contact === 'maintenance' ||
+    configAppliedAt === undefined ||
+    (!hasServed && configHash === inputHash(good))
+  );
 }
 
 /** Collects a machine's config inputs with the last good patches, features and config fixes instead of the template's. */

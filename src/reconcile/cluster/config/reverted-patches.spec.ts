@@ -3,9 +3,9 @@ import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/clus
 import { SETTINGS } from '../../../../test/support/step-tools';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import { AGENTS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
-import type { ClusterRow, ClusterRows } from '../cluster-rows';
+import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { manifestsOf } from '../manifests/manifest-records';
-import { goodInput, machineConfigInput } from './machine-config-inputs';
+import { goodInput, inputHash, machineConfigInput } from './machine-config-inputs';
 import { patchesHash, revertOf } from './reverted-patches';
 
 const set = aSetRow();
@@ -46,6 +46,41 @@ describe.each([{ konnectivity: true }, { workloadIdentity: true }] as const)(
     });
   },
 );
+
+describe('after a change of features failed together with other changes', () => {
+  const failed = withFeatures({ konnectivity: true });
+  const record = {
+    hash: patchesHash(failed, set.id),
+    message: 'failed',
+    at: T0,
+    onlyNewMachines: true,
+  } as const;
+  const rows = withFeatures({ konnectivity: true }, { revertedSets: { [set.id]: record } });
+  const good = goodInput(rows, set, fresh, SETTINGS);
+  const installed = {
+    ...fresh,
+    facts: { contact: 'configured' },
+    configAppliedAt: T0,
+    configHash: inputHash(good),
+  } as const;
+
+  it.each<[string, MachineRow, boolean]>([
+    ['a new machine gets the last good ones', fresh, true],
+    [
+      'a wiped machine gets the last good ones',
+      { ...installed, facts: { contact: 'maintenance' }, history: { healthyAt: T0 } },
+      true,
+    ],
+    ['a starting machine keeps them', { ...installed, history: {} }, true],
+    ["a serving machine is to get the template's", { ...installed, history: { healthyAt: T0 } }, false],
+  ])('%s', (_, machine, isGood) => {
+    expect(inputHash(machineConfigInput(rows, set, machine, SETTINGS)) === inputHash(good)).toBe(isGood);
+  });
+
+  it('the set does not count as reverted', () => {
+    expect(revertOf(rows, set.id)).toBeUndefined();
+  });
+});
 
 it('a cluster whose control plane went back from konnectivity gets no agents', () => {
   const failed = withFeatures({ konnectivity: true });

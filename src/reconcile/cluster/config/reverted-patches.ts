@@ -25,13 +25,21 @@ export function patchesHash({ cluster, sets, patches }: ClusterRows, setId: stri
     .digest('hex');
 }
 
-/** Returns the config failure that made a set revert to its last good patches, if it still applies. */
-export function revertOf(rows: ClusterRows, setId: string): ConfigRejection | undefined {
+function currentFailureOf(rows: ClusterRows, setId: string): ConfigRejection | undefined {
   const revert = rows.cluster.revertedSets?.[setId];
   return revert !== undefined && revert.hash === patchesHash(rows, setId) && !isRetried(revert, rows.cluster)
     ? revert
     : undefined;
 }
+
+/** Returns the config failure that made a whole set revert to its last good patches, if it still applies. */
+export function revertOf(rows: ClusterRows, setId: string): ConfigRejection | undefined {
+  const failure = currentFailureOf(rows, setId);
+  return failure?.onlyNewMachines === true ? undefined : failure;
+}
+
+export const sparesNewMachines = (rows: ClusterRows, setId: string): boolean =>
+  currentFailureOf(rows, setId)?.onlyNewMachines === true;
 
 /** Returns the last good patches. A machine that had none of its own at that time keeps its current ones. */
 export function goodPatchesOf({ cluster: { goodPatches }, patches }: ClusterRows): readonly PatchRow[] {

@@ -19,7 +19,7 @@ import {
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { manifestsOf, viewManifests } from '../manifests/manifest-records';
-import { revertOf, withFeaturesInForce } from '../config/reverted-patches';
+import { revertOf, sparesNewMachines, withFeaturesInForce } from '../config/reverted-patches';
 import { unregistered, wantedImage } from '../provision/wanted-image';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
@@ -77,7 +77,11 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
     },
     sets: sets.map((set) => {
       const revert = revertOf(rows, set.id);
-      return revert === undefined ? set : { ...set, revert };
+      return {
+        ...set,
+        ...(revert && { revert }),
+        ...(sparesNewMachines(rows, set.id) && { sparesNewMachines: true }),
+      };
     }),
     requests,
     quotas: rows.quotas,
@@ -144,7 +148,9 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
       drainSkipAsked,
       desiredConfigHash,
       ...(mayAwaitWindow && onlyTogglesAutoscaler(rows, machine, settings, input) && { needsNoWindow: true }),
-      ...((configRejection?.rolledBack ?? configRejection?.rejectedAtOnce) && {
+      ...((configRejection?.rolledBack ??
+        configRejection?.rejectedAtOnce ??
+        configRejection?.needsReboot) && {
         goodConfigHash: inputHash(goodInput(rows, set, machine, settings)),
       }),
       ...(wanted !== undefined && { wantedSchematic: wanted }),

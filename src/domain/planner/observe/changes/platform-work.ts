@@ -50,8 +50,8 @@ function rebootBlockOf(snapshot: ClusterSnapshot, { setId }: MachineView): Block
 }
 
 /**
- * Whether the machine goes down for the platform. A config that also has a tenant's change is the tenant's, unless a
- * budget had already blocked its reboot.
+ * Whether the machine goes down for the platform. So it does if its config has a change of the platform, whatever a
+ * tenant has added to it.
  */
 export function isPlatformWork(snapshot: ClusterSnapshot, machine: MachineView, kind: Kind): boolean {
   if (kind === 'upgrade') {
@@ -64,15 +64,25 @@ export function isPlatformWork(snapshot: ClusterSnapshot, machine: MachineView, 
   }
   const { startedAt, requestedAt } = maintenance ?? {};
   const isStartedEarly = startedAt !== undefined && requestedAt !== undefined && startedAt >= requestedAt;
+  const isCarried = block === undefined && carriesPlatformChange(snapshot, machine);
   // A CA rotation begins once all machines have their config. From then on it keeps new workers out, and must finish.
-  return caRotation?.turnsLeft === undefined && (!isRequested(snapshot) || isStartedEarly);
+  return caRotation?.turnsLeft === undefined && (!isRequested(snapshot) || isStartedEarly || isCarried);
 }
 
-/** Whether a tenant has changed the machine's config since its reboot was first blocked. */
+/** Whether a request started the platform's pending config change, and the machine lacks more than the tenant's patches. */
+const carriesPlatformChange = (
+  { cluster }: ClusterSnapshot,
+  { goodConfigHash, configHash }: MachineView,
+): boolean => cluster.maintenance?.carried !== undefined && goodConfigHash !== configHash;
+
+/** Whether the config for which the platform reboots the machine also has a change that a tenant waits for. */
 export function holdsTenantChange(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const block = rebootBlockOf(snapshot, machine);
+  if (block === undefined) {
+    return snapshot.cluster.maintenance?.carried?.hasTenantChange === true;
+  }
   const isChanged = currentBlock(snapshot, 'config') === undefined && isRequested(snapshot);
-  return block !== undefined && (block.holdsTenantChange === true || isChanged);
+  return block.holdsTenantChange === true || isChanged;
 }
 
 function isOverridden({ cluster }: ClusterSnapshot, { since }: BlockedDrain): boolean {

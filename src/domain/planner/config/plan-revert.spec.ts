@@ -1,0 +1,51 @@
+import { T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { LATE, living } from '../../../../test/support/a-running-control-plane';
+import type { MachineView } from '../model/cluster-snapshot';
+import { planRevert } from './plan-revert';
+
+const FAILURE = { hash: 'new', message: 'bad', at: LATE };
+const rolledBack = (more: Partial<MachineView>): SnapshotBuilder =>
+  living(1).marked('a', {
+    desiredConfigHash: 'new',
+    configRejection: { ...FAILURE, rolledBack: true },
+    ...more,
+  });
+const sparing = (given: SnapshotBuilder): SnapshotBuilder =>
+  given.set({ id: 'cps', name: 'control-planes', replicas: 1, sparesNewMachines: true });
+const RESTORE = {
+  backupId: 'b',
+  clusterId: 'cluster',
+  takenAt: T0,
+  formerNodes: [],
+  by: 'ann',
+  at: LATE,
+  reason: '',
+};
+
+test.each<[string, SnapshotBuilder, string[]]>([
+  ['patches that alone failed are taken from all machines', rolledBack({ goodConfigHash: 'hash' }), ['all']],
+  [
+    'patches that failed with other changes are kept from new machines',
+    rolledBack({ goodConfigHash: 'other' }),
+    ['new'],
+  ],
+  ['that is recorded once', sparing(rolledBack({ goodConfigHash: 'other' })), []],
+  [
+    'patches that an older Talos rejected are kept from new machines',
+    rolledBack({ goodConfigHash: 'hash', configRejection: { ...FAILURE, rejectedAtOnce: true } }).seen('a', {
+      talosVersion: '1.12.6',
+    }),
+    ['new'],
+  ],
+  ['a failure without a change of patches reverts nothing', rolledBack({ goodConfigHash: 'new' }), []],
+  ['new machines get the patches again once a machine has verified them', sparing(living(1)), ['none']],
+  [
+    'a machine that a restore has started verifies nothing',
+    sparing(living(1)).with({ restore: RESTORE }),
+    [],
+  ],
+  ['nor does one that is still starting', sparing(living(1)).marked('a', { history: {} }), []],
+])('%s', (_, given, machines) => {
+  const steps = planRevert(given.build());
+  expect(steps.map((one) => one.type === 'RevertPatches' && (one.machines ?? 'all'))).toEqual(machines);
+});
