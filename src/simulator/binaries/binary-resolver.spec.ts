@@ -125,18 +125,22 @@ test('a cancelled download leaves nothing behind', async () => {
 
 test('names every source for a platform without binaries', async () => {
   await expect(resolver({ os: 'darwin' }).kubernetes('1.34.3')).rejects.toThrow(
-    /darwin\/arm64.*PATH.*neither micromamba nor conda.*Linux only/,
+    /darwin\/arm64.*PATH.*neither micromamba nor conda.*no official release for darwin/,
   );
 });
 
-test('skips an old etcd, and unpacks the release with its restore tool', async () => {
-  const name = 'etcd-v3.5.21-linux-arm64';
+// GNU tar reads no zip file, so the archive for macOS has only the name of one.
+test.each([
+  ['linux', 'tar.gz'],
+  ['darwin', 'zip'],
+])('on %s it skips an old etcd, and unpacks the %s release with its restore tool', async (os, type) => {
+  const name = `etcd-v3.5.21-${os}-arm64`;
   install(name, ['etcd', 'etcdutl', 'README.md'], printing('etcd Version: 3.5.21'));
   const archive = execFileSync('tar', ['-czf', '-', name], { cwd: dir });
-  files.set(`/v3.5.21/${name}.tar.gz`, archive);
-  files.set('/v3.5.21/SHA256SUMS', `${sha256('')}  other.zip\n${sha256(archive)}  ${name}.tar.gz\n`);
+  files.set(`/v3.5.21/${name}.${type}`, archive);
+  files.set('/v3.5.21/SHA256SUMS', `${sha256('')}  other.zip\n${sha256(archive)}  ${name}.${type}\n`);
   const searchPath = [install('old', ['etcd'], printing('etcd Version: 3.3.25'))];
-  expect(readdirSync(path.dirname(await resolver({ searchPath }).etcd()))).toEqual(['etcd', 'etcdutl']);
+  expect(readdirSync(path.dirname(await resolver({ searchPath, os }).etcd()))).toEqual(['etcd', 'etcdutl']);
 });
 
 test('a malformed download URL is refused by name', () => {

@@ -89,11 +89,11 @@ export class BinaryResolver {
     if (blocked !== undefined) {
       throw new Error(blocked);
     }
-    if (os !== 'linux') {
-      throw new Error('the Kubernetes servers are released for Linux only');
+    if (!wanted.systems.includes(os)) {
+      throw new Error(`${wanted.title} has no official release for ${os}`);
     }
     await mkdir(dir, { recursive: true });
-    await wanted.download(url, arch, dir, this.transfer);
+    await wanted.download(url, { os, arch }, dir, this.transfer);
   }
 
   /** Installations share the cache, so an entry appears by one rename, complete and verified. */

@@ -4,7 +4,10 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { STATIC_PODS } from '../config/node-config';
 import { isSupportedEtcd } from '../etcd/real-etcd';
+import type { BinarySettings } from './binary-settings';
 import { downloadFile, type Transfer } from './download-file';
+
+type Platform = Pick<BinarySettings, 'os' | 'arch'>;
 
 export interface BinaryPackage {
   readonly project: 'kubernetes' | 'etcd';
@@ -15,8 +18,10 @@ export interface BinaryPackage {
   readonly condaSpec: string;
   /** Checks the output of `--version`. */
   accepts(output: string): boolean;
-  /** Puts the Linux programs of the official release into `dir`. */
-  download(baseUrl: string, arch: string, dir: string, transfer: Transfer): Promise<void>;
+  /** The operating systems for which there is an official release. */
+  readonly systems: readonly string[];
+  /** Puts the programs of the official release into `dir`. */
+  download(baseUrl: string, platform: Platform, dir: string, transfer: Transfer): Promise<void>;
 }
 
 export const kubernetesPackage = (version: string): BinaryPackage => ({
@@ -26,7 +31,8 @@ export const kubernetesPackage = (version: string): BinaryPackage => ({
   tools: [],
   condaSpec: `kubernetes-server==${version}`,
   accepts: (output) => output.trim() === `Kubernetes v${version}`,
-  async download(baseUrl, arch, dir, transfer) {
+  systems: ['linux'],
+  async download(baseUrl, { arch }, dir, transfer) {
     for (const name of STATIC_PODS) {
       const url = `${baseUrl}/v${version}/bin/linux/${arch}/${name}`;
       await downloadFile(url, `${url}.sha256`, path.join(dir, name), transfer);
@@ -43,10 +49,12 @@ export const ETCD_PACKAGE: BinaryPackage = {
   tools: ['etcdctl', 'etcdutl'],
   condaSpec: 'etcd>=3.4',
   accepts: isSupportedEtcd,
-  async download(baseUrl, arch, dir, transfer) {
+  systems: ['linux', 'darwin'],
+  async download(baseUrl, { os, arch }, dir, transfer) {
     const release = `${baseUrl}/${ETCD_RELEASE}`;
-    const name = `etcd-${ETCD_RELEASE}-linux-${arch}.tar.gz`;
+    // The tar of macOS also unpacks zip files.
+    const name = `etcd-${ETCD_RELEASE}-${os}-${arch}.${os === 'darwin' ? 'zip' : 'tar.gz'}`;
     await downloadFile(`${release}/${name}`, `${release}/SHA256SUMS`, path.join(dir, name), transfer);
-    await promisify(execFile)('tar', ['-xzf', name, '--strip-components=1', '--no-same-owner'], { cwd: dir });
+    await promisify(execFile)('tar', ['-xf', name, '--strip-components=1', '--no-same-owner'], { cwd: dir });
   },
 };
