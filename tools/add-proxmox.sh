@@ -29,7 +29,6 @@ A later run keeps the settings that it is not given.
 END
 }
 fail() { printf 'add-proxmox: %s\n' "$*" >&2; exit 1; }
-value_of() { tr -d '\r' <.env | sed -n "s/^$1=//p" | tail -n 1 | sed 's/^"\(.*\)"$/\1/'; }
 # Secrets are passed in the environment, because other users can read a command line.
 quorate() {
   docker compose exec -T -e QUORATE_TOKEN -e QUORATE_ENDPOINT=http://127.0.0.1:8080 api \
@@ -53,11 +52,14 @@ for argument in "$@"; do
   esac
 done
 cd "$(dirname "$0")/.."
+# shellcheck source=tools/env-file.sh
+. ./tools/env-file.sh
+[ ! -e .env ] || check_env 'LINK_URL|OPERATOR_TOKEN|HIDDEN_PROVIDER_JOIN_TOKEN|COMPOSE_PROFILES|PROXMOX_.*'
 [ -e .env ] && [ -n "$(value_of LINK_URL)" ] || fail 'it needs an installation with LINK_URL. Run sh tools/init.sh ADDRESS first.'
 [ "$#" -gt 0 ] || [ -n "$(value_of PROXMOX_URL)" ] || { usage >&2; exit 2; }
 
 QUORATE_TOKEN=${QUORATE_TOKEN:-$(value_of OPERATOR_TOKEN)}
-STORED_SETTINGS=$(tr -d '\r' <.env | sed -n '/^PROXMOX_/p')
+STORED_SETTINGS=$(scan_env print 'PROXMOX_.*')
 PROXMOX_TOKEN=${PROXMOX_TOKEN:-$(value_of PROXMOX_TOKEN)}
 export QUORATE_TOKEN STORED_SETTINGS PROXMOX_TOKEN
 [ -n "$(docker compose ps -q api)" ] || fail 'Quorate is not running. Start it: docker compose up -d'
@@ -81,10 +83,10 @@ fi
 settings=$(docker compose exec -T -e PROXMOX_TOKEN -e STORED_SETTINGS api node dist/agent/add-proxmox/main.js "$@") ||
   fail 'nothing was changed.'
 
-profiles=$(value_of COMPOSE_PROFILES)
+profiles=$(value_of COMPOSE_PROFILES | tr -d ' ')
 case ,$profiles, in *,proxmox,*) ;; *) profiles=${profiles:+$profiles,}proxmox ;; esac
 {
-  awk '!/^(PROXMOX_|COMPOSE_PROFILES=)/' .env
+  scan_env omit 'PROXMOX_.*|COMPOSE_PROFILES'
   printf 'COMPOSE_PROFILES=%s\n%s\n' "$profiles" "$settings"
 } >.env.proxmox
 mv .env.proxmox .env

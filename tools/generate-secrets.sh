@@ -16,7 +16,7 @@ else
 fi
 key=$(head -c 32 /dev/urandom | base64)
 printf '%s\n' "$text" | sed \
-  -e "/^SECRETS_KEY=/s|ZXhhbXBsZS1rZXktY2hhbmdlLW1lLWJlZm9yZS11c2U=|$key|" \
+  -e "/^[^#=]*SECRETS_KEY *[=:]/s|ZXhhbXBsZS1rZXktY2hhbmdlLW1lLWJlZm9yZS11c2U=|$key|" \
   -e "s/qt_change-me-operator/qt_$(random)/" -e "s/qt_change-me-demo/qt_$(random)/" \
   -e "s/qj_change-me-hidden/qj_$(random)/" -e "s/qj_change-me-demo/qj_$(random)/" \
   -e "s/change-me-simulator/$(random)/" >"$file.new"

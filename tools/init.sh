@@ -17,7 +17,6 @@ END
 }
 fail() { printf 'init: %s\n' "$*" >&2; exit 1; }
 matches() { [ "$(printf '%s' "$1" | grep -Ecx "$2")" = 1 ] && [ "$(printf '%s' "$1" | wc -l)" -eq 0 ]; }
-value_of() { tr -d '\r' <.env | sed -n "s/^$1=//p" | tail -n 1 | sed 's/^"\(.*\)"$/\1/'; }
 # Replaces the line of a variable in the new file, or adds one.
 set_value() {
   LINE="$1=$2" awk -v name="$1=" 'index($0, name) == 1 { print ENVIRON["LINE"]; found = 1; next } { print }
@@ -25,6 +24,7 @@ set_value() {
   mv "$draft.new" "$draft"
 }
 
+feed=https://dl.k8s.io/release
 address='' mode='' directory='' root=''
 while [ "$#" -gt 0 ]; do
   case $1 in
@@ -48,6 +48,8 @@ while [ "$#" -gt 0 ]; do
 done
 [ -n "$address" ] || { usage >&2; exit 2; }
 cd "$(dirname "$0")/.."
+# shellcheck source=tools/env-file.sh
+. ./tools/env-file.sh
 
 check_address() {
   octet='(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])'
@@ -104,6 +106,7 @@ write_settings() {
   set_value TRUSTED_PROXIES 172.30.80.251/32
   set_value TENANT_MACHINE_NETWORKS public
   set_value IMAGE_FACTORY_URL https://factory.talos.dev
+  set_value KUBERNETES_RELEASES_URL "$feed"
   set_value TLS_MODE "$mode"
   set_value ACME_DIRECTORY "$directory"
   [ -z "$root" ] || set_value TLS_ROOT_CERT "\"$root\""
@@ -117,6 +120,7 @@ write_settings() {
 }
 
 if [ -e .env ]; then
+  check_env 'PUBLIC_ADDRESS|TLS_MODE|ACME_DIRECTORY|TLS_ROOT_CERT|KUBERNETES_RELEASES_URL'
   known=$(value_of PUBLIC_ADDRESS)
   why="Machines store the installation's addresses and CA, and a change would reboot control planes."
   [ -n "$known" ] || fail ".env was not written by this script, and is left as it is. $why If it has never been used, remove it."
@@ -125,6 +129,8 @@ if [ -e .env ]; then
     [ -z "${pair#* }" ] || [ "${pair#* }" = "$(value_of "${pair%% *}")" ] || fail "this installation has another ${pair%% *}. $why"
   done
   echo '.env exists already, and was not changed.'
+  [ -n "$(value_of KUBERNETES_RELEASES_URL)" ] ||
+    echo "The feed of Kubernetes patch releases is off. To turn it on, set KUBERNETES_RELEASES_URL=$feed in .env."
 else
   check_address
   check_certificate_source

@@ -30,7 +30,7 @@ let ca: { crt: string; key: string };
 beforeEach(async () => {
   dir = mkdtempSync(join(tmpdir(), 'init-'));
   ca = await createLocalCa('192.0.2.1', new Date());
-  for (const file of ['tools/init.sh', 'tools/generate-secrets.sh', '.env.example']) {
+  for (const file of ['tools/init.sh', 'tools/env-file.sh', 'tools/generate-secrets.sh', '.env.example']) {
     cpSync(join(__dirname, '../..', file), join(dir, file));
   }
   mkdirSync(join(dir, 'bin'));
@@ -68,6 +68,7 @@ test('an IP address gives valid, private settings with a local CA, and no exampl
     LINK_URL: 'https://192.0.2.1',
     TLS_ROOT_CERT: ca.crt.trim(),
     SIGN_IN_LINKS: false,
+    KUBERNETES_RELEASES_URL: 'https://dl.k8s.io/release',
   });
   expect(unusableAddresses(values)).toEqual([]);
   expect(settings()).toMatchObject({ TLS_MODE: 'local', TLS_ROOT_KEY: ca.key, DEMO_TOKEN: '' });
@@ -101,6 +102,19 @@ test.each([
   const before = envFile();
   expect(init(...args)).toMatchObject({ status, stderr: expect.stringContaining(stderr) });
   expect(envFile()).toBe(before);
+});
+
+test.each(['PUBLIC_ADDRESS=q.example.com # our name', "export PUBLIC_ADDRESS='q.example.com' "])(
+  'an .env with the line %j has that address, and is told that its feed is off',
+  (line) => {
+    writeFileSync(join(dir, '.env'), `${line}\n`);
+    expect(init('q.example.com')).toMatchObject({ status: 0, stdout: expect.stringContaining('is off') });
+  },
+);
+
+test('an address that comes from another variable is refused by its name', () => {
+  writeFileSync(join(dir, '.env'), 'HOST=q.example.com\nPUBLIC_ADDRESS=${HOST}\n');
+  expect(init('q.example.com').stderr).toContain('line 2 (PUBLIC_ADDRESS) has a $');
 });
 
 test('an .env of an earlier release is left as it is', () => {

@@ -50,6 +50,7 @@ const CONDA = {
   talosctl: ['talosctl=1.12.6'],
   helm: ['kubernetes-helm'],
   go: ['go-nocgo'],
+  'docker-compose': ['docker-compose'],
   grpcurl: ['grpcurl=1.9.3'],
   kubelet: ['kubernetes-server=1.34.3', 'kubernetes-node=1.34.3', 'coredns=1.8.4'],
   tofu: ['opentofu=1.11', 'terraform-provider-kubernetes=3.1'],

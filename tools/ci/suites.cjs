@@ -204,7 +204,7 @@ const SUITES = [
     tier: 'default',
     files: ['test/contract/'],
     projects: ['contract'],
-    needs: [...SANDBOX, 'promtool', 'python3', 'perl'],
+    needs: [...SANDBOX, 'promtool', 'python3', 'perl', 'docker-compose'],
     covers: [
       ...DEPENDENCIES,
       'test/contract/',
@@ -213,6 +213,8 @@ const SUITES = [
       'proto/talos/',
       'deploy/proxmox/',
       'test/proxmox/frames/',
+      'tools/add-proxmox.sh',
+      'tools/env-file.sh',
     ],
     seconds: 200,
     slow: { 'test/contract/kubernetes-adapters.spec.ts': 200, 'test/contract/talos-config.spec.ts': 100 },

@@ -5,10 +5,14 @@ import { Reader } from '../sdk/agent-settings';
 import { reportStartFailure } from '../sdk/run-agent';
 import { addProxmox } from './add-proxmox';
 
+/** Without quotes, Compose would cut a value at ` #` and expand its `$`. */
+const quoted = (value: string): string =>
+  /[\s$'"]/.test(value) ? `'${value.replaceAll("'", "\\'")}'` : value;
+
 async function main(): Promise<void> {
   const { STORED_SETTINGS = '', PROXMOX_TOKEN = '' } = process.env;
-  const stored = [...STORED_SETTINGS.matchAll(/^(PROXMOX_\w+)=(["']?)(.*)\2$/gm)].map(
-    ([, name = '', , value = '']): [string, string] => [name, value],
+  const stored = [...STORED_SETTINGS.matchAll(/^(PROXMOX_\w+)=(.*)$/gm)].map(
+    ([, name = '', value = '']): [string, string] => [name, value],
   );
   const input = createInterface({ input: process.stdin });
   const answers: AsyncIterator<string, undefined> = input[Symbol.asyncIterator]();
@@ -25,7 +29,7 @@ async function main(): Promise<void> {
         },
       },
     );
-    Object.entries(settings).forEach(([name, value]) => process.stdout.write(`${name}=${value}\n`));
+    Object.entries(settings).forEach(([name, value]) => process.stdout.write(`${name}=${quoted(value)}\n`));
   } finally {
     input.close();
     process.stdin.destroy();
