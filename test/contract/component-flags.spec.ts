@@ -4,10 +4,11 @@ import path from 'node:path';
 import { SupervisedProcess } from '../../src/platform/supervised-process';
 import { renderComponent } from '../../src/simulator/control-plane/render-component';
 import { toArguments } from '../../src/simulator/control-plane/extra-args';
+import { checkConfig } from '../../src/simulator/config/validate-config';
 import { ApiClient } from '../../src/simulator/control-plane/api-client';
 import { FLAG_CASES, flagsOf, isAdmitted } from '../fixtures/component-flags';
 import { freePort } from '../support/free-port';
-import { temporaryDirectory, until } from '../support/simulated-cloud';
+import { renderConfig, temporaryDirectory, until } from '../support/simulated-cloud';
 import { START_TIMEOUT_MS } from './kubernetes/test-cluster';
 import { startRealApiServer, type RealApiServer } from '../support/real-kubernetes';
 
@@ -47,12 +48,13 @@ afterAll(() => server.stop());
 async function start(
   name: (typeof PROGRAMS)[keyof typeof PROGRAMS],
   flags: Record<string, string>,
+  { talosMinor = 13, config = server.config } = {},
 ): Promise<string> {
   const { dir, remove } = temporaryDirectory();
   const port = await freePort();
   const isApi = name === 'kube-apiserver';
   const upstreamUrl = isApi ? server.etcdUrl : `https://${server.endpoint}`;
-  const args = await renderComponent(name, server.config, { dir, port, upstreamUrl });
+  const args = await renderComponent(name, config, { dir, port, upstreamUrl, talosMinor });
   const own = toArguments({
     ...(isApi ? { 'etcd-prefix': `/${port}` } : { 'leader-elect': 'false' }),
     ...flags,
@@ -96,4 +98,38 @@ describe.each(Object.keys(PROGRAMS) as (keyof typeof PROGRAMS)[])('%s', (section
       expect(await start(PROGRAMS[section], flags)).toBe('runs');
     },
   );
+});
+
+describe('the flags that Talos adds', () => {
+  // The cases above run with those of Talos 1.13.
+  const minors = IS_SOAK ? [8, 9, 10, 11, 12, 13, 14] : [14];
+  const runs = minors.flatMap((minor) => [
+    ['kube-apiserver', minor] as const,
+    ['kube-scheduler', minor] as const,
+  ]);
+
+  test.each(runs)('%s runs with those of Talos 1.%i', async (name, talosMinor) => {
+    expect(await start(name, {}, { talosMinor })).toBe('runs');
+  });
+
+  const withNodeMask = (talosVersion: string) => {
+    const content = 'cluster: {controllerManager: {extraArgs: {node-cidr-mask-size: "26"}}}';
+    const patches = [{ name: 'mask', weight: 1, origin: 'tenant' as const, content }];
+    return checkConfig(renderConfig(server.secrets, 'cp-1', { talosVersion, patches }), 14).config;
+  };
+
+  test('on Talos 1.14, the controller manager exits with node-cidr-mask-size, and runs as Quorate renders it', async () => {
+    const on14 = (rendered: string): Promise<string> =>
+      start('kube-controller-manager', {}, { talosMinor: 14, config: withNodeMask(rendered) });
+    expect(await on14('1.13.9')).toContain('--node-cidr-mask-size');
+    expect(await on14('1.14.2')).toBe('runs');
+  });
+
+  test.each([
+    ['apiServer', { 'disable-admission-plugins': 'NodeRestriction' }],
+    ['apiServer', { 'admission-control': 'NamespaceLifecycle' }],
+  ] as const)('with them, the %s exits on %j, which is refused', async (section, flags) => {
+    expect(isAdmitted(section, flags)).toBe(false);
+    expect(await start(PROGRAMS[section], flags)).toMatch(/admission/);
+  });
 });

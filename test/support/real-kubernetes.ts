@@ -18,6 +18,8 @@ export const NO_DOWNLOADS = { KUBERNETES_DOWNLOAD_URL: 'off', ETCD_DOWNLOAD_URL:
 
 export interface RealApiServerOptions {
   readonly version?: string;
+  /** The minor version of the Talos whose flags it gets. */
+  readonly talosMinor?: number;
   readonly secrets?: SecretsBundle;
   /** Replaces the config that is rendered from the secrets. */
   readonly machineConfig?: string;
@@ -41,13 +43,19 @@ export interface RealApiServer {
 
 /** No controller manager, scheduler or kubelet runs beside it. */
 export async function startRealApiServer(options: RealApiServerOptions = {}): Promise<RealApiServer> {
-  const { version = '1.34.3', flags = [], snapshotFile, secrets = await newSecrets() } = options;
+  const {
+    version = '1.34.3',
+    talosMinor = 13,
+    flags = [],
+    snapshotFile,
+    secrets = await newSecrets(),
+  } = options;
   const binaries = new BinaryResolver(readBinarySettings({ ...process.env, ...NO_DOWNLOADS }));
   const program = path.join(await binaries.kubernetes(version), 'kube-apiserver');
   const engine = new RealEtcd(await binaries.etcd());
   const { config } = checkConfig(
     options.machineConfig ?? renderConfig(secrets, 'cp-1', { kubernetesVersion: version }),
-    13,
+    talosMinor,
   );
   const { dir, remove } = temporaryDirectory();
   const seat = {
@@ -60,7 +68,12 @@ export async function startRealApiServer(options: RealApiServerOptions = {}): Pr
     ? engine.bootstrap(seat)
     : engine.recover(seat, snapshotFile));
   const port = await freePort();
-  const args = await renderComponent('kube-apiserver', config, { dir, port, upstreamUrl: clientUrl(seat) });
+  const args = await renderComponent('kube-apiserver', config, {
+    dir,
+    port,
+    upstreamUrl: clientUrl(seat),
+    talosMinor,
+  });
   const output: string[] = [];
   const server = new SupervisedProcess([program, ...args, ...flags], (line) => output.push(line));
   const admin = await ApiClient.create(config, port);

@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../clusters/cluster-spec';
 import { isV1Alpha1, valueAt, type ConfigMap, type ConfigValue } from '../machine-config/config-document';
 import { versionOfImage } from '../machine-config/render/kubernetes-images';
 import { PLACEHOLDER_HOSTNAME } from '../machine-config/render/placeholder-documents';
-import { subnetsOf } from '../machine-config/validate/breaking-rules';
+import { subnetsOf } from '../machine-config/subnets';
 import type { Finding } from '../machine-config/validate/config-rules';
 import { mapIn, textIn } from '../machine-config/validate/field-rule';
 import { isUsed, type ConfigTarget } from './config-targets';

@@ -9,6 +9,7 @@ import { compareVersions, minorOf, readVersion } from './parse-version';
 /** The first version with each capability. A minor version includes its prereleases; a full version does not. */
 const SINCE = {
   diskEncryption: '1.5.0',
+  authorizationConfigFile: '1.9',
   installerNamesPlatform: '1.10',
   /** An older etcd cannot open the data of a newer one. */
   etcd36: '1.11',
@@ -36,6 +37,12 @@ const SINCE = {
   /** The kubelet registers its Node with the config's taints. */
   registersNodeTaints: '1.14',
   hardenedDefaults: '1.14',
+  /** The controller manager always gets `node-cidr-mask-size-ipv4` or `-ipv6`. */
+  setsNodeMaskFlags: '1.14',
+  /** The API server and etcd accept only TLS 1.3, which `extraArgs` cannot change. */
+  requiresTls13: '1.14',
+  /** Without a configured time server, the clock is set by NTS, and never by plain NTP. */
+  defaultsToNts: '1.14',
   /** `talosctl gen config` writes Kubernetes settings as documents, which conflict with their v1alpha1 fields. */
   generatesKubernetesDocuments: '1.14',
   standardBase64ClusterId: '1.14',

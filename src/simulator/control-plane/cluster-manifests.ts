@@ -9,7 +9,8 @@ interface ResourceList {
   readonly resources: readonly { name: string; kind: string; namespaced: boolean }[];
 }
 
-export function clusterManifests(
+/** Talos's own manifests, without those that the config turns off. */
+export function builtInManifests(
   talosMinor: number,
   { cluster, components }: NodeConfig,
 ): Record<string, readonly KubeObject[]> {
@@ -21,10 +22,17 @@ export function clusterManifests(
   };
   const [dnsAddress] = serviceSubnets(cluster).map((subnet) => addressIn(subnet, 10));
   const builtIn = Object.entries(bootstrapManifests(talosMinor, components['kube-proxy'], dnsAddress));
-  const inline = (cluster.inlineManifests ?? []).map(
+  return Object.fromEntries(builtIn.filter(([name]) => disabled[name] !== true));
+}
+
+export function clusterManifests(
+  talosMinor: number,
+  config: NodeConfig,
+): Record<string, readonly KubeObject[]> {
+  const inline = (config.cluster.inlineManifests ?? []).map(
     ({ name = '', contents }) => [`99-${name}`, parseObjects(contents ?? '')] as const,
   );
-  return Object.fromEntries([...builtIn.filter(([name]) => disabled[name] !== true), ...inline]);
+  return { ...builtInManifests(talosMinor, config), ...Object.fromEntries(inline) };
 }
 
 const parseObjects = (text: string): KubeObject[] =>

@@ -3,11 +3,12 @@ import { createPublicKey } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { auditWebhook } from './audit-webhook';
-import { addressIn, podSubnets, serviceSubnets } from '../config/cluster-network';
+import { addressIn, serviceSubnets } from '../config/cluster-network';
 import { decodePem, type ClusterSection, type NodeConfig, type StaticPod } from '../config/node-config';
 import type { KeyPairPem } from '../pki/certificates';
 import { issueClientCertificate, issueServingCertificate } from '../pki/kubernetes-certificates';
 import { filterExtraArgs, toArguments, type Flags } from './extra-args';
+import { refuseDeniedFlags, talosFlags } from './talos-flags';
 
 export interface ComponentPlacement {
   /** The directory for the component's keys and config files. */
@@ -15,6 +16,7 @@ export interface ComponentPlacement {
   readonly port: number;
   /** etcd for the API server; the API server for the other components. */
   readonly upstreamUrl: string;
+  readonly talosMinor: number;
 }
 
 interface Rendering extends ComponentPlacement {
@@ -62,6 +64,7 @@ export async function renderComponent(
   config: NodeConfig,
   placement: ComponentPlacement,
 ): Promise<string[]> {
+  refuseDeniedFlags(name, config, placement.talosMinor);
   mkdirSync(placement.dir, { recursive: true, mode: 0o700 });
   const file: Rendering['file'] = (fileName, content) => {
     const target = path.join(placement.dir, fileName);
@@ -79,21 +82,19 @@ export async function renderComponent(
     'kube-scheduler': scheduler,
   }[name];
   const { allowed } = filterExtraArgs(config.cluster, name);
-  allowed['enable-admission-plugins']?.unshift('NodeRestriction');
   return toArguments({
+    ...talosFlags(name, config, placement.talosMinor, allowed),
     'bind-address': '127.0.0.1',
     'secure-port': String(placement.port),
     'tls-cert-file': file('serving.crt', serving.certPem),
     'tls-private-key-file': file('serving.key', serving.keyPem),
-    profiling: 'false',
     ...(await render({ ...placement, config, file })),
-    ...allowed,
   });
 }
 
-async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise<Flags> {
+async function apiServer(rendering: Rendering): Promise<Flags> {
+  const { config, file, dir, upstreamUrl } = rendering;
   const { cluster } = config;
-  const issuer = cluster.controlPlane?.endpoint ?? '';
   const signingKey = decodePem(cluster.serviceAccount?.key);
   const aggregator = keyPairOf(cluster.aggregatorCA);
   const webhook = auditWebhook(config);
@@ -106,15 +107,11 @@ async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise
     // Without this flag, one open watch delays the shutdown by a minute.
     'shutdown-watch-termination-grace-period': '1s',
     'etcd-servers': upstreamUrl,
+    // This etcd has no TLS, and no kubelet is dialed.
+    ...omitted('etcd-cafile etcd-certfile etcd-keyfile kubelet-client-certificate kubelet-client-key'),
     'encryption-provider-config': file('encryption.json', encryption(cluster)),
-    'service-cluster-ip-range': serviceSubnets(cluster).join(),
-    'tls-min-version': 'VersionTLS12',
     'client-ca-file': file('ca.crt', trustedCas(config)),
-    'anonymous-auth': 'false',
-    'enable-bootstrap-token-auth': 'true',
-    'authorization-mode': 'Node,RBAC',
-    'allow-privileged': 'true',
-    'enable-admission-plugins': 'NodeRestriction',
+    ...authorization(rendering),
     'admission-control-config-file': file('admission.json', {
       apiVersion: API_CONFIG,
       kind: 'AdmissionConfiguration',
@@ -123,6 +120,7 @@ async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise
         .filter(({ name }) => name === 'PodSecurity')
         .map(({ name, configuration }) => ({ name, configuration })),
     }),
+    ...omitted('audit-policy-file audit-log-path'),
     ...(cluster.apiServer?.auditPolicy && {
       'audit-policy-file': file('audit-policy.json', cluster.apiServer.auditPolicy),
       'audit-log-path': path.join(dir, 'audit.log'),
@@ -130,21 +128,31 @@ async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise
       'audit-log-maxbackup': '1',
     }),
     ...(webhook && { 'audit-webhook-config-file': file('audit-webhook.json', webhook) }),
-    'api-audiences': issuer,
-    'service-account-issuer': issuer,
     'service-account-signing-key-file': file('service-account.key', signingKey),
     'service-account-key-file': file(
       'service-account.pub',
       createPublicKey(signingKey).export({ type: 'spki', format: 'pem' }).toString(),
     ),
-    'kubelet-preferred-address-types': 'InternalIP,ExternalIP,Hostname',
     'proxy-client-cert-file': file('front-proxy-client.crt', frontProxy.certPem),
     'proxy-client-key-file': file('front-proxy-client.key', frontProxy.keyPem),
     'requestheader-client-ca-file': file('aggregator-ca.crt', aggregator.certPem),
-    'requestheader-allowed-names': 'front-proxy-client',
-    'requestheader-username-headers': 'X-Remote-User',
-    'requestheader-group-headers': 'X-Remote-Group',
-    'requestheader-extra-headers-prefix': 'X-Remote-Extra-',
+  };
+}
+
+const omitted = (flags: string): Flags => Object.fromEntries(flags.split(' ').map((flag) => [flag, []]));
+
+/** Only Node and RBAC authorize, because a webhook names a file. Kubernetes reads the config file from 1.30 on. */
+function authorization({ config, file, talosMinor }: Rendering): Flags {
+  const kubernetesMinor = Number(config.components['kube-apiserver'].split('.')[1]);
+  if (kubernetesMinor < 30 || !('authorization-config' in talosFlags('kube-apiserver', config, talosMinor))) {
+    return { 'authorization-mode': 'Node,RBAC', ...omitted('authorization-config') };
+  }
+  return {
+    'authorization-config': file('authorization.json', {
+      apiVersion: 'apiserver.config.k8s.io/v1beta1',
+      kind: 'AuthorizationConfiguration',
+      authorizers: ['Node', 'RBAC'].map((type) => ({ type, name: type.toLowerCase() })),
+    }),
   };
 }
 
@@ -175,12 +183,6 @@ async function controllerManager(rendering: Rendering): Promise<Flags> {
     kubeconfig,
     'authentication-kubeconfig': kubeconfig,
     'authorization-kubeconfig': kubeconfig,
-    'use-service-account-credentials': 'true',
-    controllers: '*,tokencleaner',
-    'allocate-node-cidrs': 'true',
-    'configure-cloud-routes': 'false',
-    'cluster-cidr': podSubnets(cluster).join(),
-    'service-cluster-ip-range': serviceSubnets(cluster).join(),
     'cluster-signing-cert-file': caFile,
     'cluster-signing-key-file': file('ca.key', ca.keyPem),
     'root-ca-file': caFile,

@@ -1,5 +1,6 @@
 /** The pods of kube-system that a Talos node runs: mirror pods of its static pods, and those of the system add-ons. */
 import { createHash } from 'node:crypto';
+import type { AddOns } from './components/add-ons';
 import type { JsonObject, KubeObject } from './kube-object';
 import type { SimulatedNode } from './node-objects';
 import { timestamp } from './registry';
@@ -102,25 +103,22 @@ function staticPod(component: (typeof STATIC_PODS)[number], node: SimulatedNode)
   };
 }
 
-function addOns(node: SimulatedNode, proxyImage: string): PodDraft[] {
-  return [
-    {
-      name: `kube-proxy-${suffix(`proxy${node.name}`)}`,
-      app: 'kube-proxy',
-      container: 'kube-proxy',
-      image: proxyImage,
-      ownedByDaemonSet: true,
-    },
-    {
-      name: `kube-flannel-${suffix(`flannel${node.name}`)}`,
-      app: 'kube-flannel',
-      container: 'kube-flannel',
-      image: 'ghcr.io/siderolabs/flannel:v0.27.4',
-      labels: { tier: 'node' },
-      ownedByDaemonSet: true,
-    },
-  ];
-}
+const kubeProxy = (node: SimulatedNode, image: string): PodDraft => ({
+  name: `kube-proxy-${suffix(`proxy${node.name}`)}`,
+  app: 'kube-proxy',
+  container: 'kube-proxy',
+  image,
+  ownedByDaemonSet: true,
+});
+
+const flannel = (node: SimulatedNode): PodDraft => ({
+  name: `kube-flannel-${suffix(`flannel${node.name}`)}`,
+  app: 'kube-flannel',
+  container: 'kube-flannel',
+  image: 'ghcr.io/siderolabs/flannel:v0.27.4',
+  labels: { tier: 'node' },
+  ownedByDaemonSet: true,
+});
 
 /** The cluster's two CoreDNS pods, which run on the first control plane to register. */
 function coreDns(): PodDraft[] {
@@ -140,10 +138,13 @@ export const mirrorPods = (node: SimulatedNode, now: number): KubeObject[] =>
 export function podObjects(
   node: SimulatedNode,
   staticPods: boolean,
-  proxyImage: string,
+  { proxyImage, hasFlannel, hasCoreDns }: AddOns,
   now: number,
 ): KubeObject[] {
-  const ofControlPlane = node.role === 'control-plane' ? coreDns() : [];
-  const others = [...addOns(node, proxyImage), ...ofControlPlane].map((draft) => pod(draft, node, now));
+  const others = [
+    ...(proxyImage === undefined ? [] : [kubeProxy(node, proxyImage)]),
+    ...(hasFlannel ? [flannel(node)] : []),
+    ...(hasCoreDns && node.role === 'control-plane' ? coreDns() : []),
+  ].map((draft) => pod(draft, node, now));
   return [...(staticPods ? mirrorPods(node, now) : []), ...others];
 }

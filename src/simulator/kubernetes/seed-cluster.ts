@@ -37,13 +37,13 @@ async function seedOnce(registry: Registry, manifests: readonly KubeObject[]): P
   for (const name of SYSTEM_NAMESPACES) {
     await registry.createIfAbsent(resourceKind('namespaces'), namespace(name));
   }
-  await registry.createIfAbsent(resourceKind('services'), KUBERNETES_SERVICE);
   const write = { manager: 'talos', now: timestamp(registry.now()) };
   for (const kind of RESOURCE_KINDS) {
     for (const object of manifests.filter((one) => one.kind === kind.kind)) {
       await registry.createIfAbsent(kind, keepAccount(undefined, object, write));
     }
   }
+  await registry.createIfAbsent(resourceKind('services'), KUBERNETES_SERVICE);
 }
 
 /** Creates the cluster's initial objects, retrying until etcd has quorum or the signal is aborted. */

@@ -71,7 +71,7 @@ function apiServer(
   };
 }
 
-function podSecurity(): ConfigMap {
+export function podSecurity(): ConfigMap {
   return {
     apiVersion: 'pod-security.admission.config.k8s.io/v1alpha1',
     kind: 'PodSecurityConfiguration',

@@ -14,6 +14,7 @@ import { identityOf, isV1Alpha1, printConfigDocuments, valueAt, type ConfigMap }
 import { installerImage } from './installer-image';
 import type { MachineConfigBase, MachineConfigInput, WeightedPatch } from '../machine-config-input';
 import { withoutServingRequest } from './kubelet-certificate';
+import { withFamilyNodeMask } from './node-mask';
 import { withRegistryMirrors } from './registry-mirrors';
 import { withTaints } from './register-with-taints';
 import { mergeDocuments } from '../merge/strategic-merge';
@@ -69,12 +70,15 @@ export const installDiskPatch = (disk: string): WeightedPatch => ({
   content: JSON.stringify({ machine: { install: { disk } } }),
 });
 
-/** Resolves conflicts between the base config and its patches over the installer tag, KubeSpan and the hostname. */
+/** Resolves the patches' conflicts with the base config (installer tag, KubeSpan, hostname) and with Talos's flags. */
 export function settleDocuments(
   documents: ConfigMap[],
   input: Pick<MachineConfigInput, 'talosVersion' | 'hostname' | 'keepsHostname'>,
 ): ConfigMap[] {
-  const tagged = withOneKubeSpan(withInstallerTag(documents, input.talosVersion));
+  const masked = talosHas('setsNodeMaskFlags', input.talosVersion)
+    ? withFamilyNodeMask(documents)
+    : documents;
+  const tagged = withOneKubeSpan(withInstallerTag(masked, input.talosVersion));
   return withOneHostname(tagged, input.hostname).map((document) => {
     const { hostname, ...automatic } = document;
     const yields = Boolean(document['auto']) && !(input.keepsHostname === true && document['auto'] === 'off');

@@ -13,6 +13,7 @@ import { DOCUMENT_RULES } from './document-rules';
 import { compileRules, type RuleContext } from './field-rule';
 import { FLAG_RULES } from './flag-rules';
 import { INTERFACE_RULES } from './interface-rules';
+import { TALOS_FLAG_RULES } from './talos-flag-rules';
 import { V1ALPHA1_RULES } from './v1alpha1-rules';
 
 /** Checks the fields against the table of each minor version. `validateDocuments` checks the types of older fields. */
@@ -48,7 +49,7 @@ const CHECKS = [
   checkFields,
   checkRole,
   compileRules([...V1ALPHA1_RULES, ...INTERFACE_RULES, ...DOCUMENT_RULES, ...FLAG_RULES]),
-  compileRules(BREAKING_RULES, 'CONFIG_BREAKS_CLUSTER'),
+  compileRules([...BREAKING_RULES, ...TALOS_FLAG_RULES], 'CONFIG_BREAKS_CLUSTER'),
 ];
 
 export function admitDocuments(documents: readonly ConfigMap[], talosVersion: string): Finding[] {

@@ -1,8 +1,8 @@
 /** Finds config values that Talos accepts, but with which a machine does not boot or Kubernetes does not start. */
 import { overlaps, parsePrefix, type Prefix } from '../../shared/ip-address';
 import { valueAt, type ConfigMap, type ConfigValue } from '../config-document';
+import { subnetsOf } from '../subnets';
 import {
-  isGiven,
   itemsIn,
   mustBe,
   needs,
@@ -43,14 +43,6 @@ const checkFamilies: Check<ConfigValue> = (list) => {
   const families = prefixesIn(list).map(({ bytes }) => bytes.length);
   return new Set(families).size < families.length && 'can have only one IPv4 and one IPv6 subnet';
 };
-
-export const subnetsOf = ({
-  podSubnets,
-  serviceSubnets,
-}: ConfigMap): Record<'podSubnets' | 'serviceSubnets', string[]> => ({
-  podSubnets: isGiven(podSubnets) ? itemsIn(podSubnets).map(textIn) : ['10.244.0.0/16'],
-  serviceSubnets: isGiven(serviceSubnets) ? itemsIn(serviceSubnets).map(textIn) : ['10.96.0.0/12'],
-});
 
 const checkOverlap: Check<ConfigMap> = (network) => {
   const { podSubnets, serviceSubnets } = subnetsOf(network);
@@ -116,7 +108,7 @@ export const BREAKING_RULES: readonly FieldRule[] = [
   [
     'cluster.network.podSubnets.*',
     checkNodeMask,
-    'Change its size, or set node-cidr-mask-size for the controller manager.',
+    'Change its size, or set node-cidr-mask-size-ipv4 or -ipv6 for the controller manager.',
   ],
   [
     'KubeSpanConfig:enabled',

@@ -2,7 +2,7 @@
 import { parsePrefix } from '../../shared/ip-address';
 import { parseDuration } from '../../templates/parse-duration';
 import { valueAt, type ConfigMap, type ConfigValue } from '../config-document';
-import { subnetsOf } from './breaking-rules';
+import { subnetsOf } from '../subnets';
 import { mapIn, mustBe, ofMap, textIn, type Check, type FieldRule } from './field-rule';
 
 const GO_INTEGER = /^[+-]?(0|[1-9](_?\d){0,8}|0[0-7]{1,10}|0x[\da-f]{1,7})$/i;

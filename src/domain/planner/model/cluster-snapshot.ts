@@ -400,6 +400,8 @@ export interface MachineView extends Presence {
   readonly goodConfigHash?: string;
   /** The desired config only starts or stops the autoscaler, which disturbs nothing. */
   readonly needsNoWindow?: true;
+  /** The desired config renames a flag with which the controller manager exits on Talos 1.14. */
+  readonly renamesNodeMask?: true;
   /** The Image Factory schematic that the template asks for. If absent, the machine keeps its current image. */
   readonly wantedSchematic?: string;
   /** The machine's image is not available from the Image Factory yet. */

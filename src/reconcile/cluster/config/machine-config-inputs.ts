@@ -7,6 +7,8 @@ import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import { mayRequestServingCertificate } from '../../../domain/machine-config/render/kubelet-certificate';
+import { maySetNodeMask } from '../../../domain/machine-config/render/node-mask';
+import { talosHas } from '../../../domain/version/talos-capabilities';
 import { hasStagedFix, type StagedFix } from '../../../domain/patch/platform-config';
 import { inPatchOrder, platformPatches } from '../../../domain/patch/platform-patches';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
@@ -55,6 +57,8 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
   readonly installDiskSelector?: string;
   /** How often the cluster's secrets were replaced; absent if never. */
   readonly secretsRevision?: number;
+  /** The config may have a node mask flag that is renamed for Talos 1.14. Configs of 0.5.0 and earlier kept its name. */
+  readonly renamesNodeMask?: true;
 }
 
 export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string =>
@@ -164,10 +168,16 @@ function inputFrom(
       hasFix('bypassesDownPeers', cluster) && {
         allowDownPeerBypass: true,
       }),
+    ...(renamesNodeMask(set, talosVersion, patches) && { renamesNodeMask: true }),
     patches,
     ...(cluster.secretsRevision > 0 && { secretsRevision: cluster.secretsRevision }),
   };
 }
+
+const renamesNodeMask = (set: MachineSetView, talosVersion: string, patches: WeightedPatch[]): boolean =>
+  set.role === 'control-plane' &&
+  talosHas('setsNodeMaskFlags', talosVersion) &&
+  patches.some(({ content }) => maySetNodeMask(content));
 
 const hasFix = (fix: StagedFix, cluster: ClusterRow): boolean =>
   hasStagedFix(

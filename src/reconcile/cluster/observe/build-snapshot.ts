@@ -147,6 +147,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
       ...(repairAsked && { repairAsked }),
       drainSkipAsked,
       desiredConfigHash,
+      ...(input.renamesNodeMask && { renamesNodeMask: true }),
       ...(mayAwaitWindow && onlyTogglesAutoscaler(rows, machine, settings, input) && { needsNoWindow: true }),
       ...((configRejection?.rolledBack ??
         configRejection?.rejectedAtOnce ??

@@ -1,7 +1,5 @@
 /** The kube-proxy DaemonSet, which Talos creates once and never updates. */
-import { isJsonObject, type KubeObject } from '../kube-object';
-import type { Registry } from '../registry';
-import { resourceKind } from '../resource-kinds';
+import type { KubeObject } from '../kube-object';
 
 const NAMESPACE = 'kube-system';
 const NAME = 'kube-proxy';
@@ -29,15 +27,4 @@ export function kubeProxyDaemonSet(version: string): KubeObject {
     },
     status: {},
   };
-}
-
-/** The DaemonSet's image, or the node's version if it does not exist yet. */
-export async function kubeProxyImage(registry: Registry, version: string): Promise<string> {
-  const found = await registry.get(resourceKind('daemonsets'), NAMESPACE, NAME).catch(() => undefined);
-  const template = isJsonObject(found?.['spec']) ? found['spec']['template'] : undefined;
-  const spec = isJsonObject(template) ? template['spec'] : undefined;
-  const containers = isJsonObject(spec) && Array.isArray(spec['containers']) ? spec['containers'] : [];
-  const own = containers.filter(isJsonObject).find((container) => container['name'] === NAME);
-  const image = own?.['image'];
-  return typeof image === 'string' ? image : imageOf(version);
 }

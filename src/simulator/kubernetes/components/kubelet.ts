@@ -1,12 +1,12 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { EtcdStore } from '../../etcd/etcd-store';
 import type { KubeObject } from '../kube-object';
 import { isJsonObject } from '../kube-object';
 import { leaseObject, nodeObject, type SimulatedNode } from '../node-objects';
-import { kubeProxyImage } from './kube-proxy';
+import { isNotFound, readAddOns, type AddOns } from './add-ons';
 import { podObjects } from '../pod-objects';
 import { Registry, timestamp } from '../registry';
 import { resourceKind } from '../resource-kinds';
-import { StatusError } from '../status-error';
 
 export interface KubeletOptions {
   readonly store: EtcdStore;
@@ -24,15 +24,13 @@ const HEARTBEAT_MS = 10_000;
 /** Retry delay until the first registration succeeds. */
 const RETRY_MS = 500;
 
-const isNotFound = (error: unknown): boolean => error instanceof StatusError && error.reason === 'NotFound';
-
 class SimulatedKubelet implements Kubelet {
   private readonly registry: Registry;
   private timer: NodeJS.Timeout | undefined;
   private running: Promise<void> = Promise.resolve();
   private stopped = false;
   private registered = false;
-  private proxyImage = '';
+  private addOns: AddOns | undefined;
 
   constructor(private readonly options: KubeletOptions) {
     this.registry = new Registry(options.store);
@@ -44,7 +42,7 @@ class SimulatedKubelet implements Kubelet {
     });
     void this.running.then(() => {
       if (!this.stopped) {
-        this.timer = setTimeout(() => this.start(), this.registered ? HEARTBEAT_MS : RETRY_MS);
+        this.timer = setTimeout(() => this.start(), this.addOns ? HEARTBEAT_MS : RETRY_MS);
       }
     });
   }
@@ -57,16 +55,16 @@ class SimulatedKubelet implements Kubelet {
 
   private async beat(): Promise<void> {
     await this.renewLease();
-    const proxyImage = await kubeProxyImage(this.registry, this.options.node.kubernetesVersion);
     if (!this.registered) {
       await this.registerNode();
-      await this.registerPods(proxyImage);
       await this.recordEvent();
       this.registered = true;
-    } else if (proxyImage !== this.proxyImage) {
-      await this.registerPods(proxyImage);
     }
-    this.proxyImage = proxyImage;
+    const addOns = await readAddOns(this.registry);
+    if (addOns !== undefined && !isDeepStrictEqual(addOns, this.addOns)) {
+      await this.registerPods(addOns);
+      this.addOns = addOns;
+    }
   }
 
   /** Like a deleted Node, a deleted lease stays deleted until the kubelet restarts. */
@@ -95,10 +93,10 @@ class SimulatedKubelet implements Kubelet {
     await this.registry.modify(kind, undefined, this.options.node.name, (current) => rejoined(current, node));
   }
 
-  private async registerPods(proxyImage: string): Promise<void> {
+  private async registerPods(addOns: AddOns): Promise<void> {
     const kind = resourceKind('pods');
     const { node, staticPods } = this.options;
-    for (const pod of podObjects(node, staticPods, proxyImage, this.registry.now())) {
+    for (const pod of podObjects(node, staticPods, addOns, this.registry.now())) {
       if (!(await this.registry.createIfAbsent(kind, pod))) {
         const { namespace, name = '' } = pod.metadata;
         await this.registry.modify(kind, namespace, name, (current) => restarted(current, pod));

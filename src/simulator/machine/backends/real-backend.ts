@@ -127,7 +127,8 @@ export class RealBackend implements KubeBackend {
     { port, upstreamUrl, onHealthy }: Launch,
   ): Promise<Container> {
     const dir = path.join(this.machine.world.files.kubernetesDir(this.machine.record.ref), name);
-    const args = await this.render(name, config, { dir, port, upstreamUrl });
+    const { talosMinor } = this.machine;
+    const args = await this.render(name, config, { dir, port, upstreamUrl, talosMinor });
     const client = await ApiClient.create(config, port);
     signal.throwIfAborted();
     const child = new SupervisedProcess([program, ...args], output);

@@ -1,8 +1,9 @@
 /** The simulated Kubernetes API as a backend. Its controller manager and scheduler only hold their leases. */
 import type { NodeConfig } from '../../config/node-config';
-import { extraArgs } from '../../control-plane/extra-args';
+import { builtInManifests } from '../../control-plane/cluster-manifests';
+import { extraArgs, type Flags } from '../../control-plane/extra-args';
+import { refuseDeniedFlags, talosFlags } from '../../control-plane/talos-flags';
 import { StoreOfMembers } from '../../etcd/store-of-members';
-import { bootstrapManifests } from '../../kubernetes/bootstrap-manifests';
 import type { KubeObject } from '../../kubernetes/kube-object';
 import { startKubelet, type Kubelet } from '../../kubernetes/components/kubelet';
 import { startKubernetesApi, type KubernetesApi } from '../../kubernetes/kubernetes-api';
@@ -18,6 +19,27 @@ import type {
 } from './kube-backend';
 import type { Machine } from '../machine-environment';
 
+/** Throws what the real component would exit with. */
+function exitOnBadFlags(flags: Flags): void {
+  const itemsOf = (flag: string): string[] => [flags[flag] ?? []].flat().flatMap((list) => list.split(','));
+  // The simulator has no list of feature gates: the prefix `NoSuch` stands for any unknown one.
+  const unknown = /(?:^|[,:\s])(NoSuch\w*)/.exec(itemsOf('feature-gates').join())?.[1];
+  if (unknown !== undefined) {
+    throw new Error(`unrecognized feature gate: ${unknown}`);
+  }
+  const hasFamilyMask = 'node-cidr-mask-size-ipv4' in flags || 'node-cidr-mask-size-ipv6' in flags;
+  if ('node-cidr-mask-size' in flags && hasFamilyMask && itemsOf('allocate-node-cidrs').includes('true')) {
+    throw new Error(
+      'usage of --node-cidr-mask-size-ipv4 and --node-cidr-mask-size-ipv6 is not allowed if --node-cidr-mask-size is set',
+    );
+  }
+  const enabled = itemsOf('enable-admission-plugins');
+  const both = itemsOf('disable-admission-plugins').find((plugin) => enabled.includes(plugin));
+  if (both !== undefined) {
+    throw new Error(`[${both}] in enable-admission-plugins and disable-admission-plugins overlapped`);
+  }
+}
+
 export class SimulatedBackend implements KubeBackend {
   constructor(
     private readonly machine: Machine,
@@ -25,12 +47,8 @@ export class SimulatedBackend implements KubeBackend {
   ) {}
 
   async startContainer({ name, config, output }: ContainerRequest): Promise<Container> {
-    const gates = extraArgs(config.cluster, name)['feature-gates']?.join() ?? '';
-    // The simulator has no list of feature gates: the prefix `NoSuch` stands for any unknown one.
-    const unknown = /(?:^|[,:\s])(NoSuch\w*)/.exec(gates)?.[1];
-    if (unknown !== undefined) {
-      throw new Error(`unrecognized feature gate: ${unknown}`);
-    }
+    refuseDeniedFlags(name, config, this.machine.talosMinor);
+    exitOnBadFlags(talosFlags(name, config, this.machine.talosMinor));
     const api = name === 'kube-apiserver' ? await this.startApi(config) : undefined;
     output(`${name} v${config.components[name]} is simulated and writes no log`);
     const running = new AbortController();
@@ -72,7 +90,7 @@ export class SimulatedBackend implements KubeBackend {
   }
 
   manifests(config: NodeConfig): Manifests {
-    return bootstrapManifests(this.machine.talosMinor, config.components['kube-proxy']);
+    return builtInManifests(this.machine.talosMinor, config);
   }
 
   private store(): StoreOfMembers {

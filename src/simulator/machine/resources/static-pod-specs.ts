@@ -1,8 +1,8 @@
 /** The static pods that Talos wants, which change as soon as a config is applied. */
 import { isDeepStrictEqual } from 'node:util';
-import { podSubnets, serviceSubnets } from '../../config/cluster-network';
 import type { NodeConfig, StaticPod } from '../../config/node-config';
-import { extraArgs, sectionOf, toArguments } from '../../control-plane/extra-args';
+import { sectionOf, toArguments } from '../../control-plane/extra-args';
+import { talosFlags } from '../../control-plane/talos-flags';
 import type { KubeObject } from '../../kubernetes/kube-object';
 
 export interface StaticPodSpec {
@@ -18,16 +18,14 @@ export class StaticPodSpecs {
   render(
     name: StaticPod,
     config: NodeConfig,
+    talosMinor: number,
     controllerFlags: Readonly<Record<string, string>> = {},
   ): StaticPodSpec {
     const { cluster } = config;
     const section = sectionOf(cluster, name);
     const image = section.image ?? `registry.k8s.io/${name}:v${config.components[name]}`;
     const flags = {
-      ...(name !== 'kube-scheduler' && { 'service-cluster-ip-range': serviceSubnets(cluster).join() }),
-      ...(name === 'kube-controller-manager' && { 'cluster-cidr': podSubnets(cluster).join() }),
-      ...(name === 'kube-apiserver' && { 'service-account-issuer': cluster.controlPlane?.endpoint ?? '' }),
-      ...extraArgs(cluster, name),
+      ...talosFlags(name, config, talosMinor),
       ...(name !== 'kube-apiserver' && controllerFlags),
     };
     const annotations = {

@@ -176,7 +176,7 @@ export class KubeServices {
   private renderPods(): void {
     const names = this.config.role === 'controlplane' ? STATIC_PODS : [];
     this.wantedPods = names.map((name) =>
-      this.specs.render(name, this.config, this.backend?.controllerFlags),
+      this.specs.render(name, this.config, this.machine.talosMinor, this.backend?.controllerFlags),
     );
   }
 

@@ -3,6 +3,7 @@ import type { Hold } from '../../../shared/hold';
 import { formatTime } from '../../../shared/format-time';
 import { oncePer } from '../../../shared/once-per';
 import { minorsUp } from '../../../version/parse-version';
+import { talosHas } from '../../../version/talos-capabilities';
 import type { ClusterSnapshot, ClusterView, MachineView, UpgradeHold } from '../../model/cluster-snapshot';
 import { isUpgrading, observeRollout, talosVersionState } from './observe-talos-versions';
 import {
@@ -86,8 +87,17 @@ export const isDeferral = (hold: RolloutHold | undefined): boolean =>
  */
 export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const state = talosVersionState(machine, snapshot.cluster.spec.talosVersion, machine.wantedSchematic);
-  return isUpgrading(machine) || (state === 'behind' && !observeOrder(snapshot).configsFirst);
+  return (
+    isUpgrading(machine) ||
+    (state === 'behind' && !observeOrder(snapshot).configsFirst && !needsConfigFirst(machine))
+  );
 }
+
+/** Whether the machine's current config would not work on the new Talos. If the old one rejects the next, that must wait. */
+const needsConfigFirst = ({ renamesNodeMask, facts, configRejection }: MachineView): boolean =>
+  renamesNodeMask === true &&
+  configRejection === undefined &&
+  !talosHas('setsNodeMaskFlags', facts?.talosVersion ?? '');
 
 const observeOrder = oncePer((snapshot: ClusterSnapshot) => ({
   configsFirst: areConfigsRequested(snapshot) && isDeferral(talosHoldOf(snapshot)),
