@@ -7,11 +7,13 @@ import { renderMachineConfig } from '../../src/domain/machine-config/render/rend
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { NEWEST_CONFIG_REVISION } from '../../src/domain/patch/config-revisions';
 import { NEWEST_PLATFORM_REVISION } from '../../src/domain/patch/platform-config';
+import { checkOffline } from '../../src/domain/templates/check-offline';
 import { parseTemplate } from '../../src/domain/templates/parse-template';
 import { machineConfigInput } from '../../src/reconcile/cluster/config/machine-config-inputs';
 import { aMachineRow, aSetRow, clusterRows } from '../support/cluster-rows';
-import { newSecrets } from '../support/simulated-cloud';
+import { newSecrets, renderConfig } from '../support/simulated-cloud';
 import { SETTINGS } from '../support/step-tools';
+import { PATCHES_OF_ANY_MACHINE, PATCHES_OF_CONTROL_PLANES } from './patches/document-patches';
 
 /** The first run also compiles the library. */
 jest.setTimeout(900_000);
@@ -23,14 +25,16 @@ interface Verdict {
   readonly kubelet: Record<string, unknown> | null;
 }
 
-function judge(configs: readonly string[]): Verdict[] {
-  const output = execFileSync('go', ['run', '-gcflags=all=-N -l -dwarf=false', '.'], {
+function ask(inputs: readonly unknown[], ...args: string[]): unknown {
+  const output = execFileSync('go', ['run', '-gcflags=all=-N -l -dwarf=false', '.', ...args], {
     cwd: path.join(__dirname, 'talos-config'),
     env: { ...process.env, CGO_ENABLED: '0' },
-    input: JSON.stringify(configs),
+    input: JSON.stringify(inputs),
   });
-  return JSON.parse(output.toString()) as Verdict[];
+  return JSON.parse(output.toString());
 }
+
+const judge = (configs: readonly string[]): Verdict[] => ask(configs) as Verdict[];
 
 let secrets: SecretsBundle;
 beforeAll(async () => {
@@ -137,4 +141,58 @@ test.each([
     undefined,
     true,
   ]);
+});
+
+describe("patches in Talos 1.14's form have the effects that Talos's own patcher gives them", () => {
+  const cases = [
+    ...PATCHES_OF_ANY_MACHINE.map((patches) => ({ patches, worker: true })),
+    ...[...PATCHES_OF_ANY_MACHINE, ...PATCHES_OF_CONTROL_PLANES].map((patches) => ({
+      patches,
+      worker: false,
+    })),
+  ];
+  const templateOf = (patches: readonly string[]): string =>
+    [
+      {
+        kind: 'Cluster',
+        name: 'demo',
+        talos: { version: 'v1.14.1' },
+        kubernetes: { version: 'v1.36.8' },
+        patches: patches.map((inline, index) => ({ name: `p${index}`, inline })),
+      },
+      ...['ControlPlane', 'Workers'].map((kind) => ({ kind, machineClass: { name: 'own', size: 1 } })),
+    ]
+      .map((one) => JSON.stringify(one))
+      .join('\n---\n');
+
+  /** Go has both null and empty lists and mappings. */
+  const withoutEmpty = (_: string, value: unknown): unknown =>
+    typeof value === 'object' && Object.keys(value ?? {}).length === 0 ? undefined : value;
+
+  let effects: [talos: object, ours: object][];
+  beforeAll(() => {
+    const comparisons = cases.map(({ patches, worker }) => {
+      const translated = parseTemplate({ text: templateOf(patches) }).spec?.patches ?? [];
+      const ours = renderConfig(secrets, 'a', {
+        role: worker ? 'worker' : 'control-plane',
+        endpoint: 'https://demo.example:6443',
+        talosVersion: '1.14.1',
+        kubernetesVersion: '1.36.8',
+        certSANs: [],
+        patches: translated.map(({ name, content }) => ({ name, content, weight: 1, origin: 'tenant' })),
+      });
+      return { patches, worker, ours };
+    });
+    effects = JSON.parse(JSON.stringify(ask(comparisons, 'compare')), withoutEmpty) as typeof effects;
+  });
+
+  test.each(cases.map((one, index) => ({ ...one, index })))(
+    '$patches, on a worker: $worker',
+    async ({ patches, index }) => {
+      const [talos, ours] = effects[index] ?? [];
+      expect((await checkOffline({ text: templateOf(patches) })).violations).toEqual([]);
+      expect(talos).toHaveProperty('network');
+      expect(ours).toEqual(talos);
+    },
+  );
 });

@@ -246,10 +246,13 @@ class PatchChecker {
       const remedy = onlyThere
         ? 'Cluster patches also apply to the control plane. Move it to the Workers patches.'
         : (REMEDIES[field] ?? 'Remove it from the patch.');
+      // A conversion would drop the whole sign-in.
+      const isConvertible =
+        managed && this.context.author !== 'provider' && field !== 'KubeAuthenticationConfig';
       this.refuse(at, `${prefix}${field}`, {
         code: 'PATCH_RESERVED_FIELD',
         reason: `${what}${scope}: ${why}.`,
-        remedy: managed && this.context.author !== 'provider' ? `${remedy} ${CONVERT_HINT}` : remedy,
+        remedy: isConvertible ? `${remedy} ${CONVERT_HINT}` : remedy,
       });
     }
   }
@@ -269,6 +272,8 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'cluster.extraManifests': SAVE_MANIFEST,
   'cluster.network.cni.urls': SAVE_MANIFEST,
   KubeExternalManifestConfig: SAVE_MANIFEST,
+  KubeAuthenticationConfig:
+    'Remove certificateAuthority, and give the issuer a certificate from a public CA.',
   'machine.install.extensions': 'Use systemExtensions instead.',
   'machine.install': 'Remove it; the platform selects the image and disk of managed control planes.',
 };

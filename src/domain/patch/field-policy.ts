@@ -5,6 +5,8 @@ export type Verdict =
   | { readonly kind: 'open' }
   /** Allows only values, or list items, for which `holds` is true. */
   | { readonly kind: 'limited'; readonly holds: (value: YamlNode) => boolean; readonly why: string }
+  /** Allows a value unless `whyNot` gives a reason against what it means in v1alpha1. */
+  | { readonly kind: 'translated'; readonly whyNot: (value: YamlNode) => string | undefined }
   | { readonly kind: 'reserved'; readonly why: string };
 
 /**
@@ -17,6 +19,8 @@ export interface FieldPolicy {
   /** The verdict for the field, and for descendants without their own row. */
   readonly verdict: Verdict;
   readonly below: ReadonlyMap<string, FieldPolicy>;
+  /** The verdict for deleting it. By default, that touches all the fields below it. */
+  readonly deletion?: Verdict;
 }
 
 export const OPEN: Verdict = { kind: 'open' };

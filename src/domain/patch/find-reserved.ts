@@ -53,7 +53,11 @@ function walk(node: YamlNode, policy: FieldPolicy, field: string, at: Place): To
     );
   }
   if (node.kind === 'list') {
-    return node.items.flatMap((item) => walk(item, policy, field, item.at));
+    return node.items.flatMap((item) =>
+      isNull(item) && policy.verdict.kind === 'reserved'
+        ? [holding(policy, field, item.at)]
+        : walk(item, policy, field, item.at),
+    );
   }
   if (node.kind === 'scalar') {
     return isNull(node) ? [] : [holding(policy, field, at)];
@@ -61,7 +65,9 @@ function walk(node: YamlNode, policy: FieldPolicy, field: string, at: Place): To
   // A deletion also removes all nested fields.
   const deletion = entryOf(node, '$patch');
   if (deletion !== undefined) {
-    return [holding(policy, field, deletion.key.at)];
+    return policy.deletion === undefined
+      ? [holding(policy, field, deletion.key.at)]
+      : checkWhole(node, policy.deletion, field, deletion.key.at);
   }
   return node.entries.flatMap(({ key, value }) =>
     walk(value, stepInto(policy, key.text), field === '' ? key.text : `${field}.${key.text}`, key.at),
@@ -74,6 +80,10 @@ function checkWhole(node: YamlNode, verdict: Verdict, field: string, at: Place):
       return [];
     case 'reserved':
       return [{ field, at, why: verdict.why, byValue: false }];
+    case 'translated': {
+      const why = verdict.whyNot(node);
+      return why === undefined ? [] : [{ field, at, why, byValue: true }];
+    }
     case 'limited': {
       const values = node.kind === 'list' ? node.items : [node];
       return values

@@ -1,7 +1,7 @@
 /**
  * The fields that a tenant may patch on a managed control plane. The platform owns the machines, so no patch may run
- * code on them, read their files, redirect image pulls, exhaust their resources or lock the platform out. Newer
- * document kinds are listed next to the fields that they replace.
+ * code on them, read their files, redirect image pulls, exhaust their resources or lock the platform out. A
+ * document that is translated has no rows here: `document-policy.ts` judges it by the fields that it is translated to.
  */
 import { entryOf, type YamlNode } from '../yaml/yaml-tree';
 import { limited, OPEN, reserved, rows, type PolicyRow, type Verdict } from './field-policy';
@@ -50,15 +50,6 @@ const WATCHDOG = limited((document) => {
   const device = entryOf(document, 'device')?.value;
   return device?.kind === 'scalar' && /^\/dev\/watchdog\d*$/.test(device.text);
 }, 'only /dev/watchdog devices are allowed');
-/** Flannel's other settings control what it may do on the machine. */
-const FLANNEL = limited(
-  (document) =>
-    document.kind === 'map' &&
-    document.entries.every(({ key }) =>
-      ['apiVersion', 'kind', '$patch', 'kubeNetworkPoliciesEnabled'].includes(key.text),
-    ),
-  'you can only delete it or toggle its network policies',
-);
 
 const API_SERVER_FLAGS =
   'feature-gates runtime-config event-ttl goaway-chance request-timeout min-request-timeout ' +
@@ -83,54 +74,38 @@ const KUBELET_CONFIG =
 /** The taint that keeps the tenant's pods away. */
 export const CONTROL_PLANE_TAINT = 'node-role.kubernetes.io/control-plane';
 
-/** Policy rows for a component, as v1alpha1 section and as document. Unlisted flags and fields are reserved. */
-function component(
-  path: string,
-  kind: string,
-  flags: string,
-  rest: readonly [string, Verdict][],
-): PolicyRow[] {
-  return [path, kind].flatMap((at) => [
-    [at, reserved('the platform runs the control plane')] as const,
-    [`${at}.extraArgs`, FLAG] as const,
-    ...rows(`${at}.extraArgs`, flags, OPEN),
-    [`${at}.env`, reserved('it affects outbound connections of control-plane components')] as const,
-    [`${at}.image`, IMAGE] as const,
-    [`${at}.resources`, RESOURCES] as const,
-    [`${at}.extraVolumes`, FILES] as const,
-    ...rest.map(([key, verdict]): PolicyRow => [`${at}.${key}`, verdict]),
-  ]);
-}
+/** Policy rows for a component. Unlisted flags and fields are reserved. */
+const component = (at: string, flags: string, rest: readonly [string, Verdict][]): PolicyRow[] => [
+  [at, reserved('the platform runs the control plane')],
+  [`${at}.extraArgs`, FLAG],
+  ...rows(`${at}.extraArgs`, flags, OPEN),
+  [`${at}.env`, reserved('it affects outbound connections of control-plane components')],
+  [`${at}.image`, IMAGE],
+  [`${at}.resources`, RESOURCES],
+  [`${at}.extraVolumes`, FILES],
+  ...rest.map(([key, verdict]): PolicyRow => [`${at}.${key}`, verdict]),
+];
 
 const COMPONENTS: readonly PolicyRow[] = [
-  ...component('cluster.apiServer', 'KubeAPIServerConfig', API_SERVER_FLAGS, [
+  ...component('cluster.apiServer', API_SERVER_FLAGS, [
     ['certSANs', NAMES],
-    ['certExtraSANs', NAMES],
-    ['apiPort', NAMES],
     ['auditPolicy', AUDIT],
     ['authorizationConfig', reserved('its webhooks reference files on platform machines')],
     ['admissionControl', PLUGIN_POD_SECURITY],
   ]),
-  ...component('cluster.controllerManager', 'KubeControllerManagerConfig', CONTROLLER_MANAGER_FLAGS, []),
-  ...component('cluster.scheduler', 'KubeSchedulerConfig', SCHEDULER_FLAGS, [
+  ...component('cluster.controllerManager', CONTROLLER_MANAGER_FLAGS, []),
+  ...component('cluster.scheduler', SCHEDULER_FLAGS, [
     ['config', reserved('settings that reference files or servers are not allowed')],
     ...SCHEDULER_CONFIG.split(' ').map((key): [string, Verdict] => [`config.${key}`, OPEN]),
   ]),
   // kube-proxy and CoreDNS also run on the platform's machines.
-  ...component('cluster.proxy', 'KubeProxyConfig', PROXY_FLAGS, [
+  ...component('cluster.proxy', PROXY_FLAGS, [
     ['disabled', OPEN],
-    ['enabled', OPEN],
     ['mode', OPEN],
   ]),
   ['cluster.coreDNS.disabled', OPEN],
   ['cluster.coreDNS.image', IMAGE],
-  ['KubeCoreDNSConfig.enabled', OPEN],
-  ['KubeCoreDNSConfig.image', IMAGE],
-  ['KubeAdmissionControlConfig', PLUGIN_POD_SECURITY],
-  ['KubeAuditPolicyConfig', AUDIT],
-  ['KubeAuthorizerConfig', reserved('the platform manages access control')],
   ['KubeStaticPodConfig', CODE],
-  ['KubeCredentialProviderConfig', CODE],
   ['KubeServiceAccountConfig', KEYS],
 ];
 
@@ -140,10 +115,7 @@ const CLUSTER: readonly PolicyRow[] = [
   ['cluster.network.cni.urls', FETCH],
   ['cluster.network.cni.flannel.extraArgs', reserved('flannel also runs on platform machines')],
   ['cluster.network.cni.flannel.kubeNetworkPoliciesEnabled', OPEN],
-  ['KubeFlannelCNIConfig', FLANNEL],
   ...rows('cluster.network', 'dnsDomain podSubnets serviceSubnets', OPEN),
-  ...rows('KubeNetworkConfig', 'dnsDomain podSubnets serviceSubnets', OPEN),
-  ...rows('KubeNetworkConfig', 'nodeCIDRMaskSizeIPv4 nodeCIDRMaskSizeIPv6', OPEN),
   // Inline manifests are safe: the tenant can apply the same with kubectl.
   ['cluster.inlineManifests', OPEN],
   ['KubeInlineManifestConfig', OPEN],
@@ -157,10 +129,6 @@ const CLUSTER: readonly PolicyRow[] = [
 const NODE: readonly PolicyRow[] = [
   ...rows('machine', 'nodeLabels nodeAnnotations nodeTaints', OPEN),
   [['machine', 'nodeTaints', CONTROL_PLANE_TAINT], PODS_HERE],
-  ['KubeNodeConfig', REGISTRATION],
-  ...rows('KubeNodeConfig', 'labels annotations taints', OPEN),
-  [['KubeNodeConfig', 'taints', CONTROL_PLANE_TAINT], PODS_HERE],
-  ['KubeNodeConfig.nodeIP', ADDRESS],
   ['machine.kubelet', REGISTRATION],
   ['machine.kubelet.nodeIP', ADDRESS],
   ['machine.kubelet.extraMounts', FILES],
@@ -172,13 +140,6 @@ const NODE: readonly PolicyRow[] = [
   ...rows('machine.kubelet.extraArgs', KUBELET_FLAGS, OPEN),
   ['machine.kubelet.extraConfig', reserved('only the kubelet’s image, log and pod settings can be changed')],
   ...rows('machine.kubelet.extraConfig', KUBELET_CONFIG, OPEN),
-  ['KubeletConfig', REGISTRATION],
-  ['KubeletConfig.image', IMAGE],
-  ['KubeletConfig.defaultRuntimeSeccompProfileEnabled', SWITCHED_ON],
-  ['KubeletConfig.clusterDNS', OPEN],
-  ['KubeletConfig.extraArgs', FLAG],
-  ...rows('KubeletConfig.extraArgs', KUBELET_FLAGS, OPEN),
-  ...rows('KubeletConfig.config', KUBELET_CONFIG, OPEN),
 ];
 
 const MACHINE: readonly PolicyRow[] = [
@@ -186,9 +147,7 @@ const MACHINE: readonly PolicyRow[] = [
   // Extra SANs in the Talos API certificate grant no access.
   ['machine.certSANs', OPEN],
   ['machine.features.hostDNS', OPEN],
-  ['ResolverConfig.hostDNS', OPEN],
   ['machine.features.kubePrism', reserved('control-plane components use it to reach the API server')],
-  ['KubePrismConfig', reserved('control-plane components use it to reach the API server')],
   ['machine.features.kubernetesTalosAPIAccess', TALOS_API],
   ['KubeTalosAPIAccessConfig', TALOS_API],
   ['machine.files', CODE],

@@ -94,3 +94,17 @@ test.each([
   const [main = {}] = withRegistryMirrors(parseConfigDocuments(config), { 'docker.io': 'https://ours' });
   expect(valueAt(main, 'machine.registries.mirrors')).toEqual(expected);
 });
+
+test.each([IMAGES.replace(/^(?=.)/gm, '  '), `apiVersion: v1alpha1\n${IMAGES}`])(
+  'the document %j is read like the plain one',
+  (text) => {
+    expect(checkOperatorPatch(operatorPatch(`${TIME}---\n${text}`))).toEqual([]);
+    expect(read(`${TIME}---\n${text}`).images).toEqual(read(IMAGES).images);
+  },
+);
+
+test('a kind in another case is told the right spelling', () => {
+  expect(checkOperatorPatch(operatorPatch(IMAGES.replace('PlatformImages', 'platformimages')))).toEqual([
+    expect.stringContaining('Write kind: PlatformImages.'),
+  ]);
+});

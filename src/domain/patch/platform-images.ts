@@ -31,7 +31,7 @@ const REGISTRY = /^[a-z\d][a-z\d.-]*(:\d+)?$/;
 /** Tenants can read their workers' configs, so a URL may hold no credentials. */
 const MIRROR = /^https?:\/\/[^\s/@?#]+(\/[^\s?#]*)?$/;
 
-const IS_OURS = /^kind: *["']?PlatformImages\b/m;
+const IS_OURS = /(?:^|[{,])[ \t]*["']?kind["']?: *["']?PlatformImages\b/im;
 
 /** Separates the document from Talos's. Both texts keep their line numbers. */
 export function splitImagesDocument(text: string): { readonly talos: string; readonly images?: string } {
@@ -45,7 +45,18 @@ export function readPlatformImages(text: string, report: Report): PlatformImages
   const [node, second] = readYaml({ text, file: 'patch' }, report).filter(({ kind }) => kind === 'map');
   const fields =
     node &&
-    openFields({ node, path: '.PlatformImages' }, { keys: ['kind', 'overrides', 'workerMirrors'] }, report);
+    openFields(
+      { node, path: '.PlatformImages' },
+      { keys: ['apiVersion', 'kind', 'overrides', 'workerMirrors'] },
+      report,
+    );
+  // Talos's documents beside it need an apiVersion, so this one may have it too.
+  for (const [key, right] of Object.entries({ kind: 'PlatformImages', apiVersion: 'v1alpha1' })) {
+    const written = fields?.text(key) ?? right;
+    if (written !== right) {
+      fields?.refuse(key, 'PLATFORM_IMAGES', `${key} must be ${right}.`, `Write ${key}: ${right}.`);
+    }
+  }
   if (second !== undefined) {
     report.refuse(second.at, {
       path: '',

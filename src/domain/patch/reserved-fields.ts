@@ -1,5 +1,6 @@
 /** The fields that a patch may not touch, and why, by its author and target machines. */
 import type { YamlNode } from '../yaml/yaml-tree';
+import { withDocuments } from './document-policy';
 import { limited, OPEN, policyOf, reserved, rows, type FieldPolicy, type PolicyRow } from './field-policy';
 import { HOSTED_CONTROL_PLANE, HOSTED_OTHERWISE } from './hosted-control-plane';
 
@@ -86,7 +87,10 @@ function ofMachine(kind: string): PolicyRow {
 }
 
 const UNMANAGED = policyOf(ALWAYS, OPEN);
-const MANAGED_WORKER = policyOf([...ALWAYS, ...SHARED], OPEN);
+const MANAGED_WORKER = withDocuments(
+  policyOf([...ALWAYS, ...SHARED], OPEN),
+  (kind) => kind === 'DiscoveryServiceConfig',
+);
 /** Only the tenant chooses the disk to overwrite. */
 const PROVIDED: readonly PolicyRow[] = [...ALWAYS, ['machine.install.disk', DISK]];
 const UNMANAGED_PROVIDED = policyOf(PROVIDED, OPEN);
@@ -94,7 +98,10 @@ const WORKER_PROVIDED = policyOf([...PROVIDED, ...SHARED], OPEN);
 const MANAGED_PROVIDED = policyOf([...PROVIDED, ...PROVIDED_CONTROL_PLANE], OPEN);
 const reservedOnly = ALWAYS.filter(([, verdict]) => verdict.kind === 'reserved');
 /** Deny by default, so that fields added by a later Talos are reserved. */
-const MANAGED_HOSTED = policyOf([...HOSTED_CONTROL_PLANE, ...reservedOnly, ...SHARED], HOSTED_OTHERWISE);
+const MANAGED_HOSTED = withDocuments(
+  policyOf([...HOSTED_CONTROL_PLANE, ...reservedOnly, ...SHARED], HOSTED_OTHERWISE),
+  (kind) => kind !== 'KubeServiceAccountConfig',
+);
 
 export function reservedFor({ role, managed, author }: PatchTarget): FieldPolicy {
   if (!managed) {

@@ -43,6 +43,13 @@ nodeTaints: {dedicated: 'batch:NoSchedule', spot: NoExecute}`);
   ).toEqual(['none', 'none']);
 });
 
+test('nodeTaints as a list gets an example that is valid', () => {
+  const [error] = parse('nodeTaints: [{key: a, value: b, effect: NoSchedule}]').violations;
+  expect(specOf(error?.remedy.replace(/^Write |\.$/g, '') ?? '').workers[0]?.nodeTaints).toEqual({
+    dedicated: 'batch:NoSchedule',
+  });
+});
+
 test.each([
   ['maxSurge: -1', 'MACHINE_COUNT Workers[web].maxSurge'],
   ['repair: {maxUnhealthy: 0}', 'MACHINE_COUNT Workers[web].repair.maxUnhealthy'],

@@ -84,6 +84,22 @@ describe.each([OWN, MANAGED])('on a control plane with %s', (controlPlane) => {
       { 'node-cidr-mask-size-ipv4': '25' },
     ],
     [document('KubeCoreDNSConfig', 'enabled: false'), 'cluster.coreDNS.disabled', true],
+    [
+      document('KubeSchedulerConfig', 'extraArgs: {bind-address: 0.0.0.0}\nenabled: true'),
+      'cluster.scheduler.extraArgs.bind-address',
+      '0.0.0.0',
+    ],
+    [
+      document(
+        'KubeProxyConfig',
+        'mode: ipvs\nconfig: {metricsBindAddress: "0.0.0.0:10249", ipvs: {strictARP: true}}',
+      ),
+      'cluster.proxy.extraArgs',
+      { 'metrics-bind-address': '0.0.0.0:10249', 'ipvs-strict-arp': 'true' },
+    ],
+    [document('DiscoveryServiceConfig', 'name: default'), 'cluster.discovery.enabled', true],
+    [deletion('KubeProxyConfig'), 'cluster.proxy.disabled', undefined],
+    [deletion('KubeAdmissionControlConfig', 'name: PodSecurity\n'), 'cluster.apiServer.admissionControl', []],
   ])('the Cluster patch %j sets %s', async (patch, path, value) => {
     const text = template(patch, controlPlane);
     expect(await errorsOf(text)).toEqual([]);
@@ -137,15 +153,143 @@ test('the name servers of a ResolverConfig with host DNS stay in the document', 
 });
 
 test.each([
-  [deletion('KubeProxyConfig'), 'KubeProxyConfig'],
-  [deletion('KubeletConfig'), 'KubeletConfig'],
+  [`${document('KubeletConfig', 'config: {maxPods: 9}')}---\n${deletion('KubeletConfig')}`, 'KubeletConfig'],
   [deletion('KubeAuthorizerConfig', 'name: rbac\n'), 'KubeAuthorizerConfig'],
-  [document('KubeAuthenticationConfig', 'configuration: {jwt: []}'), 'KubeAuthenticationConfig'],
+  [document('DiscoveryServiceConfig', 'name: second\nendpoint: https://a.test'), 'DiscoveryServiceConfig'],
+  [
+    document('KubeServiceAccountConfig', 'accepted: {publicKeys: [a]}'),
+    'KubeServiceAccountConfig.accepted.publicKeys',
+  ],
   [document('KubeFlannelCNIConfig', 'backendType: host-gw'), 'KubeFlannelCNIConfig.backendType'],
-  [document('KubeProxyConfig', 'config: {metricsBindAddress: "0.0.0.0:10249"}'), 'KubeProxyConfig.config'],
+  [document('KubeProxyConfig', 'config: {portRange: 1-2}'), 'KubeProxyConfig.config.portRange'],
   [document('KubeNodeConfig', `labels: {${ROLE}: {$patch: delete}}`), 'KubeNodeConfig.labels'],
 ])('the patch %j has no equivalent, and is refused at %s', async (patch, path) => {
   expect(await errorsOf(template(patch))).toEqual([`PATCH_NO_EQUIVALENT Cluster.patches[0]: ${path}`]);
+});
+
+test('a pool that deletes KubeletConfig to set extraMounts is valid, and its workers get the mount', async () => {
+  const mount = { destination: '/var/disks', source: '/var/disks', type: 'bind', options: ['bind', 'rw'] };
+  const patches = [deletion('KubeletConfig'), { machine: { kubelet: { extraMounts: [mount] } } }];
+  const list = patches.map((inline, index) => ({ name: `p${index}`, inline }));
+  const text = `${template('machine: {nodeLabels: {a: b}}', MANAGED)}patches: ${JSON.stringify(list)}`;
+  expect(await errorsOf(text)).toEqual([]);
+  expect(fieldOf(specOf(text), 'machine.kubelet', 1)).toMatchObject({
+    image: expect.stringContaining('v1.36.8'),
+    extraMounts: [mount],
+  });
+});
+
+test.each([
+  ['machine.features.kubePrism', document('KubePrismConfig', 'port: 7445\ntlsServerName: a.test')],
+  [
+    'cluster.network',
+    `${document('KubeFlannelCNIConfig', 'backendType: host-gw')}---
+${document('KubeNetworkConfig', 'podSubnets: [10.8.0.0/16]\nserviceSubnets: [10.9.0.0/20]')}`,
+  ],
+])('the remedy to delete %s makes the refused %j valid', async (section, patch) => {
+  const { violations } = await checkOffline({ text: ofControlPlane(patch, OWN) });
+  expect(violations.map(({ remedy }) => remedy)).toEqual([expect.stringContaining(`delete ${section} with`)]);
+  const deletes = section.split('.').reduceRight((inner, key) => `{${key}: ${inner}}`, '{$patch: delete}');
+  expect(await errorsOf(ofControlPlane(`${deletes}\n---\n${patch}`, OWN))).toEqual([]);
+});
+
+test('the fields of translated documents that have no equivalent are these', () => {
+  const missing = Object.entries(DOCUMENT_EQUIVALENTS).flatMap(([kind, { fields, keepsOtherFields }]) => {
+    const shape = shapeAt(kind, []);
+    const names = shape?.kind === 'fields' && !keepsOtherFields ? [...shape.fields.keys()] : [];
+    return names
+      .filter((name) => !['apiVersion', 'kind', ...Object.keys(fields)].includes(name))
+      .map((name) => `${kind}.${name}`);
+  });
+  expect(missing.sort()).toEqual([
+    'KubeFlannelCNIConfig.backendExtraConfig',
+    'KubeFlannelCNIConfig.backendMTU',
+    'KubeFlannelCNIConfig.resources',
+    'KubePrismConfig.tlsServerName',
+    'KubeProxyConfig.resources',
+  ]);
+});
+
+describe('KubeAuthenticationConfig', () => {
+  const FLAGS = 'cluster.apiServer.extraArgs';
+  const issuer = { url: 'https://id.example.com', audiences: ['cli'] };
+  const jwt = { issuer, claimMappings: { username: { claim: 'email', prefix: 'sso:' } } };
+  const health = { enabled: true, conditions: ['/livez', '/readyz', '/healthz'].map((path) => ({ path })) };
+  const signIn = (configuration: object): string =>
+    document('KubeAuthenticationConfig', `configuration: ${JSON.stringify(configuration)}`);
+  const withCa = signIn({ jwt: [{ ...jwt, issuer: { ...issuer, certificateAuthority: 'PEM' } }] });
+
+  test.each([OWN, MANAGED])(
+    'one issuer becomes the flags on a control plane with %s',
+    async (controlPlane) => {
+      const text = ofControlPlane(signIn({ anonymous: health, jwt: [jwt] }), controlPlane);
+      expect(await errorsOf(text)).toEqual([]);
+      expect(fieldOf(specOf(text), FLAGS)).toEqual({
+        'oidc-issuer-url': 'https://id.example.com',
+        'oidc-client-id': 'cli',
+        'oidc-username-claim': 'email',
+        'oidc-username-prefix': 'sso:',
+        'oidc-signing-algs': expect.stringContaining('ES256'),
+      });
+    },
+  );
+
+  test.each([{ anonymous: health, jwt: [] }, { anonymous: { enabled: false } }])(
+    '%j is valid and has no effect',
+    async (configuration) => {
+      const text = ofControlPlane(signIn(configuration), MANAGED);
+      expect(await errorsOf(text)).toEqual([]);
+      expect(fieldOf(specOf(text), FLAGS)).toBeUndefined();
+    },
+  );
+
+  test.each([
+    [{ anonymous: { enabled: true } }, 'anonymous'],
+    [{ anonymous: { enabled: true, conditions: [{ path: '/metrics' }] } }, 'anonymous'],
+    [{ jwt: [jwt, jwt] }, 'jwt'],
+    [{ jwt: [{ ...jwt, issuer: { ...issuer, audiences: ['a', 'b'] } }] }, 'jwt.0.issuer.audiences'],
+    [
+      { jwt: [{ ...jwt, issuer: { ...issuer, discoveryURL: 'https://a.test' } }] },
+      'jwt.0.issuer.discoveryURL',
+    ],
+    [{ jwt: [{ ...jwt, userValidationRules: [{ expression: 'true' }] }] }, 'jwt.0.userValidationRules'],
+    [
+      { jwt: [{ ...jwt, claimValidationRules: [{ expression: 'true' }] }] },
+      'jwt.0.claimValidationRules.0.expression',
+    ],
+    [{ jwt: [{ issuer, claimMappings: { username: { claim: 'sub' } } }] }, 'jwt.0.claimMappings.username'],
+    [
+      { jwt: [{ issuer, claimMappings: { username: { claim: 'sub', prefix: '-' } } }] },
+      'jwt.0.claimMappings.username.prefix',
+    ],
+  ])('%j is refused at %s', async (configuration, field) => {
+    expect(await errorsOf(ofControlPlane(signIn(configuration), MANAGED))).toEqual([
+      `PATCH_NO_EQUIVALENT ControlPlane.patches[0]: KubeAuthenticationConfig.configuration.${field}`,
+    ]);
+  });
+
+  test("an issuer's CA becomes a file on one's own machines, and is reserved on a managed control plane", async () => {
+    const spec = specOf(ofControlPlane(withCa, OWN));
+    const path = fieldOf(spec, `${FLAGS}.oidc-ca-file`);
+    expect(await errorsOf(ofControlPlane(withCa, OWN))).toEqual([]);
+    expect(fieldOf(spec, 'machine.files')).toMatchObject([{ path, content: 'PEM' }]);
+    expect((await checkOffline({ text: ofControlPlane(withCa, MANAGED) })).violations).toMatchObject([
+      { code: 'PATCH_RESERVED_FIELD', remedy: expect.stringMatching(/public CA\.$/) },
+    ]);
+  });
+
+  test('a later document replaces an earlier one', async () => {
+    const own = `${OWN}\npatches: [{name: off, inline: ${JSON.stringify(signIn({ jwt: [] }))}}]`;
+    const text = template(withCa, own);
+    expect(await errorsOf(text)).toEqual([]);
+    expect([FLAGS, 'machine.files'].map((path) => fieldOf(specOf(text), path))).toEqual([{}, []]);
+  });
+
+  test('a managed control plane never gets the document itself, even if a pool deletes cluster.apiServer', () => {
+    const pool = 'patches: [{name: a, inline: {cluster: {apiServer: {$patch: delete}}}}]';
+    const spec = specOf(ofControlPlane(signIn({ jwt: [jwt] }), MANAGED) + pool);
+    expect(configOf(spec).map(({ kind }) => kind)).toEqual([undefined, 'HostnameConfig']);
+  });
 });
 
 test('every translated field is one that Talos has, and leads to a field that v1alpha1 has', () => {
@@ -166,6 +310,13 @@ test.each([
   document('KubeletConfig', 'config: {staticPodPath: /tmp}'),
   document('KubeSchedulerConfig', 'enabled: false'),
   document('KubeAPIServerConfig', 'extraArgs: {anonymous-auth: "true"}'),
+  document('KubeNodeConfig', `taints: {${ROLE}: PreferNoSchedule}`),
+  document('KubeProxyConfig', 'mode: iptables\nconfig: {iptables: {masqueradeAll: true}}'),
+  document('KubeProxyConfig', 'config: {healthzBindAddress: "0.0.0.0:1"}'),
+  document('KubeAdmissionControlConfig', 'name: ImagePolicyWebhook\nconfiguration: {a: b}'),
+  document('KubeAuthorizerConfig', 'name: gate\ntype: Webhook\nwebhook: {timeout: 3s}'),
+  document('KubeServiceAccountConfig', 'accepted: {audiences: [a]}'),
+  document('DiscoveryServiceConfig', 'name: default\nendpoint: https://a.test'),
   deletion('KubePrismConfig'),
   deletion('ResolverConfig'),
   deletion('KubeAuditPolicyConfig'),
@@ -242,7 +393,7 @@ describe('a patch that an earlier release stored', () => {
   });
 
   test('is not refused for a deletion that has no equivalent', () => {
-    const patch = deletion('KubeProxyConfig');
+    const patch = deletion('KubeAuthorizerConfig', 'name: rbac\n');
     const parsed = parseTemplate({ text: template(patch) });
     const { spec } = keepStoredPatches(parsed.spec as ClusterSpec, storedWith(patch));
     expect(refuseSlips(parsed.warnings, spec, storedWith(patch))).toMatchObject({

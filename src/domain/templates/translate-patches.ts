@@ -1,10 +1,11 @@
 /** Translates the patches that have Talos 1.14's documents, and reports what cannot be translated. */
-import type { ClusterSpec, PatchSpec } from '../clusters/cluster-spec';
+import { isManaged, type ClusterSpec, type MachineSetSpec, type PatchSpec } from '../clusters/cluster-spec';
 import { printConfigDocuments, type ConfigMap } from '../machine-config/config-document';
 import { readPatch } from '../machine-config/merge/apply-patch';
 import {
   mayNeedTranslation,
   translateDocuments,
+  type PatchSurroundings,
   type Untranslatable,
 } from '../machine-config/translate/translate-documents';
 import { DomainError, type Violation } from '../shared/errors';
@@ -19,11 +20,14 @@ export function translatePatches(spec: ClusterSpec, report: Report): ClusterSpec
   if (!patches.some(({ content }) => mayNeedTranslation(content))) {
     return spec;
   }
-  const all = patches.filter(({ content }) => content.includes('$patch')).flatMap(documentsOf);
+  const all = patches.flatMap(documentsOf);
+  const surroundings = listSurroundings(spec);
   return mapPatches(spec, (patch, path) => {
-    const translation = mayNeedTranslation(patch.content)
-      ? translateDocuments(documentsOf(patch), all)
-      : undefined;
+    const around = surroundings.get(patch);
+    const translation =
+      around !== undefined && mayNeedTranslation(patch.content)
+        ? translateDocuments(documentsOf(patch), { ...around(), all })
+        : undefined;
     if (translation === undefined) {
       return patch;
     }
@@ -33,6 +37,36 @@ export function translatePatches(spec: ClusterSpec, report: Report): ClusterSpec
     }
     return { ...patch, content: printConfigDocuments(translation.documents), written: patch.content };
   });
+}
+
+/** Tells for each patch which machines it reaches, and what they get before it. */
+function listSurroundings(spec: ClusterSpec): Map<PatchSpec, () => Omit<PatchSurroundings, 'all'>> {
+  const found: ReturnType<typeof listSurroundings> = new Map();
+  const add = (
+    own: readonly PatchSpec[],
+    before: readonly (readonly PatchSpec[])[],
+    roles: readonly MachineSetSpec['role'][],
+  ): void =>
+    own.forEach((patch, index) => {
+      const reachesControlPlane = roles.includes('control-plane') && patch.workersOnly !== true;
+      found.set(patch, () => ({
+        earlier: [...before.flat(), ...own.slice(0, index)]
+          .filter(({ workersOnly }) => workersOnly !== true || !reachesControlPlane)
+          .flatMap(documentsOf),
+        reachesWorkers: roles.includes('worker'),
+        isHosted: isManaged(spec) && reachesControlPlane,
+      }));
+    });
+  const sets = [spec.controlPlane, ...spec.workers];
+  add(spec.patches, [], [...new Set(sets.map(({ role }) => role))]);
+  sets.forEach(({ patches, role }) => add(patches, [spec.patches], [role]));
+  for (const { machineId, patches } of spec.machines.filter((one) => one.patches.length > 0)) {
+    const set = sets.find(
+      ({ source }) => source.kind === 'machines' && source.machineIds.includes(machineId),
+    );
+    add(patches, [spec.patches, set?.patches ?? []], [set?.role ?? 'worker']);
+  }
+  return found;
 }
 
 /** A patch that cannot be read has been reported already. */
@@ -47,10 +81,10 @@ function documentsOf({ content }: PatchSpec): readonly ConfigMap[] {
   }
 }
 
-const describe = ({ isDeletion, instead }: Untranslatable): Omit<Fault, 'path'> => ({
+const describe = ({ isDeletion, remedy }: Untranslatable): Omit<Fault, 'path'> => ({
   code: UNTRANSLATABLE,
   reason: `Quorate writes Talos's v1alpha1 fields, which have no equivalent of this ${isDeletion ? 'deletion' : 'setting'}.`,
-  remedy: `Remove it, and use ${instead} instead.`,
+  remedy,
 });
 
 export const hasTranslatedPatch = (spec: ClusterSpec): boolean =>
@@ -73,9 +107,9 @@ export function keepStoredPatches(
     if (written === undefined || !untranslated.includes(written)) {
       return patch;
     }
-    if (written.includes('$patch')) {
-      const reason =
-        "An earlier release stored this patch, so its deletions in Talos 1.14's documents have no effect.";
+    if (/\$patch|KubeAuthenticationConfig/.test(written)) {
+      const what = written.includes('$patch') ? "deletions in Talos 1.14's documents" : 'sign-in settings';
+      const reason = `An earlier release stored this patch, so its ${what} have no effect.`;
       const remedy = 'To apply them, change the patch in any way, and review the diff.';
       warnings.push({ path, code: 'PATCH_WITHOUT_EFFECT', reason, remedy });
     }

@@ -1,5 +1,6 @@
 // Command talos-config prints what Talos's own config library makes of machine configs.
 // It reads a JSON array of configs on standard input, and writes an array of verdicts.
+// With the argument `compare`, it reads comparisons and writes pairs of effects; see effects.go.
 package main
 
 import (
@@ -8,6 +9,7 @@ import (
 	"os"
 
 	"github.com/siderolabs/talos/pkg/machinery/config/configloader"
+	"github.com/siderolabs/talos/pkg/machinery/config/generate/secrets"
 )
 
 // metal is the runtime mode of a machine that installs Talos to its disk.
@@ -43,18 +45,33 @@ func judge(text string) verdict {
 	}
 }
 
+func answerEach[In, Out any](answer func(In) Out) {
+	var inputs []In
+	if err := json.NewDecoder(os.Stdin).Decode(&inputs); err != nil {
+		log.Fatal(err)
+	}
+
+	outputs := make([]Out, len(inputs))
+	for i, input := range inputs {
+		outputs[i] = answer(input)
+	}
+
+	if err := json.NewEncoder(os.Stdout).Encode(outputs); err != nil {
+		log.Fatal(err)
+	}
+}
+
 func main() {
-	var configs []string
-	if err := json.NewDecoder(os.Stdin).Decode(&configs); err != nil {
+	if len(os.Args) < 2 {
+		answerEach(judge)
+
+		return
+	}
+
+	bundle, err := secrets.NewBundle(secrets.NewClock(), nil)
+	if err != nil {
 		log.Fatal(err)
 	}
 
-	verdicts := make([]verdict, len(configs))
-	for i, config := range configs {
-		verdicts[i] = judge(config)
-	}
-
-	if err := json.NewEncoder(os.Stdout).Encode(verdicts); err != nil {
-		log.Fatal(err)
-	}
+	answerEach(func(c comparison) [2]effects { return compare(bundle, c) })
 }

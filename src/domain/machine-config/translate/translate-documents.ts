@@ -1,30 +1,47 @@
 /** Rewrites the Talos 1.14 documents of a patch as the v1alpha1 fields that Quorate's base config has. */
-import { identityOf, isMap, isV1Alpha1, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
+import { identityOf, isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from '../config-document';
 import { mergeRule } from '../merge/merge-rules';
+import { DOCUMENT_EQUIVALENTS, equivalentOf } from './document-equivalents';
 import {
-  DOCUMENT_EQUIVALENTS,
+  hasDeletion,
   isDeletion,
+  nested,
+  NoEquivalent,
+  ofKind,
+  writtenAt,
   type DocumentEquivalent,
+  type Effect,
+  type FieldEquivalents,
   type Settings,
-} from './document-equivalents';
+  type Surroundings,
+} from './equivalent';
 
 /** A part of a patch that v1alpha1 cannot express. */
 export interface Untranslatable {
   /** The document's kind, and the field if only that is meant. */
   readonly path: string;
-  readonly isDeletion?: true;
-  /** Where v1alpha1 has related settings. */
-  readonly instead: string;
+  readonly isDeletion: boolean;
+  readonly remedy: string;
 }
 
 export interface Translation {
-  /** At most one v1alpha1 document, and then the documents that need no translation. */
+  /** The v1alpha1 documents, and then those that need no translation. */
   readonly documents: ConfigMap[];
   readonly untranslatable: readonly Untranslatable[];
 }
 
+export interface PatchSurroundings extends Surroundings {
+  /** The patch reaches a managed control plane, which never gets these documents themselves. */
+  readonly isHosted: boolean;
+}
+
+interface FieldEffect {
+  readonly path: readonly string[];
+  readonly effect: Effect;
+}
+
 interface Parts {
-  readonly settings: readonly Settings[];
+  readonly effects: readonly (Settings | Settings[])[];
   readonly kept: readonly ConfigMap[];
   readonly untranslatable: readonly Untranslatable[];
 }
@@ -32,34 +49,39 @@ interface Parts {
 export const mayNeedTranslation = (text: string): boolean =>
   Object.keys(DOCUMENT_EQUIVALENTS).some((kind) => text.includes(kind));
 
-/**
- * Undefined if the patch has nothing to translate.
- * @param all the documents of all the template's patches.
- */
+/** Undefined if the patch has nothing to translate. */
 export function translateDocuments(
   patch: readonly ConfigMap[],
-  all: readonly ConfigMap[],
+  around: PatchSurroundings,
 ): Translation | undefined {
-  const parts = patch.map((document) => {
-    const { kind } = identityOf(document);
-    const equivalent = Object.hasOwn(DOCUMENT_EQUIVALENTS, kind) ? DOCUMENT_EQUIVALENTS[kind] : undefined;
-    return equivalent && !isUsedItself(document, equivalent, all)
-      ? translateDocument(document, equivalent)
+  const parts = patch.map((document, index) => {
+    const equivalent = equivalentOf(identityOf(document).kind);
+    return equivalent && !isUsedItself(document, equivalent, around)
+      ? translateDocument(document, equivalent, {
+          ...around,
+          earlier: [...around.earlier, ...patch.slice(0, index)],
+        })
       : undefined;
   });
   if (parts.every((one) => one === undefined)) {
     return undefined;
   }
   const fields = patch.flatMap((document, index) =>
-    isV1Alpha1(document) ? [document] : (parts[index]?.settings ?? []).flatMap(nested),
+    isV1Alpha1(document) ? [document] : (parts[index]?.effects ?? []).flat().flatMap(nested),
   );
   const others = patch.flatMap(
     (document, index) => parts[index]?.kept ?? (isV1Alpha1(document) ? [] : [document]),
   );
   // A patch needs at least one document, and this one changes nothing.
-  const main = fields.reduce<ConfigValue>((all, one) => combine(all, one, []), { version: 'v1alpha1' });
+  const empty = { version: 'v1alpha1' };
+  const hasSteps = parts.some((one) =>
+    one?.effects.some((steps) => Array.isArray(steps) && steps.length > 1),
+  );
+  const main = hasSteps
+    ? fields
+    : [fields.reduce<ConfigValue>((all, one) => combine(all, one, []), empty) as ConfigMap];
   return {
-    documents: [main as ConfigMap, ...others],
+    documents: [...main, ...others],
     untranslatable: parts.flatMap((one) => one?.untranslatable ?? []),
   };
 }
@@ -68,63 +90,82 @@ export function translateDocuments(
 const isUsedItself = (
   document: ConfigMap,
   { replaces }: DocumentEquivalent,
-  all: readonly ConfigMap[],
+  { all, isHosted }: PatchSurroundings,
 ): boolean =>
-  all.some((other) => isV1Alpha1(other) && isDeletion(valueAt(other, replaces))) &&
-  (isDeletion(document) || !JSON.stringify(document).includes('"$patch"'));
+  !isHosted && writtenAt(all, replaces).some(isDeletion) && (isDeletion(document) || !hasDeletion(document));
 
-function translateDocument(document: ConfigMap, equivalent: DocumentEquivalent): Parts | undefined {
-  const { kind, name } = identityOf(document);
-  const {
-    replaces,
-    instead = replaces,
-    deleted,
-    present = (): Settings => ({}),
-    keepsOtherFields,
-  } = equivalent;
-  const whole = isDeletion(document) ? deleted?.(name) : present(document);
-  if (whole === undefined) {
-    const untranslatable = [
-      { path: kind, instead, ...(isDeletion(document) && { isDeletion: true as const }) },
-    ];
-    return { settings: [], kept: [], untranslatable };
+/** Where a document is deleted, Talos uses the v1alpha1 section, which Quorate's config has anyway. */
+export function translateDeletion(
+  document: ConfigMap,
+  { deleted }: DocumentEquivalent,
+  around: Surroundings,
+): Effect {
+  if (deleted !== undefined) {
+    return deleted(document, around);
   }
-  if (isDeletion(document)) {
-    return { settings: [whole], kept: keepsOtherFields ? [document] : [], untranslatable: [] };
-  }
-  const parts = translateFields(document, equivalent);
-  return parts && { ...parts, settings: [whole, ...parts.settings] };
+  const { kind } = identityOf(document);
+  return ofKind(around.earlier, kind).every(isDeletion)
+    ? {}
+    : new NoEquivalent(`Move the earlier ${kind} to the patches of the sets that keep it.`);
 }
 
-function translateFields(document: ConfigMap, equivalent: DocumentEquivalent): Parts | undefined {
+function translateDocument(
+  document: ConfigMap,
+  equivalent: DocumentEquivalent,
+  around: PatchSurroundings,
+): Parts | undefined {
   const { apiVersion = '', kind = '', ...fields } = document;
-  const settings: Settings[] = [];
-  const others: [string, ConfigValue][] = [];
-  for (const [field, value] of Object.entries(fields)) {
-    const target = Object.hasOwn(equivalent.fields, field) ? equivalent.fields[field] : undefined;
-    const found = typeof target === 'string' ? { [target]: value } : target?.(value, document);
-    if (found === undefined) {
-      others.push([field, value]);
-    } else {
-      settings.push(found);
-    }
-  }
+  const isDeleted = isDeletion(document);
+  const whole = isDeleted
+    ? translateDeletion(document, equivalent, around)
+    : (equivalent.present?.(document, around) ?? {});
+  const ofFields = isDeleted ? [] : translateFields(fields, equivalent.fields, document, around);
+  const found = [{ path: [], effect: whole }, ...ofFields];
+  const effects = found.flatMap(({ effect }) => (effect instanceof NoEquivalent ? [] : [effect]));
   if (equivalent.keepsOtherFields) {
+    const others = Object.entries(fields).filter(([field]) => !Object.hasOwn(equivalent.fields, field));
     const kept = others.length === 0 ? [] : [{ apiVersion, kind, ...Object.fromEntries(others) }];
-    return settings.length === 0 ? undefined : { settings, kept, untranslatable: [] };
+    return isDeleted || others.length < ofFields.length ? { effects, kept, untranslatable: [] } : undefined;
   }
-  const { replaces, instead = replaces } = equivalent;
-  const untranslatable = others.map(([field]) => ({
-    path: `${identityOf(document).kind}.${field}`,
-    instead,
-  }));
-  return { settings, kept: [], untranslatable };
+  const { kind: name } = identityOf(document);
+  const otherwise = around.isHosted
+    ? 'Remove it.'
+    : `Remove it. Or delete ${equivalent.replaces} with $patch: delete, and write all its settings as documents.`;
+  const untranslatable = found.flatMap(({ path, effect }) =>
+    effect instanceof NoEquivalent
+      ? {
+          path: [name, ...path, effect.below ?? []].flat().join('.'),
+          isDeletion: isDeleted,
+          remedy: effect.remedy ?? otherwise,
+        }
+      : [],
+  );
+  return { effects, kept: [], untranslatable };
 }
 
-const nested = (settings: Settings): ConfigValue[] =>
-  Object.entries(settings).map(([path, value]) =>
-    path.split('.').reduceRight<ConfigValue>((inner, key) => ({ [key]: inner }), value),
-  );
+function translateFields(
+  fields: ConfigMap,
+  equivalents: FieldEquivalents,
+  document: ConfigMap,
+  around: Surroundings,
+): FieldEffect[] {
+  return Object.entries(fields).flatMap(([field, value]): FieldEffect[] => {
+    const target = Object.hasOwn(equivalents, field) ? equivalents[field] : undefined;
+    if (typeof target === 'string') {
+      return [{ path: [field], effect: { [target]: value } }];
+    }
+    if (typeof target === 'function') {
+      return [{ path: [field], effect: target(value, document, around) }];
+    }
+    if (target === undefined || !(isMap(value) || value === null)) {
+      return [{ path: [field], effect: new NoEquivalent() }];
+    }
+    return translateFields(value ?? {}, target, document, around).map(({ path, effect }) => ({
+      path: [field, ...path],
+      effect,
+    }));
+  });
+}
 
 /** Joins two parts of one patch. Unlike a merge into a config, it keeps their `$patch: delete` directives. */
 function combine(left: ConfigValue | undefined, right: ConfigValue, path: readonly string[]): ConfigValue {

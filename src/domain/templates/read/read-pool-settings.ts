@@ -88,8 +88,13 @@ function readEntries(
   field: string,
   findFault: (value: string) => Fault | undefined,
 ): Record<string, string> | undefined {
-  const entries = readTexts(pool, field);
   const spot = pool.get(field);
+  if (spot?.node.kind === 'list') {
+    const example = field === 'nodeLabels' ? 'tier: batch' : 'dedicated: "batch:NoSchedule"';
+    pool.refuse(field, 'WRONG_TYPE', 'Expected a mapping, not a list.', `Write ${field}: {${example}}.`);
+    return undefined;
+  }
+  const entries = readTexts(pool, field);
   const keys = spot?.node.kind === 'map' ? spot.node.entries.map(({ key }) => key.text) : undefined;
   const fields = spot && keys && openFields(spot, { keys }, pool.report);
   for (const [key, value] of Object.entries(entries)) {
