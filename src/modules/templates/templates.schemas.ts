@@ -271,7 +271,9 @@ export const renderTemplate = declareRoute({
 });
 
 const ConversionNote = z.strictObject({
-  action: z.enum(['dropped', 'moved', 'changed']),
+  action: z
+    .enum(['dropped', 'moved', 'changed', 'kept'])
+    .describe('`kept`: unchanged, but it may not work on the new machines.'),
   path: z.string().describe('The place in the original template, or the worker set that took it over.'),
   reason: z.string(),
 });

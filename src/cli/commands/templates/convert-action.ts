@@ -15,7 +15,7 @@ export interface ConvertFlags extends FileFlags {
   readonly keepMachines?: true;
 }
 
-const LABELS = { dropped: 'Dropped', moved: 'Moved', changed: 'Changed' } as const;
+const LABELS = { dropped: 'Dropped', moved: 'Moved', changed: 'Changed', kept: 'Warning: kept' } as const;
 
 /** Prints the converted template to standard output, and the list of changes to standard error. */
 export async function convert(session: Session, flags: ConvertFlags): Promise<void> {

@@ -1,10 +1,13 @@
 /** What the tenant has, to which a conversion adapts a template. */
 import type { MachineSource } from '../../clusters/cluster-spec';
+import type { MachineShape } from '../../sizes/size-tiers';
 
 export interface TargetClass {
   readonly name: string;
   /** `offered` and `provider` classes create machines; a `selector` class picks among those that exist. */
   readonly kind: 'offered' | 'provider' | 'selector';
+  /** The size of the machines that it creates. */
+  readonly shape?: MachineShape | undefined;
 }
 
 export interface MachineChoices {

@@ -10,10 +10,13 @@ import { partitionPatch, type Partition } from './partition-patch';
 import { inlined, readEntry } from './patch-entry';
 
 export interface ConversionNote {
-  readonly action: 'dropped' | 'moved' | 'changed';
+  /** `kept`: it is unchanged, and may not work on the new machines. */
+  readonly action: 'dropped' | 'moved' | 'changed' | 'kept';
   readonly path: string;
   readonly reason: string;
 }
+
+export const MOVED_TO = 'now applies only to';
 
 const HOSTED = reservedFor({ role: 'control-plane', managed: true });
 const WORKER = reservedFor({ role: 'worker', managed: true });
@@ -150,7 +153,7 @@ export class PatchConverter {
       this.notes.push({
         action: isMoved ? 'moved' : 'dropped',
         path: `${path}: ${one.field}`,
-        reason: isMoved ? `now applies only to ${destination}` : one.why,
+        reason: isMoved ? `${MOVED_TO} ${destination}` : one.why,
       });
     }
   }

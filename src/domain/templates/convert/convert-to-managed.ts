@@ -11,10 +11,11 @@ import { DEFAULT_SIZE, EXCLUDED } from '../read/read-managed';
 import { withReleases } from '../with-releases';
 import { checkChoices } from './choose-class';
 import type { ConversionTarget } from './conversion-target';
-import { PatchConverter, type ConversionNote } from './convert-patches';
+import { MOVED_TO, PatchConverter, type ConversionNote } from './convert-patches';
 import { dedupeExemptions } from './dedupe-exemptions';
 import { dedupeManifests } from './dedupe-manifests';
 import { createNode, parseEditable, printEditable, setItems, textOfNode } from './editable-yaml';
+import { PatchFitter } from './fit-patches';
 import { moveKernelArgs } from './move-kernel-args';
 import { patchesOf } from './patch-entry';
 import { classOf, MachineSubstitution, machinesOf, nameOf, setNameOf } from './substitute-machines';
@@ -150,7 +151,12 @@ class TemplateConverter {
   }
 
   private substituteMachines(target: ConversionTarget): void {
-    const substitution = new MachineSubstitution(target, this.ofKind('Machine'), this.files, this.notes);
+    const all = ['Cluster', 'ControlPlane', 'Workers', 'Machine'].flatMap((kind) => this.ofKind(kind));
+    const fitter = new PatchFitter(all, this.files, this.notes);
+    for (const path of ['Cluster', 'ControlPlane']) {
+      fitter.examineHosted({ document: this.ofKind(path)[0], path });
+    }
+    const substitution = new MachineSubstitution(target, this.ofKind('Machine'), fitter, this.notes);
     this.documents = this.documents
       .flatMap((document) => {
         const { contents } = document;
@@ -159,6 +165,21 @@ class TemplateConverter {
         return [document, ...more.map((set) => new Document(set, { schema: 'failsafe' }))];
       })
       .filter(({ contents }) => !isMap(contents) || !substitution.replaced.has(contents));
+    this.forgetLostMoves(fitter);
+  }
+
+  /** A field that moved to the workers may have been dropped there, which has a note of its own. */
+  private forgetLostMoves(fitter: PatchFitter): void {
+    const kept = new Set(fitter.fieldsOf(this.ofKind('Workers')).map(({ path }) => path));
+    const isLost = ({ reason, path }: ConversionNote): boolean => {
+      const [, field] = path.split(': ');
+      const isDropped = (note: ConversionNote): boolean =>
+        note.action === 'dropped' && note.path.startsWith('Workers') && note.path.includes(`: ${field}`);
+      return (
+        reason.startsWith(MOVED_TO) && field !== undefined && !kept.has(field) && this.notes.some(isDropped)
+      );
+    };
+    this.notes.splice(0, Infinity, ...this.notes.filter((note) => !isLost(note)));
   }
 
   /**

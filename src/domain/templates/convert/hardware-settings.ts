@@ -1,63 +1,164 @@
-/** Removes the settings that fit only the machines and the site that a template was written for. Others may not boot with them. */
-import type { YAMLMap } from 'yaml';
-import { isInNetworks, parseNetworks } from '../../network/authorized-networks';
-import { limited, OPEN, policyOf, reserved, rows, type PolicyRow } from '../../patch/field-policy';
-import { findReservedOrRepeatedBelow } from '../../patch/find-reserved';
-import type { YamlNode } from '../../yaml/yaml-tree';
-import type { ConversionNote } from './convert-patches';
-import { partitionPatch } from './partition-patch';
-import { inlined, readEntry } from './patch-entry';
+/**
+ * Judges the settings that may fit only the machines and the site that a template was written for. Those with which
+ * another machine would not boot or join are dropped. Every other value is examined, and kept with a note.
+ */
+import { counted } from '../../shared/counted';
+import { GIB, MIB } from '../../shared/units';
+import type { MachineShape } from '../../sizes/size-tiers';
+import type { Judge, PatchField } from './filter-patch';
+import { hostOfUrl, textsIn, type NamesSite } from './site-addresses';
 
-const NETWORK = reserved('it names the links or addresses of the original machines');
-const DISKS = reserved('it names the disks of the original machines');
-const HOSTNAME = reserved('the machines of a class get their names from the platform');
-const LINK_KINDS = 'Link LinkAlias Bond Bridge VLAN VRF Ethernet DHCPv4 DHCPv6 Layer2VIP HCloudVIP';
+const LINK_KINDS = 'Link|LinkAlias|Bond|Bridge|VLAN|VRF|Ethernet|DHCPv4|DHCPv6|Layer2VIP|HCloudVIP';
+const KUBELET = '(machine.kubelet|KubeletConfig|KubeNodeConfig)';
 
-const PRIVATE = parseNetworks(['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', 'fc00::/7']);
+/** Matches these fields and all below them. A dot in a pattern stands for itself. */
+const below = (...patterns: string[]): RegExp =>
+  new RegExp(`^(${patterns.join('|').replaceAll('.', '\\.')})(\\.|$)`);
 
-/** Whether any value is a private address, or a URL with one. */
-function namesPrivateAddress(node: YamlNode): boolean {
-  if (node.kind !== 'scalar') {
-    return (node.kind === 'list' ? node.items : node.entries.map(({ value }) => value)).some(
-      namesPrivateAddress,
-    );
-  }
-  const host = URL.canParse(node.text) ? new URL(node.text).hostname.replace(/^\[|\]$/g, '') : '';
-  return [node.text, host].some((text) => isInNetworks(text, PRIVATE));
-}
-
-const ELSEWHERE = limited(
-  (value) => !namesPrivateAddress(value),
-  'it names a server in the original private network',
-);
-const PROXIES = 'http_proxy https_proxy HTTP_PROXY HTTPS_PROXY';
-
-const PORTABLE = policyOf(
+const OF_MACHINES: readonly (readonly [RegExp, string])[] = [
   [
-    ...rows('machine', 'network.interfaces kubelet.nodeIP certSANs', NETWORK),
-    ['KubeNodeConfig.nodeIP', NETWORK],
-    ...LINK_KINDS.split(' ').map((kind): PolicyRow => [`${kind}Config`, NETWORK]),
-    ...rows('machine', 'disks install.disk install.diskSelector', DISKS),
-    ...rows('machine', 'network.hostname kubelet.extraArgs.hostname-override', HOSTNAME),
-    ['HostnameConfig', HOSTNAME],
-    ...rows('machine', 'network.nameservers time.servers', ELSEWHERE),
-    ['ResolverConfig.nameservers', ELSEWHERE],
-    ['TimeSyncConfig.ntp.servers', ELSEWHERE],
-    ...rows('machine.env', PROXIES, ELSEWHERE),
-    ...rows('EnvironmentConfig.variables', PROXIES, ELSEWHERE),
+    below(
+      'machine.(network.interfaces|certSANs)',
+      `${KUBELET}.(nodeIP|extraArgs.node-ip)`,
+      `(${LINK_KINDS})Config`,
+    ),
+    'it names the links or addresses of the original machines',
   ],
-  OPEN,
-);
+  [below('machine.(disks|install.disk|install.diskSelector)'), 'it names the disks of the original machines'],
+  [below('PCIDriverRebindConfig'), 'it names a device of the original machines'],
+  [
+    below('machine.network.hostname', `${KUBELET}.extraArgs.hostname-override`, 'HostnameConfig'),
+    'the machines of a class get their names from the platform',
+  ],
+];
 
-/** Returns the entries that replace a patch. `path` names it in the notes. */
-export function withoutHardware(
-  entry: YAMLMap,
-  path: string,
-  files: ReadonlyMap<string, string>,
-): { readonly entries: YAMLMap[]; readonly notes: ConversionNote[] } {
-  const { allowed, reasons } = partitionPatch(readEntry(entry, files), PORTABLE, findReservedOrRepeatedBelow);
-  return {
-    entries: reasons.length === 0 ? [entry] : inlined(entry, allowed),
-    notes: reasons.map(({ field, why }) => ({ action: 'dropped', path: `${path}: ${field}`, reason: why })),
-  };
+/** The servers that a machine needs in order to boot. Only the items that name the site are dropped. */
+const SERVERS = below(
+  'machine.(network.nameservers|network.extraHostEntries|time.servers)',
+  'ResolverConfig.nameservers|TimeSyncConfig.ntp.servers',
+  '(machine.env|EnvironmentConfig.variables).(https?_proxy|HTTPS?_PROXY)',
+);
+/** These are dropped whole, because their other fields depend on the server. */
+const MIRRORS = /^(machine\.registries\.mirrors\.|(RegistryMirror|StaticHost)Config$)/;
+
+const UNITS: Readonly<Record<string, number>> = { '': 0, k: 1, m: 2, g: 3, t: 4 };
+
+/** Reads a size as Talos or Kubernetes writes it; 0 for any other text, such as a percentage. */
+function bytesIn(value: unknown): number {
+  const [, number = '0', unit = '', binary] =
+    /^(\d+(?:\.\d+)?) ?([kmgt]?)(i)?b?$/i.exec(textsIn(value).join()) ?? [];
+  return Number(number) * (binary === undefined ? 1000 : 1024) ** (UNITS[unit.toLowerCase()] ?? 0);
 }
+
+const inGib = (bytes: number): string => `${Number((bytes / GIB).toFixed(1))} GiB`;
+
+const selectsDisk = ({ path, value }: PatchField): boolean =>
+  /\.(disk|volume)Selector$/.test(path) && !textsIn(value).includes('system_disk');
+
+export interface Move {
+  readonly namesSite: NamesSite;
+  /** The size of the class's machines, if they all have one. */
+  readonly shape: MachineShape | undefined;
+  /** All fields of the set's patches. */
+  readonly fields: readonly PatchField[];
+}
+
+/** A firewall whose rules admit only the original network would also shut out Quorate. */
+function judgeFirewall(field: PatchField, { namesSite, fields }: Move): string | undefined {
+  const isOfSite = ({ path, value }: PatchField): boolean => path === 'NetworkRuleConfig' && namesSite(value);
+  if (isOfSite(field)) {
+    return `the firewall rule ${field.name} names the original private network`;
+  }
+  return field.path === 'NetworkDefaultActionConfig' && fields.some(isOfSite)
+    ? 'the firewall has rules for the original private network, without which it would block the cluster'
+    : undefined;
+}
+
+/** Talos does not boot without its system volumes. */
+function judgeSystemVolume(field: PatchField, { shape }: Move): string | undefined {
+  if (field.path === 'VolumeConfig.provisioning.diskSelector' && selectsDisk(field)) {
+    return 'it names the disks of the original machines';
+  }
+  return field.path === 'VolumeConfig.provisioning.minSize' &&
+    shape &&
+    bytesIn(field.value) >= shape.diskBytes
+    ? `it does not fit the class's disk of ${inGib(shape.diskBytes)}`
+    : undefined;
+}
+
+export const judgeUnportable =
+  (move: Move): Judge =>
+  (field) => {
+    const { path, value, isLeaf } = field;
+    if (((isLeaf && SERVERS.test(path)) || MIRRORS.test(path)) && move.namesSite(value)) {
+      return 'it names a server in the original private network';
+    }
+    const [, why] = OF_MACHINES.find(([pattern]) => pattern.test(path)) ?? [];
+    return why ?? judgeFirewall(field, move) ?? judgeSystemVolume(field, move);
+  };
+
+/** Lists of exceptions and comparisons do no harm in another network. */
+const HARMLESS = /\.(no_proxy|NO_PROXY|dnsDomain|podSubnets|serviceSubnets)$/;
+
+export const judgeAddresses =
+  (namesSite: NamesSite): Judge =>
+  ({ path, value, isLeaf, name }) => {
+    const isNamed = name !== '' && !path.includes('.');
+    return !HARMLESS.test(path) && (isNamed ? namesSite(name) : isLeaf && namesSite([path, value]))
+      ? 'it names the original private network; check that the new machines reach it'
+      : undefined;
+  };
+
+const HARDWARE = below(
+  'machine.(sysfs|udev|kernel.modules)',
+  '(Sysfs|UdevRules|KernelModule|RAIDArray|LVMVolumeGroup|ExternalVolume)Config',
+);
+const DEVICE = /\/dev\/(?!null|u?random|shm|std|log|kmsg)|^tpm$/;
+
+function judgeHardware(field: PatchField): string | undefined {
+  const texts = field.isLeaf ? [...field.path.split('.').slice(-1), ...textsIn(field.value)] : [];
+  if (HARDWARE.test(field.path) || selectsDisk(field) || texts.some((text) => DEVICE.test(text))) {
+    return 'it may depend on the hardware of the original machines; check that the class has it';
+  }
+  const host = texts
+    .map(hostOfUrl)
+    .find((one) => one !== undefined && !/^(localhost|127\.|\[::1])/.test(one));
+  return host && `check that the new machines reach ${host}`;
+}
+
+/** The volumes' least sizes, and what EPHEMERAL takes before the others get their turn. */
+const isClaim = ({ path }: PatchField): boolean =>
+  /^\w*VolumeConfig\.provisioning\.minSize$|^VolumeConfig\.provisioning\.maxSize$/.test(path);
+
+function judgeSize(
+  field: PatchField,
+  shape: MachineShape,
+  fields: readonly PatchField[],
+): string | undefined {
+  const { path, value } = field;
+  if (isClaim(field)) {
+    const claims = new Map<string, number>();
+    for (const one of fields.filter(isClaim)) {
+      claims.set(one.name, Math.max(claims.get(one.name) ?? 0, bytesIn(one.value)));
+    }
+    const total = [...claims.values()].reduce((sum, bytes) => sum + bytes, 0);
+    return total >= shape.diskBytes && bytesIn(value) > 0
+      ? `the volumes ask for ${inGib(total)}, and the class's disk has ${inGib(shape.diskBytes)}`
+      : undefined;
+  }
+  const [text = ''] = textsIn(value);
+  if (path.endsWith('Reserved.cpu') && parseFloat(text) / (text.endsWith('m') ? 1000 : 1) >= shape.cpus) {
+    return `it leaves nothing of the class's ${counted(shape.cpus, 'CPU')}`;
+  }
+  const hugePages = path.endsWith('.vm.nr_hugepages') ? Number(text) * 2 * MIB : 0;
+  const memory = path.endsWith('Reserved.memory') ? bytesIn(value) : hugePages;
+  return memory >= shape.memoryBytes / 2
+    ? `it reserves ${inGib(memory)} of the class's ${inGib(shape.memoryBytes)} of memory`
+    : undefined;
+}
+
+/** Objects to the settings that a user should check. */
+export const judgeDoubtful =
+  ({ namesSite, shape, fields }: Move): Judge =>
+  (field) =>
+    judgeAddresses(namesSite)(field) ?? judgeHardware(field) ?? (shape && judgeSize(field, shape, fields));

@@ -1,5 +1,6 @@
 import { parse } from 'yaml';
 import type { ClusterSpec } from '../../clusters/cluster-spec';
+import { GIB } from '../../shared/units';
 import { parseTemplate } from '../parse-template';
 import type { ConversionTarget } from './conversion-target';
 import { convertToManaged } from './convert-to-managed';
@@ -7,7 +8,7 @@ import { convertToManaged } from './convert-to-managed';
 const [A, B] = [1, 2].map((n) => `aaaaaaaa-0000-4000-8000-00000000000${n}`) as [string, string];
 const TARGET: ConversionTarget = {
   available: [
-    { name: 'small', kind: 'offered' },
+    { name: 'small', kind: 'offered', shape: { cpus: 2, memoryBytes: 4 * GIB, diskBytes: 20 * GIB } },
     { name: 'big', kind: 'provider' },
     { name: 'rack', kind: 'selector' },
   ],
@@ -91,12 +92,12 @@ test.each<[string, Partial<ConversionTarget>, string]>([
 
 test('replaced machines leave their shared settings to the set, and every loss is listed', () => {
   const machine = (id: string, own: string): string => `---\nkind: Machine\nname: ${id}
-systemExtensions: [siderolabs/${own}]\nkernelArgs: [quiet, ${own}=1]\npatches:
+systemExtensions: [siderolabs/iscsi-tools, siderolabs/${own}]\nkernelArgs: [quiet, ${own}=1]\npatches:
   - {name: shared, inline: {machine: {network: {hostname: ${own}}, certSANs: [${own}.test], sysctls: {a: b}}}}
   - {name: own, inline: {machine: {nodeLabels: {a: ${own}}}}}\n`;
   const { spec, notes } = convert(`${template(NAMED)}${machine(A, 'zfs')}${machine(B, 'drbd')}`);
   expect(spec.machines).toEqual([]);
-  expect(spec.workers[0]?.systemExtensions).toEqual(['siderolabs/zfs', 'siderolabs/drbd']);
+  expect(spec.workers[0]?.systemExtensions).toEqual(['siderolabs/iscsi-tools']);
   expect(spec.workers[0]?.patches.map(({ content }) => parse(content) as unknown)).toEqual([
     { machine: { sysctls: { a: 'b' } } },
     { machine: { install: { extraKernelArgs: ['quiet'] } } },
@@ -106,6 +107,7 @@ systemExtensions: [siderolabs/${own}]\nkernelArgs: [quiet, ${own}=1]\npatches:
     `Machine[${A}].patches[shared]: machine.network.hostname`,
     `Machine[${B}].patches[own]`,
     'Workers[workers].kernelArgs',
+    'Workers[workers].systemExtensions',
   ]) {
     expect(notes).toContainEqual(expect.stringContaining(`dropped ${lost}:`));
   }
@@ -178,4 +180,104 @@ test("a control plane that runs pods by Talos 1.14's form gets a pool in its pla
   const { workers } = convert(text, { talosReleases: ['1.14.2'] }).spec;
   expect(workers.map(({ name }) => name).sort()).toEqual(['former-control-plane', 'workers']);
   expect(workers.flatMap(({ patches }) => patches)).toEqual([]);
+});
+
+const doc = (kind: string, body: string): string => `apiVersion: v1alpha1\nkind: ${kind}\n${body}\n`;
+
+describe('machines with patches of their own', () => {
+  const MOUNT = '{destination: /var/disks, source: /var/disks, type: bind, options: [bind, rw]}';
+  const convertWith = (a: string[], b: string[]) => {
+    const machine = (id: string, patches: string[]): string =>
+      `---\nkind: Machine\nname: ${id}\npatches: ${JSON.stringify(patches.map((inline, i) => ({ name: `p${i}`, inline })))}\n`;
+    const { spec, notes } = convert(template(NAMED) + machine(A, a) + machine(B, b));
+    return {
+      kept: spec.workers[0]?.patches.map(({ content }) => parse(content) as unknown),
+      dropped: notes.filter((note) => note.startsWith(`dropped Machine[${A}].patches`)),
+    };
+  };
+
+  test('keep the mount that they share, and a note names the label in which they differ', () => {
+    const patch = (rack: string): string =>
+      `machine: {nodeLabels: {rack: ${rack}, team: a}, kubelet: {extraMounts: [${MOUNT}]}}`;
+    expect(convertWith([patch('r1')], [patch('r2')])).toEqual({
+      kept: [{ machine: { nodeLabels: { team: 'a' }, kubelet: { extraMounts: [parse(MOUNT)] } } }],
+      dropped: [expect.stringContaining('machine.nodeLabels.rack: the machines of its set have different')],
+    });
+  });
+
+  test('keep what they share however their patches divide it, unless a later patch overrides it', () => {
+    const first = ['machine: {sysctls: {a: x, b: x, c: x}}'];
+    const second = ['machine: {sysctls: {a: x, c: x}}', 'machine: {sysctls: {b: x, c: y}}'];
+    expect(convertWith(first, second).kept).toEqual([{ machine: { sysctls: { a: 'x', b: 'x' } } }]);
+  });
+
+  test('keep a named document only if all of it is the same', () => {
+    const service = (name: string, value: string): string =>
+      doc('ExtensionServiceConfig', `name: ${name}\nenvironment: [A=a, B=${value}]`);
+    const patch = (value: string): string => `${service('same', 'b')}---\n${service('own', value)}`;
+    expect(convertWith([patch('1')], [patch('2')]).kept).toEqual([parse(service('same', 'b'))]);
+  });
+});
+
+describe('a set that moves to a class', () => {
+  const convertWith = (patch: string, defaultClass = 'small') =>
+    convert(template(ofClass('omni')).replace('\n---', `\n${withPatch(patch)}\n---`), { defaultClass });
+  const mirror = (url: string): string =>
+    doc('RegistryMirrorConfig', `name: ghcr.io\nendpoints: [{url: "${url}"}]\nskipFallback: true`);
+  const firewall = (subnet: string): string =>
+    `${doc('NetworkDefaultActionConfig', 'ingress: block')}---\n${doc('NetworkRuleConfig', `name: apid\nportSelector: {ports: [50000], protocol: tcp}\ningress: [{subnet: ${subnet}}]`)}`;
+  const volume = (kind: string, name: string, provisioning: string): string =>
+    doc(kind, `name: ${name}\nprovisioning: {${provisioning}}`);
+
+  test.each([
+    [mirror('http://172.20.0.4:5000'), 'RegistryMirrorConfig'],
+    [mirror('http://nas.lan:5000'), 'RegistryMirrorConfig'],
+    [
+      'machine: {registries: {mirrors: {ghcr.io: {endpoints: ["http://[fd00::4]"]}}}}',
+      'machine.registries.mirrors.ghcr.io',
+    ],
+    [firewall('192.168.7.0/24'), 'NetworkDefaultActionConfig'],
+    [doc('StaticHostConfig', 'name: 10.1.2.3\nhostnames: [ghcr.io]'), 'StaticHostConfig'],
+    [volume('VolumeConfig', 'EPHEMERAL', 'minSize: 100GiB'), 'VolumeConfig.provisioning.minSize'],
+    [
+      volume('VolumeConfig', 'EPHEMERAL', 'diskSelector: {match: disk.rotational}'),
+      'VolumeConfig.provisioning.diskSelector',
+    ],
+  ])('loses %j if it is offered, and keeps it with a note if it is its own', (patch, field) => {
+    const offered = convertWith(patch);
+    expect(contentsOf(offered.spec)).toBe('');
+    expect(offered.notes).toContainEqual(
+      expect.stringContaining(`dropped Workers[workers].patches[p]: ${field}:`),
+    );
+    expect(offered.notes.filter((note) => note.startsWith('moved'))).toEqual([]);
+    const own = convertWith(patch, 'rack');
+    expect(contentsOf(own.spec)).not.toBe('');
+    expect(own.notes.some((note) => note.startsWith('kept'))).toBe(!field.endsWith('minSize'));
+  });
+
+  test.each([
+    [
+      'machine: {logging: {destinations: [{endpoint: "udp://10.1.2.3:514", format: json_lines}]}}',
+      'private network',
+    ],
+    ['machine: {files: [{op: create, path: /var/a, content: "server=192.168.7.9"}]}', 'private network'],
+    ['machine: {kubelet: {clusterDNS: [192.168.7.9]}}', 'private network'],
+    [mirror('https://mirror.example.com'), 'reach mirror.example.com'],
+    ['machine: {kernel: {modules: [{name: nvidia}]}}', 'hardware'],
+    [volume('UserVolumeConfig', 'data', 'diskSelector: {match: disk.rotational}, minSize: 1GB'), 'hardware'],
+    [volume('UserVolumeConfig', 'data', 'diskSelector: {match: system_disk}, minSize: 1TiB'), '1024 GiB'],
+    ['machine: {sysctls: {vm.nr_hugepages: "2048"}}', "4 GiB of the class's 4 GiB"],
+    ['machine: {kubelet: {extraConfig: {systemReserved: {cpu: 2000m}}}}', '2 CPUs'],
+  ])('keeps %j with a note about "%s"', (patch, about) => {
+    expect(convertWith(patch).notes.filter((note) => note.startsWith('kept'))).toEqual([
+      expect.stringContaining(about),
+    ]);
+  });
+
+  test.each([
+    firewall('10.244.0.0/16'),
+    'machine: {kubelet: {clusterDNS: [10.96.0.11]}, env: {no_proxy: 10.0.0.0/8}}',
+  ])("keeps %j without a note, because it names only the cluster's subnets or exceptions", (patch) => {
+    expect(convertWith(patch).notes.filter((note) => /^(kept|dropped)/.test(note))).toEqual([]);
+  });
 });

@@ -1,16 +1,15 @@
 /** Replaces the machine classes and named machines that the tenant does not have with classes that it has. */
-import { isSeq, Pair, type Document, type YAMLMap } from 'yaml';
+import { isSeq, Pair, type YAMLMap } from 'yaml';
 import { rangeOf } from '../../autoscaling/autoscale-range';
 import type { MachineSource } from '../../clusters/cluster-spec';
 import { counted } from '../../shared/counted';
-import { sortKeys } from '../../shared/sort-keys';
 import { UNLIMITED } from '../read/read-machine-source';
 import { chooseClass, findClass } from './choose-class';
 import type { ConversionTarget, TargetClass } from './conversion-target';
 import type { ConversionNote } from './convert-patches';
 import { createNode, itemsAt, setItems, textOfNode } from './editable-yaml';
-import { withoutHardware } from './hardware-settings';
-import { patchesOf, readEntry } from './patch-entry';
+import type { PatchFitter } from './fit-patches';
+import { patchesOf } from './patch-entry';
 
 export const nameOf = (document: YAMLMap): string => textOfNode(document.get('name'));
 export const setNameOf = (set: YAMLMap): string => nameOf(set) || 'workers';
@@ -19,12 +18,7 @@ export const machinesOf = (set: YAMLMap): string[] =>
   itemsAt(set, 'machines').map((id) => textOfNode(id).toLowerCase());
 
 const pathOf = (set: YAMLMap): string => `Workers[${setNameOf(set)}]`;
-const patchName = (entry: YAMLMap): string =>
-  ['name', 'idOverride', 'file'].map((key) => textOfNode(entry.get(key))).find(Boolean) ?? '';
-
-/** The same text for patches that differ only in comments, quotes and the order of keys. */
-const valuesOf = (documents: readonly Document[]): string =>
-  JSON.stringify(documents.map((document) => sortKeys(document.toJS())));
+const ownerOf = (set: YAMLMap): { document: YAMLMap; path: string } => ({ document: set, path: pathOf(set) });
 
 export class MachineSubstitution {
   /** The Machine documents of the machines that were replaced. */
@@ -35,7 +29,7 @@ export class MachineSubstitution {
   constructor(
     private readonly target: ConversionTarget,
     machines: readonly YAMLMap[],
-    private readonly files: ReadonlyMap<string, string>,
+    private readonly patches: PatchFitter,
     private readonly notes: ConversionNote[],
   ) {
     this.machines = new Map(machines.map((one) => [nameOf(one).toLowerCase(), one]));
@@ -70,7 +64,8 @@ export class MachineSubstitution {
     if (chosen !== undefined && chosen !== own) {
       set.setIn(['machineClass', 'name'], chosen.name);
       this.note('changed', `${path}.name`, `now ${chosen.name} instead of ${source}`);
-      this.fitPatches(set, chosen);
+      this.patches.fit(ownerOf(set), [], chosen);
+      this.patches.examineSet(ownerOf(set), chosen);
     }
     const isUnlimited = UNLIMITED.has(textOfNode(set.getIn(['machineClass', 'size'])));
     const range = rangeOf(this.storedSource(set));
@@ -112,72 +107,46 @@ export class MachineSubstitution {
     );
     const reason = `now ${counted(ids.length, 'machine')} of class ${chosen.name} instead of ${ids.join(', ')}`;
     this.note('changed', `${pathOf(set)}.machines`, reason);
-    this.fitPatches(set, chosen);
     const documents = ids.map((id) => this.machines.get(id));
-    this.movePatches(set, documents);
+    const owners = documents.map((document) => ({
+      document,
+      path: `Machine[${document ? nameOf(document) : ''}]`,
+    }));
+    this.patches.fit(ownerOf(set), owners, chosen);
     this.moveExtensions(set, documents);
     this.moveKernelArgs(set, documents);
+    this.patches.examineSet(ownerOf(set), chosen);
     for (const machine of documents.filter((one) => one !== undefined)) {
       this.replaced.add(machine);
       this.note('dropped', `Machine[${nameOf(machine)}]`, `a machine of class ${chosen.name} replaces it`);
     }
   }
 
-  /** A tenant knows the hardware of its own classes, so their sets keep such settings. */
-  private fitPatches(set: YAMLMap, { kind }: TargetClass): void {
-    if (kind === 'offered') {
-      setItems(set, 'patches', this.portablePatches(set, pathOf(set)));
-    }
-  }
-
-  private portablePatches(owner: YAMLMap, path: string): YAMLMap[] {
-    return patchesOf(owner).flatMap((entry) => {
-      const { entries, notes } = withoutHardware(entry, `${path}.patches[${patchName(entry)}]`, this.files);
-      this.notes.push(...notes);
-      return entries;
-    });
-  }
-
-  /** The machines of a class are alike, so only a patch that all of them have can stay. */
-  private movePatches(set: YAMLMap, machines: readonly (YAMLMap | undefined)[]): void {
-    const lists = machines.map((machine) => {
-      const path = `Machine[${machine ? nameOf(machine) : ''}]`;
-      return (machine ? this.portablePatches(machine, path) : []).map((entry) => ({
-        entry,
-        path: `${path}.patches[${patchName(entry)}]`,
-        text: valuesOf(readEntry(entry, this.files)),
-      }));
-    });
-    const shared = (lists[0] ?? []).filter(({ text }) =>
-      lists.every((list) => list.some((one) => one.text === text)),
-    );
-    for (const { path, text } of lists.flat()) {
-      if (shared.some((one) => one.text === text)) {
-        this.note('moved', path, `now in ${pathOf(set)}`);
-      } else {
-        this.note('dropped', path, 'the other machines of its set do not have it');
-      }
-    }
-    setItems(set, 'patches', [...patchesOf(set), ...shared.map(({ entry }) => entry)]);
-  }
-
+  /** An extension that only some machines had would arrive without their modules and settings. */
   private moveExtensions(set: YAMLMap, machines: readonly (YAMLMap | undefined)[]): void {
     const key = 'systemExtensions';
     if (machines.some((machine) => isSeq(machine?.get(key)))) {
-      const all = [...new Set(listsInForce(set, machines, key).flat())];
-      set.set(key, createNode(all));
-      this.note(
-        'changed',
-        `${pathOf(set)}.${key}`,
-        `now all that its machines had: ${all.join(', ') || 'none'}`,
-      );
+      const shared = this.keepShared(set, machines, key);
+      set.set(key, createNode(shared));
+      const reason = `now those that all its machines had: ${shared.join(', ') || 'none'}`;
+      this.note('changed', `${pathOf(set)}.${key}`, reason);
     }
+  }
+
+  /** Returns the items of a list that all machines have, and notes the others. */
+  private keepShared(set: YAMLMap, machines: readonly (YAMLMap | undefined)[], key: string): string[] {
+    const lists = listsInForce(set, machines, key);
+    const shared = (lists[0] ?? []).filter((item) => lists.every((list) => list.includes(item)));
+    const others = new Set(lists.flat().filter((item) => !shared.includes(item)));
+    if (others.size > 0) {
+      this.note('dropped', `${pathOf(set)}.${key}`, `not all of its machines had ${[...others].join(', ')}`);
+    }
+    return shared;
   }
 
   /** A set with a machine class cannot have `kernelArgs`. */
   private moveKernelArgs(set: YAMLMap, machines: readonly (YAMLMap | undefined)[]): void {
-    const lists = listsInForce(set, machines, 'kernelArgs');
-    const extraKernelArgs = (lists[0] ?? []).filter((arg) => lists.every((list) => list.includes(arg)));
+    const extraKernelArgs = this.keepShared(set, machines, 'kernelArgs');
     const path = `${pathOf(set)}.kernelArgs`;
     set.delete('kernelArgs');
     if (extraKernelArgs.length > 0) {
@@ -191,9 +160,6 @@ export class MachineSubstitution {
         path,
         'now in machine.install.extraKernelArgs, because a set with a class cannot have them',
       );
-    }
-    if (lists.flat().some((arg) => !extraKernelArgs.includes(arg))) {
-      this.note('dropped', path, 'only the arguments that all of its machines had are kept');
     }
   }
 

@@ -100,16 +100,17 @@ export class ConvertTemplateHandler implements IQueryHandler<ConvertTemplate> {
     const offers = visibleOffers(await this.offered.offeredTo(tenantId));
     return {
       available: [
-        ...offers.map(({ name }): TargetClass => ({ name, kind: 'offered' })),
+        ...offers.map(({ name, shape }): TargetClass => ({ name, kind: 'offered', shape })),
         ...[...own].map(([name, kind]) => ({ name, kind })),
       ],
     };
   }
 }
 
-const targetClass = ({ name, quota, selector }: MachineClassRow): TargetClass => ({
+const targetClass = ({ name, quota, selector, shape }: MachineClassRow): TargetClass => ({
   name,
   kind: quota !== undefined ? 'offered' : selector === null ? 'provider' : 'selector',
+  shape: selector === null ? shape : undefined,
 });
 
 function sizeFor({ controlPlane: { source } }: ClusterSpec): string {
