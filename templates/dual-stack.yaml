@@ -7,7 +7,7 @@ name: demo-dual-stack
 kubernetes:
   version: v1.36.8
 talos:
-  version: v1.14.2
+  version: v1.14.7
 patches:
   - name: dual-stack
     inline:

@@ -7,7 +7,7 @@ name: demo-gpu
 kubernetes:
   version: v1.36.8
 talos:
-  version: v1.14.2
+  version: v1.14.7
 ---
 kind: ControlPlane
 managed:

@@ -5,7 +5,7 @@ name: demo-xs
 kubernetes:
   version: v1.36.8
 talos:
-  version: v1.14.2
+  version: v1.14.7
 ---
 kind: ControlPlane
 managed:

@@ -35,7 +35,7 @@ kubernetes:
                   image: registry.k8s.io/e2e-test-images/agnhost:2.53
                   command: [nslookup, kubernetes.default]
 talos:
-  version: v1.14.2 # required, with v
+  version: v1.14.7 # required, with v
 features:
   diskEncryption: false
   enableWorkloadProxy: false

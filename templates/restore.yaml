@@ -7,7 +7,7 @@ name: demo-restored
 kubernetes:
   version: v1.36.8 # as in the backup, or one minor above
 talos:
-  version: v1.14.2
+  version: v1.14.7
 ---
 kind: ControlPlane
 managed:

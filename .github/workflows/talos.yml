@@ -6,16 +6,16 @@ on:
     inputs:
       talos-version:
         description: Talos version to install
-        default: 1.13.9
+        default: 1.14.6
       upgrade-talos:
         description: Talos version to upgrade to
-        default: 1.14.2
+        default: 1.14.7
       kubernetes-version:
         description: Kubernetes version to install
-        default: 1.34.3
+        default: 1.36.8
       upgrade-kubernetes:
         description: Kubernetes version to upgrade to
-        default: 1.35.4
+        default: 1.37.4
       stages:
         description: Comma-separated stages; empty for all
         default: ''

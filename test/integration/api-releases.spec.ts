@@ -48,7 +48,7 @@ const options = async (): Promise<{
 
 test('the options name the default versions of a new cluster', async () => {
   expect((await read('options')).body.defaultVersions).toEqual({
-    talosVersion: '1.14.2',
+    talosVersion: '1.14.7',
     kubernetesVersion: '1.36.8',
   });
 });
@@ -88,7 +88,7 @@ describe('releases', () => {
   test('are listed newest first, with Kubernetes range, end of support and withdrawal', async () => {
     const { body } = await read('releases');
     const of = (version: string) => body.items.find((item: { version: string }) => item.version === version);
-    expect(body.items[0].version).toBe('1.14.2');
+    expect(body.items[0].version).toBe('1.14.7');
     expect(of('1.14.0')).toMatchObject({
       kubernetes: { min: '1.32', max: '1.37', managedMin: '1.33' },
       supportEndedOn: null,
@@ -229,7 +229,7 @@ describe('upgrade targets of an existing cluster', () => {
     const of = (version: string) =>
       body.talos.targets.find((target: { version: string }) => target.version === version);
     expect([body.talos.current, body.kubernetes.current]).toEqual(['1.12.10', '1.35.0']);
-    expect(of('1.14.2')).toMatchObject({ allowed: false, code: 'MINOR_SKIPPED', next: '1.13.9' });
+    expect(of('1.14.7')).toMatchObject({ allowed: false, code: 'MINOR_SKIPPED', next: '1.13.11' });
     expect(of('1.13.1')).toMatchObject({ allowed: false, code: 'TALOS_WITHDRAWN', remedy: 'Use v1.13.2.' });
     // Whether its grace period is over depends on today's date.
     const warnings = of('1.13.9').warnings.filter(
@@ -305,10 +305,10 @@ describe('the release refresh from the Image Factory', () => {
   });
 
   test('runs on one replica only, and offers new patches of known minors', async () => {
-    listed = { status: 200, body: '["v1.7.0","v1.13.9","v1.13.10","v1.15.0","v1.16.0-alpha.0","latest"]' };
+    listed = { status: 200, body: '["v1.7.0","v1.13.9","v1.13.30","v1.15.0","v1.16.0-alpha.0","latest"]' };
     const ran = await Promise.all(Array.from({ length: 6 }, () => replica().runIfDue()));
     expect([ran.filter(Boolean).length, asked]).toEqual([1, 1]);
-    expect(await known('1.13.10')).toMatchObject({
+    expect(await known('1.13.30')).toMatchObject({
       discovered: true,
       releasedOn: null,
       kubernetes: { min: '1.31', max: '1.36' },
@@ -317,8 +317,8 @@ describe('the release refresh from the Image Factory', () => {
     expect((await read('releases')).body.refreshedAt).toBe('2026-10-01T00:00:00.000Z');
     expect(await known('1.7.0')).toBeUndefined();
     const { versions } = await options();
-    expect([versions.includes('1.13.10'), versions.includes('1.15.0')]).toEqual([true, false]);
-    expect((await sync(managed('fresh', '1.13.10', '1.36.3'))).status).toBe(202);
+    expect([versions.includes('1.13.30'), versions.includes('1.15.0')]).toEqual([true, false]);
+    expect((await sync(managed('fresh', '1.13.30', '1.36.3'))).status).toBe(202);
     expect(refusals(await sync(managed('too-fresh', '1.15.0', '1.37.0')))).toEqual(['TALOS_TOO_NEW']);
   });
 
@@ -331,19 +331,19 @@ describe('the release refresh from the Image Factory', () => {
       later(1);
       expect([minutes, await replica().runIfDue()]).toEqual([minutes, true]);
     }
-    expect(await known('1.13.10')).toMatchObject({ discovered: true });
+    expect(await known('1.13.30')).toMatchObject({ discovered: true });
     listed = { status: 200, body: '[]' };
     later(20);
     expect(await replica().runIfDue()).toBe(true);
-    expect(await known('1.13.10')).toMatchObject({ discovered: true });
+    expect(await known('1.13.30')).toMatchObject({ discovered: true });
   });
 
   test('keeps a withdrawn release withdrawn', async () => {
     const body = { reason: 'no', use: '1.13.9' };
-    await api.send('POST', 'releases/1.13.10:withdraw', { token: staff, body });
-    listed = { status: 200, body: '["v1.13.10"]' };
+    await api.send('POST', 'releases/1.13.30:withdraw', { token: staff, body });
+    listed = { status: 200, body: '["v1.13.30"]' };
     later(60);
     expect(await replica().runIfDue()).toBe(true);
-    expect(await known('1.13.10')).toMatchObject({ withdrawn: { use: '1.13.9' }, discovered: true });
+    expect(await known('1.13.30')).toMatchObject({ withdrawn: { use: '1.13.9' }, discovered: true });
   });
 });

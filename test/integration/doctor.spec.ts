@@ -17,6 +17,7 @@ import { loadConfig } from '../../src/platform/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { createTestApi, managedTemplate, startApi, type TestApi } from '../support/api';
+import { KUBERNETES_FEED } from '../../src/modules/releases/ports/release-feed';
 import { until } from '../support/simulated-cloud';
 import { doctor } from '../support/doctor';
 import { freePort } from '../support/free-port';
@@ -39,9 +40,16 @@ beforeAll(async () => {
   await connectWorker();
   await api.token('platform', 'platform-admin');
   await api.app.get(SecretRepository).putIfAbsent('one', Buffer.from('secret'));
+  await worker.query(
+    `INSERT INTO release_feeds (tenant_id, url, due_at, refreshed_at)
+     SELECT id, unnest($1::text[]), now(), now() FROM tenants WHERE name = 'platform'`,
+    [['https://factory.example', `${KUBERNETES_FEED}https://releases.example`]],
+  );
   env = {
     BACKUP_DIR,
     CONTROL_PLANE_NODES: 'hidden',
+    IMAGE_FACTORY_URL: 'https://factory.example',
+    KUBERNETES_RELEASES_URL: 'https://releases.example',
     SECRETS_KEY,
     DATABASE_URL: api.database.appUrl,
     DATABASE_SYSTEM_URL: api.database.systemUrl,
@@ -108,6 +116,12 @@ it('warns of a misspelled setting, and not of other variables', async () => {
   };
   expect(await doctor({ ...env, ...others, BACKUP_BUKET: 'e' })).toBe(
     'warn  settings: BACKUP_BUKET is not a setting. Did you mean BACKUP_BUCKET?',
+  );
+});
+
+it('without the Kubernetes feed it says how to turn that on, and fails no check', async () => {
+  expect(await doctor({ ...env, KUBERNETES_RELEASES_URL: '' })).toMatch(
+    /^warn {2}releases: .* Set KUBERNETES_RELEASES_URL=https:\S+$/,
   );
 });
 

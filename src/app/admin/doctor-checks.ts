@@ -29,6 +29,7 @@ import { checkProbes } from './check-probes';
 import { openPlatform } from './open-platform';
 import { checkProviders, findAgentProblems } from './check-provider-agents';
 import { findRegisteredNodes } from './check-registered-nodes';
+import { findStaleCatalogues } from './check-releases';
 import { findMisspelledSettings } from './check-setting-names';
 import { findSilentAuditLogs } from './check-silent-audit-logs';
 
@@ -102,6 +103,13 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     fix: CONNECTION_FIX,
     warns: true,
     run: () => findSilentAuditLogs(values),
+  },
+  {
+    name: 'releases',
+    needs: 'schema',
+    fix: CONNECTION_FIX,
+    warns: true,
+    run: () => findStaleCatalogues(values),
   },
   { name: 'agents', needs: 'schema', fix: CONNECTION_FIX, warns: true, run: () => findAgentProblems(values) },
   { name: 'providers', needs: 'schema', fix: CONNECTION_FIX, run: () => checkProviders(values) },

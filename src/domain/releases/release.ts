@@ -5,7 +5,7 @@ import type { KubernetesNews } from './kubernetes-releases';
 export interface TalosRelease {
   /** The three-part version, without `v`. */
   readonly version: string;
-  /** The release date; absent for a release discovered at an Image Factory. */
+  /** The release date; absent if it is unknown, as for a release discovered at an Image Factory. */
   readonly releasedOn?: string;
   /** The Kubernetes version that this release's `talosctl gen config` uses. */
   readonly defaultKubernetes?: string;

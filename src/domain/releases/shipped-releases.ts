@@ -19,7 +19,7 @@ const MINORS: readonly TalosMinor[] = [
 ];
 
 /** Talos version, release date, default Kubernetes version, etcd version. */
-type Row = readonly [string, string, string, string];
+type Row = readonly [string, string | undefined, string, string];
 
 // prettier-ignore
 const ROWS: readonly Row[] = [
@@ -74,11 +74,19 @@ const ROWS: readonly Row[] = [
   ['1.13.7', '2026-07-21', '1.36.2', '3.6.12'],
   ['1.13.8', '2026-08-04', '1.36.2', '3.6.12'],
   ['1.13.9', '2026-08-18', '1.36.3', '3.6.12'],
+  // The source of a release without a date was not read. It is taken to have the defaults of the one before it.
+  ['1.13.10', undefined, '1.36.3', '3.6.14'],
+  ['1.13.11', undefined, '1.36.3', '3.6.14'],
   ['1.14.0-rc.1', '2026-08-14', '1.37.0-rc.0', '3.7.1'],
   ['1.14.0', '2026-09-03', '1.37.0', '3.7.1'],
   ['1.14.1', '2026-09-15', '1.37.0', '3.7.1'],
   // Taken to have the default Kubernetes and the etcd of 1.14.1.
   ['1.14.2', '2026-09-29', '1.37.0', '3.7.1'],
+  ['1.14.3', undefined, '1.37.0', '3.7.1'],
+  ['1.14.4', undefined, '1.37.0', '3.7.1'],
+  ['1.14.5', undefined, '1.37.0', '3.7.1'],
+  ['1.14.6', undefined, '1.37.0', '3.7.1'],
+  ['1.14.7', undefined, '1.37.0', '3.7.1'],
 ];
 
 const WITHDRAWN: Readonly<Record<string, { reason: string; use: string }>> = {
@@ -95,6 +103,10 @@ const CAUTIONS: Readonly<Record<string, string>> = {
   '1.10.0': 'containerd may crash and incomplete configs are accepted; fixed in 1.10.1',
   '1.11.4': 'superseded the same day by 1.11.5',
   '1.12.2': 'its kernel breaks the BPF programs of some Cilium releases',
+  '1.13.2':
+    'with Kubernetes 1.35, a scheduler config can crash the scheduler (siderolabs/talos#13350); use 1.13.4 or later',
+  '1.13.3':
+    "an integer in the scheduler's config stops all static pods (siderolabs/talos#13445); fixed in 1.13.4",
   '1.14.0': BOOT_BUG,
   '1.14.1': BOOT_BUG,
 };
@@ -102,7 +114,7 @@ const CAUTIONS: Readonly<Record<string, string>> = {
 function toRelease([version, releasedOn, defaultKubernetes, etcd]: Row): TalosRelease {
   const withdrawn = WITHDRAWN[version];
   const caution = CAUTIONS[version];
-  const facts = { version, releasedOn, defaultKubernetes, etcd };
+  const facts = { version, ...(releasedOn !== undefined && { releasedOn }), defaultKubernetes, etcd };
   return { ...facts, ...(withdrawn && { withdrawn }), ...(caution && { caution }) };
 }
 

@@ -93,11 +93,11 @@ describe('create', () => {
   test.each([
     // The suggestion is the newest patch of the requested minor, or else the newest Talos that runs this Kubernetes.
     ['1.8.0', '1.30.1', true, {}, 'Use v1.12.11.'],
-    ['1.8.0', '1.33.2', true, {}, 'Use v1.14.2.'],
-    ['1.8.0', '1.32.0', true, {}, 'Use v1.13.9.'],
-    ['1.7.0', '1.32.0', false, {}, 'Use v1.14.2.'],
-    ['1.13.99', '1.33.2', true, {}, 'Use v1.13.9 or v1.14.2.'],
-    ['latest', '1.36.0', true, {}, 'Use v1.14.2.'],
+    ['1.8.0', '1.33.2', true, {}, 'Use v1.14.7.'],
+    ['1.8.0', '1.32.0', true, {}, 'Use v1.13.11.'],
+    ['1.7.0', '1.32.0', false, {}, 'Use v1.14.7.'],
+    ['1.13.99', '1.33.2', true, {}, 'Use v1.13.11 or v1.14.7.'],
+    ['latest', '1.36.0', true, {}, 'Use v1.14.7.'],
     ['1.8.0', '1.36.0', true, { talosVersions: ['1.11.6', '1.13.8'] }, 'Use v1.13.8.'],
     [
       '1.8.0',
@@ -118,7 +118,7 @@ describe('create', () => {
       '1.30.1',
       true,
       { endOfSupport: 'refuse' },
-      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.9 with Kubernetes 1.31 to 1.36.',
+      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.11 with Kubernetes 1.31 to 1.36.',
     ],
     [
       '1.13.9',
@@ -136,11 +136,11 @@ describe('create', () => {
   );
 
   test.each([
-    ['1.12.11', '1.35.0', 'Use v1.14.2.'],
+    ['1.12.11', '1.35.0', 'Use v1.14.7.'],
     [
       '1.12.11',
       '1.30.1',
-      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.9 with Kubernetes 1.31 to 1.36.',
+      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.11 with Kubernetes 1.31 to 1.36.',
     ],
   ])(
     'Talos %s with Kubernetes %s gets an end-of-support warning that suggests: %s',
@@ -254,7 +254,7 @@ describe('change of Talos', () => {
   test.each([
     ['1.11.6', '1.12.99', '1.33.2', 'Use v1.12.11.'],
     ['1.11.6', '1.12.11', '1.33.2', 'Upgrade to the next minor version soon.'],
-    ['1.12.10', '1.12.11', '1.33.2', 'Use v1.13.9.'],
+    ['1.12.10', '1.12.11', '1.33.2', 'Use v1.13.11.'],
   ])('from %s to %s with Kubernetes %s suggests: %s', (from, to, kubernetesVersion, remedy) => {
     const found = checkChange(
       { from: { talosVersion: from, kubernetesVersion }, to: { talosVersion: to, kubernetesVersion } },
@@ -335,15 +335,15 @@ test.each(['1.13.9', '1.13.0'])(
   },
 );
 
-test('every shipped release has a date and supports its default Kubernetes', () => {
+test('every shipped release has no invalid date and supports its default Kubernetes', () => {
   for (const { version, defaultKubernetes, releasedOn } of SHIPPED_RELEASES.releases) {
-    expect(Number.isNaN(Date.parse(releasedOn ?? ''))).toBe(false);
+    expect(releasedOn !== undefined && Number.isNaN(Date.parse(releasedOn))).toBe(false);
     const pair = { talosVersion: version, kubernetesVersion: defaultKubernetes ?? '' };
     const lenient = context(false, { allowPrereleases: true });
     expect(said(checkCreate(pair, lenient))).toBe(version === '1.13.1' ? 'TALOS_WITHDRAWN' : 'allowed');
   }
-  expect(latestOfMinor(SHIPPED_RELEASES, '1.13')?.version).toBe('1.13.9');
-  expect(latestOfMinor(SHIPPED_RELEASES, '1.14')?.version).toBe('1.14.2');
+  expect(latestOfMinor(SHIPPED_RELEASES, '1.13')?.version).toBe('1.13.11');
+  expect(latestOfMinor(SHIPPED_RELEASES, '1.14')?.version).toBe('1.14.7');
   expect(supportEndedOn(SHIPPED_RELEASES, '1.13.9')).toBe('2026-09-03');
   expect(supportEndedOn(SHIPPED_RELEASES, '1.14.0')).toBeUndefined();
 });

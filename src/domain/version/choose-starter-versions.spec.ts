@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { KubernetesRelease } from '../releases/kubernetes-releases';
 import { SHIPPED_RELEASES } from '../releases/shipped-releases';
 import { chooseStarterVersions } from './choose-starter-versions';
 import { DEFAULT_VERSION_POLICY } from './version-policy';
@@ -38,10 +39,10 @@ test.each([
   },
 );
 
-test("a Talos that cannot run the starter's Kubernetes gets its own default", () => {
+test("a Talos that cannot run the starter's Kubernetes gets the newest patch of its own default", () => {
   expect(chooseStarterVersions({ talosVersion: 'v1.8.1' }, context)).toEqual({
     talosVersion: '1.8.1',
-    kubernetesVersion: '1.31.1',
+    kubernetesVersion: '1.31.14',
   });
 });
 
@@ -58,4 +59,13 @@ test('a newer patch release that was discovered becomes the default, unless the 
   const policy = { ...DEFAULT_VERSION_POLICY, talosVersions: ['1.13.9', '1.14.1'] };
   expect(chooseStarterVersions({}, { ...context, catalogue }).talosVersion).toBe('1.14.9');
   expect(chooseStarterVersions({}, { ...context, catalogue, policy }).talosVersion).toBe('1.14.1');
+});
+
+test.each<[readonly KubernetesRelease[], string]>([
+  [[{ version: '1.36.9', source: 'feed' }], '1.36.9'],
+  [[{ version: '1.36.8', source: 'built-in', withdrawn: 'it leaks' }], '1.36.7'],
+  [[{ version: '1.37.9', source: 'operator' }], '1.36.8'],
+])('with the Kubernetes releases %j, the default is %s', (releases, expected) => {
+  const catalogue = { ...SHIPPED_RELEASES, kubernetes: { releases, preferred: [] } };
+  expect(chooseStarterVersions({}, { ...context, catalogue }).kubernetesVersion).toBe(expected);
 });

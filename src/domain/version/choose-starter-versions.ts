@@ -9,10 +9,11 @@ interface Versions {
 }
 
 /** The versions of the shipped templates. Talos 1.13 runs this Kubernetes too. */
-export const STARTER_VERSIONS: Versions = { talosVersion: '1.14.2', kubernetesVersion: '1.36.8' };
+export const STARTER_VERSIONS: Versions = { talosVersion: '1.14.7', kubernetesVersion: '1.36.8' };
 
 /**
- * Fills in the versions of a new cluster: the newest allowed patch release of the starters' Talos, else the newest Talos.
+ * Fills in the versions of a new cluster: the newest offered patch releases of the starters' minor versions. If the policy
+ * excludes that Talos, it gets the newest one, and if its Talos cannot run that Kubernetes, the minor of Talos's default.
  * An installation with preferred Kubernetes releases gets the newest of those, because it may have no others.
  */
 export function chooseStarterVersions(
@@ -26,16 +27,13 @@ export function chooseStarterVersions(
     wanted.talosVersion?.replace(/^v/, '') ?? starter?.version ?? STARTER_VERSIONS.talosVersion;
   const offer = offers.find(({ version }) => [version, minorOf(version)].includes(talosVersion));
   const release = context.catalogue.releases.find(({ version }) => version === offer?.version);
-  const fallback =
-    offer !== undefined && !runs(offer, STARTER_VERSIONS.kubernetesVersion)
-      ? release?.defaultKubernetes
-      : undefined;
+  const kubernetes =
+    offer === undefined || runs(offer, STARTER_VERSIONS.kubernetesVersion)
+      ? STARTER_VERSIONS.kubernetesVersion
+      : (release?.defaultKubernetes ?? STARTER_VERSIONS.kubernetesVersion);
   const preferred = offer && newestPreferred(offer, context);
-  return {
-    talosVersion,
-    kubernetesVersion:
-      wanted.kubernetesVersion ?? preferred ?? fallback ?? STARTER_VERSIONS.kubernetesVersion,
-  };
+  const newest = preferred ?? latestKubernetes(minorOf(kubernetes), context.catalogue.kubernetes);
+  return { talosVersion, kubernetesVersion: wanted.kubernetesVersion ?? newest ?? kubernetes };
 }
 
 function newestPreferred(offer: Offer, { catalogue: { kubernetes } }: VersionContext): string | undefined {

@@ -20,7 +20,10 @@ const Withdrawn = z.strictObject({
 export const ReleaseView = z
   .strictObject({
     version: z.string(),
-    releasedOn: z.string().nullable().describe('Release date; null for a discovered release.'),
+    releasedOn: z
+      .string()
+      .nullable()
+      .describe('Release date; null if it is unknown, as for a discovered release.'),
     kubernetes: z
       .strictObject({
         min: z.string(),

@@ -206,8 +206,8 @@ describe('clusters in the console', () => {
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/demo-ha/upgrades`);
     // `check()` wants it at once, and the choice goes through the address of the page.
-    await page.getByRole('radio', { name: '1.14.2' }).click();
-    await page.getByRole('radio', { name: '1.14.2', checked: true }).waitFor();
+    await page.getByRole('radio', { name: '1.14.7' }).click();
+    await page.getByRole('radio', { name: '1.14.7', checked: true }).waitFor();
     await page.getByRole('button', { name: 'Start upgrade…', exact: true }).click();
     await page.getByRole('dialog').getByText('This cannot be undone').waitFor();
     await page.getByRole('button', { name: 'Upgrade', exact: true }).click();
@@ -224,7 +224,7 @@ describe('clusters in the console', () => {
     await page.getByText('The upgrade has already ended').waitFor(LONG);
     await page.getByRole('button', { name: 'Close' }).last().click();
     await goTo(page, 'Machines');
-    await page.getByRole('cell', { name: '1.14.2' }).nth(2).waitFor(LONG);
+    await page.getByRole('cell', { name: '1.14.7' }).nth(2).waitFor(LONG);
     await goTo(page, 'Overview');
     await isReady(page);
   });
@@ -234,7 +234,7 @@ describe('clusters in the console', () => {
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/planned/upgrades`);
     const start = page.getByRole('button', { name: 'Start upgrade…' });
-    await page.getByRole('radio', { name: '1.14.2' }).click();
+    await page.getByRole('radio', { name: '1.14.7' }).click();
     await start.and(page.locator('[aria-disabled="false"]')).waitFor(LONG);
     await page.route('**/upgrade:plan', () => undefined);
     await page.getByRole('radio', { name: '1.37.4' }).click();
