@@ -1,3 +1,4 @@
+import { talosHas } from '../version/talos-capabilities';
 import type { MachineFacts } from './machine-facts';
 
 const CONDITIONS = new Map([
@@ -5,7 +6,6 @@ const CONDITIONS = new Map([
   ['nodeReady', 'the node'],
   ['services', 'its services'],
   ['network', 'the network'],
-  ['time', 'time synchronization'],
 ]);
 
 /** The Talos services without which a machine cannot become ready, each before those that need it. */
@@ -13,6 +13,9 @@ const SERVICES = ['cri', 'kubelet', 'etcd'];
 
 /** The back-off after five crashes in a row. An ordinary boot causes up to four. */
 const CRASH_LOOP_SECONDS = 160;
+
+export const describeTimeWait = ({ talosVersion = '' }: Pick<MachineFacts, 'talosVersion'>): string =>
+  `waiting for time synchronization, which needs UDP 123${talosHas('defaultsToNts', talosVersion) ? ", and TCP 4460 to Talos's default time server" : ''}`;
 
 /** Says what Talos is waiting for, or which component keeps it from becoming ready. Undefined if it does not say. */
 export function describeUnready({
@@ -23,6 +26,10 @@ export function describeUnready({
 }: MachineFacts): string | undefined {
   if (facts.apiServerRejectsFlags === true) {
     return `kube-apiserver keeps crashing: ${facts.apiServerError ?? 'one of its flags is invalid'}`;
+  }
+  // etcd and the kubelet wait for the time, so their state says nothing yet.
+  if (unmetConditions.includes('time')) {
+    return describeTimeWait(facts);
   }
   // A service that keeps exiting alternates between Running and Waiting, and is unhealthy in both.
   const failing = SERVICES.find((id) => services[id]?.healthy === false || services[id]?.state === 'Failed');

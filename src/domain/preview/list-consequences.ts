@@ -5,6 +5,7 @@ import { listMachineSets, replicasAfterSync, type MachineSetDraft } from '../clu
 import { counted } from '../shared/counted';
 import { describeSet } from '../shared/display-labels';
 import { sameVersion } from '../version/parse-version';
+import { talosHas } from '../version/talos-capabilities';
 import { apiDowntime } from './api-downtime';
 import { listImageChanges, type ImageChange } from './list-image-changes';
 import type { ConfigGroup } from './preview-configs';
@@ -53,6 +54,7 @@ export function listConsequences(
     ...autoscalings(before, after),
     ...reshapings(before, after),
     ...(sameVersion(before.talosVersion, after.talosVersion) ? [] : [upgrade(before, after)]),
+    ...networkNeeds(before, after),
     ...images.map(reimaging),
     ...(sameVersion(before.kubernetesVersion, after.kubernetesVersion)
       ? []
@@ -250,6 +252,15 @@ function upgrade(before: ClusterSpec, after: ClusterSpec): Consequence {
     `Talos ${before.talosVersion} to ${after.talosVersion}: each machine reboots once; the control plane first, one machine at a time, the etcd leader last${then}`,
   );
 }
+
+const networkNeeds = (before: ClusterSpec, after: ClusterSpec): Consequence[] =>
+  talosHas('defaultsToNts', after.talosVersion) && !talosHas('defaultsToNts', before.talosVersion)
+    ? [
+        harmless(
+          'From Talos 1.14, a machine without a time server from a patch or DHCP must reach time.cloudflare.com on TCP 4460 and UDP 123, or it does not finish booting',
+        ),
+      ]
+    : [];
 
 function kubernetesUpgrade(before: ClusterSpec, after: ClusterSpec): Consequence {
   return harmless(

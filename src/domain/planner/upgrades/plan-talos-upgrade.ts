@@ -4,6 +4,7 @@
  * first failure halts the upgrade.
  */
 import { findUnreadyPod } from '../../machines/component-instances';
+import { describeTimeWait } from '../../machines/describe-unready';
 import { minorsUp } from '../../version/parse-version';
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
@@ -87,10 +88,17 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
       'RolledBack',
     );
   }
+  const cause = causeOf(machine);
   return sentForMs >= UPGRADE_LIMIT_MS
-    ? end(`the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes`, 'UpgradeTimedOut')
-    : waitingFor(hostname, doing(upgrade));
+    ? end(
+        `the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes${cause}`,
+        'UpgradeTimedOut',
+      )
+    : waitingFor(hostname, doing(upgrade) + cause);
 }
+
+const causeOf = ({ facts }: MachineView): string =>
+  facts?.unmetConditions?.includes('time') === true ? `; it is ${describeTimeWait(facts)}` : '';
 
 const isBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   hasReturned(machine) && (machine.role === 'worker' || servesAgain(snapshot, machine));
