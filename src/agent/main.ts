@@ -4,6 +4,7 @@ import { TalosImages } from './providers/libvirt/talos-images';
 import { VirshCommand } from './providers/libvirt/virsh';
 import { MachineTemplate } from './providers/omni/machine-template';
 import { OmniBridge } from './providers/omni/omni-bridge';
+import { findSubnetOverlap } from './providers/proxmox/default-subnets';
 import { ProxmoxProvider } from './providers/proxmox/proxmox-provider';
 import { SimulatedProvider } from './providers/simulated/simulated-provider';
 import { checkFactoryPort, readMainOptions, type MainOptions } from './read-main-options';
@@ -61,6 +62,10 @@ async function providerOf({ provider, site, link }: MainOptions, log: AgentLog):
       return new KubeVirtProvider({ ...provider, site, link });
     }
     case 'proxmox': {
+      const overlap = findSubnetOverlap(provider);
+      if (overlap !== undefined) {
+        log.warn(overlap.message);
+      }
       const proxmox = new ProxmoxProvider({ ...provider, site });
       // The first heartbeat then says whether clusters are isolated, or carries the failure as the agent's problem.
       await proxmox.list(AbortSignal.timeout(FIRST_INVENTORY_MS)).catch(() => undefined);

@@ -36,6 +36,11 @@ it('a confirmed fingerprint and a ready cluster give the settings, and change no
   expect(fake.calls.filter(({ route }) => !route.startsWith('GET'))).toEqual([]);
 });
 
+it('a name server inside the default pod subnet gets a warning', async () => {
+  await add('--nameservers', '10.244.3.1');
+  expect(said).toContainEqual(expect.stringMatching(/^Warning: .*default pod subnet 10\.244\.0\.0\/16/));
+});
+
 it('a second run asks nothing, and keeps all settings but the given one', async () => {
   const first = await add();
   expect(await run(['--cpu-type', 'host'], '', first)).toEqual({ ...first, PROXMOX_CPU_TYPE: 'host' });
@@ -53,6 +58,10 @@ it.each([
   [['--gateway', '192.0.2.1'], "--gateway must be an address in the machines' subnet"],
   [['--brige', 'vmbr1'], "Unknown option '--brige'. See: sh tools/add-proxmox.sh --help"],
   [['--addresses', '198.51.100.10-198.51.100.11/24'], '--addresses contains 198.51.100.11, which a host has'],
+  [
+    ['--addresses', '10.101.7.2-10.101.7.9/24', '--gateway', '10.101.7.1'],
+    'default Service subnet 10.96.0.0/12',
+  ],
   [['--cpu-type', 'kvm64'], 'Talos cannot run with --cpu-type kvm64'],
 ])('the arguments %j fail with: %s', async (flags, text) => {
   await expect(add(...flags)).rejects.toThrow(text);

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { readHosts } from '../providers/proxmox/cluster-view';
+import { findSubnetOverlap } from '../providers/proxmox/default-subnets';
 import { findGaps, type Gap } from '../providers/proxmox/isolation/find-gap';
 import { guardInstallCommand } from '../providers/proxmox/isolation/guard';
 import { ProxmoxApi } from '../providers/proxmox/proxmox-api';
@@ -54,6 +55,11 @@ export async function addProxmox(
 ): Promise<Settings> {
   const { given, acceptsSharedNetwork } = readArguments(argv);
   const wanted: Settings = { ...stored, ...given };
+  checkSubnets(
+    optionsOf(wanted, imageFactory),
+    wanted['PROXMOX_ADDRESSES'] === stored['PROXMOX_ADDRESSES'],
+    operator,
+  );
   const isGiven = given['PROXMOX_FINGERPRINT'] !== undefined;
   const fingerprints = await confirmCertificates(optionsOf(wanted, imageFactory), isGiven, operator);
   const settings = {
@@ -76,6 +82,17 @@ export async function addProxmox(
     return { ...settings, ...(sdnZone !== undefined && { PROXMOX_SDN_ZONE: sdnZone }) };
   } finally {
     connections.destroy();
+  }
+}
+
+/** A range that is in use already gets only a warning, so that other settings can still be changed. */
+function checkSubnets(options: ProxmoxOptions, isInUse: boolean, { say }: Operator): void {
+  const overlap = findSubnetOverlap(options);
+  if (overlap?.isFatal === true && !isInUse) {
+    throw new SettingsError(overlap.message);
+  }
+  if (overlap !== undefined) {
+    say(`Warning: ${overlap.message}`);
   }
 }
 

@@ -5,6 +5,7 @@ import { isKnownContract } from '../machine-config/talos-contract';
 import { admitDocuments } from '../machine-config/validate/admit-documents';
 import type { Finding } from '../machine-config/validate/config-rules';
 import { validateDocuments } from '../machine-config/validate/validate-machine-config';
+import { refuseCoveredChoices, warnOfCoveredAddresses } from '../network/check-config-addresses';
 import { NEWEST_CONFIG_REVISION } from '../patch/config-revisions';
 import { platformPatches } from '../patch/platform-patches';
 import type { Violation } from '../shared/errors';
@@ -102,6 +103,7 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): ResultV
       found.filter((finding) => known.has(keyOf(finding))),
     );
     warnings.addIdlePatches(target);
+    warnings.add(target, ({ documents }) => warnOfCoveredAddresses(documents));
     if (target.set.role === 'worker') {
       const running = context.isRunning === true && old?.machines ? old.top.documents : undefined;
       warnings.add(target, ({ documents }) => checkWorkerNode(documents, spec.talosVersion, running));
@@ -131,6 +133,7 @@ function inspector(spec: ClusterSpec, targets: readonly ConfigTarget[]): Inspect
       ...checkImageTags(config, spec),
       ...checkWorkloadIdentity(config, spec),
       ...checkKubelet(config),
+      ...refuseCoveredChoices(config),
       ...checkHostname(config),
       ...layersOf(layer).flatMap(({ findings = [] }) => findings),
     ];

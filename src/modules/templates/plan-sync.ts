@@ -39,6 +39,7 @@ import {
   type TemplateVerdict,
 } from './ports/template-compiler';
 import { previewToken } from './preview-sync';
+import { SubnetCheck } from './subnet-check';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
 
@@ -78,6 +79,7 @@ export class SyncPlanner {
     private readonly quotas: QuotaRepository,
     private readonly classes: ClassAdmission,
     private readonly ports: GatewayPortCheck,
+    private readonly subnets: SubnetCheck,
   ) {}
 
   /** Runs the slow template checks without holding a database connection. */
@@ -180,7 +182,11 @@ export class SyncPlanner {
       hasEmbedded: EMBEDDED_DISCOVERY_URL !== undefined,
       isPublic: new URL(DISCOVERY_URL).hostname === PUBLIC_DISCOVERY_HOST,
     });
-    const invalid = placed(compiled, [...slips.violations, ...classes.violations, ...discovery.violations]);
+    const subnets = await this.subnets.check(tx.tenantId, spec, compiled.review);
+    const invalid = placed(
+      compiled,
+      [slips, classes, discovery, subnets].flatMap(({ violations }) => violations),
+    );
     const aboveQuota = hasAutoscaledPool(spec)
       ? warnOfQuota(spec, { machines: (await this.quotas.limits(tx)).machines, classes: classes.limits })
       : [];
@@ -193,7 +199,7 @@ export class SyncPlanner {
       isChangeRefused: invalid.length === 0 && own.isChangeRefused,
       warnings: [
         ...slips.warnings,
-        ...placed(compiled, [...discovery.warnings, ...aboveQuota]),
+        ...placed(compiled, [...discovery.warnings, ...subnets.warnings, ...aboveQuota]),
         ...own.warnings,
       ],
       embeddedDiscovery: discovery.embedded,

@@ -5,6 +5,7 @@ import { differsOnlyInFormat } from '../../domain/clusters/differs-in-format';
 import type { ManagedDefaults } from '../../domain/clusters/installation-profile';
 import { refuseEtcdDowngrade } from '../../domain/clusters/refuse-etcd-downgrade';
 import { renderResources } from '../../domain/clusters/render-resources';
+import { listNetworks, networkOf, type TargetNetwork } from '../../domain/network/configured-networks';
 import { warnOfKeptImages } from '../../domain/preview/list-image-changes';
 import { manifestConsequences } from '../../domain/preview/manifest-consequences';
 import { previewConfigs } from '../../domain/preview/preview-configs';
@@ -80,7 +81,8 @@ async function review({
     found.map((one) => ({ ...nearestPlace(locate, one.path), ...one }));
   const contents = placed(await checkContents(spec, before));
   if (!canRenderConfigs(errors)) {
-    return { contents, images: [], configs: [], warnings: [], groups: [], objects: [], isFormatOnly: false };
+    const nothing = { images: [], configs: [], warnings: [], groups: [], objects: [], networks: [] };
+    return { ...nothing, contents, isFormatOnly: false, keepsSubnets: true };
   }
   const isShown = withDiffs === true && errors.length === 0;
   const configs = checkResults(spec, {
@@ -97,6 +99,7 @@ async function review({
       : refuseEtcdDowngrade(before, spec, { catalogue, createdWithTalos: contractVersion });
   return {
     contents,
+    ...reviewNetworks(spec, before),
     images: placed([...etcd, ...kernelArgs.violations]),
     configs: withInvisible(placed(configs.violations), parsed?.warnings ?? []),
     warnings: placed([
@@ -111,6 +114,17 @@ async function review({
     objects: isShown ? manifestConsequences(before?.manifests ?? [], spec.manifests) : [],
     isFormatOnly: isShown && before !== undefined && differsOnlyInFormat(before, spec),
   };
+}
+
+function reviewNetworks(
+  spec: ClusterSpec,
+  before: ClusterSpec | undefined,
+): Pick<TemplateReview, 'networks' | 'keepsSubnets'> {
+  const networks = listNetworks(spec);
+  const subnetsOf = (all: readonly TargetNetwork[]): string =>
+    JSON.stringify(networkOf(all, spec.controlPlane.name).subnets);
+  const keepsSubnets = before !== undefined && subnetsOf(listNetworks(before)) === subnetsOf(networks);
+  return { networks, keepsSubnets };
 }
 
 type ConvertInput = TemplateSource & ManagedOptions & { readonly target: ConversionTarget };

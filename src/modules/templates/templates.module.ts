@@ -22,6 +22,8 @@ import { CreationDefaults } from './creation-defaults';
 import { DomainTemplateCompiler } from './domain-template-compiler';
 import { GatewayPortCheck } from './gateway-port-check';
 import { GatewayPortRepository } from './gateway-port.repository';
+import { MachineNetworkRepository } from '../providers/machine-network.repository';
+import { SubnetCheck } from './subnet-check';
 import { InstallationChecks } from './installation-checks';
 import { ManagedCatalogue } from './managed-catalogue.repository';
 import { SyncPlanner } from './plan-sync';
@@ -71,6 +73,8 @@ import { TemplatesController } from './templates.controller';
     ConvertTemplateHandler,
     DraftTemplateHandler,
     GatewayPortCheck,
+    SubnetCheck,
+    MachineNetworkRepository,
     StoredTemplate,
     SyncTemplateHandler,
     ScaleClusterHandler,

@@ -365,7 +365,9 @@ export class SimulatedMachine implements Machine {
   private async waitForBootableConfig(first: NodeConfig, signal: AbortSignal): Promise<void> {
     const { notifier } = this.world;
     const topic = clusterTopic(first);
-    while ((this.bootBlocker = findBootBlocker(this.config ?? first)) !== undefined) {
+    while (
+      (this.bootBlocker = findBootBlocker(this.config ?? first, this.record.network?.addresses)) !== undefined
+    ) {
       await notifier.wait(topic, notifier.version(topic), signal);
       signal.throwIfAborted();
     }

@@ -3,8 +3,10 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../mode
 import { step, type ClusterStep } from '../model/cluster-step';
 import { whyNotJoin } from '../../machines/evaluate-join';
 import { findAddressClash } from '../../network/address-clash';
+import { describeOverlap } from '../../network/subnet-overlap';
 import { clashingAddress } from '../observe/supply/observe-move';
 import { describeCause } from '../observe/health/describe-installation';
+import { subnetOverlapOf } from '../observe/health/observe-subnets';
 import { platformAddresses } from '../observe/health/platform-addresses';
 
 /** Talos reboots into maintenance mode when its installer fails before partitioning. Only its kernel log says why. */
@@ -41,7 +43,25 @@ export function whyNotInstall(snapshot: ClusterSnapshot, machine: MachineView): 
   if (clashingAddress(snapshot, machine) !== undefined) {
     return 'the machine cannot be used';
   }
-  return whyNotJoin(facts, spec.talosVersion) ?? whyWrongImage(machine) ?? checkAddresses(snapshot, machine);
+  return (
+    whyNotJoin(facts, spec.talosVersion) ??
+    whyWrongImage(machine) ??
+    checkSubnets(snapshot, machine) ??
+    checkAddresses(snapshot, machine)
+  );
+}
+
+/** Without a config the cluster does not start, so its subnets can still be changed. */
+function checkSubnets(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  const overlap = machine.facts?.contact === 'maintenance' ? subnetOverlapOf(snapshot, machine) : undefined;
+  if (overlap?.isFatal !== true) {
+    return undefined;
+  }
+  const remedy =
+    snapshot.cluster.bootstrappedAt === undefined
+      ? `choose another range in cluster.network.${overlap.field}`
+      : 'the machine needs an address outside it';
+  return `${describeOverlap(overlap, 'this machine')}; ${remedy}`;
 }
 
 /**

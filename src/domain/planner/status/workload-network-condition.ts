@@ -5,11 +5,13 @@
 import type { MachineFacts } from '../../machines/machine-facts';
 import { nodeNameOf } from '../../machines/reported-names';
 import { findAddressClash } from '../../network/address-clash';
+import { describeOverlap } from '../../network/subnet-overlap';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ConditionReason } from '../../shared/condition-names';
 import { firstFew } from '../../shared/first-few';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
+import { subnetOverlapOf } from '../observe/health/observe-subnets';
 import { platformAddresses } from '../observe/health/platform-addresses';
 import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
 
@@ -32,6 +34,18 @@ const draft = (
 });
 
 export function workloadNetworkCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const observed = observedCondition(snapshot);
+  const [overlap] = activeMachines(snapshot).flatMap((machine) => {
+    const found = subnetOverlapOf(snapshot, machine);
+    return found === undefined ? [] : [describeOverlap(found, machine.hostname)];
+  });
+  // A cluster may work despite an overlap, so that must not hide a failure.
+  return overlap === undefined || observed.status === 'False'
+    ? observed
+    : draft('False', 'AddressClash', overlap);
+}
+
+function observedCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const machines = activeMachines(snapshot);
   const ready = machines.filter(isMachineReady);
   const clash = findClash(snapshot, machines);

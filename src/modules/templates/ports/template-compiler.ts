@@ -7,6 +7,7 @@ import type { Condition } from '../../../domain/shared/condition';
 import type { Violation } from '../../../domain/shared/errors';
 import type { WriterKind } from '../../../domain/templates/writers/writer';
 import type { Consequence } from '../../../domain/preview/list-consequences';
+import type { TargetNetwork } from '../../../domain/network/configured-networks';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
 
 export interface TemplateSource {
@@ -75,6 +76,9 @@ export interface VersionedCluster {
 }
 
 export interface TemplateReview {
+  readonly networks: readonly TargetNetwork[];
+  /** The cluster exists, and has these subnets already. */
+  readonly keepsSubnets: boolean;
   /** Errors in the template's manifests, health checks and disk selectors. */
   readonly contents: readonly Violation[];
   /** Errors in the template's images: kernel arguments that would be lost, and etcd downgrades. */

@@ -1,9 +1,10 @@
 /** Settings that Talos accepts but cannot finish booting with. Hosts under `.invalid` stand for unreachable ones. */
+import { outsideSubnets } from '../../config/cluster-network';
 import type { NodeConfig } from '../../config/node-config';
 import { fieldAt, listAt } from '../../kubernetes/kube-object';
 
 export interface BootBlocker {
-  readonly cause: 'time' | 'registry';
+  readonly cause: 'time' | 'registry' | 'address';
   /** The state of the services that cannot start. */
   readonly state: 'Waiting' | 'Preparing';
   readonly message: string;
@@ -14,7 +15,14 @@ const allUnreachable = (hosts: unknown): boolean =>
   hosts.length > 0 &&
   hosts.every((host) => /\.invalid\.?(?:[:/]|$)/.test(String(host)));
 
-export function findBootBlocker({ machine, documents }: NodeConfig): BootBlocker | undefined {
+/** `addresses` are those that the machine reports; most simulated ones have none. */
+export function findBootBlocker(
+  { machine, cluster, documents }: NodeConfig,
+  addresses: readonly string[] = [],
+): BootBlocker | undefined {
+  if (addresses.length > 0 && outsideSubnets(addresses, cluster).length === 0) {
+    return { cause: 'address', state: 'Waiting', message: 'no suitable node IP found' };
+  }
   const ofKind = (wanted: string): unknown[] =>
     documents.filter(({ kind }) => kind === wanted).map(({ content }) => content);
   const timeServers = [

@@ -2,6 +2,7 @@
  * The network that a machine reports. It listens on loopback, which Talos leaves out, so it has addresses only if the
  * request that created it named some. No packet uses them.
  */
+import { outsideSubnets } from '../../config/cluster-network';
 import type { Machine } from '../machine-environment';
 import type { ResourceType, ResourceView } from './resource-definitions';
 
@@ -34,12 +35,14 @@ const network = (view: (machine: Machine) => ResourceView[]): ResourceType => ({
 });
 
 export const NETWORK_RESOURCES: Readonly<Record<string, ResourceType>> = {
-  'NodeAddresses.net.talos.dev': network(({ record, config }) =>
-    ['routed', ...(config === undefined ? [] : ['routed-no-k8s'])].map((id) => ({
-      id,
-      spec: { addresses: record.network?.addresses ?? [] },
-    })),
-  ),
+  'NodeAddresses.net.talos.dev': network(({ record, config }) => {
+    const addresses = record.network?.addresses ?? [];
+    const usable = config && {
+      id: 'routed-no-k8s',
+      spec: { addresses: outsideSubnets(addresses, config.cluster) },
+    };
+    return [{ id: 'routed', spec: { addresses } }, ...(usable ? [usable] : [])];
+  }),
   'ResolverStatuses.net.talos.dev': network(({ record }) => [
     { id: 'resolvers', spec: { dnsServers: record.network?.resolvers ?? [] } },
   ]),
