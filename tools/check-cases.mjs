@@ -23,6 +23,7 @@ if (!cases || !existsSync(cases)) {
 require('../test/support/typescript.cjs').readTypeScript();
 const { parseTemplate } = require('../src/domain/templates/parse-template');
 const { printTemplate } = require('../src/domain/templates/print-template');
+const { refuseSlips } = require('../src/domain/templates/refuse-slips');
 const { diffClusterSpec } = require('../src/domain/clusters/diff-cluster-spec');
 const { SHIPPED_RELEASES } = require('../src/domain/releases/shipped-releases');
 const { TEMPLATE_TASKS } = require('../src/modules/templates/template-tasks');
@@ -72,7 +73,9 @@ async function judge({ text, fileName = 'template.yaml', files }) {
   const source = { template: text, fileName, files };
   const { spec, violations, warnings } = TEMPLATE_TASKS.compile(source);
   const review = spec && (await TEMPLATE_TASKS.review({ source, spec, catalogue: SHIPPED_RELEASES }));
-  const found = review ? [...review.contents, ...review.images, ...review.configs] : violations;
+  const found = review
+    ? [...refuseSlips(warnings, spec).violations, ...review.contents, ...review.images, ...review.configs]
+    : violations;
   return {
     got: found.length === 0,
     spec: found.length === 0 ? spec : undefined,

@@ -67,3 +67,42 @@ test(
   },
   3 * LIMIT_MS,
 );
+
+test(
+  'a cluster with node-cidr-mask-size and without a CNI keeps its controller manager through the upgrade to 1.14',
+  async () => {
+    const world = await ClusterFixture.start();
+    try {
+      const id = await world.create('mask', 's', 1);
+      await world.patch(
+        id,
+        'cluster: {controllerManager: {extraArgs: {node-cidr-mask-size: "25"}}, proxy: {disabled: true}, network: {cni: {name: none}}}',
+      );
+      await eventually('Ready', async () => (await world.operation(id, 'create')) === 'Succeeded', LIMIT_MS);
+      const workloads = await Promise.all(
+        ['/api/v1/pods', '/apis/apps/v1/daemonsets'].map((path) => world.kubernetes(id, path)),
+      );
+      expect(JSON.stringify(workloads)).toContain('coredns');
+      expect(JSON.stringify(workloads)).not.toMatch(/flannel|kube-proxy/);
+
+      await world.upgrade(id, { talosVersion: '1.14.7' }, 'upgrade');
+      await eventually(
+        'the upgrade',
+        async () => (await world.operation(id, 'upgrade')) === 'Succeeded',
+        LIMIT_MS,
+      );
+      const [hostname = ''] = await world.machines(id);
+      const steps = (await world.stepsOn(hostname)).filter((step) =>
+        /^(ApplyConfig|UpgradeTalos)/.test(step),
+      );
+      expect(steps.map((step) => step.split(/\W/)[0])).toEqual([
+        'ApplyConfig',
+        'ApplyConfig',
+        'UpgradeTalos',
+      ]);
+    } finally {
+      await world.stop();
+    }
+  },
+  3 * LIMIT_MS,
+);

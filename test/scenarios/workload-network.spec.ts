@@ -63,3 +63,18 @@ test("a worker with the address of the control plane's gateway gets no config", 
   await explains("config not applied: the address 10.16.0.1 is in use on the control plane's network");
   expect(world.cloud.list().find(({ ref }) => ref.includes('clash'))?.state).toBe('maintenance');
 });
+
+test('a control plane inside the Service subnet gets no config until its tenant has chosen another subnet', async () => {
+  world.hardware = { network: { addresses: ['10.101.7.2/24'], gateway: '10.101.7.1' } };
+  id = await world.create('covered', 's', 1);
+  await explains('config not applied: the Service subnet 10.96.0.0/12 contains the address of this machine');
+  expect(await world.explain(id)).not.toContain('10.101.');
+  const content = 'cluster: {network: {serviceSubnets: [172.21.0.0/20]}}';
+  await world.patch(id, content);
+  await world.sql.query(
+    `UPDATE clusters SET spec = spec || $2::jsonb, generation = generation + 1 WHERE id = $1`,
+    [id, { patches: [{ name: 'services', content }] }],
+  );
+  await world.hint(id);
+  await eventually('Ready', async () => (await world.state(id)) === 'Ready', LIMIT_MS);
+});

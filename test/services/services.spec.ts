@@ -81,7 +81,8 @@ async function restartWith(settings: Record<string, string>) {
     INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, last_heartbeat_at)
     SELECT id, tenant_id, id, 'fixture', '1', now() FROM providers
     ON CONFLICT (id) DO UPDATE SET last_heartbeat_at = now()`);
-  expect(await doctor(world.env)).toBe('');
+  // The fixture has no release feeds.
+  expect((await doctor(world.env)).split('\n').filter((line) => !/^(warn {2}releases:| {6})/.test(line))).toEqual([]);
   await world.restartWorker();
 }
 

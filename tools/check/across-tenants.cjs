@@ -82,6 +82,7 @@ module.exports = [
   'modules/monitoring/metrics.repository.ts',
   'modules/notifications/notification.repository.ts',
   'modules/offered-classes/offered-class.repository.ts',
+  'modules/machines/requested-class.repository.ts',
   'modules/providers/machine-network.repository.ts',
   'modules/providers/placement.repository.ts',
   'modules/providers/agents/provider.repository.ts',

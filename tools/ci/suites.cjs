@@ -499,6 +499,7 @@ const SUITES = [
       '.env.example',
       'deploy/https/',
       'tools/init.sh',
+      'tools/env-file.sh',
       'tools/add-proxmox.sh',
       'src/agent/add-proxmox/',
       'docs/tutorial-proxmox.md',

@@ -12,14 +12,14 @@ export interface TargetNetwork extends ConfiguredNetwork {
   readonly machineId?: string | undefined;
 }
 
-/** All config layouts have the same network fields, and this one takes both kinds of patches. */
+/** All Talos versions have the same network fields. This one takes both kinds of patches, and the template's may be unknown. */
 const LAYOUT = '1.11.0';
 const DEFAULT: ConfiguredNetwork = { subnets: subnetsIn([]), staticAddresses: [] };
 
 /** Empty if all machines have the defaults, as they usually do. */
 export function listNetworks(spec: ClusterSpec): TargetNetwork[] {
   const isPatched = listTenantPatches(spec).some(({ content }) => /Subnets|addresses|cidr/.test(content));
-  const targets = isPatched ? listConfigTargets(spec, LAYOUT) : [];
+  const targets = isPatched ? listConfigTargets({ ...spec, talosVersion: LAYOUT }, LAYOUT) : [];
   return targets.map(({ set, machine, top: { documents } }) => ({
     setName: set.name,
     machineId: machine?.machineId,

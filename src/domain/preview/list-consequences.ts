@@ -21,6 +21,8 @@ export interface RunningMachine {
   readonly name: string;
   readonly setName: string;
   readonly state: string;
+  /** The class that it was created with, if that is known. */
+  readonly className?: string | undefined;
   /** A user chose it for removal. */
   readonly isChosen?: boolean;
 }
@@ -141,12 +143,14 @@ function classChanges(
     before.workers.map(({ name, source }) => [name, source.kind === 'class' && source.className]),
   );
   return after.workers.flatMap(({ name, source, maxSurge }) => {
-    const count = runningIn({ name }, machines).length;
-    if (
-      source.kind !== 'class' ||
-      count === 0 ||
-      (classes.get(name) ?? source.className) === source.className
-    ) {
+    if (source.kind !== 'class' || (classes.get(name) ?? source.className) === source.className) {
+      return [];
+    }
+    // When a change of class is reverted, the machines that still have the old one stay.
+    const count = runningIn({ name }, machines).filter(
+      ({ className }) => className !== source.className,
+    ).length;
+    if (count === 0) {
       return [];
     }
     const order =

@@ -157,6 +157,13 @@ test('the preview of a new class is destructive', () => {
   ]);
 });
 
+test('the preview of a reverted class counts only the machines that have the other one', () => {
+  const machines = RUNNING.map((one, index) => ({ ...one, className: index === 0 ? 'small' : 'large' }));
+  expect(listConsequences(specOf('', 'name: large, size: 2'), specOf(''), [], machines)).toMatchObject([
+    { what: expect.stringMatching(/^1 machine of pool web wiped/) },
+  ]);
+});
+
 test('the preview of an autoscaled pool counts the machines that exist', () => {
   const [before, after] = ['', patch('sysctls: {a: "1"}')].map((fields) =>
     specOf(fields, 'name: small, autoscale: {min: 0, max: 6}'),

@@ -22,6 +22,7 @@ import { CreationDefaults } from './creation-defaults';
 import { DomainTemplateCompiler } from './domain-template-compiler';
 import { GatewayPortCheck } from './gateway-port-check';
 import { GatewayPortRepository } from './gateway-port.repository';
+import { RequestedClassRepository } from '../machines/requested-class.repository';
 import { MachineNetworkRepository } from '../providers/machine-network.repository';
 import { SubnetCheck } from './subnet-check';
 import { InstallationChecks } from './installation-checks';
@@ -75,6 +76,7 @@ import { TemplatesController } from './templates.controller';
     GatewayPortCheck,
     SubnetCheck,
     MachineNetworkRepository,
+    RequestedClassRepository,
     StoredTemplate,
     SyncTemplateHandler,
     ScaleClusterHandler,

@@ -85,3 +85,12 @@ test.each([
 ] as const)('a machine with the facts %j is explained as %s', (facts, expected) => {
   expect(describeUnready({ contact: 'configured', ...facts })).toBe(expected);
 });
+
+test.each([
+  ['1.13.9', /UDP 123$/],
+  ['1.14.7', /UDP 123, and TCP 4460/],
+])('on Talos %s, a machine whose services wait for the time is told the ports %s', (talosVersion, ports) => {
+  const services = { etcd: { state: 'Waiting', healthy: false } };
+  const unmetConditions = ['time', 'services'];
+  expect(describeUnready({ contact: 'configured', talosVersion, services, unmetConditions })).toMatch(ports);
+});

@@ -1,8 +1,9 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { warnOfLockout } from '../../../domain/network/authorized-networks';
+import type { RunningMachine } from '../../../domain/preview/list-consequences';
 import { DomainError } from '../../../domain/shared/errors';
-import type { ClusterMachineRow } from '../../clusters/cluster-rows';
 import { ClusterMachineRepository } from '../../clusters/machines/cluster-machine.repository';
+import { RequestedClassRepository } from '../../machines/requested-class.repository';
 import { StandbyClaims } from '../../standbys/standby-claims';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { GatewayPortRepository } from '../gateway-port.repository';
@@ -34,6 +35,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     private readonly standbys: StandbyClaims,
     private readonly gateway: GatewayPortRepository,
     private readonly restores: RestoreAdmission,
+    private readonly requests: RequestedClassRepository,
   ) {}
 
   async execute({ tenantId, source, terms, caller }: PreviewTemplate): Promise<SyncPreview> {
@@ -66,12 +68,17 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     tx: TenantTx,
     { existing }: ReviewedTemplate,
     removeFirst: readonly string[] = [],
-  ): Promise<(ClusterMachineRow & { isChosen: boolean })[]> {
+  ): Promise<RunningMachine[]> {
     if (existing === undefined) {
       return [];
     }
     const { items } = await this.machines.list(tx, existing.id, { size: 10_000, after: undefined });
-    return items.map((machine) => ({ ...machine, isChosen: removeFirst.includes(machine.name) }));
+    const classes = await this.requests.classesOf(existing.id);
+    return items.map((machine) => ({
+      ...machine,
+      className: classes.get(machine.id),
+      isChosen: removeFirst.includes(machine.name),
+    }));
   }
 }
 
