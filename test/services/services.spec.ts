@@ -82,7 +82,9 @@ async function restartWith(settings: Record<string, string>) {
     SELECT id, tenant_id, id, 'fixture', '1', now() FROM providers
     ON CONFLICT (id) DO UPDATE SET last_heartbeat_at = now()`);
   // The fixture has no release feeds.
-  expect((await doctor(world.env)).split('\n').filter((line) => !/^(warn {2}releases:| {6})/.test(line))).toEqual([]);
+  expect(
+    (await doctor(world.env)).split('\n').filter((line) => !/^(warn {2}releases:| {6})/.test(line)),
+  ).toEqual([]);
   await world.restartWorker();
 }
 

@@ -29,16 +29,10 @@ export function installStep(snapshot: ClusterSnapshot, machine: MachineView, bec
 /** Explains why a machine must not be installed with this cluster's config; undefined if it may. */
 export function whyNotInstall(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   const { spec } = snapshot.cluster;
-  const { facts, linked, awaitsGatewayPort } = machine;
-  // Until it reports, the provider may stop the machine again.
-  if (facts?.contact === 'maintenance' && machine.rejoin?.isPending === true) {
-    return 'the machine is being restarted';
-  }
-  if (facts?.contact === 'maintenance' && awaitsGatewayPort === true) {
-    return 'a machine without SideroLink needs a gateway port, which the cluster does not have yet';
-  }
-  if (facts?.contact === 'maintenance' && linked !== true && spec.features.diskEncryption) {
-    return 'disk encryption needs a machine that connects by SideroLink';
+  const { facts } = machine;
+  const unprepared = facts?.contact === 'maintenance' ? whyUnprepared(snapshot, machine) : undefined;
+  if (unprepared !== undefined) {
+    return unprepared;
   }
   if (clashingAddress(snapshot, machine) !== undefined) {
     return 'the machine cannot be used';
@@ -49,6 +43,19 @@ export function whyNotInstall(snapshot: ClusterSnapshot, machine: MachineView): 
     checkSubnets(snapshot, machine) ??
     checkAddresses(snapshot, machine)
   );
+}
+
+function whyUnprepared({ cluster }: ClusterSnapshot, machine: MachineView): string | undefined {
+  // Until it reports, the provider may stop the machine again.
+  if (machine.rejoin?.isPending === true) {
+    return 'the machine is being restarted';
+  }
+  if (machine.awaitsGatewayPort === true) {
+    return 'a machine without SideroLink needs a gateway port, which the cluster does not have yet';
+  }
+  return machine.linked !== true && cluster.spec.features.diskEncryption
+    ? 'disk encryption needs a machine that connects by SideroLink'
+    : undefined;
 }
 
 /** Without a config the cluster does not start, so its subnets can still be changed. */

@@ -62,7 +62,8 @@ export class PatchFitter {
   /** Notes what stays in a set's patches, and may not work on its class. */
   examineSet(set: Owner & { document: YAMLMap }, { shape }: TargetClass): void {
     const move: Move = { namesSite: this.namesSite, shape, fields: this.fieldsOf([set.document]) };
-    const [unportable, doubtful] = [judgeUnportable(move), judgeDoubtful(move)];
+    const unportable = judgeUnportable(move);
+    const doubtful = judgeDoubtful(move);
     this.examine(set, (field) => (unportable(field) && STILL_OF_ORIGIN) ?? doubtful(field));
   }
 

@@ -83,15 +83,21 @@ function findTaintFault(text: string): Fault | undefined {
   return isLabelValue(value) ? undefined : VALUE;
 }
 
+const EXAMPLES = { nodeLabels: 'tier: batch', nodeTaints: 'dedicated: "batch:NoSchedule"' } as const;
+
 function readEntries(
   pool: Fields,
-  field: string,
+  field: keyof typeof EXAMPLES,
   findFault: (value: string) => Fault | undefined,
 ): Record<string, string> | undefined {
   const spot = pool.get(field);
   if (spot?.node.kind === 'list') {
-    const example = field === 'nodeLabels' ? 'tier: batch' : 'dedicated: "batch:NoSchedule"';
-    pool.refuse(field, 'WRONG_TYPE', 'Expected a mapping, not a list.', `Write ${field}: {${example}}.`);
+    pool.refuse(
+      field,
+      'WRONG_TYPE',
+      'Expected a mapping, not a list.',
+      `Write ${field}: {${EXAMPLES[field]}}.`,
+    );
     return undefined;
   }
   const entries = readTexts(pool, field);
