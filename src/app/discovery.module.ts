@@ -2,6 +2,7 @@
 import { Inject, Logger, Module, type OnModuleInit } from '@nestjs/common';
 import { startDiscoveryServer } from '../gateways/discovery/discovery-server';
 import { DiscoveryService } from '../gateways/discovery/discovery-service';
+import { SWEEP_PERIOD_MS } from '../gateways/discovery/serving-time';
 import type { Listener } from '../gateways/link/listeners';
 import {
   DISCOVERY_CHANNEL,
@@ -13,8 +14,6 @@ import { Config, sessionUrls } from '../platform/config/config';
 import { renewingKeyPair } from '../platform/config/renewing-key-pair';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
-
-const SWEEP_PERIOD_MS = 60_000;
 
 @Module({})
 export class DiscoveryModule implements OnModuleInit {
@@ -36,11 +35,13 @@ export class DiscoveryModule implements OnModuleInit {
     const onFault = (error: unknown): void =>
       this.logger.error('cannot read or write discovery records', error);
     const changes = new PgNotifications(sessionUrls(values).system, DISCOVERY_CHANNEL);
-    const affiliates = new PrismaAffiliateRepository(this.prisma, () => new Date());
+    const now = (): Date => new Date();
+    const affiliates = new PrismaAffiliateRepository(this.prisma, now);
     const service = new DiscoveryService({
       affiliates,
       changes,
       onFault,
+      now,
       secrets: this.secrets,
       trustedProxies: values.TRUSTED_PROXIES,
     });

@@ -42,6 +42,7 @@ async function startReplica(trustedProxies: string[] = [], tls?: { cert: string;
     changes,
     trustedProxies,
     onFault: () => undefined,
+    now: () => new Date(now),
   });
   const listener = await startDiscoveryServer(service, {
     host: '127.0.0.1',
@@ -111,6 +112,14 @@ async function createCluster(): Promise<string> {
   return `secret-${id}`;
 }
 
+/** Lets minutes pass in which the replica sweeps without a break. */
+async function serveFor({ service }: Replica, minutes: number): Promise<void> {
+  for (let left = minutes; left > 0; left -= 3) {
+    now += 3 * 60_000;
+    await service.sweep();
+  }
+}
+
 beforeAll(async () => {
   database = await createTestDatabase();
   sql = new Client(database.adminUrl);
@@ -153,13 +162,47 @@ test('a watch follows deletions and expiry on another replica, and ends with its
   expect(watch.snapshot).toEqual(['+a', '+b']);
   await one.affiliateDelete(cluster);
   expect(await watch.next()).toEqual(['-a']);
-  now += 1_800_000;
-  await one.service.sweep();
+  await one.watch(cluster);
+  await serveFor(one, 30);
   expect(await watch.next()).toEqual(['-b']);
   await sql.query('DELETE FROM secrets');
   await two.service.sweep();
   await expect(watch.next()).rejects.toMatchObject({ code: status.UNAVAILABLE });
   await expect(two.hello(cluster)).rejects.toMatchObject({ code: status.PERMISSION_DENIED });
+});
+
+test('after 35 minutes without the service or its database, every record and endpoint lasts 30 more', async () => {
+  const cluster = await createCluster();
+  const replica = await startReplica();
+  const old = Buffer.of(1);
+  const current = Buffer.of(2);
+  await replica.affiliateUpdate(cluster, { affiliateId: 'a', affiliateEndpoints: [old] });
+  await replica.affiliateUpdate(cluster, { affiliateId: 'b', affiliateEndpoints: [old] });
+  await replica.watch(cluster);
+  now += 35 * 60_000;
+  await replica.service.sweep();
+  const restarted = await startReplica();
+  expect((await restarted.watch(cluster)).snapshot).toEqual(['+a', '+b']);
+  await restarted.service.sweep();
+  await serveFor(replica, 27);
+  await replica.affiliateUpdate(cluster, { affiliateId: 'a', affiliateEndpoints: [current] });
+  expect(await replica.list(cluster)).toMatchObject([
+    { id: 'a', endpoints: [old, current] },
+    { id: 'b', endpoints: [old] },
+  ]);
+  await serveFor(replica, 3);
+  expect(await replica.list(cluster)).toMatchObject([{ id: 'a', endpoints: [current] }]);
+});
+
+test('records stay while no machine of their cluster reaches the service, and expire once the cluster is deleted', async () => {
+  const cluster = await createCluster();
+  const replica = await startReplica();
+  await replica.affiliateUpdate(cluster);
+  await serveFor(replica, 33);
+  expect(await replica.list(cluster)).toMatchObject([{ id: 'a' }]);
+  await sql.query('DELETE FROM secrets');
+  await replica.service.sweep();
+  expect(await prisma.discoveryAffiliate.count({ where: { clusterKey: clusterKeyOf(cluster) } })).toBe(0);
 });
 
 test('a new process serves, over TLS, what two replicas wrote concurrently', async () => {

@@ -5,7 +5,7 @@ export const MAX_AFFILIATES = 2048;
 const MAX_DATA_BYTES = 2048;
 const MAX_ENDPOINT_BYTES = 32;
 const MAX_ENDPOINTS = 64;
-const MAX_TTL_MS = 30 * 60_000;
+export const MAX_TTL_MS = 30 * 60_000;
 
 export interface StoredAffiliate {
   readonly id: string;
@@ -58,7 +58,6 @@ export function updatedAffiliate(
     ...before?.endpoints,
     ...Object.fromEntries(update.endpoints.map((hex) => [hex, expiry])),
   })
-    .filter(([, until]) => until > now.getTime())
     .sort(([, a], [, b]) => b - a)
     .slice(0, MAX_ENDPOINTS);
   // Only an update from the machine itself extends its record's expiry.

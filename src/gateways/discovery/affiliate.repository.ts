@@ -10,7 +10,7 @@ export abstract class AffiliateRepository {
   abstract ping(): Promise<void>;
   /** Lists the IDs of clusters that have secrets. */
   abstract clusterIds(): Promise<readonly string[]>;
-  /** Lists a cluster's affiliates, without expired records and endpoints. */
+  /** Lists a cluster's affiliates, including expired ones that have not been deleted. */
   abstract list(clusterKey: string): Promise<readonly StoredAffiliate[]>;
   /**
    * Ignores the record of an abandoned machine. An error would also reach the peers that report its endpoints.
@@ -18,7 +18,8 @@ export abstract class AffiliateRepository {
    */
   abstract update(clusterKey: string, update: AffiliateUpdate): Promise<void>;
   abstract delete(clusterKey: string, id: string): Promise<void>;
-  abstract deleteExpired(): Promise<void>;
+  /** Deletes the expired records and endpoints of all other clusters than these. */
+  abstract deleteExpired(keptClusterKeys: readonly string[]): Promise<void>;
 }
 
 /** Notifies subscribers of record changes made by any process. */

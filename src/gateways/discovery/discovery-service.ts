@@ -9,6 +9,7 @@ import { AffiliateFeed, toMessage, type Watch } from './affiliate-feed';
 import type { AffiliateChanges, AffiliateRepository } from './affiliate.repository';
 import { clientAddress } from './client-address';
 import { KnownClusters } from './known-clusters';
+import { ServingTime } from './serving-time';
 
 export interface DiscoveryParts {
   readonly affiliates: AffiliateRepository;
@@ -16,12 +17,14 @@ export interface DiscoveryParts {
   readonly secrets: Pick<ClusterSecrets, 'load'>;
   readonly trustedProxies: readonly string[];
   readonly onFault: FaultHandler;
+  readonly now: () => Date;
 }
 
 const fullMessage = 'the cluster makes too many discovery calls';
 
 export class DiscoveryService {
   private readonly clusters: KnownClusters;
+  private readonly serving: ServingTime;
   private readonly feeds = new Map<string, AffiliateFeed>();
   /** Calls wait instead of failing, because Talos retries a failed update only after 15 minutes. */
   private readonly calls = new KeyedQueue({ maxTasks: MAX_AFFILIATES, pauseMs: 5, fullMessage });
@@ -30,6 +33,7 @@ export class DiscoveryService {
 
   constructor(private readonly parts: DiscoveryParts) {
     this.clusters = new KnownClusters(parts.affiliates, parts.secrets);
+    this.serving = new ServingTime(parts.now);
   }
 
   handlers(): ClusterServer {
@@ -62,9 +66,12 @@ export class DiscoveryService {
 
   /** Drops expired records and deleted clusters. */
   async sweep(): Promise<void> {
-    await this.parts.affiliates.deleteExpired();
     await this.clusters.refresh();
     [...this.feeds].filter(([key]) => !this.clusters.has(key)).forEach(([, feed]) => feed.end());
+    if (this.serving.recordSweep()) {
+      const kept = this.clusters.all().filter((key) => !this.serving.hasBeenWatched(key));
+      await this.parts.affiliates.deleteExpired(kept);
+    }
   }
 
   private update(request: AffiliateUpdateRequest): Promise<object> {
@@ -104,9 +111,11 @@ export class DiscoveryService {
       () => {
         unsubscribe();
         this.feeds.delete(key);
+        this.serving.endWatching(key);
       },
     );
     this.feeds.set(key, feed);
+    this.serving.beginWatching(key);
     return feed;
   }
 }

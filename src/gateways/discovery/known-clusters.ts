@@ -23,6 +23,10 @@ export class KnownClusters {
     return this.keys.has(key);
   }
 
+  all(): string[] {
+    return [...this.keys];
+  }
+
   /** Returns the cluster's storage key. */
   async admit(discoveryId: string): Promise<string> {
     const key = clusterKeyOf(discoveryId);

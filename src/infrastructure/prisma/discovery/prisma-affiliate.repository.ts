@@ -13,13 +13,11 @@ export const DISCOVERY_CHANNEL = 'quorate_discovery';
 
 type Row = Omit<StoredAffiliate, 'endpoints'> & { readonly endpoints: unknown };
 
-const toAffiliate = ({ id, data, endpoints, expiresAt }: Row, now: Date): StoredAffiliate => ({
+const toAffiliate = ({ id, data, endpoints, expiresAt }: Row): StoredAffiliate => ({
   id,
   data,
   expiresAt,
-  endpoints: Object.fromEntries(
-    Object.entries(endpoints as StoredAffiliate['endpoints']).filter(([, until]) => until > now.getTime()),
-  ),
+  endpoints: endpoints as StoredAffiliate['endpoints'],
 });
 
 export class PrismaAffiliateRepository extends AffiliateRepository {
@@ -43,12 +41,11 @@ export class PrismaAffiliateRepository extends AffiliateRepository {
   }
 
   async list(clusterKey: string): Promise<readonly StoredAffiliate[]> {
-    const now = this.now();
     const rows = await this.prisma.discoveryAffiliate.findMany({
-      where: { clusterKey, expiresAt: { gt: now } },
+      where: { clusterKey },
       orderBy: { id: 'asc' },
     });
-    return rows.map((row) => toAffiliate(row, now));
+    return rows.map(toAffiliate);
   }
 
   async update(clusterKey: string, update: AffiliateUpdate): Promise<void> {
@@ -73,12 +70,7 @@ export class PrismaAffiliateRepository extends AffiliateRepository {
             `a cluster can have at most ${MAX_AFFILIATES} affiliates`,
           );
         }
-        const now = this.now();
-        const next = updatedAffiliate(
-          row !== null && row.expiresAt > now ? toAffiliate(row, now) : undefined,
-          update,
-          now,
-        );
+        const next = updatedAffiliate(row === null ? undefined : toAffiliate(row), update, this.now());
         const values = { ...next, data: Uint8Array.from(next.data) };
         await tx.discoveryAffiliate.upsert({ where, create: { clusterKey, ...values }, update: values });
       },
@@ -92,9 +84,22 @@ export class PrismaAffiliateRepository extends AffiliateRepository {
       SELECT pg_notify(${DISCOVERY_CHANNEL}, cluster_key) FROM gone`;
   }
 
-  async deleteExpired(): Promise<void> {
+  async deleteExpired(keptClusterKeys: readonly string[]): Promise<void> {
+    const now = this.now();
+    const kept = [...keptClusterKeys];
     await this.prisma.$executeRaw`
-      WITH gone AS (DELETE FROM discovery_affiliates WHERE expires_at <= ${this.now()} RETURNING cluster_key)
+      WITH gone AS (
+        DELETE FROM discovery_affiliates
+        WHERE expires_at <= ${now} AND cluster_key NOT IN (SELECT unnest(${kept}::text[])) RETURNING cluster_key)
       SELECT pg_notify(${DISCOVERY_CHANNEL}, cluster_key) FROM gone`;
+    await this.prisma.$executeRaw`
+      WITH changed AS (
+        UPDATE discovery_affiliates SET endpoints = (
+          SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(endpoints)
+          WHERE value::numeric > ${now.getTime()}::numeric)
+        WHERE cluster_key NOT IN (SELECT unnest(${kept}::text[]))
+          AND EXISTS (SELECT FROM jsonb_each(endpoints) WHERE value::numeric <= ${now.getTime()}::numeric)
+        RETURNING cluster_key)
+      SELECT pg_notify(${DISCOVERY_CHANNEL}, cluster_key) FROM changed`;
   }
 }
