@@ -1,4 +1,5 @@
 /** A cluster in a fleet upgrade, and its health. */
+import { RECONNECT_MS } from '../machines/machine-history';
 import type { UpgradeTiming } from '../maintenance/upgrade-start';
 import type { StoredMove } from '../planner/model/move-view';
 import { UPGRADES } from '../planner/status/condition-queries';
@@ -53,6 +54,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   /** Its control plane runs on the tenant's machines. */
   readonly isSelfHosted?: boolean;
   readonly failsHealthCheck?: boolean;
+  /** When its machines were last probed, and when probing last resumed after a break, in ISO 8601. */
+  readonly probes?: { readonly latestAt: string | null; readonly resumedAt: string | null } | null;
   /** Set once the control plane has the versions. `blocked` means that a worker is down and none is being upgraded. */
   readonly remainingWorkers?: 'upgrading' | 'blocked' | null;
   /** The kinds of machines on which an upgrade or a config has failed. */
@@ -91,7 +94,14 @@ export const countTenants = (members: readonly Pick<FleetMember, 'name'>[]): num
 export const readyOf = ({ conditions }: MemberCluster): Condition | undefined =>
   conditions.find(({ type }) => type === 'Ready');
 
+/** After an outage of Quorate, a cluster's conditions are first outdated, and then show machines that are reconnecting. */
+export function hasSettled({ probes }: MemberCluster, now: Date): boolean {
+  const msSince = (at: string | null | undefined): number => now.getTime() - Date.parse(at ?? '');
+  return !(msSince(probes?.latestAt) >= RECONNECT_MS || msSince(probes?.resumedAt) < RECONNECT_MS);
+}
+
 export const isLongDegraded = (cluster: MemberCluster, now: Date): boolean =>
+  hasSettled(cluster, now) &&
   cluster.state === 'Degraded' &&
   now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '') >= DEGRADED_LIMIT_MS;
 

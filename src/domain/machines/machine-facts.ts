@@ -124,6 +124,8 @@ export interface MachineFacts {
   readonly rootCa?: 'current' | 'stale' | 'unknown';
   /** How many workers have a connected konnectivity agent, as this machine's API server reports it. */
   readonly konnectivityAgents?: number;
+  /** How many agents are not the newest with direct routes; absent if none. */
+  readonly outdatedAgents?: number;
   /** CoreDNS and flannel, as this machine's API server reports them. `coreDns` is absent if the cluster has none. */
   readonly networkAddons?: {
     readonly hasFlannel: boolean;

@@ -37,6 +37,8 @@ export interface MachineHistory extends StartupProgress {
   readonly unhealthySince?: Date;
   /** When a probe last failed because the SideroLink server was down. Health timeouts restart from here. */
   readonly linkOutageAt?: Date;
+  /** When it was last probed after a break, as when Quorate was down or the cluster idle. */
+  readonly resumedAt?: Date;
   /** When a probe last found that it had no etcd leader and knew no other machine. */
   readonly discoveryOutageAt?: Date;
   /** When its API server last had a kube-root-ca.crt that a restore had brought back from before a CA rotation. */
@@ -55,6 +57,9 @@ const DISTRUST_MS = 15 * 60_000;
 
 /** Unhealthy machines are probed every minute. A longer gap is unobserved time, or a clock change. */
 const MAX_PROBE_GAP_MS = 90_000;
+
+/** How long machines may need to reconnect once Quorate is back: to their tunnels, to discovery and to the gateway. */
+export const RECONNECT_MS = 5 * 60_000;
 
 export interface Known {
   readonly history: MachineHistory;
@@ -113,6 +118,7 @@ export function remember(
     ...(bootId !== undefined && { bootId }),
     ...(schematicId !== undefined && { schematicId }),
     ...(overlay && { overlay }),
+    ...rememberBreak(history, factsAt, timing),
     ...rememberNode(history, facts),
     ...rememberNodeId(history, facts),
     ...rememberDisk(history, facts),
@@ -120,6 +126,15 @@ export function remember(
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
   };
+}
+
+function rememberBreak(
+  history: MachineHistory,
+  probedAt: Date | undefined,
+  { at, unobservedMs }: { readonly at: Date; readonly unobservedMs: number },
+): MachineHistory {
+  const resumedAt = probedAt !== undefined && unobservedMs > 0 ? at : history.resumedAt;
+  return resumedAt === undefined ? {} : { resumedAt };
 }
 
 function rememberOutages(

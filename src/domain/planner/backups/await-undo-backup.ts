@@ -4,6 +4,7 @@ import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, RestoreView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
+import { hasTimedOut } from '../observe/health/has-timed-out';
 
 /** A restore is often urgent, so it goes ahead without the backup after this time or this many failures in a row. */
 const LIMIT_MS = 10 * 60_000;
@@ -11,14 +12,14 @@ const MAX_FAILURES = 2;
 
 /** Undefined if the backup exists or cannot be taken. */
 export function awaitUndoBackup(snapshot: ClusterSnapshot, restore: RestoreView): Decision | undefined {
-  const { cluster, now } = snapshot;
+  const { cluster } = snapshot;
   const { newest, askedAt, lastFailure, failures = 0 } = cluster.backup ?? {};
   const wasAsked = askedAt !== undefined && askedAt >= restore.at;
   const isSinceAsked = (at: Date | undefined): boolean => wasAsked && at !== undefined && at >= askedAt;
   const isOver =
     isSinceAsked(newest?.takenAt) ||
     (isSinceAsked(lastFailure?.at) && failures >= MAX_FAILURES) ||
-    isSinceAsked(new Date(now.getTime() - LIMIT_MS));
+    (wasAsked && hasTimedOut(snapshot, askedAt, LIMIT_MS));
   if (isOver || restore.by === REBUILD_ACTOR || !mayEtcdBeHealthy(snapshot)) {
     return undefined;
   }

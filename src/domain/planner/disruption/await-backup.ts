@@ -7,6 +7,7 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type WithoutBackup } from '../model/cluster-step';
 import { hasConfig } from '../observe/health/machine-health';
 import { hasFreshBackup } from '../observe/etcd/observe-backups';
+import { hasTimedOut } from '../observe/health/has-timed-out';
 
 /** How long to wait for a requested backup before requesting it again. */
 const ASK_AGAIN_MS = 10 * 60_000;
@@ -85,7 +86,7 @@ export function tryBackup(
   const hasFailed = (cluster.backup?.failures ?? 0) > 0;
   // A deletion also waits for a backup that is only queued. One that was paused past its limit still gets an attempt.
   const mayGiveUp = hasFailed || isOverdue || occasion !== 'deletion';
-  if (mayGiveUp && hasTimedOut(snapshot, from) && !isBackupRunning(snapshot)) {
+  if (mayGiveUp && hasAttemptTimedOut(snapshot, from) && !isBackupRunning(snapshot)) {
     return skip(snapshot, occasion, hasFailed ? 'the backup failed' : 'the backup did not finish in time');
   }
   const waiting = awaitBackup(snapshot, occasion, from);
@@ -117,9 +118,9 @@ function isBackupRunning({ cluster, now }: ClusterSnapshot): boolean {
   return since !== undefined && now.getTime() - since.getTime() < RUNNING_LIMIT_MS;
 }
 
-function hasTimedOut({ cluster, now }: ClusterSnapshot, since: Date): boolean {
-  const askedAt = cluster.backup?.askedAt;
-  return askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() >= ATTEMPT_MS;
+function hasAttemptTimedOut(snapshot: ClusterSnapshot, since: Date): boolean {
+  const askedAt = snapshot.cluster.backup?.askedAt;
+  return askedAt !== undefined && askedAt >= since && hasTimedOut(snapshot, askedAt, ATTEMPT_MS);
 }
 
 /** Requests a backup and waits until one exists that was taken after `since`. */

@@ -27,6 +27,7 @@ import {
   isPlatformWork,
 } from '../observe/changes/platform-work';
 import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/changes/upgrade-hold';
+import { hasTimedOut } from '../observe/health/has-timed-out';
 
 /** How long a drain may take, unless the machine's set has another limit. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -105,7 +106,7 @@ function endDrain(
   const isForced = keepsBudgets && areBudgetsOverridden(snapshot, reboot);
   const ownLimitMs = drainLimitOf(snapshot, machine);
   const limitMs = isForced ? Math.min(ownLimitMs, DRAIN_LIMIT_MS) : ownLimitMs;
-  if (snapshot.now.getTime() - startedAt.getTime() < limitMs) {
+  if (!hasTimedOut(snapshot, startedAt, limitMs)) {
     return undefined;
   }
   const because = describeTimeout(drain, limitMs);

@@ -160,3 +160,14 @@ test.each<[string, Partial<MachineFacts>, string]>([
     .leaving('d');
   expect(outcomeOf(given, 'd')).toEqual([outcome]);
 });
+
+test.each([
+  [4, 'DrainNode'],
+  [5, 'GiveUpDrain'],
+])(
+  '%d minutes after an outage of Quorate, a drain that passed its limit meanwhile takes the step %s',
+  (minutes, expected) => {
+    const history = { healthyAt: T0, resumedAt: ago(minutes * MINUTE_MS) };
+    expect(outcomeOf(leaving({}, { history, drain: blocked }))).toEqual([expected]);
+  },
+);

@@ -12,6 +12,7 @@ import { isNodeDown, mayRunPods } from '../observe/health/observe-node';
 import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
 import { isBeingReplaced } from '../observe/supply/observe-turnover';
 import { AWAITS_API, describeTimeout, DRAIN_LIMIT_MS, draining, drainLimitOf, evictPods } from './plan-drain';
+import { hasTimedOut } from '../observe/health/has-timed-out';
 
 /** Puts a machine's drain before `removal`, which is what takes it out of service. */
 export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, removal: Decision): Decision {
@@ -32,6 +33,7 @@ export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, remov
   if (
     drain !== undefined &&
     triedForMs(snapshot, machine, drain) >= limitMs &&
+    hasTimedOut(snapshot, drain.startedAt, limitMs) &&
     !isHeldByBudget(snapshot, machine)
   ) {
     const giveUp = step('GiveUpDrain', hostname, describeTimeout(drain, limitMs), { machineId });

@@ -26,6 +26,7 @@ import { sentNames, whyNotUpgraded } from '../observe/changes/verify-components'
 import { planKubelets } from './plan-kubelets';
 import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
 import { companionsOf, olderServer } from './version-skew';
+import { hasTimedOut } from '../observe/health/has-timed-out';
 
 /** How long a Kubernetes component may take to become ready after its upgrade was sent. */
 export const COMPONENT_LIMIT_MS = 10 * 60_000;
@@ -47,7 +48,7 @@ const doing = ({ kubernetes: { sent } }: MachineView): string =>
   sent === undefined ? '' : `upgrading ${sentNames(sent)} to ${sent.target}`;
 
 /** Records the outcome of a Kubernetes component's upgrade. A failed component may still recover later. */
-function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution {
+function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
   const { id: machineId, hostname, kubernetes, gone } = machine;
   const { sent } = kubernetes;
   if (sent === undefined || gone) {
@@ -66,7 +67,7 @@ function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution 
     return NOTHING;
   }
   const minutes = COMPONENT_LIMIT_MS / 60_000;
-  return now.getTime() - sent.sentAt.getTime() >= COMPONENT_LIMIT_MS
+  return hasTimedOut(snapshot, sent.sentAt, COMPONENT_LIMIT_MS)
     ? end(`${name} ${sent.target} is not ready after ${minutes} minutes: ${problem}`, 'ComponentTimedOut')
     : waitingFor(hostname, `${doing(machine)}: ${problem}`);
 }

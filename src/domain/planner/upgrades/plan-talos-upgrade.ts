@@ -29,6 +29,7 @@ import {
   type Rollout,
 } from '../observe/changes/observe-talos-versions';
 import { isRemediable } from '../observe/health/unhealthy-machines';
+import { hasTimedOut } from '../observe/health/has-timed-out';
 
 /** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;
@@ -89,7 +90,7 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     );
   }
   const cause = causeOf(machine);
-  return sentForMs >= UPGRADE_LIMIT_MS
+  return hasTimedOut(snapshot, upgrade.sentAt, UPGRADE_LIMIT_MS)
     ? end(
         `the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes${cause}`,
         'UpgradeTimedOut',

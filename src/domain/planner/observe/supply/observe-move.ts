@@ -12,6 +12,7 @@ import { isVoter } from '../etcd/leaving-machines';
 import { observeMembership } from '../etcd/observe-membership';
 import { aliveRequests } from './observe-requests';
 import { closedWindow, type ClosedWindow } from '../changes/observe-window';
+import { hasTimedOut } from '../health/has-timed-out';
 
 /** Shorter than the time after which a starting machine is replaced, which would only repeat the failure. */
 export const JOIN_LIMIT_MS = 10 * MINUTE_MS;
@@ -51,7 +52,7 @@ export function findMoveFailure(snapshot: ClusterSnapshot): string | undefined {
   const membership = observeMembership(snapshot);
   const machines = machinesByRequest(snapshot);
   const isOlder = (since: Date | undefined, ms: number): boolean =>
-    since !== undefined && snapshot.now.getTime() - since.getTime() >= ms;
+    since !== undefined && hasTimedOut(snapshot, since, ms);
   const failureOf = (request: MachineRequestView): string | undefined => {
     const machine = machines.get(request.id);
     if (machine === undefined) {
