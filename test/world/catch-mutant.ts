@@ -1,10 +1,11 @@
 /** Searches for a scenario that detects a mutant. */
 import { inspect } from 'node:util';
+import { drawScenarios } from './draw-scenarios';
 import type { IncidentKind } from './incidents';
 import { withMutant, type Mutant } from './mutants';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import type { Result } from './report';
-import { drawScenarios, Simulation, type NamedScenario } from './scenario';
+import { Simulation, type NamedScenario } from './scenario';
 
 /** Mutants that show that a particular invariant can fail. Any invariant may catch the others. */
 export const CAUGHT_BY: Partial<Record<Mutant, string>> = {

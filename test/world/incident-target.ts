@@ -12,4 +12,16 @@ export interface IncidentTarget {
   readonly orders: Orders;
   readonly clusters: LivingCluster[];
   faultsUntil: number;
+  /** What happens once the clusters' deletion has been requested. */
+  readonly atDeletion: (() => void)[];
 }
+
+/** Returns the time `ms` from now. The faults do not count as over before it. */
+export function lasting(simulation: IncidentTarget, ms: number): number {
+  const end = simulation.world.clock.now + ms;
+  simulation.faultsUntil = Math.max(simulation.faultsUntil, end);
+  return end;
+}
+
+/** Derives another random number from the first. */
+export const again = (luck: number): number => (luck * 997) % 1;

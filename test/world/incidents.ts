@@ -4,15 +4,20 @@
  */
 import { REQUESTED_REPAIRS } from '../../src/domain/machines/repair';
 import type { Machine } from './universe/machine';
-import { rollPool } from './roll-pool';
+import { rollAtQuota } from './workers/quota';
+import { rollHungPool, rollPool } from './workers/roll-pool';
 import { patched, sized, withWorkers } from './universe/orders';
-import { autoscale } from './autoscaling';
+import { autoscale } from './workers/autoscaling';
 import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
 import { failInstalls, failInstallsAlone } from './failed-installs';
-import type { LivingCluster, IncidentTarget } from './incident-target';
+import { HOLDS } from './holds';
+import { again, type LivingCluster, type IncidentTarget } from './incident-target';
 import { joinerReturnsLate } from './late-joiner';
 import { MISLEADING_FAULTS } from './misleading-faults';
-import { moveControlPlane } from './move-control-plane';
+import { fillProvider, moveToEmptyProvider } from './placement/empty-providers';
+import { loseSite } from './placement/lose-site';
+import { drainProvider } from './placement/rollouts';
+import { moveControlPlane } from './placement/move-control-plane';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { blockUpgrade, platformMaintenance } from './platform-maintenance';
 import { restoreOldThenLose } from './restore-history';
@@ -27,8 +32,6 @@ const KUBERNETES = ['1.35.2', '1.35.5', '1.36.3'] as const;
 const MINUTE = 60_000;
 
 const of = <T>(items: readonly T[], luck: number): T | undefined => items[Math.floor(luck * items.length)];
-/** Derives another random number from the first. */
-const again = (luck: number): number => (luck * 997) % 1;
 
 /** A machine whose loss keeps quorum, so that the cluster is expected to recover. */
 function spare({ world }: IncidentTarget, luck: number): Machine | undefined {
@@ -83,7 +86,22 @@ const toProvider =
     }
   };
 
+/** Incidents that last long, and that `draw-scenarios.ts` draws one by one. */
+const EPISODES = {
+  moveToEmptyProvider: toCluster(moveToEmptyProvider),
+  fillProvider: toCluster(fillProvider),
+  drainProvider,
+  loseSite: toCluster(loseSite),
+  rollHungPool: toCluster(rollHungPool),
+  rollAtQuota: toCluster(rollAtQuota),
+  pause: toCluster(HOLDS.pause),
+  freeze: toCluster(HOLDS.freeze),
+  holdUpgrade: toCluster(HOLDS.holdUpgrade),
+  protectMachine: toCluster(HOLDS.protectMachine),
+} satisfies Readonly<Record<string, Happening>>;
+
 export const INCIDENTS = {
+  ...EPISODES,
   ...PARTIAL_FAULTS,
   ...MISLEADING_FAULTS,
   resize: toCluster(({ orders }, { tenant, name }, luck) =>
@@ -241,6 +259,7 @@ export const PRESSURES = ['blockUpgrade', 'staffRestore', 'overridePowerCycle'] 
 /** Kubernetes upgrades, incidents that need a backup, and CA rotations are drawn separately. */
 export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
   (kind) =>
+    !(kind in EPISODES) &&
     !(kind in PARTIAL_FAULTS) &&
     !(kind in MISLEADING_FAULTS) &&
     ![

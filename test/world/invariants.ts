@@ -4,6 +4,8 @@
  */
 import { COMPONENT_NAMES, COMPONENTS, type ComponentVersions } from '../../src/domain/kubernetes/components';
 import type { Row } from './database/match-row';
+import { sparesLostSite } from './placement/placement-invariants';
+import { drainsReadyWorker, type WorkerBefore } from './workers/drain-invariant';
 import { RESTORE_INVARIANTS } from './restore-history';
 import type { Actor } from './universe/clock';
 import type { Etcd } from './universe/etcd';
@@ -36,6 +38,7 @@ interface Before {
   readonly answeredMs: number;
   /** The machine whose member is removed, if it is not the called one. */
   readonly target: Machine | undefined;
+  readonly worker: WorkerBefore;
 }
 
 type Invariant = (world: World, action: Action, before: Before) => string | undefined;
@@ -225,6 +228,8 @@ export const INVARIANTS = {
   },
 
   ...RESTORE_INVARIANTS,
+  sparesLostSite,
+  drainsReadyWorker: (world, action, { worker }) => drainsReadyWorker(world, action, worker),
 
   keepsTenantsApart: (world, { kind, machine, identity }) =>
     identity !== undefined && identity !== identityOf(machine.clusterId)
@@ -337,6 +342,7 @@ export function watchAction(world: World, action: Action): () => void {
     liveRevision: liveRevision(world, etcd),
     evidentRevision: liveRevision(world, etcd, (m) => !seemsLost(world, m)),
     target: world.center.machines.find((m) => m.id === member?.machineId),
+    worker: { readySince: machine.readySince, drain: machine.drain },
     answeredMs: machine.answersPlatform ? world.clock.now - machine.silentUntil : 0,
   };
   return () => {

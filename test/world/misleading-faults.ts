@@ -1,5 +1,5 @@
 /** Incidents that make a working machine look failed to one probe, to its provider or to Kubernetes. */
-import type { IncidentTarget, LivingCluster } from './incident-target';
+import { lasting, type IncidentTarget, type LivingCluster } from './incident-target';
 import type { Machine } from './universe/machine';
 
 const MINUTE = 60_000;
@@ -27,13 +27,6 @@ const onOne =
     world.note('fate', machine.ref);
     return harm(machine, (luck * 997) % 1, simulation, owner);
   };
-
-/** Returns the time `ms` from now. The run does not end before it. */
-function lasting(simulation: IncidentTarget, ms: number): number {
-  const end = simulation.world.clock.now + ms;
-  simulation.faultsUntil = Math.max(simulation.faultsUntil, end);
-  return end;
-}
 
 export const MISLEADING_FAULTS = {
   /** The cluster is deleted just as its machines stop answering, for up to 90 seconds. */

@@ -1,4 +1,5 @@
 /** Incidents and invariants for the backups around a restore. */
+import { REBUILD_ACTOR } from '../../src/domain/planner/observe/etcd/observe-restore';
 import type { Row } from './database/match-row';
 import type { IncidentTarget, LivingCluster } from './incident-target';
 import type { Machine } from './universe/machine';
@@ -56,6 +57,16 @@ export const RESTORE_INVARIANTS = {
       ? `${machine.ref} was rebuilt from a backup whose history a restore had abandoned`
       : undefined;
   },
+
+  /** Only a person may decide that a majority of several voters is lost. */
+  rebuildsOnlySingleMember: (
+    world: World,
+    { kind, machine }: Action,
+    { voters }: { voters: number },
+  ): string | undefined =>
+    kind === 'Recover' && restoreOf(world, machine.clusterId)?.by === REBUILD_ACTOR && voters > 1
+      ? `${machine.ref} restored an etcd of ${voters} voters, and nobody had asked for that`
+      : undefined,
 
   /** A requested restore wipes an undisturbed etcd only after a backup of it. */
   backsUpBeforeRestore: (

@@ -1,12 +1,13 @@
 /** `npm run test:world`: runs many simulations, reports their speed and every failure, and prints the first step by step. */
 import { inspect, parseArgs } from 'node:util';
 import { catchMutant } from './catch-mutant';
+import { drawScenarios } from './draw-scenarios';
 import { Exemptions } from './exemptions';
 import { runFleetOutage } from './fleet-outage';
 import { isMutant, MUTANT_NAMES, withMutant } from './mutants';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import { Report } from './report';
-import { drawScenarios, Simulation, type NamedScenario, type Scenario } from './scenario';
+import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 
 const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--json]
@@ -17,8 +18,8 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --mutants    also check that every mutant is detected
   --course     replay a printed scenario
   --all        do not shrink the first failure
-  --autoscaled  add an autoscaled pool to each drawn run
-  --moved      add moves between providers to each drawn run
+  --autoscaled  give every drawn run an autoscaled pool, not only some
+  --moved      give every drawn run moves between providers, not only some
   --json       print one line of JSON for each scenario and mutant, and nothing else
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 

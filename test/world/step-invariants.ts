@@ -10,7 +10,8 @@ import {
 } from '../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import { isMachineReady } from '../../src/domain/planner/observe/health/machine-health';
-import { rollKeepsWorkers } from './roll-invariant';
+import { noteGivenUpDrain } from './workers/drain-invariant';
+import { rollKeepsWorkers } from './workers/roll-invariant';
 import type { Machine } from './universe/machine';
 import type { Surroundings } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';
@@ -226,6 +227,7 @@ const STEP_INVARIANTS = {
 } satisfies Readonly<Record<string, StepInvariant>>;
 
 export function checkStep(world: Surroundings, step: ClusterStep, snapshot: ClusterSnapshot): void {
+  noteGivenUpDrain(world, step);
   for (const [name, invariant] of Object.entries<StepInvariant>(STEP_INVARIANTS)) {
     const sentence = invariant(world, step, snapshot);
     if (sentence !== undefined) {

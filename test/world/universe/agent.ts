@@ -14,6 +14,10 @@ import type { Surroundings } from './talos-api';
 export interface AgentFaults {
   awayUntil: number;
   failingUntil: number;
+  /** Its agent does not run. Unlike the faults with an end, this lasts until it is cleared. */
+  isOffline: boolean;
+  /** It creates no more machines. */
+  isFull: boolean;
   slow: boolean;
   /** Reports a machine that belongs to another request. */
   lies: boolean;
@@ -82,7 +86,7 @@ export class Agent {
   }
 
   private get call() {
-    if (this.world.clock.now < this.faults.awayUntil) {
+    if (this.faults.isOffline || this.world.clock.now < this.faults.awayUntil) {
       throw new Error('the platform does not answer');
     }
     return {
@@ -166,7 +170,10 @@ export class Agent {
     const { world, faults, machines } = this;
     const { clock, random, center } = world;
     await clock.sleep(faults.slow ? random.between(60_000, 240_000) : random.between(5_000, 20_000));
-    if (clock.now < faults.failingUntil) {
+    if (faults.isOffline) {
+      return;
+    }
+    if (faults.isFull || clock.now < faults.failingUntil) {
       const failure = { code: 'CAPACITY', message: 'no room', retryable: true, retryAfterSeconds: 0 };
       return this.tell(() => this.serverPorts.reports.failure(this.call, held, failure));
     }
@@ -217,6 +224,9 @@ export class Agent {
     const { world, faults } = this;
     const isConditional = faults.hasPower && request.onlyIfStopped;
     await world.clock.sleep(faults.slow ? 60_000 : 5_000);
+    if (faults.isOffline) {
+      return;
+    }
     if (isConditional) {
       // Like the SDK, it does nothing once its lease is lost.
       await this.serverPorts.work.renewLease(this.call, held.requestId, held.fencingToken);
@@ -231,7 +241,8 @@ export class Agent {
       }
     }
     for (const machine of this.machines.filter((m) => m.requestId === request.requestId)) {
-      world.do({ kind: 'Destroy', machine, by: this.actor }, () => (machine.exists = false));
+      const kind = machine.isAbandoned && request.keepDisk ? 'ShutDown' : 'Destroy';
+      world.do({ kind, machine, by: this.actor }, () => (machine.exists = false));
     }
     for (const missed of world.center.machines.filter((m) => m.exists && m.requestId === request.requestId)) {
       missed.isOrphan = true;

@@ -125,7 +125,9 @@ export class DataCenter {
       return;
     }
     const affiliates = this.affiliates.get(config.identity) ?? new Map<string, string>();
-    this.affiliates.set(config.identity, affiliates.set(`node-${id}`, config.hostname));
+    if (!machine.isRefused) {
+      this.affiliates.set(config.identity, affiliates.set(`node-${id}`, config.hostname));
+    }
     const etcd = this.etcdOf(machine);
     if (config.role === 'worker' || etcd === undefined) {
       return;
@@ -135,7 +137,7 @@ export class DataCenter {
       machine.memberId = undefined;
       machine.etcdEnded = 'removed';
     }
-    const findsMembers = !machine.isCutFromPeers && machine.lostPeersAt === undefined;
+    const findsMembers = !machine.isCutFromPeers && !machine.isRefused && machine.lostPeersAt === undefined;
     if (machine.memberId === undefined && machine.etcdEnded === undefined && findsMembers) {
       this.join(machine, etcd, config.hostname);
     }

@@ -8,6 +8,9 @@ import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machin
 import type { Machine } from './machine';
 import type { Surroundings } from './talos-api';
 
+const named = (machines: readonly Machine[], name: string): Machine | undefined =>
+  machines.findLast((m) => m.config?.hostname === name);
+
 export class FakeKubernetesApi extends ClusterNodes {
   constructor(private readonly world: Surroundings) {
     super();
@@ -23,17 +26,24 @@ export class FakeKubernetesApi extends ClusterNodes {
   }
 
   /** Some pods take their time, or stay. */
-  async drain(via: ConfiguredTarget): ReturnType<ClusterNodes['drain']> {
-    await this.serve(via);
-    const clusterId = this.world.center.byEndpoint(via.talosEndpoint)?.clusterId;
-    if ([...this.world.budgets.values()].some((budget) => budget.clusterId === clusterId)) {
+  async drain(via: ConfiguredTarget, name: string): ReturnType<ClusterNodes['drain']> {
+    const { center, clock, budgets, random } = this.world;
+    const machine = named(await this.serve(via), name);
+    const drain = machine?.drain ?? { since: clock.now };
+    Object.assign(machine ?? {}, { drain });
+    const clusterId = center.byEndpoint(via.talosEndpoint)?.clusterId;
+    if ([...budgets.values()].some((budget) => budget.clusterId === clusterId)) {
       return { left: ['default/guarded'], budgets: ['default/guard'] };
     }
-    return { left: this.world.random.chance(0.2) ? ['default/slow'] : [], budgets: [] };
+    if (random.chance(0.2)) {
+      return { left: ['default/slow'], budgets: [] };
+    }
+    drain.outcome = 'emptied';
+    return { left: [], budgets: [] };
   }
 
-  async uncordon(via: ConfiguredTarget): Promise<void> {
-    await this.serve(via);
+  async uncordon(via: ConfiguredTarget, name: string): Promise<void> {
+    Object.assign(named(await this.serve(via), name) ?? {}, { drain: undefined });
   }
 
   async syncPoolNodes(via: ConfiguredTarget, { nodes }: WantedNodes): Promise<SyncedNodes> {

@@ -51,6 +51,15 @@ export class Machine {
   wasReachableWhileDenied = false;
   /** Its provider reported it destroyed, and it still exists. */
   isOrphan = false;
+  /** Quorate has left it behind at a lost site. */
+  isAbandoned = false;
+  /** The discovery service refuses its record, so it finds no peer and none finds it. */
+  isRefused = false;
+  /** Since when it has been a worker whose Node is Ready. */
+  readySince = Infinity;
+  private hasRegistered = false;
+  /** When its Node was cordoned, and how the drain ended. */
+  drain: { readonly since: number; outcome?: 'emptied' | 'given-up' } | undefined;
   /** Its API server often takes longer than an ordinary probe waits. */
   slowUntil = 0;
   /** Its Node was deleted. A kubelet registers a new one when it starts, unless a webhook rejects it. */
@@ -164,6 +173,9 @@ export class Machine {
     const isVoter = etcd?.members.some(({ id, isLearner }) => id === this.memberId && !isLearner) === true;
     const serves = works && isVoter && etcd.seenFrom(this.id).leaderId !== undefined;
     this.wasReachableWhileDenied ||= now < this.deniedUntil && this.isReachable;
+    this.hasRegistered ||= this.isUp && etcd?.isAvailable === true;
+    const runsPods = this.config?.role === 'worker' && this.isUp && this.hasRegistered && !this.lacksNode;
+    this.readySince = runsPods && this.kubernetes.areReady(now) ? Math.min(this.readySince, now) : Infinity;
     this.servingSince = serves ? Math.min(this.servingSince, now) : Infinity;
     const isSound = this.config?.role === 'worker' ? works : serves && now >= this.hasAlarmUntil;
     if (!isSound || !this.answersPlatform) {
@@ -188,6 +200,9 @@ export class Machine {
   wipe(): void {
     this.config = undefined;
     this.apiRestart = undefined;
+    this.hasRegistered = false;
+    this.readySince = Infinity;
+    this.drain = undefined;
     this.kubernetes = new KubernetesParts();
     this.memberId = undefined;
     this.snapshot = undefined;

@@ -8,6 +8,7 @@ import {
   recordChange,
   type PlatformUpgrade,
 } from '../../../src/domain/maintenance/maintenance-record';
+import type { MarkKind } from '../../../src/domain/machines/machine-marks';
 import type { RequestedRepair } from '../../../src/domain/machines/repair';
 import { NEWEST_CONFIG_REVISION } from '../../../src/domain/patch/config-revisions';
 import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
@@ -33,7 +34,7 @@ export class Orders {
   private readonly operations = new ClusterOperations(this.running, new PrismaOutbox());
 
   constructor(
-    database: MemoryDatabase,
+    private readonly database: MemoryDatabase,
     /** Is told when a tenant asks for a cluster's machines to be upgraded or reconfigured. */
     private readonly asked: (name: string) => unknown = () => undefined,
     /** Is told the hostname of a machine whose replacement is requested. */
@@ -199,8 +200,13 @@ export class Orders {
     });
   }
 
+  /** Nothing if the provider has been declared lost. */
   move(tenant: Tenant, name: string, providerId: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
+      const [target] = this.database.table('provider').find({ where: { id: providerId } });
+      if (target?.['loss'] !== null) {
+        return;
+      }
       const request = {
         by: 'operator',
         at: new Date().toISOString(),
@@ -210,9 +216,41 @@ export class Orders {
       await this.clusters.setMove(tx, cluster.id, {
         ...request,
         providerId,
-        to: providerId,
+        to: target['name'] as string,
         state: 'waiting',
       });
+      await this.operations.announce(tx, cluster.id);
+    });
+  }
+
+  setPause(tenant: Tenant, name: string, isPaused: boolean): Promise<void> {
+    const set = async (tx: TenantTx, cluster: ClusterRow): Promise<void> => {
+      await this.clusters.setPause(tx, cluster.id, isPaused ? askedByTenant() : null);
+      await this.operations.announce(tx, cluster.id);
+    };
+    return this.on(tenant, name, set, !isPaused);
+  }
+
+  holdUpgrade(tenant: Tenant, name: string, isHeld: boolean): Promise<void> {
+    return this.on(tenant, name, async (tx, { id, spec: { talosVersion, kubernetesVersion } }) => {
+      const hold = { ...askedByTenant(), kind: 'paused', talosVersion, kubernetesVersion } as const;
+      await this.clusters.setUpgradeHold(tx, id, isHeld ? hold : null);
+      await this.operations.announce(tx, id);
+    });
+  }
+
+  /** Sets or clears a mark of the machines that `choose` picks. */
+  mark(
+    tenant: Tenant,
+    name: string,
+    [kind, isSet]: readonly [MarkKind, boolean],
+    choose: <T extends { readonly name: string }>(all: readonly T[]) => readonly T[],
+  ): Promise<void> {
+    return this.on(tenant, name, async (tx, cluster) => {
+      const { items } = await this.machines.list(tx, cluster.id, { size: 50, after: undefined });
+      for (const machine of choose(items)) {
+        await this.machines.mark(tx, machine, kind, isSet ? { ...askedByTenant(), at: new Date() } : null);
+      }
       await this.operations.announce(tx, cluster.id);
     });
   }
@@ -231,15 +269,18 @@ export class Orders {
     tenant: Tenant,
     name: string,
     order: (tx: TenantTx, cluster: ClusterRow) => Promise<void>,
+    isAlsoForDeleted = false,
   ): Promise<void> {
     return this.work.run(tenant.id, async (tx) => {
       const cluster = await this.clusters.find(tx, name);
-      if (cluster?.deleteRequestedAt === null) {
+      if (cluster !== undefined && (cluster.deleteRequestedAt === null || isAlsoForDeleted)) {
         await order(tx, cluster);
       }
     });
   }
 }
+
+const askedByTenant = () => ({ by: 'tenant', at: new Date().toISOString(), reason: 'asked' });
 
 const writeOf = (spec: ClusterSpec) => ({
   spec,

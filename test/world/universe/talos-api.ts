@@ -34,6 +34,8 @@ export const ACTIONS = [
   'LeaveEtcd',
   'RemoveMember',
   'Reset',
+  /** The machine stops, and keeps its disk. */
+  'ShutDown',
   'Destroy',
 ] as const;
 export type ActionKind = (typeof ACTIONS)[number];
@@ -321,15 +323,15 @@ export class FakeTalosApi extends TalosMachines {
     });
   }
 
-  /** A worker gets its certificate, and the CAs that it trusts, from whichever control plane answers it. */
+  /** A worker gets its certificate, and the CAs that it trusts, from any control plane that it has discovered. */
   private trustOf({ secrets, role }: TalosTarget): Pick<Config, 'authority' | 'trusted'> {
     if (secrets === undefined) {
       return { authority: '', trusted: '' };
     }
     const { machines } = this.world.center;
-    const signer = machines.find(
-      (m) => role === 'worker' && m.isUp && m.isControlPlane && m.config?.identity === secrets.cluster.id,
-    );
+    const signer = machines
+      .filter((m) => role === 'worker' && m.isUp && m.isControlPlane && !m.isRefused)
+      .find((m) => m.config?.identity === secrets.cluster.id);
     return {
       authority: signer?.config?.authority ?? secrets.certs.os.crt,
       trusted: signer?.config?.trusted ?? trustedBundle(secrets, 'os'),

@@ -1,5 +1,7 @@
 /** One simulation: tenants, providers, machines, a database and servers, under one clock and one seed. */
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
+import type { AbandonedMachines } from '../../../src/domain/moves/lost-site';
+import type { Row } from '../database/match-row';
 import { MachineRequestRepository } from '../../../src/modules/providers/machines/machine-request.repository';
 import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
 import { ProviderMachineRepository } from '../../../src/modules/providers/machines/provider-machine.repository';
@@ -34,6 +36,9 @@ export interface Tenant {
   readonly className: string;
 }
 
+/** `full` and `offline` never supply a machine. `spare` is never full or lost. */
+export type SiteName = 'metal' | 'elsewhere' | 'spare' | 'full' | 'offline';
+
 export class World implements Surroundings {
   readonly clock = new Clock(T0);
   readonly random: SeededRandom;
@@ -62,6 +67,10 @@ export class World implements Surroundings {
   /** Hostnames of the machines whose replacement someone has asked for. */
   readonly replacedOnRequest = new Set<string>();
   readonly exemptions = new Exemptions();
+  /** When an operator declared each lost provider lost, by its ID. */
+  readonly lostSites = new Map<string, number>();
+  /** Invariants that are checked after every change to the database. */
+  readonly onCommit: (() => void)[] = [];
   private readonly agents = new Map<string, Agent>();
   /** The power-cycle orders that have woken an agent. */
   private readonly announced = new Set<string>();
@@ -134,12 +143,19 @@ export class World implements Surroundings {
     return faults;
   }
 
-  /** The IDs of the platform's two providers. The second starts when it is first needed. */
-  sites(): readonly [string, string] {
-    const idOf = (name: string): string =>
-      (this.database.table('provider').find({ where: { name } })[0]?.['id'] as string | undefined) ??
-      this.provide(this.platformId, { name, hidden: true });
-    return [idOf('metal'), idOf('elsewhere')];
+  /** The ID of one of the platform's providers. All but `metal` start when they are first needed. */
+  site(name: SiteName): string {
+    const known = this.database.table('provider').find({ where: { name } })[0]?.['id'] as string | undefined;
+    if (known !== undefined) {
+      return known;
+    }
+    const providerId = this.provide(this.platformId, { name, hidden: true });
+    Object.assign(this.agentFaultsOf(providerId), { isFull: name === 'full', isOffline: name === 'offline' });
+    return providerId;
+  }
+
+  clusterNamed(name: string): Row | undefined {
+    return this.database.table('cluster').rows.find((row) => row['name'] === name);
   }
 
   private found(): void {
@@ -165,6 +181,8 @@ export class World implements Surroundings {
     const faults = {
       awayUntil: 0,
       failingUntil: 0,
+      isOffline: false,
+      isFull: false,
       slow: false,
       lies: false,
       duplicates: false,
@@ -266,6 +284,8 @@ export class World implements Surroundings {
 
   /** Delivers the hints of committed changes, late and unordered. */
   private relay(): void {
+    this.noteAbandoned();
+    this.onCommit.forEach((check) => check());
     const outbox = this.database.table('outbox');
     const keys = outbox.rows.flatMap(({ hintKey }) => (hintKey === null ? [] : [hintKey as string]));
     outbox.rows = [];
@@ -286,6 +306,17 @@ export class World implements Surroundings {
         },
         NATURE,
       );
+    }
+  }
+
+  private noteAbandoned(): void {
+    const refused = this.database
+      .table('cluster')
+      .rows.flatMap((row) => (row['abandoned'] as AbandonedMachines | null)?.nodeIds ?? []);
+    const abandoned = this.database.table('machineRequest').rows.filter((row) => row['abandonedAt'] !== null);
+    for (const machine of this.center.machines) {
+      machine.isRefused ||= refused.includes(`node-${machine.id}`);
+      machine.isAbandoned ||= abandoned.some(({ id }) => id === machine.requestId);
     }
   }
 

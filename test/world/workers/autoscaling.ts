@@ -2,22 +2,22 @@
  * A careless cluster-autoscaler. It calls the real pool store at random, and ignores the annotation that protects a Node, so
  * that only the server's own checks keep machines safe.
  */
-import { providerIdOf } from '../../src/domain/autoscaling/autoscaler-identity';
-import type { NodeGroup } from '../../src/domain/planner/autoscaling/node-groups';
+import { providerIdOf } from '../../../src/domain/autoscaling/autoscaler-identity';
+import type { NodeGroup } from '../../../src/domain/planner/autoscaling/node-groups';
 import {
   cancelGrowth,
   growPool,
   removeNodes,
   type NamedNode,
   type Scaling,
-} from '../../src/domain/planner/autoscaling/scale-pool';
-import type { ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
-import { DomainError } from '../../src/domain/shared/errors';
-import { PoolRepository } from '../../src/modules/autoscaling/pool.repository';
-import type { IncidentTarget, LivingCluster } from './incident-target';
-import type { Machine } from './universe/machine';
-import { SETTINGS } from './universe/server';
-import type { World } from './universe/world';
+} from '../../../src/domain/planner/autoscaling/scale-pool';
+import type { ClusterSnapshot } from '../../../src/domain/planner/model/cluster-snapshot';
+import { DomainError } from '../../../src/domain/shared/errors';
+import { PoolRepository } from '../../../src/modules/autoscaling/pool.repository';
+import type { IncidentTarget, LivingCluster } from '../incident-target';
+import type { Machine } from '../universe/machine';
+import { SETTINGS } from '../universe/server';
+import type { World } from '../universe/world';
 
 const MINUTE = 60_000;
 const RANGE = { min: 0, max: 3 };

@@ -1,7 +1,7 @@
 /** The invariant of a pool's roll, checked before each step. */
-import type { ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
-import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
-import type { Surroundings } from './universe/talos-api';
+import type { ClusterSnapshot } from '../../../src/domain/planner/model/cluster-snapshot';
+import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
+import type { Surroundings } from '../universe/talos-api';
 
 /** How many workers must remain when this request's machine is replaced; undefined if it is removed for another reason. */
 function floorFor({ sets, requests }: ClusterSnapshot, requestId: string): number | undefined {

@@ -1,6 +1,6 @@
 /** An operator moves a control plane to the platform's other provider, sometimes while the two sites cannot reach each other. */
-import type { IncidentTarget, LivingCluster } from './incident-target';
-import { LOOK_MS } from './universe/data-center';
+import type { IncidentTarget, LivingCluster } from '../incident-target';
+import { LOOK_MS } from '../universe/data-center';
 
 const MINUTE = 60_000;
 /** Longer than a move takes to halt, and shorter than a member may be down before it counts as lost. */
@@ -15,7 +15,7 @@ export async function moveControlPlane(
   const { world, orders } = simulation;
   const { clock, center, database } = world;
   const [cluster] = database.table('cluster').find({ where: { name } });
-  const [first, second] = world.sites();
+  const [first, second] = [world.site('metal'), world.site('elsewhere')];
   const { providerId: last } = (cluster?.['move'] ?? {}) as { providerId?: string };
   const providerId = last === second ? first : second;
   const atTarget = () =>

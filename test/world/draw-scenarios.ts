@@ -1,0 +1,189 @@
+/** Draws random scenarios. Each layer has its own random numbers, so a new one leaves a seed's other incidents as they are. */
+import { PRESSURES, RACES, TROUBLES, type IncidentKind } from './incidents';
+import { MISLEADING_FAULTS, type MisleadingFault } from './misleading-faults';
+import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
+import type { NamedScenario, Scenario } from './scenario';
+import { SeededRandom } from './universe/seeded-random';
+
+const MINUTE = 60_000;
+const FIRST_SIZES = ['xs', 'm', 'm', 'xl'] as const;
+const TROUBLED_MS = [5 * MINUTE, 15 * MINUTE, 25 * MINUTE] as const;
+/** Wake-up delays. Most are long, which keeps runs short. */
+const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
+
+/** Incidents that last long. Each is drawn at most once, with this chance, between these minutes. */
+const EPISODES: readonly (readonly [IncidentKind, chance: number, from: number, until: number])[] = [
+  ['moveToEmptyProvider', 0.1, 6, 15],
+  ['fillProvider', 0.06, 2, 15],
+  ['drainProvider', 0.06, 4, 15],
+  ['loseSite', 0.1, 7, 20],
+  ['rollHungPool', 0.06, 0, 8],
+  ['rollAtQuota', 0.06, 0, 8],
+  ['failInstalls', 0.04, 0, 10],
+  ['pause', 0.08, 2, 20],
+  ['freeze', 0.04, 2, 20],
+  ['holdUpgrade', 0.04, 2, 15],
+  ['protectMachine', 0.06, 2, 15],
+];
+
+/** Adds an operator's requests, the platform's maintenance and discovery outages to some scenarios. */
+function withOperatorRequests(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 1_000_003);
+  const requests = Array.from({ length: random.chance(0.25) ? random.between(1, 6) : 0 }, () => ({
+    at: random.between(2 * MINUTE, 20 * MINUTE),
+    kind: random.chance(0.75) ? ('repair' as const) : ('defragment' as const),
+    luck: random.roll(),
+  }));
+  const maintenance = Array.from({ length: random.chance(0.3) ? 1 : 0 }, () => ({
+    at: random.between(4 * MINUTE, 12 * MINUTE),
+    kind: 'platformMaintenance' as const,
+    luck: random.roll(),
+  }));
+  const outages = Array.from({ length: random.chance(0.1) ? 1 : 0 }, () => ({
+    at: random.between(MINUTE, 15 * MINUTE),
+    kind: 'blockDiscovery' as const,
+    luck: 0,
+  }));
+  const races = Array.from({ length: random.chance(0.1) ? 1 : 0 }, () => ({
+    at: random.between(4 * MINUTE, 15 * MINUTE),
+    kind: random.pick(RACES) ?? 'repairAfterFault',
+    luck: random.roll(),
+  }));
+  const pressures = Array.from({ length: random.chance(0.3) ? 1 : 0 }, () => ({
+    at: random.between(6 * MINUTE, 15 * MINUTE),
+    kind: random.pick(PRESSURES) ?? 'staffRestore',
+    luck: random.roll(),
+  }));
+  const rolls = Array.from({ length: random.chance(0.2) ? 1 : 0 }, () => ({
+    at: random.between(1_000, 8 * MINUTE),
+    kind: 'rollPool' as const,
+    luck: random.roll(),
+  }));
+  return {
+    ...scenario,
+    incidents: [
+      ...scenario.incidents,
+      ...requests,
+      ...maintenance,
+      ...outages,
+      ...races,
+      ...pressures,
+      ...rolls,
+    ].sort((a, b) => a.at - b.at),
+  };
+}
+
+/** Adds an autoscaler to a scenario, and upgrades and machine faults for it to meet. */
+function withAutoscaler(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 2_000_003);
+  const kinds = ['changeTalos', 'changeKubernetes', 'changeConfig', 'hangMachine', 'destroyMachine'] as const;
+  const others = Array.from({ length: random.between(2, 4) }, () => ({
+    at: random.between(6 * MINUTE, 16 * MINUTE),
+    kind: random.pick(kinds) ?? 'changeTalos',
+    luck: random.roll(),
+  }));
+  const start = { at: random.between(1_000, 6 * MINUTE), kind: 'autoscale', luck: 0 } as const;
+  return { ...scenario, incidents: [...scenario.incidents, start, ...others].sort((a, b) => a.at - b.at) };
+}
+
+/** Adds moves between providers to a scenario. A cluster's second move takes it back. */
+function withMoves(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 3_000_003);
+  const moves = Array.from({ length: random.between(1, 3) }, () => ({
+    at: random.between(MINUTE, 15 * MINUTE),
+    kind: 'move' as const,
+    luck: random.roll(),
+  }));
+  return { ...scenario, incidents: [...scenario.incidents, ...moves].sort((a, b) => a.at - b.at) };
+}
+
+function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
+  const episodes = EPISODES.filter(([, chance]) => random.chance(chance)).map(([kind, , from, until]) => ({
+    at: random.between(from * MINUTE + 1_000, until * MINUTE),
+    kind,
+    luck: random.roll(),
+  }));
+  return { ...scenario, incidents: [...scenario.incidents, ...episodes].sort((a, b) => a.at - b.at) };
+}
+
+/** The random scenarios of `count` seeds, from `first` on. Some have moves or an autoscaler; the options give all of them one. */
+export function drawScenarios(
+  first: number,
+  count: number,
+  { autoscaled = false, moved = false } = {},
+): NamedScenario[] {
+  return Array.from({ length: count }, (_, index) => {
+    const seed = first + index;
+    const random = new SeededRandom(seed + 4_000_003);
+    let scenario = withOperatorRequests(drawScenario(seed));
+    if (random.chance(0.2) || moved) {
+      scenario = withMoves(scenario);
+    }
+    if (random.chance(0.1) || autoscaled) {
+      scenario = withAutoscaler(scenario);
+    }
+    return { name: `seed ${seed}`, scenario: withEpisodes(scenario, random) };
+  });
+}
+
+function drawScenario(seed: number): Scenario {
+  const random = new SeededRandom(seed);
+  const clusters = Array.from({ length: random.chance(0.5) ? 2 : 1 }, () => ({
+    size: random.pick(FIRST_SIZES) ?? 'm',
+    workers: random.chance(0.3) ? 1 : 0,
+  }));
+  const troubledMs = random.pick(TROUBLED_MS) ?? MINUTE;
+  // A few repeated kinds of incident find more bugs than a mix of all.
+  const kinds = Array.from({ length: random.between(2, 5) }, () => random.pick(TROUBLES) ?? 'resize');
+  const incidents = Array.from({ length: random.between(1, 12) }, () => ({
+    at: random.between(0, troubledMs),
+    kind: random.pick(kinds) ?? 'resize',
+    luck: random.roll(),
+  }));
+  const lagMs = random.pick(LAGS_MS) ?? 1_000;
+  // Added to the other incidents, because upgrades matter most when combined with them.
+  const upgrades = Array.from({ length: random.chance(0.3) ? random.between(1, 4) : 0 }, () => ({
+    at: random.between(MINUTE, troubledMs),
+    kind: random.chance(0.7) ? ('changeKubernetes' as const) : ('lateParts' as const),
+    luck: random.roll(),
+  }));
+  const losses = Array.from({ length: random.chance(0.1) ? 1 : 0 }, () => ({
+    at: random.between(10 * MINUTE, 30 * MINUTE),
+    kind: random.chance(0.7) ? ('loseControlPlane' as const) : ('restore' as const),
+    luck: random.roll(),
+  }));
+  const rotations = Array.from({ length: random.chance(0.15) ? random.between(1, 2) : 0 }, () => ({
+    at: random.between(2 * MINUTE, troubledMs),
+    kind: 'rotateCa' as const,
+    luck: random.roll(),
+  }));
+  const partial = Array.from({ length: random.chance(0.3) ? random.between(1, 3) : 0 }, () => ({
+    at: random.between(4 * MINUTE, 15 * MINUTE),
+    kind: random.pick(Object.keys(PARTIAL_FAULTS) as PartialFault[]) ?? 'hangTalosApi',
+    luck: random.roll(),
+  }));
+  const misleading = Array.from({ length: random.chance(0.3) ? random.between(1, 2) : 0 }, () => ({
+    at: random.between(6 * MINUTE, 20 * MINUTE),
+    kind: random.pick(Object.keys(MISLEADING_FAULTS) as MisleadingFault[]) ?? 'blockNode',
+    luck: random.roll(),
+  }));
+  const oldRestores = Array.from({ length: random.chance(0.08) ? 1 : 0 }, () => ({
+    at: random.between(11 * MINUTE, 30 * MINUTE),
+    kind: 'restoreOldThenLose' as const,
+    luck: random.roll(),
+  }));
+  return {
+    seed,
+    lagMs,
+    clusters,
+    incidents: [
+      ...incidents,
+      ...upgrades,
+      ...losses,
+      ...rotations,
+      ...partial,
+      ...misleading,
+      ...oldRestores,
+    ].sort((a, b) => a.at - b.at),
+  };
+}

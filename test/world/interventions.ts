@@ -1,0 +1,58 @@
+/** What people do for a cluster that has not converged after the faults ended. */
+import type { StoredMove } from '../../src/domain/planner/model/move-view';
+import type { Verdict } from '../../src/domain/planner/model/verdict';
+import type { Row } from './database/match-row';
+import type { IncidentTarget } from './incident-target';
+import type { World } from './universe/world';
+
+/** A restore loses data, so people first wait for the repairs that may still help. */
+const RESTORE_AFTER_MS = 60 * 60_000;
+
+/** Whether the cluster's control plane waits for a machine from a provider that will supply none. */
+function waitsInVain(world: World, cluster: Row): boolean {
+  const where = { clusterId: cluster['id'], tenantId: world.platformId, deprovisionRequestedAt: null };
+  return world.database
+    .table('machineRequest')
+    .find({ where })
+    .some(({ id, providerId }) => {
+      const { isFull, isOffline } = world.agentFaultsOf(providerId as string);
+      return (isFull || isOffline) && !world.center.machines.some(({ requestId }) => requestId === id);
+    });
+}
+
+/** An operator names a provider that works, and a tenant restores a backup if the verdict says so. */
+export function followAdvice({ world, orders, clusters }: IncidentTarget, waitedMs: number): Promise<void>[] {
+  return clusters.flatMap(({ tenant, name }) => {
+    const cluster = world.clusterNamed(name);
+    if (cluster === undefined) {
+      return [];
+    }
+    const move = cluster['move'] as StoredMove | null;
+    const isNamed = move?.to === 'spare' && move.state !== 'halted';
+    const isRestoreAdvised = (cluster['verdict'] as Verdict | null)?.action === 'restore';
+    if (waitsInVain(world, cluster) && !isNamed) {
+      world.note('--', 'advised move', name);
+      return [orders.move(tenant, name, world.site('spare'))];
+    }
+    if (isRestoreAdvised && waitedMs >= RESTORE_AFTER_MS) {
+      world.note('--', 'advised restore', name);
+      return [orders.restore(tenant, name)];
+    }
+    return [];
+  });
+}
+
+/** The last resort of a tenant, which counts as an exemption. */
+export function intervene({ world, orders, clusters }: IncidentTarget): Promise<void>[] {
+  const { exemptions } = world;
+  return clusters.flatMap(({ tenant, name }) => {
+    const explain = JSON.stringify(world.clusterNamed(name)?.['explain'] ?? {});
+    if (exemptions.excuse({ tenantRetriedUpgrade: explain.includes('blocked by a halted Talos upgrade') })) {
+      return [orders.retryUpgrade(tenant, name)];
+    }
+    const worker = /"target":"([^"]+-workers-\w+)","reason":"TooManyUnhealthy"/.exec(explain)?.[1];
+    return exemptions.excuse({ tenantReplacedWorker: worker !== undefined })
+      ? [orders.replace(tenant, name, worker)]
+      : [];
+  });
+}

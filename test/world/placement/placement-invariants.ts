@@ -1,0 +1,67 @@
+/** The invariants of moves, drains and recoveries. They judge the machines, whatever Quorate has recorded. */
+import type { StoredMove } from '../../../src/domain/planner/model/move-view';
+import type { Row } from '../database/match-row';
+import type { Action, ActionKind } from '../universe/talos-api';
+import type { World } from '../universe/world';
+
+/** Longer than a server can be suspended between planning a step and running it. */
+const KNOWN_MS = 2 * 60_000;
+/** Leaving etcd deletes the member's data. */
+const WIPES_OR_REUSES: readonly ActionKind[] = ['Reset', 'LeaveEtcd', 'Recover', 'Destroy'];
+
+/** No machine of a lost site is wiped, destroyed with its disk, or given the restored etcd. */
+export function sparesLostSite({ lostSites, clock }: World, { kind, machine }: Action): string | undefined {
+  const declaredAt = lostSites.get(machine.providerId) ?? Infinity;
+  return WIPES_OR_REUSES.includes(kind) && clock.now - declaredAt >= KNOWN_MS
+    ? `${kind} on ${machine.ref}, whose site is lost`
+    : undefined;
+}
+
+/** What reports success has left no running machine of the cluster at its source. */
+export function checkSource(
+  world: World,
+  what: string,
+  cluster: Row,
+  isSource: (providerId: string) => boolean,
+): void {
+  const left = world.center.machines.filter(
+    (m) =>
+      m.clusterId === cluster['id'] && m.isControlPlane && m.exists && !m.isOff && isSource(m.providerId),
+  );
+  // A lost site may return at any time, and its agent then stops what was abandoned there.
+  const known = left.filter((m) => !m.isAbandoned || world.lostSites.has(m.providerId));
+  if (
+    known.length > 0 &&
+    !world.exemptions.excuse({ deniedMachine: known.every((m) => m.deniedUntil > 0) })
+  ) {
+    world.break(
+      `leavesNothingAtSource: ${what} is done, and ${known.map((m) => m.ref).join(', ')} still runs`,
+    );
+  }
+}
+
+export function watchMoves(world: World): () => void {
+  const checked = new Set<string>();
+  return () => {
+    for (const cluster of world.database.table('cluster').rows) {
+      const move = cluster['move'] as StoredMove | null;
+      const key = move?.state === 'done' ? `${cluster['id'] as string} ${move.at}` : undefined;
+      if (key !== undefined && !checked.has(key)) {
+        checked.add(key);
+        checkSource(world, 'the move', cluster, (providerId) => providerId !== move?.providerId);
+      }
+    }
+  };
+}
+
+/** The name of an unpaused cluster that has a backup, and of which no machine serves. */
+export function findClusterThatIsDown({ database, center, backups }: World): string | undefined {
+  return database
+    .table('cluster')
+    .find({ where: { pause: null, deleteRequestedAt: null } })
+    .find(
+      ({ id }) =>
+        backups.newestOf(id as string) !== undefined &&
+        !center.machines.some((m) => m.clusterId === id && m.servingSince !== Infinity),
+    )?.['name'] as string | undefined;
+}

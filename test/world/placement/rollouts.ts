@@ -1,0 +1,77 @@
+/** Drains and recoveries. The product's rules judge each cluster, and this file stands in for the runner and its queries. */
+import type { MemberCluster, MemberState } from '../../../src/domain/fleet-upgrades/fleet-member';
+import type { Rollout } from '../../../src/domain/fleet-upgrades/rollout';
+import { rulesOf } from '../../../src/domain/fleet-upgrades/rollout-rules';
+import type { StoredMove } from '../../../src/domain/planner/model/move-view';
+import type { Condition } from '../../../src/domain/shared/condition';
+import type { Row } from '../database/match-row';
+import type { IncidentTarget, LivingCluster } from '../incident-target';
+import type { SiteName, World } from '../universe/world';
+import { checkSource } from './placement-invariants';
+
+const TICK_MS = 30_000;
+
+type ProviderRollout = Extract<Rollout, { kind: 'drain' | 'lost-site' }>;
+
+/** The providers at which the control plane has machines, or gets its next ones. */
+export function providersOf({ database, platformId }: World, clusterId: unknown): readonly unknown[] {
+  const where = { clusterId, tenantId: platformId };
+  return [
+    ...database.table('machineRequestSet').find({ where }),
+    ...database.table('machineRequest').find({ where: { ...where, abandonedAt: null } }),
+  ].map((row) => row['providerId']);
+}
+
+function memberOf(world: World, row: Row): MemberCluster {
+  return {
+    talosVersion: '',
+    kubernetesVersion: '',
+    state: row['state'] as string,
+    isDeleting: false,
+    isObserved: true,
+    conditions: row['conditions'] as readonly Condition[],
+    move: row['move'] as StoredMove | null,
+    isRestoring: row['restore'] !== null,
+    newestBackupId: world.backups.newestOf(row['id'] as string)?.id ?? null,
+    ...(row['pause'] !== null && { held: 'paused' }),
+  };
+}
+
+/** Advances a rollout for each cluster that is placed at its source. Returns a function that ends it. */
+export function runRollout(simulation: IncidentTarget, rollout: ProviderRollout): () => void {
+  const { world, orders } = simulation;
+  const rules = rulesOf(rollout);
+  const source = world.site(rollout.drain.from as SiteName);
+  const startedAt = new Date();
+  let isOver = false;
+  const advance = (cluster: LivingCluster, state: MemberState): void => {
+    const row = world.clusterNamed(cluster.name);
+    if (isOver || row?.['deleteRequestedAt'] !== null || (state !== 'Waiting' && state !== 'Upgrading')) {
+      return;
+    }
+    const now = new Date();
+    const member = memberOf(world, row);
+    const flags = { isParked: false, isAborted: false, isHalted: false };
+    const outcome = rules.evaluate({ state, message: '', cluster: member, ...flags, startedAt, now });
+    const start = outcome || rules.whyWaits(member, now) !== undefined ? undefined : rules.start?.(member);
+    if (outcome?.state === 'Done') {
+      world.note(rollout.kind, 'is done with', cluster.name);
+      checkSource(world, `the ${rollout.kind}`, row, (providerId) => providerId === source);
+    } else if (start?.type === 'move') {
+      void orders.move(cluster.tenant, cluster.name, world.site(start.to as SiteName));
+    } else if (start?.type === 'restore') {
+      void orders.restore(cluster.tenant, cluster.name, { by: 'operator' });
+    }
+    world.clock.after(TICK_MS, () => advance(cluster, outcome?.state ?? (start ? 'Upgrading' : 'Waiting')));
+  };
+  simulation.clusters
+    .filter(({ name }) => providersOf(world, world.clusterNamed(name)?.['id'] ?? '').includes(source))
+    .forEach((cluster) => advance(cluster, 'Waiting'));
+  return () => (isOver = true);
+}
+
+/** An operator drains the provider that all clusters began at. */
+export function drainProvider(simulation: IncidentTarget, luck: number): void {
+  const drain = { from: 'metal', to: luck < 0.8 ? 'elsewhere' : 'full' };
+  runRollout(simulation, { kind: 'drain', drain, overridesWindow: false });
+}

@@ -1,0 +1,37 @@
+/** A worker whose Node is Ready is drained before it is wiped or destroyed. */
+import { DRAIN_LIMIT_MS } from '../../../src/domain/planner/disruption/plan-drain';
+import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
+import type { Machine } from '../universe/machine';
+import type { Action, Surroundings } from '../universe/talos-api';
+import type { World } from '../universe/world';
+
+/** Longer than a server can be suspended between planning a step and running it. */
+const KNOWN_MS = 2 * 60_000;
+
+export type WorkerBefore = Pick<Machine, 'readySince' | 'drain'>;
+
+/** A drain may be given up once evictions have been tried for its time limit. `rollKeepsWorkers` forbids that in a roll. */
+export function noteGivenUpDrain({ center, clock }: Surroundings, step: ClusterStep): void {
+  const { drain } =
+    center.machines.find(({ id }) => step.type === 'GiveUpDrain' && id === step.machineId) ?? {};
+  if (drain !== undefined && clock.now - drain.since >= DRAIN_LIMIT_MS - KNOWN_MS) {
+    drain.outcome ??= 'given-up';
+  }
+}
+
+export function drainsReadyWorker(
+  { database, clock }: World,
+  { kind, machine }: Action,
+  { readySince, drain }: WorkerBefore,
+): string | undefined {
+  if ((kind !== 'Reset' && kind !== 'Destroy') || drain?.outcome !== undefined) {
+    return undefined;
+  }
+  const [cluster] = database.table('cluster').find({ where: { id: machine.clusterId } });
+  const [request] = database.table('machineRequest').find({ where: { id: machine.requestId } });
+  // Once a machine is handed to its provider, Quorate cannot take it back.
+  const decidedAt = (request?.['gateOpenedAt'] as Date | null | undefined)?.getTime() ?? clock.now;
+  return cluster?.['deleteRequestedAt'] === null && decidedAt - readySince >= KNOWN_MS
+    ? `${kind} on ${machine.ref}, whose Node is Ready and ${drain === undefined ? 'was never drained' : 'still runs pods'}`
+    : undefined;
+}
