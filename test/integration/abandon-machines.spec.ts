@@ -1,11 +1,13 @@
-/** The step that gives up the control-plane machines of a lost site, with the real statements. */
+/** The steps that give up the control-plane machines of a lost site and place their successors, with the real statements. */
 import assert from 'node:assert';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
 import { rowsOf } from '../../src/database/statements/read-cluster-state';
-import { step } from '../../src/domain/planner/model/cluster-step';
+import { step, type ClusterStep, type StepOf } from '../../src/domain/planner/model/cluster-step';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
+import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { newId } from '../../src/platform/ids';
+import { executeStep } from '../../src/reconcile/cluster/execute-step';
 import { abandonMachines } from '../../src/reconcile/cluster/moves/execute-abandonment';
 import { A_SPEC, later, T0 } from '../support/a-cluster';
 import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
@@ -97,10 +99,19 @@ async function aLostCluster() {
     /** Reads the cluster as a reconcile does, and returns the execution of the step that it planned. */
     async plan(...requestIds: string[]): Promise<() => Promise<void>> {
       const rows = rowsOf((await readClusterRecords(prisma, clusterId))!);
-      const planned = step('AbandonMachines', 'shop', BECAUSE, { requestIds });
+      const planned = step('AbandonMachines', 'shop', BECAUSE, {
+        requestIds,
+        leftRunning: [],
+        isRecovery: true,
+      });
       assert(planned.type === 'AbandonMachines');
       return () => abandonMachines(tools, planned, rows, acquired.lease);
     },
+    read: async () => rowsOf((await readClusterRecords(prisma, clusterId))!),
+    async execute(planned: ClusterStep): Promise<void> {
+      await executeStep(tools, planned, await this.read(), acquired.lease);
+    },
+    addProvider: (name: string) => prisma.provider.create({ data: { id: newId(), tenantId, name } }),
     /** Everything that the step may write. */
     async stored() {
       return {
@@ -137,7 +148,13 @@ test('the named machines are forgotten and refused, and the cluster gets its nex
   expect(requests.map(({ abandonedAt }) => abandonedAt)).toEqual([T0, T0, null]);
   expect(requests[2]).toEqual(before.requests[2]);
   expect(requestSet.providerId).toBe(shop.successor.id);
-  expect(cluster.move).toEqual({ ...shop.loss, overridesWindow: true, state: 'done' });
+  expect(cluster.move).toEqual({
+    ...shop.loss,
+    lostProviderId: shop.lost.id,
+    overridesWindow: true,
+    state: 'waiting',
+    since: T0.toISOString(),
+  });
   expect(cluster.abandoned).toEqual({ nodeIds: expect.any(Array), times: 1 });
   expect((cluster.abandoned as { nodeIds: string[] }).nodeIds.sort()).toEqual(['node-cp-1', 'node-cp-2']);
   expect(new Set(shop.deletedRecords)).toEqual(new Set(['node-cp-1', 'node-cp-2']));
@@ -250,4 +267,91 @@ test.each<[string, () => Promise<unknown>, object]>([
   const outcome = await execute().catch((error: unknown) => error);
   expect(await shop.stored()).toEqual(before);
   expect(outcome).toMatchObject(refusal);
+});
+
+describe('the placement of the next machine', () => {
+  const placement = async (): Promise<string> => (await shop.stored()).requestSet.providerId;
+  const advance = (fields: Pick<StepOf<'AdvanceMove'>, 'state' | 'placeWith'>): Promise<void> =>
+    shop.execute(step('AdvanceMove', 'shop', 'planned maintenance', fields));
+
+  async function moveTo(name: string): Promise<string> {
+    const { id } = await shop.addProvider(name);
+    const move = {
+      providerId: id,
+      to: name,
+      by: 'ann',
+      reason: '',
+      at: T0,
+      overridesWindow: false,
+      state: 'waiting',
+    };
+    await world.sql('UPDATE clusters SET move = $2 WHERE id = $1', [shop.clusterId, move]);
+    return id;
+  }
+
+  test('follows a repeated declaration, and so does the request that the first successor has not served', async () => {
+    await abandon(...Object.values(shop.ids));
+    const { sets } = await shop.read();
+    const { id: setId, requestSet } = sets[0]!;
+    const surge = { exist: false, shareClass: false };
+    await shop.execute(
+      step('CreateRequests', 'shop', '', { setId, requestSetId: requestSet!.id, alive: 1, surge }),
+    );
+    const third = await shop.addProvider('third');
+    const loss = { ...shop.loss, providerId: third.id, to: 'third', at: T0.toISOString() };
+    await prisma.provider.update({ where: { id: shop.lost.id }, data: { loss } });
+    expect((await shop.read()).cluster.move).toMatchObject({ to: 'new', isRedirected: true });
+    const runs = new FleetUpgradeRunRepository(prisma);
+    expect(await runs.placedAt(shop.lost.id)).toMatchObject([{ clusterId: shop.clusterId }]);
+
+    await advance({ state: 'waiting', placeWith: 'successor' });
+    const [stale] = (await shop.read()).requests;
+    expect([await placement(), stale?.isMisplaced]).toEqual([third.id, true]);
+    await shop.execute(step('ReissueRequest', 'shop', '', { requestId: stale!.id, setId, alive: 1 }));
+    const active = (await shop.stored()).requests.filter((r) => r.deprovisionRequestedAt === null);
+    expect(active.map(({ providerId }) => providerId)).toEqual([third.id]);
+  });
+
+  test('stays with a provider that an operator named after the declaration', async () => {
+    const named = await moveTo('named');
+    await advance({ state: 'waiting', placeWith: 'target' });
+    await abandon(shop.ids['cp-1']);
+    expect(await placement()).toBe(named);
+  });
+
+  test.each([
+    ['returns to the former provider after a halt, also when its machines are gone', false],
+    ['does not return to a former provider that is lost', true],
+  ])('%s', async (_, isLost) => {
+    await world.sql('UPDATE providers SET loss = NULL WHERE id = $1', [shop.lost.id]);
+    await world.sql('UPDATE machine_requests SET machine_id = id WHERE cluster_id = $1', [shop.clusterId]);
+    const named = await moveTo('named');
+    await advance({ state: 'waiting', placeWith: 'target' });
+    await world.sql('UPDATE machine_requests SET machine_id = NULL WHERE cluster_id = $1', [shop.clusterId]);
+    await world.sql('UPDATE providers SET loss = $2 WHERE id = $1', [
+      shop.lost.id,
+      isLost ? shop.loss : null,
+    ]);
+    await advance({ state: 'halted', placeWith: 'former' });
+    expect(await placement()).toBe(isLost ? named : shop.lost.id);
+  });
+});
+
+test.each([
+  ['without a wipe is refused by the discovery service', 'ResetSkipped', false, { nodeIds: ['node-cp-1'] }],
+  ['after a wipe is only forgotten', 'ResetConfirmed', false, null],
+  ['during a restore can still be found, because it may have the only etcd', 'MachineGone', true, null],
+])('a former member that was removed %s', async (_, gateReason, isRestoring, abandoned) => {
+  const requestId = shop.ids['cp-1'];
+  await prisma.machineRequest.update({
+    where: { id: requestId },
+    data: { phase: 'Deprovisioned', gateReason },
+  });
+  await prisma.machine.updateMany({ where: { requestId }, data: { removal: { leftAt: T0.toISOString() } } });
+  await world.sql('UPDATE clusters SET restore = CASE WHEN $2 THEN restore END WHERE id = $1', [
+    shop.clusterId,
+    isRestoring,
+  ]);
+  await shop.execute(step('ForgetRequest', 'cp-1', '', { requestId, forced: false }));
+  expect((await shop.stored()).cluster.abandoned).toEqual(abandoned);
 });

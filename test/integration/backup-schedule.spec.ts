@@ -144,7 +144,7 @@ describe('after a restore', () => {
     const restore = { backupId, clusterId: id, takenAt: world.now(), at: world.now(), formerNodes: [] };
     await world.sql.query('UPDATE clusters SET restore = $2 WHERE id = $1', [id, restore]);
     const rows = clusterRows({ cluster: { id, restore: { ...restore, by: 'token:ann', reason: '' } } });
-    await beginRestore(world.prisma, rows, world.now());
+    await beginRestore(world.prisma, rows, world.now(), []);
     expect(await takeBackup(world.tools(), running, new AbortController().signal)).toBe('lost');
     expect(await claim(id)).toBeUndefined();
     expect([await inHistory(id), await world.faults(id)]).toEqual([[backupId], []]);

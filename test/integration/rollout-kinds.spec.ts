@@ -51,11 +51,17 @@ beforeAll(async () => {
 });
 afterAll(() => api.close());
 
+const placeAt = (provider: string): Promise<unknown> =>
+  api.sql.query('UPDATE machine_request_sets SET provider_id = (SELECT id FROM providers WHERE name = $1)', [
+    provider,
+  ]);
+
 async function reset(): Promise<void> {
   now = new Date();
   await api.sql.query(`
     DELETE FROM fleet_upgrade_clusters; DELETE FROM fleet_upgrades; DELETE FROM events; DELETE FROM operations;
     UPDATE providers SET loss = NULL`);
+  await placeAt(HIDDEN_PROVIDER);
   await api.sql.query(
     `UPDATE clusters SET spec = $1, state = 'Ready', conditions = '[]', bootstrapped_at = now(), maintenance = '{}',
        observed_generation = generation, settled_changes = requested_changes, move = NULL, restore = NULL, pause = NULL,
@@ -382,6 +388,7 @@ test.each<[Kind, string]>([
   await api.sql.query(`
     UPDATE clusters SET state = 'Ready', observed_generation = generation, observed_platform_config_id = platform_config_id,
       restore = NULL, move = '{"to": "rack-two", "state": "done"}'`);
+  await placeAt('rack-two');
   await runJob();
   expect(await rollout()).toMatchObject({ state: 'Succeeded', message });
   expect(await rowsOf(`SELECT message FROM events WHERE reason = 'FleetUpgradeSucceeded'`)).toEqual([

@@ -1,6 +1,6 @@
 /** One simulation run: create clusters, inject incidents, stop the faults, wait for convergence, and delete everything. */
 import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
-import type { StoredMove } from '../../src/domain/planner/model/move-view';
+import { isUnfinished, type StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Condition } from '../../src/domain/shared/condition';
 import { unsettledPools } from './workers/autoscaling';
 import type { Row } from './database/match-row';
@@ -61,9 +61,6 @@ const BACKED_UP: readonly IncidentKind[] = [
 const ADVICE_EVERY_MS = 20 * MINUTE;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
 const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
-
-const isMoving = (cluster: Row): boolean =>
-  ['waiting', 'running'].includes((cluster['move'] as StoredMove | null)?.state ?? '');
 
 export class Simulation {
   readonly world: World;
@@ -194,7 +191,9 @@ export class Simulation {
       (row['conditions'] as readonly Condition[]).some(({ reason }) => reason === 'ConfigRolledBack');
     const restless = database
       .table('cluster')
-      .rows.filter((r) => r['state'] !== 'Ready' || isHalted(r) || isMoving(r));
+      .rows.filter(
+        (r) => r['state'] !== 'Ready' || isHalted(r) || isUnfinished(r['move'] as StoredMove | null),
+      );
     return [...open, ...restless, ...this.mistaken]
       .map((r) =>
         JSON.stringify([

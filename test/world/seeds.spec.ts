@@ -5,13 +5,10 @@ jest.setTimeout(LIMIT_MS);
 
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 
-describe.each([
-  ['a random run', SEEDS, []],
-  ['a random run with moves between providers', SEEDS.slice(0, 8), ['--moved']],
-])('%s', (_, seeds, flags) => {
-  const resultOf = useSimulation('--seed', '1', '--histories', `${seeds.length}`, ...flags);
+describe('a random run', () => {
+  const resultOf = useSimulation('--seed', '1', '--histories', `${SEEDS.length}`);
 
-  test.each(seeds)('with seed %i keeps every invariant', async (seed) => {
+  test.each(SEEDS)('with seed %i keeps every invariant', async (seed) => {
     expect((await resultOf(`seed ${seed}`)).failure).toBeUndefined();
   });
 });

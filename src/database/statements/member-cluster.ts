@@ -18,6 +18,12 @@ const REMAINING_WORKERS = Prisma.sql`
                              AND (x.upgrade IS NOT NULL OR x.kubernetes ? 'sent'))
             THEN 'blocked' ELSE 'upgrading' END END`;
 
+const PROVIDERS = Prisma.sql`
+  ARRAY(SELECT p.name FROM machine_sets s JOIN machine_request_sets rs ON rs.machine_set_id = s.id
+        JOIN providers p ON p.id = rs.provider_id OR p.id IN (
+          SELECT provider_id FROM machine_requests WHERE tenant_id = rs.tenant_id AND request_set_id = rs.id AND abandoned_at IS NULL)
+        WHERE s.tenant_id = c.tenant_id AND s.cluster_id = c.id AND s.source_kind = 'managed')`;
+
 /** What a fleet upgrade needs to know of the cluster `c` of its member `m`, as JSON. */
 export const MEMBER_CLUSTER = Prisma.sql`
   jsonb_build_object(
@@ -28,6 +34,8 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'begunAt', m.begun_at, 'isStartedByTenant', m.begun_at IS NULL,
     'hasChanged', coalesce(c.generation > m.begun_generation, false),
     'move', c.move, 'isRestoring', c.restore IS NOT NULL, 'isRotating', c.ca_rotation IS NOT NULL,
+    'providers', CASE WHEN m.state IN ('Waiting', 'Upgrading') THEN ${PROVIDERS} ELSE '{}' END,
+    'isDown', coalesce(c.verdict ->> 'status' = 'unavailable', false),
     'newestBackupId', c.backup #> '{newest,id}',
     'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,
     'failsHealthCheck', coalesce(c.explain @> '{"refused": [{"reason": "HealthCheckNotPassed"}]}'

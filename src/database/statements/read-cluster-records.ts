@@ -106,6 +106,7 @@ export async function readClusterRecords(
         FROM providers
         WHERE id IN (SELECT provider_id FROM request_sets UNION SELECT provider_id FROM requests) OR alias IN (SELECT source ->> 'provider' FROM sets)
           OR more_aliases && ARRAY(SELECT source ->> 'provider' FROM sets)
+          OR id::text IN (c.move ->> 'providerId', c.move ->> 'lostProviderId')
       ),
       'classes', (
         SELECT json_agg(k) FROM (

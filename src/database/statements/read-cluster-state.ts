@@ -43,7 +43,7 @@ import {
 import type { Turnover } from '../../domain/clusters/turnover';
 import { requestsOf, wasReshaped } from './request-rows';
 import { resolveSelectors } from './resolve-selectors';
-import type { StoredMove } from '../../domain/planner/model/move-view';
+import { moveOf } from './move-row';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { GrowthLimit } from '../../domain/planner/model/autoscaling-view';
@@ -56,12 +56,12 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
   const { cluster: record, sets, requestSets, machines, operations, projections, patches } = records;
   const marks = records.marks.map(markOf);
   const supplies = suppliesOf(records);
-  const move = (record.move ?? undefined) as StoredMove | undefined;
+  const move = moveOf(records);
   return {
     cluster: {
       ...clusterOf(record, records.secretsRevision),
       ...backupOf(records),
-      ...(move && { move: { ...move, at: new Date(move.at) } }),
+      ...(move && { move }),
       ...given('abandoned', record.abandoned as AbandonedMachines | null),
       affiliatesCleaned: records.affiliatesCleaned,
       ...given('providerCaRevision', records.providerCaRevision || null),

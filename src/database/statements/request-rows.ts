@@ -17,10 +17,11 @@ type SetRecord = ClusterRecords['sets'][number];
 type RequestRecord = ClusterRecords['requests'][number];
 
 export function requestsOf(
-  { cluster, sets, requestSets, requests, providers }: ClusterRecords,
+  records: ClusterRecords,
   supplies: ReadonlyMap<string, SetSupply>,
   marks: readonly MarkRow[],
 ): MachineRequestView[] {
+  const { cluster, sets, requestSets, requests, providers } = records;
   const now = new Date();
   const move = (cluster.move ?? undefined) as StoredMove | undefined;
   const setOfRequestSet = new Map(requestSets.map((rs) => [rs.id, rs.machineSetId]));
@@ -29,16 +30,33 @@ export function requestsOf(
     const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
     const set = sets.find(({ id }) => id === setId);
     const provider = providers.find(({ id }) => id === r.providerId);
-    const isManaged = set?.sourceKind === 'managed';
-    const isElsewhere = isManaged && move !== undefined && move.providerId !== r.providerId;
+    const placement = set?.sourceKind === 'managed' ? placementOf(records, r) : {};
+    const isSpared = marks.some(
+      ({ kind, machineId }) => machineId === r.id && ['lock', 'keep'].includes(kind),
+    );
+    const mustMove = placement.isElsewhere === true && move?.state === 'running' && !isSpared;
     return {
-      ...requestOf(r, setId, (isElsewhere && move.state === 'running') || isOutdated(set, supplies, r)),
-      ...(isElsewhere && { isElsewhere }),
-      ...(isManaged && Boolean(provider?.loss) && { isAtLostSite: true as const }),
+      ...requestOf(r, setId, mustMove || isOutdated(set, supplies, r)),
+      ...placement,
       providerHealth: evaluateHeartbeat(provider?.lastHeartbeatAt ?? null, now),
       ...endDecisionOf(r, end, cluster.tenantId),
     };
   });
+}
+
+/** How the provider of a managed control plane's machine relates to the cluster's move and placement. */
+function placementOf(
+  { cluster, requestSets, providers }: ClusterRecords,
+  { providerId, requestSetId }: RequestRecord,
+): Pick<MachineRequestView, 'isElsewhere' | 'isMisplaced' | 'isAtLostSite'> {
+  const move = (cluster.move ?? undefined) as StoredMove | undefined;
+  const isLost = providers.some(({ id, loss }) => id === providerId && Boolean(loss));
+  const isPlacedThere = requestSets.some((set) => set.id === requestSetId && set.providerId === providerId);
+  return {
+    ...(move !== undefined && move.providerId !== providerId && { isElsewhere: true }),
+    ...(!isPlacedThere && { isMisplaced: true }),
+    ...(isLost && { isAtLostSite: true }),
+  };
 }
 
 /** Whether a set now asks for different machines. Only a managed control plane's size change reliably means that. */

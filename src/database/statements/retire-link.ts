@@ -1,7 +1,7 @@
 /** Ends the tunnel of a machine whose request is deleted, and remembers the machine in case it connects again. */
 import { linkAddressOf } from '../../domain/link/link-addresses';
 import type { LinkRemoval } from '../../domain/link/removed-machine';
-import { KEEP_DISK_SECONDS } from '../../domain/providers/deprovision-terms';
+import { keepDiskSecondsOf } from '../../domain/providers/deprovision-terms';
 import { SECOND_MS } from '../../domain/shared/units';
 import type { MachineRequest, Prisma } from '../../generated/prisma/client';
 import { json } from './json-columns';
@@ -19,13 +19,14 @@ export async function retireLink(
 ): Promise<void> {
   const set = machineSetId === null ? null : await tx.machineSet.findFirst({ where: { id: machineSetId } });
   const now = new Date();
+  const keptMs = keepDiskSecondsOf(keepDisk, abandonedAt !== null) * SECOND_MS;
   const removal: LinkRemoval = {
     name,
     providerId,
     clusterId,
     role: set?.role === 'worker' ? 'worker' : 'control-plane',
     ...(abandonedAt !== null && { isAbandoned: true }),
-    ...(keepDisk && { keepDiskUntil: new Date(now.getTime() + KEEP_DISK_SECONDS * SECOND_MS).toISOString() }),
+    ...(keepDisk && { keepDiskUntil: new Date(now.getTime() + keptMs).toISOString() }),
   };
   await tx.machineLink.updateMany({
     where: { address: linkAddressOf(id), requestId: id, identified: true },

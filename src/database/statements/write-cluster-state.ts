@@ -3,6 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { Prisma, type MachineRequest } from '../../generated/prisma/client';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../domain/shared/condition';
 import { REQUESTED_REPAIRS } from '../../domain/machines/repair';
+import type { MachineHistory } from '../../domain/machines/machine-history';
+import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import type { Removal } from '../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';
 import type { ClusterEvent, RequestEnd, StatusWrite } from '../../reconcile/cluster/cluster-state.repository';
@@ -137,7 +139,30 @@ export async function forgetRequestRows(tx: Tx, requestId: string, forced: boole
     },
   });
   if (request !== null && forgotten.count > 0) {
+    await refuseFormerMember(tx, request);
     await forgetMachineOf(tx, request);
+  }
+}
+
+/**
+ * Makes the discovery service refuse a machine that left etcd and was not wiped. If it still runs, workers would find it,
+ * and get certificates of old CAs from it. During a restore it may have the only etcd, so new machines must still find it.
+ */
+async function refuseFormerMember(
+  tx: Tx,
+  { id: requestId, clusterId, gateReason }: MachineRequest,
+): Promise<void> {
+  const machine =
+    gateReason === 'ResetConfirmed' ? null : await tx.machine.findFirst({ where: { requestId } });
+  const { nodeId } = (machine?.history ?? {}) as MachineHistory;
+  if (nodeId === undefined || removalFrom(machine?.removal ?? {}).leftAt === undefined) {
+    return;
+  }
+  const cluster = await tx.cluster.findUniqueOrThrow({ where: { id: clusterId } });
+  if (cluster.restore === null) {
+    const before = cluster.abandoned as AbandonedMachines | null;
+    const abandoned = json({ ...before, nodeIds: [...(before?.nodeIds ?? []), nodeId] });
+    await tx.cluster.update({ where: { id: clusterId }, data: { abandoned }, select: { id: true } });
   }
 }
 

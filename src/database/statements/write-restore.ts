@@ -65,6 +65,7 @@ export async function beginRestore(
   tx: Tx,
   { cluster, machines, sets }: ClusterRows,
   begunAt: Date,
+  keptRequestIds: readonly string[],
 ): Promise<void> {
   const { id, manifests, restore } = cluster;
   if (restore === undefined) {
@@ -76,6 +77,9 @@ export async function beginRestore(
     data: { claimedBy: null, claimedUntil: null },
   });
   await abandonHistory(tx, id, restore.backupId);
+  for (const requestId of keptRequestIds) {
+    await cancelRemoval(tx, id, requestId);
+  }
   const set = sets.find(({ role }) => role === 'control-plane');
   const names = machines.filter((m) => m.setId === set?.id).map(nodeNameOf);
   await replaceRestore(tx, cluster, {
@@ -96,6 +100,18 @@ export async function beginRestore(
       bootstrapManifests: Prisma.DbNull,
     },
   });
+}
+
+/** Takes back a machine that has not been handed to its provider. Its remediation is deleted, so that it can have another. */
+async function cancelRemoval(tx: Tx, clusterId: string, requestId: string): Promise<void> {
+  const { count } = await tx.machineRequest.updateMany({
+    where: { id: requestId, clusterId, gateOpenedAt: null },
+    data: { deprovisionRequestedAt: null, version: { increment: 1 } },
+  });
+  if (count > 0) {
+    await tx.machine.updateMany({ where: { requestId, clusterId }, data: { removal: Prisma.DbNull } });
+    await tx.remediation.deleteMany({ where: { clusterId, requestId } });
+  }
 }
 
 /** After a restore, manifests that were applied later than the backup must be applied again. */

@@ -45,6 +45,9 @@ export interface MemberCluster extends Required<AskedVersions> {
   /** Its spec has changed since then. */
   readonly hasChanged?: boolean;
   readonly move?: StoredMove | null;
+  /** Until it has ended, the names of the providers at which the control plane has machines or gets its next ones. */
+  readonly providers?: readonly string[];
+  readonly isDown?: boolean;
   readonly isRestoring?: boolean;
   /** The newest verified backup. */
   readonly newestBackupId?: string | null;

@@ -373,7 +373,7 @@ describe('the rollout of a lost site', () => {
       'Upgrading',
       'restoring',
     ],
-    ['was restored at the new site', { ...down, move }, HOUR, 'Done', ''],
+    ['was restored at the new site', { ...down, move, providers: ['new'] }, HOUR, 'Done', ''],
   ])('starts nothing for a cluster that %s', (_title, cluster, ageMs, state, message) => {
     expect(plan(cluster, ageMs)).toMatchObject({ begin: [], changes: [{ state, message }] });
   });

@@ -60,12 +60,12 @@ const SAMPLES: Readonly<Record<Kind, Sample>> = {
   drain: {
     stored: { drain: { from: 'old', to: 'new' } },
     begun: { move: move('running') },
-    finished: { move: move('done') },
+    finished: { move: move('done'), providers: ['new'] },
   },
   lostSite: {
     stored: { drain: { from: 'old', to: 'new', isLost: true }, overridesWindow: true },
     begun: { isRestoring: true },
-    finished: { move: move('done') },
+    finished: { move: move('done'), providers: ['new'] },
   },
 };
 
@@ -77,6 +77,7 @@ const READY: MemberCluster = {
   isObserved: true,
   conditions: [],
   newestBackupId: 'b1',
+  providers: ['old'],
 };
 const DEGRADED = { state: 'Degraded', conditions: [lacks('Ready', 'QuorumLost', 6)] };
 
@@ -285,6 +286,7 @@ test.each<[string, Situation, Expected<string>]>([
       cluster: {
         conditions: [lacks('TalosUpToDate', 'RolledBack'), lacks('ConfigUpToDate', 'ConfigRolledBack')],
         move: move('halted'),
+        providers: ['old'],
       },
     },
     {
@@ -388,4 +390,57 @@ test('the progress has the verb of each kind, and counts skipped clusters only f
       lostSite: 'stage 1 of 1: 1 of 3 clusters restored',
     }),
   );
+});
+
+test.each<[string, Kind, MemberState, Partial<MemberCluster>, string]>([
+  ['a finished move left a machine at the source', 'drain', 'Waiting', { move: move('done') }, 'begins'],
+  [
+    'its move ended with a machine at the source',
+    'drain',
+    'Upgrading',
+    { move: move('done') },
+    'Failed: the control plane still has machines at old',
+  ],
+  [
+    'a finished move left a machine at the lost site',
+    'lostSite',
+    'Waiting',
+    { move: move('done') },
+    'begins',
+  ],
+  [
+    'it has left the lost site, and is down',
+    'lostSite',
+    'Waiting',
+    { providers: ['new'], isDown: true },
+    'begins',
+  ],
+  [
+    'its successor supplies nothing',
+    'lostSite',
+    'Upgrading',
+    { isRestoring: true, move: move('halted') },
+    'Upgrading: restoring; no route; repeat the declaration with another provider',
+  ],
+  [
+    'a survivor could not be shut down',
+    'lostSite',
+    'Upgrading',
+    { providers: ['new'], move: { ...move('halted'), leftRunning: ['cp-1'] } },
+    'Failed: cp-1 could not be shut down, and may still run at the lost site: stop it there',
+  ],
+])('a cluster is not done if %s', (_, kind, state, cluster, outcome) => {
+  expect(outcomeOf(kind, state, { cluster })).toBe(outcome);
+});
+
+test("a move that its tenant's own fault halted does not halt the drain", () => {
+  const halted = (move: StoredMove): unknown =>
+    plan('drain', [
+      memberOf('drain', 'a', 'Upgrading', { cluster: { move } }),
+      memberOf('drain', 'b', 'Waiting'),
+    ]).state;
+  expect([halted(move('halted')), halted({ ...move('halted'), isTenantCause: true })]).toEqual([
+    'Halted',
+    'Running',
+  ]);
 });

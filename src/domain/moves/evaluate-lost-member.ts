@@ -1,6 +1,7 @@
-/** Evaluates a cluster's progress after its provider was declared lost. */
+/** Evaluates a cluster's progress after its provider was declared lost. It is done when it has no machine left there. */
 import { MINUTE_MS } from '../shared/units';
-import type { MemberCheck, Outcome } from '../fleet-upgrades/fleet-member';
+import type { MemberCheck, MemberCluster, Outcome } from '../fleet-upgrades/fleet-member';
+import { describeLeftRunning } from './lost-site';
 import type { ProviderDrain } from './provider-drain';
 
 /** Long enough to confirm an outage. After it, the declaration must not restore a cluster at some later outage. */
@@ -13,14 +14,11 @@ export function evaluateLostMember(
   drain: ProviderDrain,
   { state, message, cluster, isAborted, startedAt, now }: MemberCheck,
 ): Outcome | undefined {
-  const { isRestoring, move, newestBackupId, held } = cluster;
-  if (isRestoring === true) {
-    return { state: 'Upgrading', message: held ?? 'restoring' };
+  const progress = progressOf(drain, cluster);
+  if (progress !== undefined) {
+    return progress;
   }
-  if (move?.state === 'done' && move.to === drain.to) {
-    return { state: 'Done', message: '' };
-  }
-  if (typeof newestBackupId !== 'string') {
+  if (typeof cluster.newestBackupId !== 'string') {
     return { state: 'Skipped', message: `${NOT_RESTORED}: the cluster has no verified backup` };
   }
   if (!isAborted && now.getTime() - startedAt.getTime() < CONSENT_MS) {
@@ -32,4 +30,20 @@ export function evaluateLostMember(
     state: 'Skipped',
     message: `${NOT_RESTORED}: ${refusal || 'the rollout was paused, frozen or aborted'}`,
   };
+}
+
+/** Undefined if the cluster is not being restored, and still needs it. */
+function progressOf({ from }: ProviderDrain, cluster: MemberCluster): Outcome | undefined {
+  const { isRestoring, isDown, move, held, providers } = cluster;
+  if (isRestoring === true) {
+    const halt = `; ${move?.message ?? ''}; repeat the declaration with another provider`;
+    return { state: 'Upgrading', message: held ?? `restoring${move?.state === 'halted' ? halt : ''}` };
+  }
+  if (providers?.includes(from) !== false || isDown === true) {
+    return undefined;
+  }
+  const { leftRunning = [] } = move ?? {};
+  return leftRunning.length === 0
+    ? { state: 'Done', message: '' }
+    : { state: 'Failed', message: describeLeftRunning(leftRunning) };
 }

@@ -1,5 +1,6 @@
-/** Evaluates a cluster's progress while its provider is drained. Its latest move counts, even if the drain did not start it. */
+/** Evaluates a cluster's progress while its provider is drained. It is done only when it has no machine left there. */
 import { MINUTE_MS } from '../shared/units';
+import { isUnfinished } from '../planner/model/move-view';
 import type { MemberCheck, MemberCluster, Outcome } from '../fleet-upgrades/fleet-member';
 import type { ProviderDrain } from './provider-drain';
 
@@ -19,9 +20,9 @@ export function evaluateMoveMember(drain: ProviderDrain, check: MemberCheck): Ou
 }
 
 function checkMove({ from, to }: ProviderDrain, { state, cluster }: MemberCheck): Outcome | undefined {
-  const { move, held } = cluster;
-  const isOfThePast = move?.state === 'halted' || (move?.state === 'done' && move.to === from);
-  if (move === undefined || move === null || (state === 'Waiting' && isOfThePast)) {
+  const { move, held, providers } = cluster;
+  const hasLeft = providers?.includes(from) === false;
+  if (move === undefined || move === null || (state === 'Waiting' && !hasLeft && !isUnfinished(move))) {
     return undefined;
   }
   if (move.to !== to) {
@@ -29,9 +30,11 @@ function checkMove({ from, to }: ProviderDrain, { state, cluster }: MemberCheck)
   }
   switch (move.state) {
     case 'halted':
-      return { state: 'Failed', message: move.message ?? '' };
+      return { state: 'Failed', message: move.message ?? '', isTenantFailure: move.isTenantCause };
     case 'done':
-      return { state: 'Done', message: '' };
+      return hasLeft
+        ? { state: 'Done', message: '' }
+        : { state: 'Failed', message: `the control plane still has machines at ${from}` };
     case 'running':
     case 'waiting':
       return { state: 'Upgrading', message: held ?? `the move is ${move.state}` };

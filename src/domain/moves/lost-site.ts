@@ -2,6 +2,7 @@
  * A provider that an operator has declared lost. Nobody can confirm that its machines are wiped, so a cluster that is
  * restored or deleted abandons them instead. An abandoned machine may return with its credentials and old data.
  */
+import type { StoredMove } from '../planner/model/move-view';
 
 export interface SiteLoss {
   /** The ID of the provider that takes over its control planes. */
@@ -14,12 +15,24 @@ export interface SiteLoss {
   readonly at: string;
 }
 
-/** What a cluster remembers in order to refuse its abandoned machines. */
+/** The move that takes a cluster to the successor of its lost provider. */
+export const recoveryMove = (lostProviderId: string, loss: SiteLoss, now: Date): StoredMove => ({
+  ...loss,
+  lostProviderId,
+  overridesWindow: true,
+  state: 'waiting',
+  since: now.toISOString(),
+});
+
+export const describeLeftRunning = (hostnames: readonly string[]): string =>
+  `${hostnames.join(', ')} could not be shut down, and may still run at the lost site: stop it there`;
+
+/** What a cluster remembers in order to refuse the machines that it left behind without a wipe. */
 export interface AbandonedMachines {
   /** Their IDs in the discovery service. */
   readonly nodeIds: readonly string[];
-  /** How often it has abandoned machines. An autoscaler's certificate must name this number. */
-  readonly times: number;
+  /** How often it has abandoned machines of a lost site. An autoscaler's certificate must name this number. */
+  readonly times?: number;
 }
 
 export const withAbandoned = (

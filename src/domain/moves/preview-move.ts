@@ -6,23 +6,28 @@ import { formatTime } from '../shared/format-time';
 import { resourcesOf } from '../sizes/size-tiers';
 import type { Consequence } from '../preview/list-consequences';
 
-/** What a move does, in order. Throws ACTION_REFUSED if a failure could lose the cluster. */
+export const NEEDS_BACKUPS =
+  'a control plane of one machine moves only with a fresh backup, and its template turns backups off';
+
+/**
+ * What a move does, in order. Throws ACTION_REFUSED if a failure could lose a cluster that is Ready. One that is not may
+ * need a machine, and the planner still moves none of its members without a backup.
+ */
 export function previewMove(
-  { controlPlane: { source }, features, maintenanceWindow }: ClusterSpec,
+  { spec, state }: { readonly spec: ClusterSpec; readonly state: string },
   { to, overridesWindow }: Pick<MoveView, 'to' | 'overridesWindow'>,
   now: Date,
 ): Consequence[] {
+  const { controlPlane, features, maintenanceWindow } = spec;
+  const { source } = controlPlane;
   const isSingle = source.kind === 'managed' && resourcesOf(source)?.machines === 1;
   const hasBackups = features.backupIntervalSeconds !== 0;
-  if (isSingle && !hasBackups) {
-    throw new DomainError(
-      'refused',
-      'ACTION_REFUSED',
-      'a control plane of one machine moves only with a fresh backup, and its template turns backups off',
-    );
+  if (isSingle && !hasBackups && state === 'Ready') {
+    throw new DomainError('refused', 'ACTION_REFUSED', NEEDS_BACKUPS);
   }
   const opensAt = overridesWindow ? now : firstOpen(maintenanceWindow, now);
   return [
+    `from now on, new machines of the control plane come from ${to}, also for a repair or a restore`,
     ...(opensAt > now
       ? [`the move waits for the maintenance window, which opens at ${formatTime(opensAt)}`]
       : []),

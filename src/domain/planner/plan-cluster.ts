@@ -8,7 +8,7 @@ import { DISRUPTIONS } from './disruption-table';
 import { clusterConditions } from './status/cluster-conditions';
 import { findStuck } from './status/find-stuck';
 import { addCommandsToWaits } from './status/add-commands-to-waits';
-import { abandonLostMachines } from './moves/plan-abandonment';
+import { abandonLostMachines, sparingLostSite } from './moves/plan-abandonment';
 import { awaitJournal } from './backups/await-journal';
 import { withdrawOperatorRestore } from './backups/operator-restore';
 import { dropEndedRestore, withholdRecovered } from './backups/platform-recovery';
@@ -60,10 +60,11 @@ export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
 function planActive(snapshot: ClusterSnapshot): DraftPlan {
   const planned = planFeatures(snapshot);
   const overriding = findOverridingStep(snapshot);
-  const guarded = applyGuards(snapshot, overriding === undefined ? planned.steps : [overriding]);
+  const { steps, waiting } = sparingLostSite(snapshot, planned);
+  const guarded = applyGuards(snapshot, overriding === undefined ? steps : [overriding]);
   return addStatus(snapshot, {
     steps: guarded.steps,
-    waiting: [...guarded.waiting, ...planned.waiting],
+    waiting: [...guarded.waiting, ...waiting],
     refused: planned.refused,
   });
 }
@@ -137,7 +138,9 @@ function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
   const { waiting: backup, ...skipped } = awaitFinalBackup(snapshot);
   const { progress, ...teardown } = planTeardown(snapshot, skipped);
   const abandon = abandonLostMachines(snapshot);
-  const next = backup ?? (abandon === undefined ? teardown : { steps: [abandon], waiting: [] });
+  const next =
+    backup ??
+    (abandon === undefined ? sparingLostSite(snapshot, teardown) : { steps: [abandon], waiting: [] });
   const { steps, waiting } = joinContributions([planPowerChecks(snapshot), next]);
   const left = snapshot.machines.filter((m) => !m.gone).length;
   const message = `${counted(left, 'machine')} and ${counted(snapshot.requests.length, 'machine request')} left`;

@@ -1,6 +1,12 @@
 /** How a control-plane machine that was not wiped is deprovisioned. During a restore its disk may be newer than the backup. */
 
-export const KEEP_DISK_SECONDS = 24 * 3_600;
+const DAY_SECONDS = 24 * 3_600;
+
+/** How long the provider keeps a machine's disk. It can take days to reach a lost site, and to look at its data. */
+export function keepDiskSecondsOf(keepDisk: boolean, isAbandoned: boolean): number {
+  const days = isAbandoned ? 14 : 1;
+  return keepDisk ? days * DAY_SECONDS : 0;
+}
 
 export interface DeprovisionTerms {
   /** The provider destroys the machine only if it is stopped or absent. */

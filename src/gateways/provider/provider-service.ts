@@ -11,7 +11,6 @@ import {
 import { judgeIsolationClaim } from '../../domain/providers/check-offer';
 import { DomainError } from '../../domain/shared/errors';
 import type { RequestAction } from '../../domain/providers/choose-action';
-import { KEEP_DISK_SECONDS } from '../../domain/providers/deprovision-terms';
 import { newId } from '../../platform/ids';
 import type { AgentPower } from '../../modules/providers/machines/agent-power';
 import type { AgentRegistration } from '../../modules/providers/agents/agent-registration';
@@ -294,7 +293,7 @@ function describeClaim(
       reportsInstallation: true,
       ...(claimed.isRejoin && { rejoin: true }),
       ...(claimed.onlyIfStopped && { onlyIfStopped: true }),
-      ...(claimed.keepDisk && { keepDiskSeconds: KEEP_DISK_SECONDS }),
+      ...(claimed.keepDiskSeconds > 0 && { keepDiskSeconds: claimed.keepDiskSeconds }),
       ...(claimed.identityConfirmed && { identityConfirmed: true }),
     },
   };

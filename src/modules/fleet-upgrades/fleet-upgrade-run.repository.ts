@@ -74,12 +74,14 @@ export class FleetUpgradeRunRepository {
       ORDER BY md5(c.id::text)`;
   }
 
-  /** Lists the tenants' control planes that have machines at a provider, or get their next ones there. */
+  /** Lists the tenants' control planes that have machines at a provider, get their next ones there, or have not recovered from its loss. */
   placedAt(providerId: string): Promise<NewMember[]> {
     return this.prisma.$queryRaw<NewMember[]>`
       SELECT c.id::text AS "clusterId", t.name || '/' || c.name AS name
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id
-      WHERE t.kind <> 'standby' AND c.delete_requested_at IS NULL AND c.id IN (${clustersPlacedAt(Prisma.sql`${providerId}::uuid`)})
+      WHERE t.kind <> 'standby' AND c.delete_requested_at IS NULL 
+        AND (c.id IN (${clustersPlacedAt(Prisma.sql`${providerId}::uuid`)})
+          OR c.move ->> 'lostProviderId' = ${providerId} AND c.move ->> 'state' <> 'done')
       ORDER BY md5(c.id::text)`;
   }
 

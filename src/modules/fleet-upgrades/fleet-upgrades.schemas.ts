@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Reason } from '../clusters/cluster-control.schemas';
 import { MEMBER_STATES } from '../../domain/fleet-upgrades/fleet-member';
 import { FLEET_UPGRADE_STATES } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { ROLLOUT_KINDS, storedRollout } from '../../domain/fleet-upgrades/rollout';
@@ -36,7 +37,7 @@ export const ROLLOUT_TERMS = {
     .describe('Wait between stages, to catch delayed failures.'),
   atOnce: z.int().min(1).max(1000).default(5).describe('Number of clusters to upgrade concurrently.'),
   stopAfter: z.int().min(1).max(1000).default(1).describe('Number of failures that halts the upgrade.'),
-  reason: z.string().trim().min(1).max(300).describe('Recorded in the platform audit log.'),
+  reason: Reason.describe('Recorded in the platform audit log.'),
 };
 
 const StartBody = z

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Reason } from '../clusters/cluster-control.schemas';
 import type { Hold } from '../../domain/shared/hold';
 import { Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
@@ -41,7 +42,7 @@ export const freezePlatform = declareRoute({
   summary: 'Blocks all tenant changes and starts no new steps on any cluster',
   description: 'Running steps finish. Clusters keep serving, and monitoring and backups continue.',
   access: { resource: 'freeze', verb: 'set' },
-  body: z.strictObject({ reason: z.string().trim().min(1).max(300).describe('Visible to all tenants.') }),
+  body: z.strictObject({ reason: Reason.describe('Visible to all tenants.') }),
   status: 200,
   response: FreezeView,
 });

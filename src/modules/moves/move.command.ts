@@ -75,7 +75,7 @@ export class MoveControlPlaneHandler implements ICommandHandler<MoveControlPlane
     const target = await this.placements.use(tx, to);
     admitControlPlanes(target);
     const at = new Date();
-    const consequences = previewMove(cluster.spec, { to, overridesWindow }, at);
+    const consequences = previewMove(cluster, { to, overridesWindow }, at);
     if (!request.isDryRun) {
       const move = {
         providerId: target.id,

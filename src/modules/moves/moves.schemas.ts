@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
-import { WithReason } from '../clusters/cluster-control.schemas';
+import { Reason, WithReason } from '../clusters/cluster-control.schemas';
 import { ClusterParams } from '../clusters/clusters.schemas';
 import { DryRun, DryRunView } from '../clusters/dry-run.schemas';
 import type { FleetUpgradeRequest } from '../fleet-upgrades/fleet-upgrade.repository';
@@ -70,7 +70,7 @@ export const declareProviderLost = declareRoute({
     'Each cluster whose API is confirmed to be down within 15 minutes is restored from its newest backup, and loses its later changes. No alias may name the provider. The restores are listed as a fleet upgrade, which replaces an open drain of the provider.',
   body: z.strictObject({
     to: Name.describe('A provider of the platform without offered classes.'),
-    reason: z.string().trim().min(1).max(300).describe('Recorded in the platform audit log.'),
+    reason: Reason.describe('Recorded in the platform audit log.'),
     confirm: z.string().max(253).describe("The lost provider's name."),
     machinesAreOff: z
       .literal(

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Reason } from '../clusters/cluster-control.schemas';
 import type { Breaker } from '../../domain/remediation/remediation-breaker';
 import { optionalTimeOf, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
@@ -53,7 +54,7 @@ export const releaseBreakers = declareRoute({
   description: 'Returns the breakers that were released. The last copy of etcd data stays protected.',
   access: { resource: 'remediation-breaker', verb: 'release' },
   body: z.strictObject({
-    reason: z.string().trim().min(1).max(300),
+    reason: Reason,
     id: z.string().min(1).max(400).optional().describe('One breaker. Default: all open breakers.'),
   }),
   status: 200,

@@ -43,8 +43,17 @@ import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-view';
 
-export interface Abandonment {
-  readonly requestIds: readonly string[];
+export interface Reissue {
+  readonly requestId: string;
+  /** How many active requests the set has. */
+  readonly alive: number;
+  readonly at: Date;
+}
+
+export interface Abandonment extends Pick<
+  StepOf<'AbandonMachines'>,
+  'requestIds' | 'leftRunning' | 'isRecovery'
+> {
   /** The machines' IDs in the discovery service. */
   readonly nodeIds: readonly string[];
   readonly at: Date;
@@ -155,7 +164,20 @@ export abstract class ClusterStateRepository {
   /** Creates a machine set's request set and its first machine requests, in one transaction. */
   abstract createRequestSet(lease: Lease, cluster: ClusterRow, set: MachineSetView): Promise<void>;
   /** Does nothing if an operator has replaced the cluster's move since it was read. */
-  abstract advanceMove(lease: Lease, cluster: ClusterRow, step: StepOf<'AdvanceMove'>): Promise<void>;
+  abstract advanceMove(
+    lease: Lease,
+    cluster: ClusterRow,
+    step: StepOf<'AdvanceMove'>,
+    at: Date,
+  ): Promise<void>;
+  /** Sets when the time limits of the cluster's move begin to count; undefined stops them. */
+  abstract timeMove(lease: Lease, cluster: ClusterRow, since: Date | undefined): Promise<void>;
+  abstract reissueRequest(
+    lease: Lease,
+    cluster: ClusterRow,
+    set: MachineSetView,
+    reissue: Reissue,
+  ): Promise<void>;
 
   /** Removes machines of a lost site from the cluster, and places its control plane with that site's successor. */
   abstract abandonMachines(lease: Lease, cluster: ClusterRow, abandonment: Abandonment): Promise<void>;
@@ -211,8 +233,13 @@ export abstract class ClusterStateRepository {
     at: Date,
     goal?: string,
   ): Promise<void>;
-  /** Begins a restore by marking the cluster's etcd as not bootstrapped. */
-  abstract beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void>;
+  /** Begins a restore by marking the cluster's etcd as not bootstrapped. The kept requests' removal is cancelled. */
+  abstract beginRestore(
+    lease: Lease,
+    rows: ClusterRows,
+    at: Date,
+    keptRequestIds: readonly string[],
+  ): Promise<void>;
   abstract endRestore(lease: Lease, cluster: ClusterRow): Promise<void>;
   /** Drops a restore that restored nothing: keeps the running etcd, and fails the operation. */
   abstract abandonRestore(lease: Lease, cluster: ClusterRow, message: string, at: Date): Promise<void>;
@@ -288,7 +315,8 @@ export abstract class ClusterStateRepository {
   abstract recordHealthChecks(lease: Lease, clusterId: string, round: HealthCheckRound): Promise<void>;
   /** Records that the machine accepted the latest reset call. */
   abstract recordReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
-  abstract recordFailedReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
+  /** Records a call to reset or shut down a machine, without recording that it was wiped. */
+  abstract recordResetAttempt(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
   abstract recordImageReplacement(lease: Lease, machineId: string, attempt: ImageReplacement): Promise<void>;
   /** Records a machine's Talos upgrade. Call it before the upgrade is sent. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;

@@ -19,7 +19,7 @@ import { restartSystemWorkloads, advanceCaRotation } from './config/execute-ca-r
 import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
 import { normal, oneLine } from './step-events';
-import { abandonMachines } from './moves/execute-abandonment';
+import { abandonMachines, shutDownMachine } from './moves/execute-abandonment';
 import { cleanAffiliates, deleteAffiliates, checkAffiliates } from './membership/execute-discovery';
 import { deferDrain, drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
 import { restartKubelet } from './remediation/execute-node-return';
@@ -88,7 +88,13 @@ export async function executeStep(
     case 'ResizeRequestSet':
       return store.resizeRequestSet(lease, step.requestSetId, step.replicas, step.shape);
     case 'AdvanceMove':
-      return store.advanceMove(lease, cluster, step);
+      return store.advanceMove(lease, cluster, step, now());
+    case 'TimeMove':
+      return store.timeMove(lease, cluster, step.isHeld ? undefined : now());
+    case 'ReissueRequest':
+      return store.reissueRequest(lease, cluster, findSet(rows, step.setId), { ...step, at: now() });
+    case 'ShutDownMachine':
+      return shutDownMachine(tools, step, rows, lease);
     case 'AbandonMachines':
       return abandonMachines(tools, step, rows, lease);
     case 'CreateRequests':
@@ -122,7 +128,7 @@ export async function executeStep(
     case 'AskForBackup':
       return store.askForBackup(lease, cluster, step.occasion, now(), step.goal);
     case 'BeginRestore':
-      return beginRestore(tools, rows, lease);
+      return beginRestore(tools, step, rows, lease);
     case 'EndRestore':
       return endRestore(tools, step, rows, lease);
     case 'AbandonRestore':

@@ -8,13 +8,15 @@ import { addProvider, installation, refsAt, sh, startSites } from './sites-fixtu
 import { CONFIG_MAPS } from './writer';
 
 export const REASON = 'rack-1 is flooded';
-export const DECLARE = `quorate provider declare-lost rack-1 --to embedded --reason '${REASON}'`;
+const declaration = (to: string): string =>
+  `quorate provider declare-lost rack-1 --to ${to} --reason '${REASON}'`;
+export const DECLARE = declaration('embedded');
 export let agent: SiteAgent;
 
 /** New clusters go to `rack-1`. */
-export function startRack(): void {
+export function startRack(start = (): Promise<Installation> => Installation.start()): void {
   jest.setTimeout(3 * READY_MS);
-  startSites(() => Installation.start());
+  startSites(start);
   beforeAll(async () => {
     agent = await addProvider('rack-1');
     await sh('quorate provider alias default rack-1');
@@ -39,8 +41,8 @@ export async function loseRack(): Promise<void> {
 }
 
 /** Returns the ID of the rollout that restores the site's clusters. */
-export async function declareLost(): Promise<string> {
-  const answer = await sh(`${DECLARE} --machines-are-off --confirm rack-1 -o json`);
+export async function declareLost(to = 'embedded'): Promise<string> {
+  const answer = await sh(`${declaration(to)} --machines-are-off --confirm rack-1 -o json`);
   return (JSON.parse(answer) as { id: string }).id;
 }
 

@@ -92,9 +92,8 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
     (session, id: string, providerId: string) => {
       const requests = session.table('machineRequest').find({ where: { id, providerId } });
       const sets = session.table('machineRequestSet').find({ where: { id: requests[0]?.['requestSetId'] } });
-      return requests.flatMap((row) =>
-        sets.map(({ machineSetId }) => ({ ...row, machineSetId, machineRef: row['providerMachineRef'] })),
-      );
+      const machineSetId = sets[0]?.['machineSetId'] ?? null;
+      return requests.map((row) => ({ ...row, machineSetId, machineRef: row['providerMachineRef'] }));
     },
   ],
   [
@@ -251,6 +250,7 @@ function claim(
       action,
       only_if_stopped: row['onlyIfStopped'],
       keep_disk: row['keepDisk'],
+      is_abandoned: row['abandonedAt'] !== null,
       is_rejoin: isRejoin(row),
       cluster_id: row['clusterId'],
       provider_machine_ref: row['providerMachineRef'],

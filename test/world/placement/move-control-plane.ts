@@ -15,7 +15,8 @@ export async function moveControlPlane(
   const { world, orders } = simulation;
   const { clock, center, database } = world;
   const [cluster] = database.table('cluster').find({ where: { name } });
-  const [first, second] = [world.site('metal'), world.site('elsewhere')];
+  const first = world.site('metal');
+  const second = world.site('elsewhere');
   const { providerId: last } = (cluster?.['move'] ?? {}) as { providerId?: string };
   const providerId = last === second ? first : second;
   const atTarget = () =>

@@ -1,6 +1,7 @@
 /** The invariants of moves, drains and recoveries. They judge the machines, whatever Quorate has recorded. */
 import type { StoredMove } from '../../../src/domain/planner/model/move-view';
 import type { Row } from '../database/match-row';
+import type { Machine } from '../universe/machine';
 import type { Action, ActionKind } from '../universe/talos-api';
 import type { World } from '../universe/world';
 
@@ -12,7 +13,7 @@ const WIPES_OR_REUSES: readonly ActionKind[] = ['Reset', 'LeaveEtcd', 'Recover',
 /** No machine of a lost site is wiped, destroyed with its disk, or given the restored etcd. */
 export function sparesLostSite({ lostSites, clock }: World, { kind, machine }: Action): string | undefined {
   const declaredAt = lostSites.get(machine.providerId) ?? Infinity;
-  return WIPES_OR_REUSES.includes(kind) && clock.now - declaredAt >= KNOWN_MS
+  return WIPES_OR_REUSES.includes(kind) && (machine.isAbandoned || clock.now - declaredAt >= KNOWN_MS)
     ? `${kind} on ${machine.ref}, whose site is lost`
     : undefined;
 }
@@ -49,6 +50,13 @@ export function watchMoves(world: World): () => void {
       if (key !== undefined && !checked.has(key)) {
         checked.add(key);
         checkSource(world, 'the move', cluster, (providerId) => providerId !== move?.providerId);
+        const isMember = (m: Machine): boolean =>
+          m.memberId !== undefined && m.providerId === move?.providerId;
+        if (!world.center.machines.some((m) => m.clusterId === cluster['id'] && isMember(m))) {
+          world.break(
+            `arrivesAtTarget: the move of ${cluster['name'] as string} is done, and its provider has no member`,
+          );
+        }
       }
     }
   };

@@ -3,6 +3,7 @@ import type { MemberCluster, MemberState } from '../../../src/domain/fleet-upgra
 import type { Rollout } from '../../../src/domain/fleet-upgrades/rollout';
 import { rulesOf } from '../../../src/domain/fleet-upgrades/rollout-rules';
 import type { StoredMove } from '../../../src/domain/planner/model/move-view';
+import type { Verdict } from '../../../src/domain/planner/model/verdict';
 import type { Condition } from '../../../src/domain/shared/condition';
 import type { Row } from '../database/match-row';
 import type { IncidentTarget, LivingCluster } from '../incident-target';
@@ -31,6 +32,11 @@ function memberOf(world: World, row: Row): MemberCluster {
     isObserved: true,
     conditions: row['conditions'] as readonly Condition[],
     move: row['move'] as StoredMove | null,
+    providers: world.database
+      .table('provider')
+      .find({ where: { id: { in: providersOf(world, row['id']) } } })
+      .map(({ name }) => name as string),
+    isDown: (row['verdict'] as Verdict | null)?.status === 'unavailable',
     isRestoring: row['restore'] !== null,
     newestBackupId: world.backups.newestOf(row['id'] as string)?.id ?? null,
     ...(row['pause'] !== null && { held: 'paused' }),
@@ -64,9 +70,12 @@ export function runRollout(simulation: IncidentTarget, rollout: ProviderRollout)
     }
     world.clock.after(TICK_MS, () => advance(cluster, outcome?.state ?? (start ? 'Upgrading' : 'Waiting')));
   };
-  simulation.clusters
-    .filter(({ name }) => providersOf(world, world.clusterNamed(name)?.['id'] ?? '').includes(source))
-    .forEach((cluster) => advance(cluster, 'Waiting'));
+  const isMember = ({ name }: LivingCluster): boolean => {
+    const { id = '', move } = world.clusterNamed(name) ?? {};
+    const { lostProviderId, state } = (move ?? {}) as Partial<StoredMove>;
+    return providersOf(world, id).includes(source) || (lostProviderId === source && state !== 'done');
+  };
+  simulation.clusters.filter(isMember).forEach((cluster) => advance(cluster, 'Waiting'));
   return () => (isOver = true);
 }
 

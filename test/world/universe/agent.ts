@@ -34,6 +34,8 @@ const INVENTORY_MS = 60_000;
 const RENEW_MS = 20_000;
 /** How long an operator takes to find and destroy a machine that its provider wrongly reported destroyed. */
 const ORPHAN_LIFE_MS = 60 * 60_000;
+/** How long a lost site's machine must keep its disk. */
+const LOST_DISK_SECONDS = 14 * 24 * 3_600;
 const nobodyLeaves = new AbortController().signal;
 
 export interface ServerPorts {
@@ -241,7 +243,8 @@ export class Agent {
       }
     }
     for (const machine of this.machines.filter((m) => m.requestId === request.requestId)) {
-      const kind = machine.isAbandoned && request.keepDisk ? 'ShutDown' : 'Destroy';
+      const kind =
+        machine.isAbandoned && request.keepDiskSeconds >= LOST_DISK_SECONDS ? 'ShutDown' : 'Destroy';
       world.do({ kind, machine, by: this.actor }, () => (machine.exists = false));
     }
     for (const missed of world.center.machines.filter((m) => m.exists && m.requestId === request.requestId)) {

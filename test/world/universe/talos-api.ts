@@ -231,8 +231,10 @@ export class FakeTalosApi extends TalosMachines {
     return this.call(target, 'Reboot', {}, (machine) => machine.reboot('asked'));
   }
 
-  shutDown(): Promise<void> {
-    return Promise.reject(new Error('only the link shuts machines down, and it is not simulated'));
+  shutDown(target: ConfiguredTarget): Promise<void> {
+    return this.call(target, 'ShutDown', {}, (machine) => {
+      machine.isOff = true;
+    });
   }
 
   async forfeitLeadership(target: ConfiguredTarget): Promise<void> {

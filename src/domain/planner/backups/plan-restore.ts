@@ -12,6 +12,7 @@ import { nodeNameOf } from '../../machines/reported-names';
 import { unwipedMachines } from '../observe/etcd/observe-restore';
 import { CURRENT_CA_LIMIT_MS, whoLacksCurrentCa } from './await-current-ca';
 import { awaitUndoBackup } from './await-undo-backup';
+import { chooseKeptForRestore } from './keep-for-restore';
 
 /** A machine's reset call is considered lost, and is repeated, if the machine is still up after this time. */
 const RESET_AGAIN_MS = 5 * 60_000;
@@ -30,7 +31,8 @@ export function planRestoreStart(snapshot: ClusterSnapshot): Decision {
     return awaitFence(lost);
   }
   const because = `restoring etcd to the backup from ${formatTime(restore.takenAt)}`;
-  const begin = { ...step('BeginRestore', name, because, {}), disruptive: true };
+  const keptRequestIds = chooseKeptForRestore(snapshot);
+  const begin = { ...step('BeginRestore', name, because, { keptRequestIds }), disruptive: true };
   return awaitUndoBackup(snapshot, restore) ?? { steps: [begin], waiting: [] };
 }
 

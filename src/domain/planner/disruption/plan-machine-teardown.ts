@@ -7,6 +7,7 @@ import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep, type GateReason } from '../model/cluster-step';
 import { hasConfig } from '../observe/health/machine-health';
+import { isProviderOffline } from '../observe/supply/observe-requests';
 import { CONFIG_SETTLE_MS } from '../observe/changes/config-status';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
@@ -135,10 +136,6 @@ export function planWipe(
     ? planMachineTeardown(snapshot, machine, request, requestedAt)
     : { steps: [], waiting: [{ on: machine.hostname, message: AWAITS_WIPE }] };
 }
-
-/** Whether a machine request's provider is offline. The request then makes no progress until an agent reconnects. */
-export const isProviderOffline = ({ providerHealth }: MachineRequestView): boolean =>
-  providerHealth === 'Offline' || providerHealth === 'NeverSeen';
 
 const forget = (
   { id: requestId, name }: MachineRequestView,

@@ -1,7 +1,7 @@
 /**
  * Withholds every step, including deletion, while a cluster is paused or the installation is frozen. Probes and status
- * updates continue, and the withheld steps show as refused. Only the withdrawal of a restore goes ahead: the restore
- * would otherwise wait through the hold, and run at the cluster's next outage.
+ * updates continue, and the withheld steps show as refused. Only a step that changes nothing but records may go ahead,
+ * such as the withdrawal of a restore, which would otherwise run at the cluster's next outage.
  */
 import { counted } from '../../shared/counted';
 import type { ClusterPlan } from '../model/cluster-plan';

@@ -157,7 +157,7 @@ function nextToLeave(
 function leave(
   snapshot: ClusterSnapshot,
   membership: Extract<Membership, { known: true }>,
-  { machine, memberId }: Candidate,
+  { machine, memberId, request }: Candidate,
 ): Decision {
   const { now } = snapshot;
   const { id: machineId, hostname, facts, removal } = machine;
@@ -171,7 +171,9 @@ function leave(
       `the machine stays in etcd until the provider has destroyed ${doomed.join(', ')}, which could still join`,
     );
   }
-  if (answers && !isLearner && now.getTime() - triedSince.getTime() < LEAVE_LIMIT_MS) {
+  // Leaving deletes the member's data, which a machine of a lost site must keep.
+  const mayLeave = answers && !isLearner && request?.isAtLostSite !== true;
+  if (mayLeave && now.getTime() - triedSince.getTime() < LEAVE_LIMIT_MS) {
     const fields = { machineId, memberId, forfeitLeadership: isLeader(machine) };
     const leaving = step('LeaveEtcd', hostname, 'being removed; etcd keeps its quorum', fields);
     // Drain the machine before it leaves etcd, while its kubelet can still reach an API server.

@@ -2,6 +2,7 @@
  * Chooses a control-plane machine to remove when there are too many, or one has an outdated size. Removes one at a
  * time, never the last, and only if etcd keeps quorum.
  */
+import { hasOutage } from '../../machines/machine-outages';
 import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
@@ -11,6 +12,7 @@ import {
   controlPlaneSet,
   machinesByRequest,
   type ClusterSnapshot,
+  type MachineRequestView,
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
@@ -18,7 +20,7 @@ import { step, type ClusterStep } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/health/machine-health';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { isVoter, memberOf } from '../observe/etcd/leaving-machines';
-import { isMoving } from '../observe/supply/observe-move';
+import { isMoving, servesWorkers } from '../observe/supply/observe-move';
 import { aliveRequests } from '../observe/supply/observe-requests';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
@@ -49,14 +51,19 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
     outdated.length > 0
       ? "the machine no longer matches its set's machine spec"
       : `the control plane has ${counted(count, 'machine')} more than the desired ${set.replicas}`;
-  // Around a move, a machine that did not join goes first, and the leader last, so that leadership changes once.
-  const turnOf = (machine: MachineView | undefined): number =>
-    machine === undefined || !isVoter(membership, machine.id) ? 0 : 1 + Number(isLeader(machine));
   const ordered = [...(outdated.length > 0 ? outdated : alive)].sort(scaleDownOrder(snapshot));
-  if (snapshot.cluster.move !== undefined && snapshot.cluster.move.state !== 'done') {
-    ordered.sort((a, b) => turnOf(machines.get(a.id)) - turnOf(machines.get(b.id)));
+  const { move, restore } = snapshot.cluster;
+  if ((move !== undefined && move.state !== 'done') || restore !== undefined) {
+    const turnOf = (r: MachineRequestView): number =>
+      turnToLeave(snapshot, membership, r, machines.get(r.id));
+    ordered.sort((a, b) => turnOf(a) - turnOf(b));
   }
-  const pool = ordered.map((r): Surplus => ({
+  const spare = withoutNeeded(snapshot, set, ordered);
+  if (spare.length === 0) {
+    const message = 'the machine stays until its replacement exists';
+    return { steps: [], waiting: ordered.slice(0, 1).map(({ name }) => ({ on: name, message })) };
+  }
+  const pool = spare.map((r): Surplus => ({
     machine: machines.get(r.id),
     name: r.name,
     giveUp: step('RequestDeprovision', r.name, because, { requestId: r.id }),
@@ -79,9 +86,57 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
   }
 }
 
-/** At another site, being a voter does not show that workers reach the machine. */
-const servesWorkers = ({ facts }: MachineView): boolean =>
-  facts?.kubernetesReady === true && facts.lacksAgents !== true;
+/**
+ * Around a move or a restore, what is of least use goes first. After a halt, that is what the move added. The leader goes
+ * last, so that leadership changes once.
+ */
+function turnToLeave(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  { isElsewhere }: MachineRequestView,
+  machine: MachineView | undefined,
+): number {
+  if (machine === undefined || !mayWork(machine)) {
+    return machine === undefined ? 0 : 1;
+  }
+  if (!isVoter(membership, machine.id)) {
+    return hasConfig(machine) ? 3 : 2;
+  }
+  const isOld = snapshot.cluster.move?.state === 'halted' && isElsewhere === true;
+  return 4 + 4 * Number(servesWorkers(machine)) + 2 * Number(isOld) + Number(isLeader(machine));
+}
+
+const mayWork = (machine: MachineView): boolean => !machine.gone && !hasOutage(machine, 'silence');
+
+/**
+ * Leaves out the working machines that are needed until their successors exist. Quorum does not protect them while they
+ * are outside etcd, as all are during a restore. A successor that has never answered may not boot at all.
+ */
+function withoutNeeded(
+  snapshot: ClusterSnapshot,
+  { id: setId, replicas }: MachineSetView,
+  ordered: readonly MachineRequestView[],
+): readonly MachineRequestView[] {
+  if (!snapshot.cluster.wasReady) {
+    return ordered;
+  }
+  const machines = machinesByRequest(snapshot);
+  const works = ({ id }: MachineRequestView): boolean => {
+    const machine = machines.get(id);
+    return (
+      machine !== undefined &&
+      mayWork(machine) &&
+      (hasConfig(machine) || machine.facts?.contact === 'maintenance')
+    );
+  };
+  const spare = aliveRequests(snapshot, setId).filter(works).length - replicas;
+  if (spare <= 0) {
+    return ordered.filter((request) => !works(request));
+  }
+  // Only one member leaves at a time, but the machines outside etcd are all given up together.
+  const needed = snapshot.cluster.bootstrappedAt === undefined ? ordered.filter(works).slice(spare) : [];
+  return ordered.filter((request) => !needed.includes(request));
+}
 
 function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
   const wanted = new Set(set.wantedMachineIds);

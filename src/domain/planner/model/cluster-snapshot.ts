@@ -367,6 +367,8 @@ export interface MachineRequestView {
   readonly outdated: boolean;
   /** The cluster has a move, and this control-plane machine is not at its provider. */
   readonly isElsewhere?: true;
+  /** The control plane's new machines now come from another provider than this one did. */
+  readonly isMisplaced?: true;
   /** An operator has declared the provider of this control-plane machine lost. */
   readonly isAtLostSite?: true;
 }
@@ -504,7 +506,7 @@ export interface BlockedDrain {
   readonly at: Date;
 }
 
-/** When the first and the latest call to reset a machine were made, including calls that failed. */
+/** When the first and the latest call to reset or shut down a machine were made, including calls that failed. */
 export interface ResetAttempts {
   readonly firstAt: Date;
   readonly lastAt: Date;

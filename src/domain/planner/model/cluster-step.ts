@@ -49,12 +49,31 @@ export type ClusterStep =
         readonly state: MoveState;
         /** For operators only. */
         readonly message?: string;
-        /** Where new control-plane machines come from: the move's provider, or that of this machine request. */
-        readonly placeWith?: 'target' | { readonly requestId: string };
+        readonly isTenantCause?: true;
+        /**
+         * Where new control-plane machines come from: the move's provider, one that supplied the cluster before, or the
+         * successor that the declaration of a lost site now names.
+         */
+        readonly placeWith?: 'target' | 'former' | 'successor';
       }
     >
   /** Leaves machines of a lost site behind, and places the control plane with that site's successor. */
-  | Of<'AbandonMachines', { readonly requestIds: readonly string[] }>
+  | Of<
+      'AbandonMachines',
+      {
+        readonly requestIds: readonly string[];
+        /** The hostnames of those that could not be shut down. */
+        readonly leftRunning: readonly string[];
+        /** The cluster's etcd is being discarded, so the whole control plane goes to the site's successor. */
+        readonly isRecovery: boolean;
+      }
+    >
+  /** Stops a machine of a lost site, and leaves its disk as it is. */
+  | Of<'ShutDownMachine', { readonly machineId: string }>
+  /** Stops the time limits of a move for a hold, or starts them again. */
+  | Of<'TimeMove', { readonly isHeld: boolean }>
+  /** Replaces a request that has no usable machine by one to the provider that now supplies the set. */
+  | Of<'ReissueRequest', { readonly requestId: string; readonly setId: string; readonly alive: number }>
   /** Creates machine requests until the set has the given number of active ones, as far as the quotas allow. */
   | Of<
       'CreateRequests',
@@ -110,7 +129,13 @@ export type ClusterStep =
       }
     >
   /** Starts a restore, and clears the recorded state of the etcd that it replaces. */
-  | Of<'BeginRestore'>
+  | Of<
+      'BeginRestore',
+      {
+        /** The requests of leaving machines that the restore needs, and takes back. */
+        readonly keptRequestIds: readonly string[];
+      }
+    >
   | Of<
       'EndRestore',
       {

@@ -1,21 +1,46 @@
-/** An operator's move of a managed control plane to another provider. Tenants see none of its fields. */
+/** A move of a managed control plane to another provider. Tenants see none of its fields. */
 import type { Hold } from '../../shared/hold';
 
 /**
- * Only while a move is `running` do the machines of other providers count as outdated. It is `waiting` before it begins,
- * and between two members while the maintenance window is closed.
+ * New machines come from the move's provider while it is `waiting` or `running`. Only while it is `running` do the
+ * machines of other providers count as outdated. It is `waiting` before it begins, during a restore, and between two
+ * members while the maintenance window is closed.
  */
 export const MOVE_STATES = ['waiting', 'running', 'halted', 'done'] as const;
 export type MoveState = (typeof MOVE_STATES)[number];
 
-export interface MoveView extends Hold {
+export interface StoredMove extends Omit<Hold, 'at'> {
+  /** ISO 8601. */
+  readonly at: string;
   readonly providerId: string;
   /** That provider's name. */
   readonly to: string;
   readonly overridesWindow: boolean;
   readonly state: MoveState;
   /** Why it halted. */
-  readonly message?: string;
+  readonly message?: string | undefined;
+  /** It halted for a cause that the tenant controls. */
+  readonly isTenantCause?: true | undefined;
+  /** ISO 8601. Its time limits count from then. Absent while the cluster is on hold. */
+  readonly since?: string | undefined;
+  /** The ID of a provider that supplied the cluster before. New machines come from there again if the move halts. */
+  readonly formerProviderId?: string | undefined;
+  /** The ID of the lost provider whose declaration began this move. */
+  readonly lostProviderId?: string | undefined;
+  /** The machines that were abandoned at a lost site although they may still run. */
+  readonly leftRunning?: readonly string[] | undefined;
 }
 
-export type StoredMove = Omit<MoveView, 'at'> & { readonly at: string };
+export interface MoveView extends Omit<StoredMove, 'at' | 'since'> {
+  readonly at: Date;
+  readonly since?: Date | undefined;
+  /** New machines do not come from the move's provider. */
+  readonly isPlacedElsewhere?: true;
+  /** An operator has declared the move's provider lost. */
+  readonly isTargetLost?: true;
+  /** The declaration that began this move was repeated, and now names another provider. */
+  readonly isRedirected?: true;
+}
+
+export const isUnfinished = (move: Pick<StoredMove, 'state'> | null | undefined): boolean =>
+  move?.state === 'waiting' || move?.state === 'running';

@@ -74,3 +74,52 @@ test.each<[string, SnapshotBuilder, string | undefined]>([
     expect(checkOperatorRestore(given.build(), 'b1')?.reason).toBe(reason);
   },
 );
+
+describe('a machine that survives its site', () => {
+  const survivor = (): SnapshotBuilder => atLostSite(living(1), 'a');
+  const tried = (firstMs: number, lastMs: number) => ({
+    resetAttempts: { firstAt: ago(firstMs), lastAt: ago(lastMs) },
+  });
+
+  test.each<[string, SnapshotBuilder, string[]]>([
+    ['is shut down for a restore', survivor().with(begun), ['ShutDownMachine a']],
+    ['is shut down for a deletion', survivor().with(deleting), ['ShutDownMachine a']],
+    ['is not wiped while it shuts down', survivor().with(begun).marked('a', tried(5_000, 5_000)), []],
+    [
+      'is told again if it still runs',
+      survivor().with(begun).marked('a', tried(MINUTE, MINUTE)),
+      ['ShutDownMachine a'],
+    ],
+    ['is left alone while its cluster needs it', survivor(), []],
+  ])('%s', (_, given, steps) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  test.each([
+    [
+      'ignores the calls',
+      survivor()
+        .with(begun)
+        .marked('a', tried(6 * MINUTE, 0)),
+      'a',
+    ],
+    ['has a hung Talos API', atLostSite(failing('b', 'hung'), 'b').with(begun), 'b'],
+  ])('is abandoned after five minutes, and reported, if it %s', (_, given, name) => {
+    expect(abandonLostMachines(given.build())).toMatchObject({
+      type: 'AbandonMachines',
+      leftRunning: [name],
+    });
+  });
+
+  test('is removed from a serving etcd by a peer, which keeps its data', () => {
+    const given = atLostSite(living(3, 'abcd'), 'd')
+      .requested('d', { deprovisionRequestedAt: ago(MINUTE) })
+      .marked('d', { drain: { startedAt: ago(MINUTE), triedAt: ago(0), left: [], endedAt: ago(0) } });
+    expect(stepsOf(given)).toEqual(['RemoveMember d']);
+  });
+});
+
+test('a request that a lost site has not served is abandoned without a restore', () => {
+  const given = living(3, 'ab').request('c', { isAtLostSite: true });
+  expect(abandonLostMachines(given.build())).toMatchObject({ requestIds: ['request-c'], isRecovery: false });
+});

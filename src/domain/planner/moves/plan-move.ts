@@ -2,6 +2,8 @@
  * Starts, suspends, halts and ends a move to another provider. The planners of a resize replace the members. Tenants read
  * these messages, so only the step's `message` may name a provider or a cause.
  */
+import { describeLeftRunning } from '../../moves/lost-site';
+import { NEEDS_BACKUPS } from '../../moves/preview-move';
 import { awaitBackup } from '../disruption/await-backup';
 import { NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
 import {
@@ -11,46 +13,92 @@ import {
   type ClusterSnapshot,
 } from '../model/cluster-snapshot';
 import { step, type StepOf } from '../model/cluster-step';
-import type { MoveView } from '../model/move-view';
+import { isUnfinished, type MoveView } from '../model/move-view';
+import { stayingMachines } from '../observe/etcd/leaving-machines';
 import { isMachineReady } from '../observe/health/machine-health';
-import {
-  controlPlaneRequests,
-  findMoveFailure,
-  JOIN_LIMIT_MS,
-  mustSuspendMove,
-  windowOfMove,
-} from '../observe/supply/observe-move';
+import { findMoveFailure, JOIN_LIMIT_MS, type MoveFailure } from '../observe/supply/move-failure';
+import { controlPlaneRequests, mustSuspendMove, windowOfMove } from '../observe/supply/observe-move';
 import { describeWindow } from '../observe/changes/observe-window';
 import { hasPlannedWork } from '../observe/changes/planned-work';
 
 const MAINTENANCE = 'planned maintenance of the control plane';
 
-type Change = Pick<StepOf<'AdvanceMove'>, 'state' | 'message' | 'placeWith'>;
+type Change = Pick<StepOf<'AdvanceMove'>, 'state' | 'message' | 'isTenantCause' | 'placeWith'>;
 
 export function planMove(snapshot: ClusterSnapshot): Contribution {
   const { move } = snapshot.cluster;
-  if (move?.state === 'waiting') {
-    return whyWait(snapshot, move) ?? advance(snapshot, 'begins', { state: 'running', placeWith: 'target' });
-  }
-  if (move?.state !== 'running') {
+  if (move === undefined || move.state === 'done') {
     return NOTHING;
   }
-  const setId = controlPlaneSet(snapshot)?.id;
-  if (!snapshot.requests.some((r) => r.setId === setId && r.isElsewhere === true)) {
+  if (move.isRedirected === true) {
+    return advance(snapshot, 'is planned again', { state: 'waiting', placeWith: 'successor' });
+  }
+  if (hasArrived(snapshot, move)) {
+    return end(snapshot, move);
+  }
+  return isUnfinished(move) ? (keepTime(snapshot, move) ?? planUnfinished(snapshot, move)) : NOTHING;
+}
+
+function planUnfinished(snapshot: ClusterSnapshot, move: MoveView): Contribution {
+  const failure = findMoveFailure(snapshot, move);
+  if (failure !== undefined) {
+    return halt(snapshot, move, failure);
+  }
+  if (move.isPlacedElsewhere === true) {
+    return advance(snapshot, 'is planned', { state: move.state, placeWith: 'target' });
+  }
+  if (move.state === 'waiting') {
+    return whyWait(snapshot, move) ?? begin(snapshot, move);
+  }
+  return mustSuspendMove(snapshot) ? advance(snapshot, 'continues later', { state: 'waiting' }) : NOTHING;
+}
+
+/** Nothing of the control plane is left at another provider, and the move's provider serves. */
+function hasArrived(snapshot: ClusterSnapshot, { isPlacedElsewhere }: MoveView): boolean {
+  return (
+    isPlacedElsewhere !== true &&
+    snapshot.cluster.bootstrappedAt !== undefined &&
+    !snapshot.requests.some(({ isElsewhere }) => isElsewhere === true) &&
+    stayingMachines(snapshot).some(({ facts }) => facts?.kubernetesReady === true)
+  );
+}
+
+function end(snapshot: ClusterSnapshot, { leftRunning = [], message: known }: MoveView): Contribution {
+  if (leftRunning.length === 0) {
     return advance(snapshot, 'has ended', { state: 'done' });
   }
-  const old = controlPlaneRequests(snapshot).find(({ isElsewhere }) => isElsewhere === true);
-  if (old === undefined) {
-    return NOTHING;
+  const message = describeLeftRunning(leftRunning);
+  return message === known ? NOTHING : advance(snapshot, 'has ended', { state: 'halted', message });
+}
+
+/** No step runs during a hold, so that time must not count toward the move's limits. */
+function keepTime({ cluster }: ClusterSnapshot, { since }: MoveView): Contribution | undefined {
+  const isHeld = (cluster.pause ?? cluster.freeze ?? cluster.recovery) !== undefined;
+  if (isHeld === (since === undefined)) {
+    return undefined;
   }
-  const message = findMoveFailure(snapshot);
-  if (message !== undefined) {
-    // Later replacements must come from the site that works.
-    return advance(snapshot, 'is postponed', { state: 'halted', message, placeWith: { requestId: old.id } });
-  }
-  return mustSuspendMove(snapshot)
-    ? advance(snapshot, 'continues in the next window', { state: 'waiting' })
-    : NOTHING;
+  const because = `${MAINTENANCE} ${isHeld ? 'is on hold' : 'goes on'}`;
+  return { steps: [step('TimeMove', cluster.name, because, { isHeld })], waiting: [] };
+}
+
+function begin(snapshot: ClusterSnapshot, move: MoveView): Contribution {
+  const isUnprotected =
+    controlPlaneSet(snapshot)?.replicas === 1 && snapshot.cluster.spec.features.backupIntervalSeconds === 0;
+  return isUnprotected
+    ? halt(snapshot, move, { message: NEEDS_BACKUPS, isTenantCause: true })
+    : advance(snapshot, 'begins', { state: 'running' });
+}
+
+/** Later machines come from the former provider, unless the move's own has supplied all that are left. */
+function halt(snapshot: ClusterSnapshot, move: MoveView, failure: MoveFailure): Contribution {
+  const supplied = controlPlaneRequests(snapshot).filter(({ machineId }) => machineId !== undefined);
+  const hasSuppliedAll = supplied.length > 0 && supplied.every(({ isElsewhere }) => isElsewhere !== true);
+  const staysPlaced = hasSuppliedAll && move.isTargetLost !== true;
+  return advance(snapshot, 'is postponed', {
+    state: 'halted',
+    ...failure,
+    ...(!staysPlaced && { placeWith: 'former' }),
+  });
 }
 
 const advance = ({ cluster }: ClusterSnapshot, verb: string, change: Change): Contribution => ({

@@ -12,7 +12,7 @@ import {
   type MachineRequestView,
   type MachineSetView,
 } from '../model/cluster-snapshot';
-import { mustSuspendMove } from '../observe/supply/observe-move';
+import { misplacedRequests, mustSuspendMove } from '../observe/supply/observe-move';
 import { findFullQuota, mayRemoveFirst, surgeFor } from '../observe/supply/observe-quota';
 import { maxSurgeOf, poolRequests } from '../observe/supply/observe-turnover';
 import { aliveRequests, wantedRequests } from '../observe/supply/observe-requests';
@@ -106,6 +106,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
     steps: [
       ...resize(set, set.requestSet),
       ...growth.steps,
+      ...planReissues(snapshot, set),
       ...alive.flatMap(planDecidedEnd),
       ...removal.steps,
     ],
@@ -135,6 +136,17 @@ function planGrowth(snapshot: ClusterSnapshot, set: MachineSetView, requestSetId
 /** Such a pool asks for no worker until an old one has left, and none may leave. */
 const waitsForRoom = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
   maxSurgeOf(set) === 0 && !mayRemoveFirst(snapshot, set);
+
+/** Requests without a machine follow a change of the control plane's provider. A surplus one is removed instead. */
+function planReissues(snapshot: ClusterSnapshot, set: MachineSetView): ClusterStep[] {
+  const alive = aliveRequests(snapshot, set.id).length;
+  if (set.role !== 'control-plane' || alive > wantedMembers(snapshot, set)) {
+    return [];
+  }
+  return misplacedRequests(snapshot).map(({ id: requestId, name }) =>
+    step('ReissueRequest', name, 'the machine is requested again', { requestId, setId: set.id, alive }),
+  );
+}
 
 /** A move that is about to be suspended adds no further member. */
 const wantedMembers = (snapshot: ClusterSnapshot, set: MachineSetView): number =>

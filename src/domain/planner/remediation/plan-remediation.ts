@@ -3,6 +3,7 @@
  * replacements are retried a few times with backoff, and then need manual action.
  */
 import { evaluateMachineHealth } from '../../machines/evaluate-machine-health';
+import { isTalosDown } from '../../machines/machine-outages';
 import { mayRemove } from '../../quorum/check-membership-change';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { oncePer } from '../../shared/once-per';
@@ -183,7 +184,7 @@ function answerReplacementRequest(
 
 /** Its Talos API does not answer, but it still takes part in Kubernetes. */
 const isOnlyUnreachable = ({ facts }: MachineView): boolean =>
-  facts?.contact === 'unreachable' && (facts.nodeReady ?? facts.kubernetesServes) === true;
+  facts !== undefined && isTalosDown(facts) && (facts.nodeReady ?? facts.kubernetesServes) === true;
 
 const isReplaceable = (
   { sourceKind, repair }: MachineSetView,

@@ -14,7 +14,7 @@ import {
   refuseExpired,
   refuseOutOfService,
 } from '../disruption/operator-requests';
-import { isProviderOffline } from '../disruption/plan-machine-teardown';
+import { isProviderOffline } from '../observe/supply/observe-requests';
 import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { mayServe } from '../observe/health/is-available';

@@ -1,5 +1,6 @@
 /** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
 import { DEFAULT_MAX_UNHEALTHY } from '../../clusters/cluster-spec';
+import { isTalosDown } from '../../machines/machine-outages';
 import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
@@ -74,8 +75,8 @@ export function refuseReplacement(
       'the machine itself is healthy, so the cause is probably inside the cluster',
     );
   }
-  const { contact, nodeReady } = machine.facts ?? {};
-  if (contact === 'unreachable' && nodeReady === true && machine.replacementAsked === undefined) {
+  const { facts } = machine;
+  if (facts?.nodeReady === true && isTalosDown(facts) && machine.replacementAsked === undefined) {
     return no(NODE_STILL_READY, 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);

@@ -15,7 +15,7 @@ type Advice = Pick<StuckObject, 'action' | 'operatorAction'>;
 export const PLATFORM_ACTS =
   'No action needed: the platform runs this machine, and its operators see the problem.';
 
-const isManaged = ({ sets }: ClusterSnapshot, { setId }: { readonly setId: string }): boolean =>
+export const isManaged = ({ sets }: ClusterSnapshot, { setId }: { readonly setId: string }): boolean =>
   sets.some(({ id, sourceKind }) => id === setId && sourceKind === 'managed');
 
 /** `command` follows `quorate cluster machine`. */

@@ -1,10 +1,11 @@
 /** Finds machine requests that wait too long for their provider, or for a person's decision. */
 import { isAnswering } from '../../providers/confirm-identity';
 import { MINUTE_MS } from '../../shared/units';
-import { AWAITS_DECISION, isProviderOffline } from '../disruption/plan-machine-teardown';
+import { AWAITS_DECISION } from '../disruption/plan-machine-teardown';
 import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView } from '../model/cluster-snapshot';
-import { adviseForcing, PLATFORM_ACTS } from './stuck-advice';
+import { isProviderOffline } from '../observe/supply/observe-requests';
+import { adviseForcing, isManaged, PLATFORM_ACTS } from './stuck-advice';
 import { TENANT_FLAG } from './ways-out';
 
 /** A machine request counts as stuck after waiting this long for its provider. */
@@ -72,10 +73,13 @@ function awaitingProvider(snapshot: ClusterSnapshot, request: MachineRequestView
   if (gateOpenedAt !== undefined || machineId !== undefined) {
     return undefined;
   }
+  const move = isManaged(snapshot, request)
+    ? ` To get the machine from another provider: quorate fleet move ${snapshot.cluster.name} ${TENANT_FLAG} --to PROVIDER --reason WHY`
+    : '';
   if (request.givenUp) {
     const message = 'the provider cannot create this machine';
     const action = "Contact the provider's operator, or choose another size and run: quorate template sync";
-    const operatorAction = "Read the provider agent's log, and fix the cause.";
+    const operatorAction = `Read the provider agent's log, and fix the cause.${move}`;
     return {
       ...base,
       waitsFor: 'ProvisioningFailed',
@@ -92,6 +96,7 @@ function awaitingProvider(snapshot: ClusterSnapshot, request: MachineRequestView
         since: createdAt,
         message: `${who}; waiting to create the machine`,
         action: 'Provisioning resumes when the provider reconnects.',
+        ...(move !== '' && { operatorAction: `Check the provider's agent and its capacity.${move}` }),
         forceable: false,
       }
     : undefined;

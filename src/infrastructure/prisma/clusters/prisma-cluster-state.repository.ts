@@ -31,6 +31,7 @@ import type {
   ClusterEvent,
   KubernetesChange,
   KnownBackup,
+  Reissue,
   RemediationStart,
   RequestEnd,
   RestoreRefusal,
@@ -43,7 +44,8 @@ import { allocateMachine, pinBootstrap, recordMembershipChange, resizeRequestSet
 import { addRequests, addRequestSet } from '../provision/add-machine-requests';
 import { abandonMachines } from '../provision/abandon-machines';
 import { askRejoin } from '../provision/ask-rejoin';
-import { advanceMove } from '../provision/advance-move';
+import { advanceMove, timeMove } from '../provision/advance-move';
+import { reissueRequest } from '../provision/reissue-request';
 import { assignGatewayPort } from '../provision/assign-gateway-port';
 import { withQuotas } from '../provision/read-machine-quotas';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
@@ -121,8 +123,16 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.write(lease, (tx) => abandonMachines(tx, cluster, abandonment));
   }
 
-  advanceMove(lease: Lease, cluster: ClusterRow, step: Parameters<typeof advanceMove>[2]): Promise<void> {
-    return this.write(lease, (tx) => advanceMove(tx, cluster, step));
+  advanceMove(lease: Lease, cluster: ClusterRow, step: StepOf<'AdvanceMove'>, at: Date): Promise<void> {
+    return this.write(lease, (tx) => advanceMove(tx, cluster, step, at));
+  }
+
+  timeMove(lease: Lease, cluster: ClusterRow, since: Date | undefined): Promise<void> {
+    return this.write(lease, (tx) => timeMove(tx, cluster, since));
+  }
+
+  reissueRequest(lease: Lease, cluster: ClusterRow, set: MachineSetView, reissue: Reissue): Promise<void> {
+    return this.write(lease, (tx) => reissueRequest(tx, cluster, set, reissue));
   }
 
   createRequests(
@@ -192,8 +202,8 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.write(lease, (tx) => askForBackup(tx, cluster, reason, at, goal));
   }
 
-  beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void> {
-    return this.write(lease, (tx) => beginRestore(tx, rows, at));
+  beginRestore(lease: Lease, rows: ClusterRows, at: Date, keptRequestIds: readonly string[]): Promise<void> {
+    return this.write(lease, (tx) => beginRestore(tx, rows, at, keptRequestIds));
   }
 
   endRestore(lease: Lease, cluster: ClusterRow): Promise<void> {
@@ -366,7 +376,7 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.changeMachine(lease, machineId, { resetSentAt, resetAttempts, configRejection: null });
   }
 
-  recordFailedReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
+  recordResetAttempt(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
     return this.changeMachine(lease, machineId, { resetAttempts });
   }
 

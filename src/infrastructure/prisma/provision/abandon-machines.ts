@@ -1,54 +1,61 @@
 import { json } from '../../../database/statements/json-columns';
 import { forgetMachineOf } from '../../../database/statements/write-cluster-state';
 import { replaceRestore } from '../../../database/statements/write-restore';
-import type { StoredMove } from '../../../domain/planner/model/move-view';
+import { isUnfinished } from '../../../domain/planner/model/move-view';
 import { withAbandoned, type SiteLoss } from '../../../domain/moves/lost-site';
 import { DomainError } from '../../../domain/shared/errors';
 import { Prisma, type MachineRequest } from '../../../generated/prisma/client';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
 import type { Abandonment } from '../../../reconcile/cluster/cluster-state.repository';
+import { findPlacement, lockMove, lossOf, placeWithSuccessor, writeMove } from './advance-move';
 
 type Tx = Prisma.TransactionClient;
 
 /** Throws `stale` if the loss was withdrawn, or another restore was requested, since the step was planned. */
-export async function abandonMachines(
-  tx: Tx,
-  cluster: ClusterRow,
-  { requestIds, nodeIds, at }: Abandonment,
-): Promise<void> {
+export async function abandonMachines(tx: Tx, cluster: ClusterRow, abandonment: Abandonment): Promise<void> {
   const { id: clusterId, restore, abandoned } = cluster;
+  const { requestIds, nodeIds, isRecovery, at } = abandonment;
   // Without its machines the cluster cannot recover by itself, so the restore can no longer be withdrawn.
-  await replaceRestore(tx, cluster, restore && { ...restore, onlyIfDown: undefined });
+  await replaceRestore(tx, cluster, isRecovery && restore ? { ...restore, onlyIfDown: undefined } : restore);
   const requests = await tx.machineRequest.findMany({
     where: { id: { in: [...requestIds] }, clusterId, abandonedAt: null },
     orderBy: { id: 'asc' },
   });
   for (const request of requests) {
-    const { loss } = await tx.provider.findUniqueOrThrow({ where: { id: request.providerId } });
-    if (loss === null) {
+    const loss = await lossOf(tx, request.providerId);
+    if (loss === undefined) {
       throw new DomainError('stale', 'SPEC_CHANGED', 'the infrastructure is no longer considered lost');
     }
-    await placeWithSuccessor(tx, request, loss as unknown as SiteLoss);
+    await placeElsewhere(tx, request, loss, abandonment);
     await handOver(tx, request, at);
   }
   if (requests.length > 0) {
     const data = { abandoned: json(withAbandoned(abandoned, nodeIds)) };
     await tx.cluster.update({ where: { id: clusterId }, data, select: { id: true } });
+    await noteLeftRunning(tx, clusterId, abandonment);
   }
 }
 
-/** It replaces any unfinished move, whose machines the restore has discarded. */
-async function placeWithSuccessor(
+/** The cluster goes to the site's successor, unless it serves from another provider or an operator has since named one. */
+async function placeElsewhere(
   tx: Tx,
-  { clusterId, requestSetId }: MachineRequest,
+  { clusterId, providerId }: MachineRequest,
   loss: SiteLoss,
+  { isRecovery, at }: Abandonment,
 ): Promise<void> {
-  const move: Omit<StoredMove, 'message'> = { ...loss, overridesWindow: true, state: 'done' };
-  await tx.cluster.update({ where: { id: clusterId }, data: { move: json(move) }, select: { id: true } });
-  await tx.machineRequestSet.updateMany({
-    where: { id: requestSetId },
-    data: { providerId: loss.providerId, version: { increment: 1 } },
-  });
+  const move = await lockMove(tx, clusterId);
+  const isNamedSince = move !== undefined && isUnfinished(move) && move.at > loss.at;
+  const isPlacedThere = (await findPlacement(tx, clusterId))?.providerId === providerId;
+  if ((isRecovery || isPlacedThere) && !isNamedSince) {
+    await placeWithSuccessor(tx, clusterId, providerId, move, at);
+  }
+}
+
+async function noteLeftRunning(tx: Tx, clusterId: string, { leftRunning }: Abandonment): Promise<void> {
+  const move = leftRunning.length === 0 ? undefined : await lockMove(tx, clusterId);
+  if (move !== undefined) {
+    await writeMove(tx, clusterId, { ...move, leftRunning: [...(move.leftRunning ?? []), ...leftRunning] });
+  }
 }
 
 /** Leaves the request to its provider, which stops the machine and keeps its disk whenever an agent returns. */

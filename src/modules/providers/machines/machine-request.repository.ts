@@ -5,7 +5,7 @@ import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import type { RequestPhase } from '../../../domain/planner/model/cluster-snapshot';
 import type { RequestAction } from '../../../domain/providers/choose-action';
 import type { IdentityEvidence } from '../../../domain/providers/confirm-identity';
-import type { DeprovisionTerms } from '../../../domain/providers/deprovision-terms';
+import { keepDiskSecondsOf, type DeprovisionTerms } from '../../../domain/providers/deprovision-terms';
 import type { HeldView, Holder } from '../../../domain/providers/evaluate-report';
 import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
@@ -30,7 +30,9 @@ export interface PendingWork {
   readonly action: RequestAction;
 }
 
-export interface ClaimedRequest extends PendingWork, DeprovisionTerms {
+export interface ClaimedRequest extends PendingWork, Pick<DeprovisionTerms, 'onlyIfStopped'> {
+  /** Zero if the disk is not kept. */
+  readonly keepDiskSeconds: number;
   readonly name: string;
   readonly clusterId: string;
   readonly phase: RequestPhase;
@@ -108,6 +110,7 @@ interface ClaimedRow {
   readonly ordinal: number;
   readonly only_if_stopped: boolean;
   readonly keep_disk: boolean;
+  readonly is_abandoned: boolean;
   readonly is_rejoin: boolean;
 }
 
@@ -157,6 +160,7 @@ export class MachineRequestRepository {
         AND ${isSafeFor(agentId)}
       RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,
                 fencing_token, lease_expires_at, only_if_stopped, keep_disk, ${IS_REJOIN} AS is_rejoin,
+                abandoned_at IS NOT NULL AS is_abandoned,
                 (SELECT name FROM machine_request_sets s WHERE s.id = request_set_id) AS set_name,
                 (SELECT count(*)::int FROM ${PEERS} AND p.id < machine_requests.id) AS ordinal,
                 ARRAY(SELECT m.failure_domain FROM machines m
@@ -335,7 +339,7 @@ function claimedOf(row: ClaimedRow): ClaimedRequest {
     isRepair: row.spec.isRepair === true,
     isRejoin: row.is_rejoin,
     onlyIfStopped: row.only_if_stopped,
-    keepDisk: row.keep_disk,
+    keepDiskSeconds: keepDiskSecondsOf(row.keep_disk, row.is_abandoned),
     fencingToken: row.fencing_token,
     leaseExpiresAt: row.lease_expires_at,
   };

@@ -22,6 +22,7 @@ import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-rest
 /** Begins a restore. The whole backup is verified before any machine is wiped. */
 export async function beginRestore(
   { store, now, ...tools }: StepTools,
+  { keptRequestIds }: StepOf<'BeginRestore'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -49,7 +50,9 @@ export async function beginRestore(
     return;
   }
   const message = `wiping the control plane and restoring etcd to the backup from ${formatTime(restore.takenAt)}${describeUndo(rows)}`;
-  await store.withEvent({ type: 'Warning', reason: 'Restoring', message }).beginRestore(lease, rows, now());
+  await store
+    .withEvent({ type: 'Warning', reason: 'Restoring', message })
+    .beginRestore(lease, rows, now(), keptRequestIds);
 }
 
 function describeUndo({ cluster: { restore, backup } }: ClusterRows): string {

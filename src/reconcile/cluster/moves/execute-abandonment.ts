@@ -2,12 +2,13 @@
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
+import { findMachine, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 import { deleteRecordsOf } from '../membership/execute-discovery';
 
 export async function abandonMachines(
   tools: StepTools,
-  { requestIds, because }: StepOf<'AbandonMachines'>,
+  { requestIds, leftRunning, isRecovery, because }: StepOf<'AbandonMachines'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -18,6 +19,22 @@ export async function abandonMachines(
   await deleteRecordsOf(tools, rows, nodeIds);
   await tools.store
     .withEvent({ type: 'Warning', reason: 'MachinesAbandoned', message: because })
-    .abandonMachines(lease, rows.cluster, { requestIds, nodeIds, at: tools.now() });
+    .abandonMachines(lease, rows.cluster, { requestIds, nodeIds, leftRunning, isRecovery, at: tools.now() });
   await deleteRecordsOf(tools, rows, nodeIds);
+}
+
+/** The attempt is recorded first, because a restore must not be withdrawn once a machine may be stopping for it. */
+export async function shutDownMachine(
+  tools: StepTools,
+  { machineId, target, because }: StepOf<'ShutDownMachine'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const machine = findMachine(rows, machineId);
+  const lastAt = tools.now();
+  const message = `${target}: shutting the machine down, because ${because}; it keeps its disk`;
+  await tools.store
+    .withEvent({ type: 'Warning', reason: 'MachineShutDown', message })
+    .recordResetAttempt(lease, machineId, { firstAt: machine.resetAttempts?.firstAt ?? lastAt, lastAt });
+  await tools.talos.shutDown(await targetOf(tools, rows, machine));
 }

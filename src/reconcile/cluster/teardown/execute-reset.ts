@@ -19,7 +19,7 @@ export async function resetMachine(
   try {
     await talos.reset(await targetOf(tools, rows, machine), WIPE);
   } catch (error) {
-    await store.recordFailedReset(lease, machineId, attempts());
+    await store.recordResetAttempt(lease, machineId, attempts());
     throw error;
   }
   await store

@@ -1,5 +1,4 @@
 /** Where a move to another provider stands. */
-import { MINUTE_MS } from '../../../shared/units';
 import {
   activeMachines,
   controlPlaneSet,
@@ -8,16 +7,10 @@ import {
   type MachineRequestView,
   type MachineView,
 } from '../../model/cluster-snapshot';
-import { isVoter } from '../etcd/leaving-machines';
-import { observeMembership } from '../etcd/observe-membership';
+import { isUnfinished } from '../../model/move-view';
+import { hasConfig } from '../health/machine-health';
 import { aliveRequests } from './observe-requests';
 import { closedWindow, type ClosedWindow } from '../changes/observe-window';
-import { hasTimedOut } from '../health/has-timed-out';
-
-/** Shorter than the time after which a starting machine is replaced, which would only repeat the failure. */
-export const JOIN_LIMIT_MS = 10 * MINUTE_MS;
-/** For a provider that reports neither a machine nor an error. */
-const SUPPLY_LIMIT_MS = 30 * MINUTE_MS;
 
 export const isMoving = ({ cluster }: ClusterSnapshot): boolean => cluster.move?.state === 'running';
 
@@ -27,18 +20,27 @@ export const controlPlaneRequests = (snapshot: ClusterSnapshot): readonly Machin
 export const windowOfMove = (snapshot: ClusterSnapshot): ClosedWindow | undefined =>
   snapshot.cluster.move?.overridesWindow === true ? undefined : closedWindow(snapshot);
 
-/** The window has closed between two members. One that has been added still replaces an old one, which keeps the voters odd. */
-export const mustSuspendMove = (snapshot: ClusterSnapshot): boolean =>
-  isMoving(snapshot) &&
-  windowOfMove(snapshot) !== undefined &&
-  controlPlaneRequests(snapshot).length <= (controlPlaneSet(snapshot)?.replicas ?? 0);
+/**
+ * A restore uses the machines that exist, so a move waits for its end. When the window closes, a member that has been
+ * added still replaces an old one, which keeps the voters odd.
+ */
+export function mustSuspendMove(snapshot: ClusterSnapshot): boolean {
+  if (!isMoving(snapshot)) {
+    return false;
+  }
+  const isBetweenMembers =
+    controlPlaneRequests(snapshot).length <= (controlPlaneSet(snapshot)?.replicas ?? 0);
+  return snapshot.cluster.restore !== undefined || (isBetweenMembers && windowOfMove(snapshot) !== undefined);
+}
 
 /** An address of a new machine that a member has too, or depends on, as when two sites use one private network. */
-export function clashingAddress(
-  snapshot: ClusterSnapshot,
-  { id, role, facts }: MachineView,
-): string | undefined {
-  if (!isMoving(snapshot) || role !== 'control-plane' || facts?.contact !== 'maintenance') {
+export function clashingAddress(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  const { id, role, facts, requestId } = machine;
+  if (role !== 'control-plane' || facts?.contact !== 'maintenance' || hasConfig(machine)) {
+    return undefined;
+  }
+  const isMisplaced = snapshot.requests.some((r) => r.id === requestId && r.isMisplaced === true);
+  if (!isUnfinished(snapshot.cluster.move) && !isMisplaced) {
     return undefined;
   }
   const taken = activeMachines(snapshot)
@@ -47,31 +49,16 @@ export function clashingAddress(
   return facts.network?.addresses.find((address) => taken.includes(address));
 }
 
-/** Why a new machine will not become a member. Without etcd's member list, nothing is concluded. */
-export function findMoveFailure(snapshot: ClusterSnapshot): string | undefined {
-  const membership = observeMembership(snapshot);
+/** At another site, being a voter does not show that workers reach the machine. */
+export const servesWorkers = ({ facts }: MachineView): boolean =>
+  facts?.kubernetesReady === true && facts.lacksAgents !== true;
+
+/** The requests that should go to the provider that now supplies the control plane, because theirs gave nothing usable. */
+export function misplacedRequests(snapshot: ClusterSnapshot): readonly MachineRequestView[] {
   const machines = machinesByRequest(snapshot);
-  const isOlder = (since: Date | undefined, ms: number): boolean =>
-    since !== undefined && hasTimedOut(snapshot, since, ms);
-  const failureOf = (request: MachineRequestView): string | undefined => {
-    const machine = machines.get(request.id);
-    if (machine === undefined) {
-      const limitMs = request.lastError === undefined ? SUPPLY_LIMIT_MS : JOIN_LIMIT_MS;
-      return request.givenUp || isOlder(request.createdAt, limitMs)
-        ? `the provider did not create ${request.name}: ${request.lastError ?? 'it reported nothing'}`
-        : undefined;
-    }
-    const clash = clashingAddress(snapshot, machine);
-    if (clash !== undefined) {
-      return `${machine.hostname} has the address ${clash}, which is in use at the other site; give the sites different networks`;
-    }
-    const isNew = machine.history.healthyAt === undefined && !isVoter(membership, machine.id);
-    return isNew && isOlder(machine.configAppliedAt, JOIN_LIMIT_MS)
-      ? `${machine.hostname} did not join etcd; the sites must reach each other on TCP ports 2379 and 2380, or by KubeSpan on UDP port 51820`
-      : undefined;
-  };
-  const newcomers = membership.known
-    ? controlPlaneRequests(snapshot).filter((r) => r.isElsewhere !== true)
-    : [];
-  return newcomers.flatMap((request) => failureOf(request) ?? [])[0];
+  const isHalted = snapshot.cluster.move?.state === 'halted';
+  return controlPlaneRequests(snapshot).filter(({ id, isMisplaced }) => {
+    const machine = machines.get(id);
+    return isMisplaced === true && (machine === undefined || (isHalted && !hasConfig(machine)));
+  });
 }

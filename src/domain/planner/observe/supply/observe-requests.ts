@@ -9,3 +9,7 @@ export function wantedRequests(set: MachineSetView, alive: readonly MachineReque
 
 export const aliveRequests = (snapshot: ClusterSnapshot, setId: string): readonly MachineRequestView[] =>
   snapshot.requests.filter((r) => r.setId === setId && r.deprovisionRequestedAt === undefined);
+
+/** Whether a machine request's provider is offline. The request then makes no progress until an agent reconnects. */
+export const isProviderOffline = ({ providerHealth }: MachineRequestView): boolean =>
+  providerHealth === 'Offline' || providerHealth === 'NeverSeen';

@@ -1,11 +1,13 @@
 /** Says who acts on an unhealthy control plane. A tenant gets no advice about machines that the platform runs. */
 import { isOperatorPause } from '../../../access/pause-owner';
 import { formatTime } from '../../../shared/format-time';
-import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineRequestView, MachineView } from '../../model/cluster-snapshot';
 import type { Advice } from '../../model/verdict';
 import { webhookThatBlocks } from '../../observe/health/observe-controllers';
 import { planRemediation } from '../../remediation/plan-remediation';
 import { adviseStarting } from '../advise-starting';
+import { controlPlaneRequests } from '../../observe/supply/observe-move';
+import { isProviderOffline } from '../../observe/supply/observe-requests';
 import { isRunByPlatform } from '../../observe/supply/is-run-by-platform';
 
 const platform = (next: string): Advice => ({ actor: 'platform', next });
@@ -34,6 +36,17 @@ export function adviseOnMachines(snapshot: ClusterSnapshot, failed: readonly Mac
   return failed.some(needsOwner)
     ? tenant('Check the control-plane machines and their network.')
     : platform('The platform repairs or replaces machines that do not recover.');
+}
+
+export function adviseOnRestore(snapshot: ClusterSnapshot): Advice {
+  const isRefused = (request: MachineRequestView): boolean =>
+    request.machineId === undefined && (request.lastError !== undefined || isProviderOffline(request));
+  if (!controlPlaneRequests(snapshot).every(isRefused) || controlPlaneRequests(snapshot).length === 0) {
+    return { actor: 'nobody', next: 'The restore finishes by itself.' };
+  }
+  return snapshot.cluster.managed
+    ? platform('The restore is waiting for a machine, which the platform must supply.')
+    : tenant('The restore is waiting for a machine. Check the provider of the control plane.');
 }
 
 export function adviseOnQuorumLoss(snapshot: ClusterSnapshot): Advice {

@@ -27,6 +27,7 @@ import {
   adviseOnHold,
   adviseOnMachines,
   adviseOnQuorumLoss,
+  adviseOnRestore,
 } from './advise';
 import { isStarting, plannedUntil } from './expected-outage';
 import { earliest, lastServedAt } from './first-failure';
@@ -89,7 +90,7 @@ function judgeRestore(
     reason: 'Restoring',
     message: `${api}. etcd is being restored to the backup from ${formatTime(takenAt)}.`,
     ...(by !== REBUILD_ACTOR && cluster.alarm === undefined && { planned: true }),
-    ...(adviseOnHold(snapshot) ?? { actor: 'nobody', next: 'The restore finishes by itself.' }),
+    ...(adviseOnHold(snapshot) ?? adviseOnRestore(snapshot)),
   };
 }
 

@@ -1,0 +1,24 @@
+/** Turns a cluster's stored move into the planner's view, with what its providers say about it. */
+import type { SiteLoss } from '../../domain/moves/lost-site';
+import type { MoveView, StoredMove } from '../../domain/planner/model/move-view';
+import type { ClusterRecords } from './read-cluster-records';
+
+export function moveOf({ cluster, sets, requestSets, providers }: ClusterRecords): MoveView | undefined {
+  const move = (cluster.move ?? undefined) as StoredMove | undefined;
+  if (move === undefined) {
+    return undefined;
+  }
+  const lossOf = (providerId: string | undefined): SiteLoss | undefined =>
+    (providers.find(({ id }) => id === providerId)?.loss ?? undefined) as SiteLoss | undefined;
+  const set = sets.find(({ sourceKind }) => sourceKind === 'managed');
+  const placement = requestSets.find(({ machineSetId }) => machineSetId === set?.id)?.providerId;
+  const declared = lossOf(move.lostProviderId);
+  return {
+    ...move,
+    at: new Date(move.at),
+    since: move.since === undefined ? undefined : new Date(move.since),
+    ...(placement !== undefined && placement !== move.providerId && { isPlacedElsewhere: true }),
+    ...(lossOf(move.providerId) !== undefined && { isTargetLost: true }),
+    ...(declared !== undefined && declared.providerId !== move.providerId && { isRedirected: true }),
+  };
+}
