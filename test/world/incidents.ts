@@ -20,7 +20,7 @@ import { drainProvider } from './placement/rollouts';
 import { moveControlPlane } from './placement/move-control-plane';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { blockUpgrade, platformMaintenance } from './platform-maintenance';
-import { restoreOldThenLose } from './restore-history';
+import { loseRestoredEtcd, restoreOldThenLose } from './restore-history';
 import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
 import { overridePowerCycle, staffRestore } from './staff-actions';
 
@@ -92,6 +92,7 @@ const EPISODES = {
   fillProvider: toCluster(fillProvider),
   drainProvider,
   loseSite: toCluster(loseSite),
+  loseRestoredEtcd: toCluster(loseRestoredEtcd),
   rollHungPool: toCluster(rollHungPool),
   rollAtQuota: toCluster(rollAtQuota),
   pause: toCluster(HOLDS.pause),

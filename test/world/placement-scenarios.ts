@@ -115,4 +115,13 @@ export const PLACEMENT_SCENARIOS: readonly NamedScenario[] = [
       ],
     },
   },
+  {
+    name: 'A restore whose etcd was lost before it served never ended',
+    scenario: {
+      seed: 1,
+      lagMs: 60000,
+      clusters: [{ size: 'm', workers: 0 }],
+      incidents: [{ at: 400000, kind: 'loseRestoredEtcd', luck: 0 }],
+    },
+  },
 ];

@@ -1,10 +1,11 @@
 /** Incidents and invariants for the backups around a restore. */
 import { REBUILD_ACTOR } from '../../src/domain/planner/observe/etcd/observe-restore';
 import type { Row } from './database/match-row';
-import type { IncidentTarget, LivingCluster } from './incident-target';
+import { lasting, type IncidentTarget, type LivingCluster } from './incident-target';
 import type { Machine } from './universe/machine';
 import type { Action } from './universe/talos-api';
 import type { World } from './universe/world';
+import { identityOf } from './universe/world-secrets';
 
 const MINUTE = 60_000;
 
@@ -44,6 +45,32 @@ export async function restoreOldThenLose(
   };
   simulation.faultsUntil = Math.max(simulation.faultsUntil, world.clock.now + 21 * MINUTE);
   lose(20);
+}
+
+/** A tenant restores a backup, and the machine that has the restored etcd is destroyed before its API server is ready. */
+export function loseRestoredEtcd(simulation: IncidentTarget, { tenant, name }: LivingCluster): Promise<void> {
+  const { world, orders } = simulation;
+  const { clock, center } = world;
+  const end = lasting(simulation, 15 * MINUTE);
+  const askedAt = clock.now;
+  const watch = (): void => {
+    const cluster = world.clusterNamed(name);
+    const etcd = center.etcds.get(identityOf(cluster?.['id'] as string));
+    const [founder, ...others] = etcd?.voters ?? [];
+    const machine = center.machines.find(({ id }) => id === founder?.machineId);
+    const isRestored = (etcd?.restoredAt ?? 0) > askedAt && cluster?.['bootstrappedAt'] !== null;
+    if (isRestored && machine !== undefined && others.length === 0) {
+      world.note('fate', machine.ref);
+      Object.assign(machine, { exists: false, awayBecause: 'fate', lastFaultAt: clock.now });
+    } else if (!isRestored && cluster !== undefined && clock.now < end) {
+      clock.after(1_000, watch);
+    }
+  };
+  watch();
+  // Otherwise the API server is ready as soon as etcd is.
+  world.faultRates.lateParts = 1;
+  clock.after(end - clock.now, () => (world.faultRates.lateParts = 0));
+  return orders.restore(tenant, name);
 }
 
 export const RESTORE_INVARIANTS = {

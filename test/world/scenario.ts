@@ -56,6 +56,7 @@ const BACKED_UP: readonly IncidentKind[] = [
   'fillProvider',
   'drainProvider',
   'loseSite',
+  'loseRestoredEtcd',
 ];
 /** How often people look at what Quorate advises, once the faults have ended. */
 const ADVICE_EVERY_MS = 20 * MINUTE;

@@ -218,9 +218,11 @@ const STEP_INVARIANTS = {
   },
 
   reportsRestoresTruly: ({ center }, { type, target }, { cluster }) => {
-    const { restoredAt = -Infinity } = center.etcds.get(identityOf(cluster.id)) ?? {};
+    const etcd = center.etcds.get(identityOf(cluster.id));
+    const { restoredAt = -Infinity } = etcd ?? {};
+    const isLost = etcd?.isAvailable !== true;
     const wasRestored = restoredAt >= (cluster.restore?.at.getTime() ?? 0);
-    return (type === 'EndRestore' && !wasRestored) || (type === 'AbandonRestore' && wasRestored)
+    return (type === 'EndRestore' && !wasRestored) || (type === 'AbandonRestore' && wasRestored && !isLost)
       ? `${type} on ${target}, whose etcd was ${wasRestored ? '' : 'not '}restored`
       : undefined;
   },

@@ -10,6 +10,7 @@ import { step } from '../model/cluster-step';
 import { stayingMachines } from '../observe/etcd/leaving-machines';
 import { nodeNameOf } from '../../machines/reported-names';
 import { unwipedMachines } from '../observe/etcd/observe-restore';
+import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 import { CURRENT_CA_LIMIT_MS, whoLacksCurrentCa } from './await-current-ca';
 import { awaitUndoBackup } from './await-undo-backup';
 import { chooseKeptForRestore } from './keep-for-restore';
@@ -90,7 +91,7 @@ function planRestoreEnd(snapshot: ClusterSnapshot): Decision {
   );
   const living = new Set(machines.filter((m) => !m.gone).map(nodeNameOf));
   if (via === undefined) {
-    return NOTHING;
+    return planRestoreFailure(snapshot);
   }
   const lacking = whoLacksCurrentCa(snapshot, via);
   if (
@@ -105,4 +106,14 @@ function planRestoreEnd(snapshot: ClusterSnapshot): Decision {
     ...NOTHING,
     followUps: [step('EndRestore', cluster.name, 'the Kubernetes API is available again', fields)],
   };
+}
+
+/** A restore whose etcd is lost before it serves can never end, and would keep another from being requested. */
+function planRestoreFailure(snapshot: ClusterSnapshot): Decision {
+  const { cluster, now } = snapshot;
+  const { since = now } = detectQuorumLoss(snapshot) ?? {};
+  const because = 'the restored etcd lost its quorum before the Kubernetes API was available';
+  return now.getTime() - since.getTime() < LOST_AFTER_MS
+    ? NOTHING
+    : { ...NOTHING, followUps: [step('AbandonRestore', cluster.name, because, { isLost: true })] };
 }

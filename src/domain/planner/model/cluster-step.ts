@@ -145,8 +145,8 @@ export type ClusterStep =
         readonly lacksCa?: string;
       }
     >
-  /** Ends a restore that restored nothing, because the new machines joined the previous etcd. */
-  | Of<'AbandonRestore'>
+  /** Ends a restore that restored nothing, because the new machines joined the previous etcd or the restored one `isLost`. */
+  | Of<'AbandonRestore', { readonly isLost?: true }>
   /** Ends a platform operator's restore that has wiped nothing yet. It changes only records, so no hold stops it. */
   | Of<'WithdrawRestore'>
   /** Starts a CA rotation and records its number of phases. */

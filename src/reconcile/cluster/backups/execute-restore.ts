@@ -212,12 +212,14 @@ export async function endRestore(
 /** Ends a restore that did not happen, and backs up the data that the cluster has kept. */
 export async function abandonRestore(
   { store, now }: StepTools,
-  { because }: StepOf<'AbandonRestore'>,
+  { because, isLost }: StepOf<'AbandonRestore'>,
   { cluster }: ClusterRows,
   lease: Lease,
 ): Promise<void> {
   const outcome = cluster.restore?.mayHaveEnded ? 'the restore was dropped' : 'the backup was not restored';
-  const message = `${outcome}, and the cluster keeps its data: ${because}`;
+  const message = isLost
+    ? `the restore failed, and must be requested again: ${because}`
+    : `${outcome}, and the cluster keeps its data: ${because}`;
   await store.askForBackup(lease, cluster, 'schedule', now());
   await store
     .withEvent({ type: 'Warning', reason: 'RestoreAbandoned', message })

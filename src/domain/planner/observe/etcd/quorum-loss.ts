@@ -29,10 +29,10 @@ export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
   if (!membership.known && membership.reason === 'members-disagree') {
     return undefined;
   }
-  // Without an etcd member list, every configured control-plane machine counts as a voter.
+  // Without an etcd member list, every configured control-plane machine counts as a voter, unless it waits to join.
   const voters = membership.known
     ? votersOf(membership.members).map(({ machineId }) => snapshot.machines.find((m) => m.id === machineId))
-    : snapshot.machines.filter((m) => m.setId === set.id && hasConfig(m));
+    : snapshot.machines.filter((m) => m.setId === set.id && hasConfig(m) && !waitsToJoin(m));
   const times = voters.flatMap((machine) => lostSince(snapshot, machine) ?? []);
   const quorum = quorumOf(voters.length);
   // A voter that was heard from recently may only be slow, and the silent ones may then be part of its quorum.
@@ -43,6 +43,13 @@ export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
     ? { voters: voters.length, lost: times.length, quorum, since: new Date(Math.max(...times)) }
     : undefined;
 }
+
+/** It answers, has not been healthy since its installation or wipe, and its etcd has not started. */
+const waitsToJoin = ({ facts, history }: MachineView): boolean =>
+  facts?.contact === 'configured' &&
+  facts.etcd === undefined &&
+  facts.services?.['etcd']?.state === 'Preparing' &&
+  (history.healthyAt === undefined || history.milestones !== undefined);
 
 function lostSince({ now }: ClusterSnapshot, machine: MachineView | undefined): number | undefined {
   const isLost =
