@@ -79,6 +79,7 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'CreateProvider',
     'PointAlias',
     'PutKubernetesRelease',
+    'PutSize',
     'RestoreRelease',
     'SetDeletionProtection',
     'SetSizeRetired',
@@ -89,7 +90,7 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'DeleteMachineClass',
     'DeleteOfferedClass',
     'DeleteProvider',
-    'PutSize',
+    'DeleteTenantProvider',
     'RemoveMachine',
   ],
   'It only delays or ends work that has not begun, and a run draws every time for that work.': [
