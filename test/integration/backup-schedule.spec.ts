@@ -1,7 +1,7 @@
 /** What the database records of backups: their interval, their failures, and the history that each belongs to. */
 import { DomainError } from '../../src/domain/shared/errors';
 import { abandonHistory } from '../../src/database/statements/backup-status';
-import { beginRestore } from '../../src/database/statements/write-restore';
+import { askForBackup, beginRestore } from '../../src/database/statements/write-restore';
 import { backupFrom } from '../../src/database/statements/json-columns';
 import type { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
@@ -149,4 +149,19 @@ describe('after a restore', () => {
     expect(await claim(id)).toBeUndefined();
     expect([await inHistory(id), await world.faults(id)]).toEqual([[backupId], []]);
   });
+});
+
+test('a request that follows the one for a minor upgrade leaves the backup its longer retention', async () => {
+  const id = await addCluster();
+  const cluster = await world.prisma.cluster.findUniqueOrThrow({ where: { id } });
+  await askForBackup(world.prisma, cluster, 'minor-upgrade', world.now());
+  await askForBackup(world.prisma, cluster, 'request', world.now());
+  await backUp(id);
+  await askForBackup(world.prisma, cluster, 'request', world.now());
+  await backUp(id);
+  const backups = await world.prisma.etcdBackup.findMany({
+    where: { clusterId: id },
+    orderBy: { takenAt: 'asc' },
+  });
+  expect(backups.map(({ reason }) => reason)).toEqual(['minor-upgrade', 'request']);
 });

@@ -191,6 +191,7 @@ export const INVARIANTS = {
     const older = world.center.machines.filter(
       (other) =>
         other.exists &&
+        !other.isAbandoned &&
         other.clusterId === machine.clusterId &&
         other.kubernetes.versions.apiServer !== undefined &&
         isLower(minorOf(other.kubernetes.versions.apiServer), minorOf(kubelet)),

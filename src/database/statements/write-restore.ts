@@ -26,7 +26,12 @@ export async function askForBackup(
   await tx.backupSchedule.upsert({
     where: { clusterId },
     create: { clusterId, tenantId, clusterName, ...turn },
-    update: turn,
+    update: { dueAt: at },
+  });
+  // One backup answers all requests, and the one before a minor upgrade is kept longer than a requested one.
+  await tx.backupSchedule.updateMany({
+    where: { clusterId, ...(reason === 'request' && { reason: { not: 'minor-upgrade' } }) },
+    data: { reason },
   });
   await tx.$executeRaw`
     UPDATE clusters SET backup = coalesce(backup, '{"failures": 0}') || jsonb_build_object('askedAt', ${at.toISOString()}::text)

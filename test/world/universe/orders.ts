@@ -79,16 +79,16 @@ export class Orders {
   ): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       const spec = revise(cluster.spec);
-      if (platform === undefined && changesMachines(cluster.spec, spec)) {
-        this.asked(name);
-        await this.clusters.requestChanges(tx, cluster.id);
-      }
       const terms = { unprotectedUpgrade: true, upgradeHold: null };
       const changed = await this.clusters.update(tx, cluster.id, {
         ...writeOf(spec),
         maintenance: recordChange(cluster.maintenance, [cluster.spec, spec], platform, new Date()),
         ...terms,
       });
+      if (platform === undefined && changesMachines(cluster.spec, spec)) {
+        this.asked(name);
+        await this.clusters.requestChanges(tx, cluster.id, true);
+      }
       await this.operations.start(tx, changed, 'update', 'tenant');
     });
   }
