@@ -83,6 +83,11 @@ describe('a machine that survives its site', () => {
 
   test.each<[string, SnapshotBuilder, string[]]>([
     ['is shut down for a restore', survivor().with(begun), ['ShutDownMachine a']],
+    [
+      'is not wiped as a deletion begins',
+      survivor().with({ deleteRequestedAt: ago(0) }),
+      ['BeginTeardown demo'],
+    ],
     ['is shut down for a deletion', survivor().with(deleting), ['ShutDownMachine a']],
     ['is not wiped while it shuts down', survivor().with(begun).marked('a', tried(5_000, 5_000)), []],
     [

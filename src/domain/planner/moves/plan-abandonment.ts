@@ -31,6 +31,11 @@ interface Unneeded {
 }
 
 export function abandonLostMachines(snapshot: ClusterSnapshot): ClusterStep | undefined {
+  const { deleteRequestedAt, teardownStartedAt } = snapshot.cluster;
+  // A deletion first takes its final backup.
+  if (deleteRequestedAt !== undefined && teardownStartedAt === undefined) {
+    return undefined;
+  }
   const unneeded = findUnneeded(snapshot);
   const running = unneeded.flatMap(({ machine }) => (machine && mayRun(snapshot, machine) ? machine : []));
   const unstoppable = running.filter((machine) => isUnstoppable(snapshot, machine));
@@ -103,10 +108,8 @@ function isUnneeded(
 
 /** A requested restore has verified its backup once it has begun. */
 function isDiscardingEtcd({ cluster }: ClusterSnapshot): boolean {
-  const { restore, bootstrappedAt, deleteRequestedAt, teardownStartedAt } = cluster;
-  return deleteRequestedAt === undefined
-    ? restore?.begunAt !== undefined && bootstrappedAt === undefined
-    : teardownStartedAt !== undefined;
+  const { restore, bootstrappedAt, deleteRequestedAt } = cluster;
+  return deleteRequestedAt !== undefined || (restore?.begunAt !== undefined && bootstrappedAt === undefined);
 }
 
 /** A machine in maintenance mode runs nothing of the cluster, unless it has just accepted a config. */
