@@ -412,3 +412,42 @@ test.each<[Kind, string]>([
     { message: `fleet upgrade ${id} to ${target}: it failed` },
   ]);
 });
+
+describe("a target whose machines overlap the cluster's subnets", () => {
+  const OVERLAP = 'the Service subnet 10.96.0.0/12 contains the address of a machine of rack-two';
+  const addMachine = (address: string, dependsOn: string[] = []) =>
+    api.sql.query(
+      `INSERT INTO machines (id, tenant_id, provider_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, facts)
+       SELECT gen_random_uuid(), tenant_id, id, 'vm', 'a:1', 'a:2', $1 FROM providers WHERE name = 'rack-two'`,
+      [{ contact: 'maintenance', network: { addresses: [address], dependsOn } }],
+    );
+  const move = (query = '') =>
+    asOperator('POST', `tenants/acme/clusters/shop:move${query}`, { to: 'rack-two', reason: REASON });
+  afterEach(() => api.sql.query(`DELETE FROM machines WHERE provider_machine_ref = 'vm'`));
+
+  test('a move is refused if no address is left', async () => {
+    await addMachine('10.100.0.5');
+    expect((await move()).body).toMatchObject({
+      code: 'ACTION_REFUSED',
+      detail: expect.stringContaining(OVERLAP),
+    });
+    expect(await cluster()).toEqual(UNCHANGED);
+  });
+
+  test('the preview of a move warns of a name server inside a subnet', async () => {
+    await addMachine('192.0.2.5', ['10.100.0.53']);
+    expect(JSON.stringify((await move('?dryRun=true')).body)).toMatch(/name server of a machine of rack-two/);
+  });
+
+  test.each(['drain', 'lostSite'] as const)(
+    '%s leaves the cluster alone, and tells only the operator why',
+    async (kind) => {
+      await addMachine('10.100.0.5');
+      await START[kind]();
+      await runJob();
+      expect(await member()).toContain(OVERLAP);
+      expect(await cluster()).toEqual(UNCHANGED);
+      expect((await tenantEvents()).join()).not.toMatch(/subnet|rack-two/);
+    },
+  );
+});

@@ -33,7 +33,7 @@ export type ClusterStart =
     }
   | { readonly type: 'override-window' }
   | { readonly type: 'move'; readonly to: string; readonly overridesWindow: boolean }
-  | { readonly type: 'restore'; readonly backupId: string; readonly reason: string };
+  | { readonly type: 'restore'; readonly to: string; readonly backupId: string; readonly reason: string };
 
 export interface TenantNotices {
   readonly planned: (start: Date, now: Date) => string;
@@ -162,6 +162,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     beginsEarly: () => false,
     start: ({ newestBackupId }) => ({
       type: 'restore',
+      to: drain.to,
       backupId: newestBackupId ?? '',
       // The tenant reads this reason, and the operator's own may name a provider.
       reason: 'the infrastructure of the control plane is lost',

@@ -1,8 +1,9 @@
 /** Compares a template's subnets with the addresses of the machines that its sets are likely to get. */
-import type { MachineSetSpec } from '../clusters/cluster-spec';
+import type { ClusterSpec, MachineSetSpec } from '../clusters/cluster-spec';
 import { setPath } from '../clusters/set-path';
-import type { Violation } from '../shared/errors';
-import { networkOf, type TargetNetwork } from './configured-networks';
+import type { Consequence } from '../preview/list-consequences';
+import { DomainError, type Violation } from '../shared/errors';
+import { listNetworks, networkOf, type TargetNetwork } from './configured-networks';
 import { describeOverlap, findOverlap, type KnownNetwork, type Overlap } from './subnet-overlap';
 
 export interface KnownMachine extends KnownNetwork {
@@ -32,3 +33,22 @@ export const overlapViolation = (set: MachineSetSpec, overlap: Overlap): Violati
   reason: `T${describeOverlap(overlap, 'a machine for this set').slice(1)}.`,
   remedy: `Before the cluster first starts, choose another range in cluster.network.${overlap.field} of a Cluster patch.`,
 });
+
+/** Warns of an overlap at the provider to which a control plane moves. Throws ACTION_REFUSED if it could not start there. */
+export function reviewTarget(
+  spec: ClusterSpec,
+  provider: string,
+  machines: readonly KnownMachine[],
+): Consequence[] {
+  const overlap = findSetOverlap(spec.controlPlane, machines, listNetworks(spec));
+  if (overlap === undefined) {
+    return [];
+  }
+  const what = describeOverlap(overlap, `a machine of ${provider}`);
+  if (overlap.isFatal) {
+    throw new DomainError('refused', 'ACTION_REFUSED', what, {
+      help: 'Choose a provider whose addresses are outside that subnet.',
+    });
+  }
+  return [{ what: `${what}, so the control plane may not work there`, destructive: false }];
+}

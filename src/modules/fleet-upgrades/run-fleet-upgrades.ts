@@ -5,6 +5,7 @@ import type { MemberChange } from '../../domain/fleet-upgrades/fleet-member';
 import { planFleetUpgrade, type FleetUpgradePlan } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { rulesOf, type ClusterStart } from '../../domain/fleet-upgrades/rollout-rules';
 import { DomainError } from '../../domain/shared/errors';
+import { MoveTargets } from '../moves/move-targets';
 import { MoveControlPlane } from '../moves/move.command';
 import { RestoreCluster } from '../clusters/commands/restore-cluster.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
@@ -43,6 +44,7 @@ export class FleetUpgradeRunner {
     private readonly patches: PatchUpgrades,
     private readonly notices: MaintenanceNotices,
     private readonly waitingWork: WaitingWork,
+    private readonly targets: MoveTargets,
   ) {}
 
   async poll(now: Date, signal?: AbortSignal): Promise<void> {
@@ -142,7 +144,7 @@ export class FleetUpgradeRunner {
     return changes;
   }
 
-  private execute(
+  private async execute(
     start: ClusterStart,
     { tenantId: platformId, reason }: ClaimedFleetUpgrade,
     invocation: Invocation,
@@ -170,6 +172,7 @@ export class FleetUpgradeRunner {
         return this.commands.execute(new MoveControlPlane(invocation, OPERATOR, platformId, request));
       }
       case 'restore': {
+        await this.targets.admit(invocation.tenantId, cluster, start.to);
         const input = { backup: start.backupId, reason: start.reason };
         return this.commands.execute(new RestoreCluster(invocation, OPERATOR, platformId, target, input));
       }

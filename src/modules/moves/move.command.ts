@@ -13,6 +13,7 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { refuse } from '../clusters/evaluate-cluster-actions';
 import { existing } from '../clusters/existing-cluster';
 import { OperatorNotices } from '../clusters/operator-notices';
+import { MoveTargets } from './move-targets';
 
 export interface MoveRequest {
   readonly cluster: string;
@@ -40,6 +41,7 @@ export class MoveControlPlaneHandler implements ICommandHandler<MoveControlPlane
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly placements: PlacementRepository,
+    private readonly targets: MoveTargets,
     private readonly notices: OperatorNotices,
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
@@ -75,7 +77,10 @@ export class MoveControlPlaneHandler implements ICommandHandler<MoveControlPlane
     const target = await this.placements.use(tx, to);
     admitControlPlanes(target);
     const at = new Date();
-    const consequences = previewMove(cluster, { to, overridesWindow }, at);
+    const consequences = [
+      ...(await this.targets.review(cluster.spec, to)),
+      ...previewMove(cluster, { to, overridesWindow }, at),
+    ];
     if (!request.isDryRun) {
       const move = {
         providerId: target.id,

@@ -2,8 +2,10 @@ import { Module } from '@nestjs/common';
 import { ClustersModule } from '../clusters/clusters.module';
 import { FleetUpgradeRunRepository } from '../fleet-upgrades/fleet-upgrade-run.repository';
 import { FleetUpgradeRepository } from '../fleet-upgrades/fleet-upgrade.repository';
+import { MachineNetworkRepository } from '../providers/machine-network.repository';
 import { PlacementRepository } from '../providers/placement.repository';
 import { DeclareProviderLostHandler, WithdrawProviderLossHandler } from './lost-site.command';
+import { MoveTargets } from './move-targets';
 import { MoveControlPlaneHandler } from './move.command';
 import { MovesController } from './moves.controller';
 
@@ -14,10 +16,13 @@ import { MovesController } from './moves.controller';
   providers: [
     FleetUpgradeRepository,
     FleetUpgradeRunRepository,
+    MachineNetworkRepository,
     PlacementRepository,
+    MoveTargets,
     MoveControlPlaneHandler,
     DeclareProviderLostHandler,
     WithdrawProviderLossHandler,
   ],
+  exports: [MoveTargets],
 })
 export class MovesModule {}

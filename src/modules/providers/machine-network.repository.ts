@@ -52,8 +52,9 @@ export class MachineNetworkRepository {
     return found;
   }
 
-  ofProvider(providerId: string): Promise<KnownMachine[]> {
-    return this.read(Prisma.sql`m.provider_id = ${providerId}::uuid`);
+  /** A sample of the machines of the platform's provider with this name. */
+  ofProvider(name: string): Promise<KnownMachine[]> {
+    return this.read(Prisma.sql`m.provider_id IN (SELECT id FROM providers WHERE hidden AND name = ${name})`);
   }
 
   private ofAlias(alias: string): Promise<KnownMachine[]> {

@@ -107,6 +107,11 @@ describe('a running move', () => {
       ['halted'],
     ],
     [
+      "halts without a config when the new machine's address is inside the Service subnet",
+      moving('running').machine('n', 'maintenance').seen('n', network('10.100.0.2')),
+      ['halted'],
+    ],
+    [
       'configures a new machine that has its own address',
       moving('running')
         .seen('b', network('10.0.0.2'))

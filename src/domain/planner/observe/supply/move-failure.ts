@@ -1,4 +1,5 @@
 /** Why a move cannot go on. Every phase has a time limit. The messages are for operators. */
+import { describeOverlap } from '../../../network/subnet-overlap';
 import { MINUTE_MS } from '../../../shared/units';
 import {
   machinesByRequest,
@@ -10,6 +11,7 @@ import type { MoveView } from '../../model/move-view';
 import { isVoter, leavingMachines, stayingMachines } from '../etcd/leaving-machines';
 import { observeMembership } from '../etcd/observe-membership';
 import { hasTimedOut } from '../health/has-timed-out';
+import { subnetOverlapOf } from '../health/observe-subnets';
 import { clashingAddress, controlPlaneRequests, servesWorkers } from './observe-move';
 import { isProviderOffline } from './observe-requests';
 
@@ -37,12 +39,15 @@ export function findMoveFailure(snapshot: ClusterSnapshot, move: MoveView): Move
   const isOverdue: IsOverdue = (at, limitMs) =>
     at !== undefined && hasTimedOut(snapshot, at > since ? at : since, limitMs);
   const machines = machinesByRequest(snapshot);
-  const [message] = controlPlaneRequests(snapshot)
-    .filter(({ isElsewhere }) => isElsewhere !== true)
-    .flatMap((request) => {
-      const machine = machines.get(request.id);
-      return (machine ? whyNoMember(snapshot, machine, isOverdue) : whyNoMachine(request, isOverdue)) ?? [];
-    });
+  const requests = controlPlaneRequests(snapshot).filter(({ isElsewhere }) => isElsewhere !== true);
+  const [overlap] = requests.flatMap(({ id }) => findAddressless(snapshot, machines.get(id)) ?? []);
+  if (overlap !== undefined) {
+    return overlap;
+  }
+  const [message] = requests.flatMap((request) => {
+    const machine = machines.get(request.id);
+    return (machine ? whyNoMember(snapshot, machine, isOverdue) : whyNoMachine(request, isOverdue)) ?? [];
+  });
   if (message !== undefined) {
     return { message };
   }
@@ -51,6 +56,20 @@ export function findMoveFailure(snapshot: ClusterSnapshot, move: MoveView): Move
   }
   const isStalled = isOverdue(lastProgressOf(snapshot), PHASE_LIMIT_MS);
   return findProtected(snapshot) ?? (isStalled ? describeStall(snapshot) : undefined);
+}
+
+/** A machine whose address is inside the cluster's subnets gets no config. Other clusters may still fit its site. */
+function findAddressless(
+  snapshot: ClusterSnapshot,
+  machine: MachineView | undefined,
+): MoveFailure | undefined {
+  if (machine === undefined || machine.configAppliedAt !== undefined) {
+    return undefined;
+  }
+  const overlap = subnetOverlapOf(snapshot, machine);
+  return overlap?.isFatal
+    ? { message: describeOverlap(overlap, machine.hostname), isTenantCause: true }
+    : undefined;
 }
 
 function whyNoMachine(request: MachineRequestView, isOverdue: IsOverdue): string | undefined {
