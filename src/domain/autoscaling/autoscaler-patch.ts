@@ -7,7 +7,7 @@
  */
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { MANAGED_PATCH_WEIGHT } from '../patch/managed-patches';
-import { AUTOSCALER, autoscalerPodSpec } from './autoscaler-pod';
+import { AUTOSCALER, autoscalerPodSpec, EARLIER_RELEASES } from './autoscaler-pod';
 
 export interface AutoscalerPlacement {
   /** The provider gateway's host:port. */
@@ -16,6 +16,8 @@ export interface AutoscalerPlacement {
   readonly kubernetesVersion: string;
   /** Without hidden nodes, a Deployment runs the autoscaler. */
   readonly hiddenNodes: boolean;
+  /** The cluster lacks the staged fix `updatesAutoscaler`. */
+  readonly keepsEarlierRelease?: boolean;
   /** The autoscaler reads its CA only at start, so each phase of a CA rotation replaces the pod. */
   readonly secretsRevision: number;
   /** How often the provider gateway's CA was replaced, if ever. Each time changes the files and the pod. */
@@ -65,6 +67,7 @@ export function autoscalerPatch({
   address,
   kubernetesVersion,
   hiddenNodes,
+  keepsEarlierRelease = false,
   secretsRevision,
   providerCaRevision,
   abandonments,
@@ -96,7 +99,8 @@ export function autoscalerPatch({
     ...(abandonments !== undefined && { 'quorate.dev/abandonments': String(abandonments) }),
   };
   const metadata = { name: AUTOSCALER.name, namespace: AUTOSCALER.namespace, annotations };
-  const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: autoscalerPodSpec(kubernetesVersion) };
+  const spec = autoscalerPodSpec(kubernetesVersion, keepsEarlierRelease ? EARLIER_RELEASES : undefined);
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec };
   const documents = hiddenNodes ? [{ machine: { pods: [pod] } }, files] : [files];
   const content = documents.map((document) => JSON.stringify(document)).join('\n---\n');
   return { name: NAME, weight: MANAGED_PATCH_WEIGHT, origin: 'managed', content };

@@ -19,8 +19,18 @@ const HEALTH_PORT = 8138;
 export const AUTOSCALER_REPOSITORY = 'registry.k8s.io/autoscaling/cluster-autoscaler';
 export const OLDEST_MINOR = '1.30';
 
-/** One release for each Kubernetes minor version, oldest first. Changing one rolls it out to the clusters that use it. */
-const RELEASES = ['1.30.7', '1.31.5', '1.32.7', '1.33.6', '1.34.3', '1.35.2', '1.36.1'] as const;
+/** What static pods run until their cluster has the staged fix `updatesAutoscaler`. */
+export const EARLIER_RELEASES = [
+  '1.30.7',
+  '1.31.5',
+  '1.32.7',
+  '1.33.6',
+  '1.34.3',
+  '1.35.2',
+  '1.36.1',
+] as const;
+/** One release for each Kubernetes minor version, oldest first. A change needs a staged fix, because it changes configs. */
+const RELEASES: readonly string[] = [...EARLIER_RELEASES, '1.37.0'];
 
 const imageOf = (release: string | undefined): string => `${AUTOSCALER_REPOSITORY}:v${release}`;
 /** @public tools/list-images.mjs prints them. */
@@ -31,9 +41,9 @@ export const isTooOldForAutoscaler = (kubernetesVersion: string): boolean =>
   compareVersions(`${minorOf(kubernetesVersion)}.0`, `${OLDEST_MINOR}.0`) < 0;
 
 /** A minor version without a release of its own gets the nearest one. */
-function imageFor(kubernetesVersion: string): string {
+function imageFor(kubernetesVersion: string, releases: readonly string[]): string {
   const minor = `${minorOf(kubernetesVersion)}.0`;
-  const release = RELEASES.find((one) => compareVersions(one, minor) >= 0) ?? RELEASES.at(-1);
+  const release = releases.find((one) => compareVersions(one, minor) >= 0) ?? releases.at(-1);
   return imageOf(release);
 }
 
@@ -53,7 +63,10 @@ const FLAGS = toFlags({
   'max-failing-time': '5m',
 });
 
-export const autoscalerPodSpec = (kubernetesVersion: string): object => ({
+export const autoscalerPodSpec = (
+  kubernetesVersion: string,
+  releases: readonly string[] = RELEASES,
+): object => ({
   hostNetwork: true,
   dnsPolicy: 'Default',
   automountServiceAccountToken: false,
@@ -61,7 +74,7 @@ export const autoscalerPodSpec = (kubernetesVersion: string): object => ({
   containers: [
     {
       name: AUTOSCALER.container,
-      image: imageFor(kubernetesVersion),
+      image: imageFor(kubernetesVersion, releases),
       command: ['/cluster-autoscaler'],
       args: FLAGS,
       env: [{ name: 'GOMEMLIMIT', value: '400MiB' }],

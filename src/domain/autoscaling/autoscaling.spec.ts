@@ -79,7 +79,8 @@ test("the template Node has the labels, taints and pod limit of the pool's kubel
 test.each([
   ['1.30.0', '1.30'],
   ['1.34.9', '1.34'],
-  ['1.99.0', '1.36'],
+  ['1.36.8', '1.36'],
+  ['1.99.0', '1.37'],
 ])('Kubernetes %s runs cluster-autoscaler %s', (version, minor) => {
   expect(JSON.stringify(autoscalerPodSpec(version))).toContain(`cluster-autoscaler:v${minor}.`);
 });

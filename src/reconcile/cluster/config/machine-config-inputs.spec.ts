@@ -62,6 +62,18 @@ it.each([
   expect(hashOf({ providerCaRevision: 1 }) !== hashOf({})).toBe(changes);
 });
 
+it.each([
+  [2, '1.36.1'],
+  [3, '1.37.0'],
+])('Kubernetes 1.37 with platform revision %d runs the autoscaler %s', (revision, release) => {
+  const source = { kind: 'class', className: 'small', size: 0, autoscale: { min: 0, max: 1 } } as const;
+  const workers = [{ ...A_SPEC.controlPlane, role: 'worker', source } as const];
+  const spec = { ...A_SPEC, talosVersion: '1.14.7', kubernetesVersion: '1.37.0', workers };
+  const rows = clusterRows({ cluster: { spec, hiddenNodes: true, platformConfig: { revision } } });
+  const { patches } = machineConfigInput(rows, set, machine, settings);
+  expect(JSON.stringify(patches)).toContain(`cluster-autoscaler:v${release}`);
+});
+
 it('applies provider patches in name order', () => {
   const patch = (name: string) => ({ name, weight: 600, origin: 'provider' as const });
   expect(inputOf([patch('b'), patch('a')]).patches.map(({ name }) => name)).toEqual(['a', 'b']);

@@ -226,6 +226,7 @@ const placementOf = (
   kubernetesVersion:
     kubernetesOf(rows, 'control-plane', machine).versions.apiServer ?? rows.cluster.spec.kubernetesVersion,
   hiddenNodes: rows.cluster.hiddenNodes,
+  keepsEarlierRelease: !hasFix('updatesAutoscaler', rows.cluster),
   secretsRevision: rows.cluster.secretsRevision,
   providerCaRevision: rows.cluster.providerCaRevision,
   abandonments: rows.cluster.abandoned?.times,
