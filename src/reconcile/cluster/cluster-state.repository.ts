@@ -45,7 +45,7 @@ import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-vie
 
 export interface Reissue {
   readonly requestId: string;
-  /** How many active requests the set has. */
+  /** How many active requests the set is to have. */
   readonly alive: number;
   readonly at: Date;
 }

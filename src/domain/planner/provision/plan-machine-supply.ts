@@ -137,12 +137,12 @@ function planGrowth(snapshot: ClusterSnapshot, set: MachineSetView, requestSetId
 const waitsForRoom = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
   maxSurgeOf(set) === 0 && !mayRemoveFirst(snapshot, set);
 
-/** Requests without a machine follow a change of the control plane's provider. A surplus one is removed instead. */
+/** Requests without a machine follow a change of the control plane's provider. A surplus one gets no successor. */
 function planReissues(snapshot: ClusterSnapshot, set: MachineSetView): ClusterStep[] {
-  const alive = aliveRequests(snapshot, set.id).length;
-  if (set.role !== 'control-plane' || alive > wantedMembers(snapshot, set)) {
+  if (set.role !== 'control-plane') {
     return [];
   }
+  const alive = Math.min(aliveRequests(snapshot, set.id).length, wantedMembers(snapshot, set));
   return misplacedRequests(snapshot).map(({ id: requestId, name }) =>
     step('ReissueRequest', name, 'the machine is requested again', { requestId, setId: set.id, alive }),
   );
