@@ -22,7 +22,7 @@ export function describeLinkFailover(clusters: readonly Cluster[], platform: () 
     );
 
   beforeAll(async () => {
-    await platform().killLink();
+    await platform().killRole('link');
     replicas = await startReplicas(platform());
   });
 

@@ -8,6 +8,7 @@ import { LINK_NETWORK, LINK_PORTS, LINK_SERVER } from '../../src/domain/link/lin
 import { METRICS_SERVER_IMAGE } from '../../src/domain/metrics-server/metrics-server-manifest';
 import { WEB_MANIFESTS, WEB_PATH } from '../talos/agent-mode/web-manifests';
 import { describeAuthorizedNetworks } from './authorized-networks';
+import { describeDirectRoutes } from './direct-routes';
 import { describeLinkFailover } from './link-failover';
 import { startCloud } from './support/cloud';
 import { Cluster } from './support/cluster';
@@ -66,7 +67,7 @@ beforeAll(async () => {
   const all = [...hosts, ...checked.map(({ neighbour }) => neighbour)];
   await startCloud(all, (ref) => (ref.includes(hidden.name) ? hidden : registered).controlPlane);
   [platform] = await Promise.all([Platform.start(), ...all.map((host) => host.start())]);
-  await platform.startLink();
+  await platform.startRole('link');
   await hidden.worker.blockUdp();
 });
 
@@ -246,7 +247,7 @@ test('after SIGKILL of the link role, no machine is replaced and all return by t
   const keys = (): Promise<string[]> =>
     Promise.all(hosts.map((host) => host.sh('wg show siderolink public-key')));
   const before = [await inventory(), await keys()];
-  await platform.killLink();
+  await platform.killRole('link');
   // A new spec with no effect, so that Quorate probes the machines now.
   await hidden.sync({ metricsServer: true, konnectivity: true });
   await eventually(async () => {
@@ -255,7 +256,7 @@ test('after SIGKILL of the link role, no machine is replaced and all return by t
     );
     expect(JSON.stringify(explanations)).toContain('link service is down');
   });
-  await platform.startLink();
+  await platform.startRole('link');
   for (const cluster of clusters) {
     await expectApiAccess(cluster);
     await expectConditions(cluster, 'Ready', 'WorkersReady', 'KonnectivityReady');
@@ -300,6 +301,8 @@ test('without any agent the verdict is at-risk and asks the tenant, and it recov
   await expectVerdict({ status: 'available' });
   await hidden.kubectl('delete validatingwebhookconfiguration policy');
 });
+
+describe('direct routes', () => describeDirectRoutes(hidden, () => platform));
 
 if (IS_LONG) {
   describe('authorized networks', () => describeAuthorizedNetworks(hidden, () => platform));

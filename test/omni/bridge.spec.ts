@@ -84,7 +84,7 @@ function join(token: string, machineId?: string): Promise<unknown> {
 beforeAll(async () => {
   await cloud.start();
   platform = await Platform.start();
-  await platform.startLink();
+  await platform.startRole('link');
   const { installation } = platform;
   const { joinTokens } = JSON.parse(readFileSync(`${installation.dir}/secrets.json`, 'utf8')) as {
     joinTokens: { platform: string };

@@ -445,7 +445,7 @@ const SUITES = [
       'src/simulator/link/',
       'src/domain/metrics-server/',
     ],
-    seconds: 540,
+    seconds: 900,
     load: 'alone',
     soak: true,
   },

@@ -24,6 +24,11 @@ const PROVIDERS = Prisma.sql`
           SELECT provider_id FROM machine_requests WHERE tenant_id = rs.tenant_id AND request_set_id = rs.id AND abandoned_at IS NULL)
         WHERE s.tenant_id = c.tenant_id AND s.cluster_id = c.id AND s.source_kind = 'managed')`;
 
+const PROBES = Prisma.sql`
+  SELECT jsonb_build_object('latestAt', max(x.facts_at),
+                            'resumedAt', max(greatest(x.history ->> 'resumedAt', x.history ->> 'linkOutageAt')))
+  FROM machines x WHERE x.cluster_id = c.id AND x.gone_at IS NULL`;
+
 /** What a fleet upgrade needs to know of the cluster `c` of its member `m`, as JSON. */
 export const MEMBER_CLUSTER = Prisma.sql`
   jsonb_build_object(
@@ -42,7 +47,9 @@ export const MEMBER_CLUSTER = Prisma.sql`
       AND c.health_checks @> '{"results": [{"state": "failed"}]}', false),
     'failedOn', CASE WHEN c.stuck <> '[]' THEN (${FAILED_ON}) END,
     'remainingWorkers', CASE WHEN m.state = 'Upgrading' THEN ${REMAINING_WORKERS} END,
+    'probes', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${PROBES}) END,
     'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
       'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
     'conditions', jsonb_path_query_array(c.conditions,
-      '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate" || @.type == "ConfigUpToDate")'))`;
+      '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate" || @.type == "ConfigUpToDate"
+               || @.type == "KonnectivityUpToDate" || @.type == "KonnectivityReady")'))`;

@@ -1,5 +1,6 @@
 /** The README of an export. Tests run its commands as they are written. */
 import { AUTOSCALER } from '../autoscaling/autoscaler-pod';
+import { MEMBERS_CONFIG_MAP } from '../konnectivity/agent-manifests';
 import { DNS_DAEMON_SET } from '../konnectivity/node-local-dns';
 import { AGENT } from '../konnectivity/konnectivity';
 import { formatTime } from '../shared/format-time';
@@ -103,7 +104,7 @@ kubectl -n kube-system delete configmap extension-apiserver-authentication
 kubectl delete --ignore-not-found clusterrolebinding/quorate:cluster-admins clusterrolebinding/quorate:viewers \\
   clusterrole/quorate:viewer endpointslice/kubernetes-ipv6 endpoints/kubernetes
 kubectl -n ${AGENT.namespace} delete --ignore-not-found daemonset/${AGENT.name} \\
-  daemonset/${AGENT.name}-control-plane serviceaccount/${AGENT.name}
+  daemonset/${AGENT.name}-control-plane serviceaccount/${AGENT.name} configmap/${MEMBERS_CONFIG_MAP.name}
 kubectl -n ${AUTOSCALER.namespace} delete --ignore-not-found deployment/${AUTOSCALER.name}
 kubectl -n ${AUTOSCALER.namespace} delete --ignore-not-found clusterrolebinding,clusterrole,rolebinding,role ${AUTOSCALER.user}
 if kubectl -n kube-system delete --ignore-not-found daemonset/${DNS_DAEMON_SET.name} | grep deleted; then

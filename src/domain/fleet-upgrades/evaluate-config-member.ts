@@ -7,6 +7,7 @@ import { DEFERRALS } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 import {
   hasOwnChange,
+  hasSettled,
   hasTenantCause,
   isBlockedByWebhook,
   isLongDegraded,
@@ -20,6 +21,8 @@ import { ANOTHER_CHANGE } from './member-waits';
 
 /** A config that cuts a machine off is never rolled back. Rebooting five machines in turn takes less than this. */
 const UNREADY_LIMIT_MS = 30 * 60_000;
+/** An agent that pulls its images and starts takes less than this. */
+const AGENT_LIMIT_MS = 10 * 60_000;
 /** A cluster that takes this long makes room for others. */
 const STALLED_MS = 60 * 60_000;
 
@@ -51,7 +54,7 @@ export const isFree = (cluster: MemberCluster): boolean =>
   cluster.isRotating !== true &&
   readyOf(cluster)?.reason !== 'NoSpace' &&
   !isBlockedByWebhook(cluster) &&
-  pending(cluster).every(({ reason }) => reason === 'Locked');
+  pending(cluster).every(isHeldByTenant);
 
 export const whyConfigWaits = (cluster: MemberCluster): string | undefined =>
   isFree(cluster) ? undefined : (cluster.held ?? ANOTHER_CHANGE);
@@ -71,7 +74,9 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   const unreadyMs = becameUnready(cluster)
     ? now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '')
     : 0;
-  const isUnhealthy = unreadyMs >= UNREADY_LIMIT_MS || (unreadyMs > 0 && isLongDegraded(cluster, now));
+  const isUnhealthy =
+    (unreadyMs >= UNREADY_LIMIT_MS && hasSettled(cluster, now)) ||
+    (unreadyMs > 0 && isLongDegraded(cluster, now));
   if (failure !== undefined || isUnhealthy) {
     // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
     // The platform's config reaches only managed machines, so it cannot have failed on others.
@@ -80,10 +85,35 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
     }
     return failure === undefined ? unhealthy(cluster) : { state: 'Failed', message: failure.message };
   }
-  return missing.length === 0 && !becameUnready(cluster)
-    ? { state: 'Done', message: '' }
-    : { state: 'Upgrading', message: missing[0]?.message ?? '' };
+  const outcome: Outcome =
+    missing.length === 0 && !becameUnready(cluster)
+      ? { state: 'Done', message: '' }
+      : { state: 'Upgrading', message: missing[0]?.message ?? '' };
+  return checkAgents(cluster, now) ?? outcome;
 }
+
+/**
+ * A config can restart konnectivity's agents, so one that was lost since then must connect again. The agents run on
+ * workers and under the tenant's policies, so one tenant's failure halts nobody else's rollout.
+ */
+function checkAgents(cluster: MemberCluster, now: Date): Outcome | undefined {
+  const lost = cluster.conditions.find(
+    ({ type, status, lastTransitionTime }) =>
+      type === 'KonnectivityReady' &&
+      status === 'False' &&
+      Date.parse(lastTransitionTime) >= Date.parse(cluster.begunAt ?? ''),
+  );
+  if (lost === undefined) {
+    return undefined;
+  }
+  const hasFailed = now.getTime() - Date.parse(lost.lastTransitionTime) >= AGENT_LIMIT_MS;
+  return hasFailed && hasSettled(cluster, now)
+    ? { state: 'Failed', message: lost.message, isTenantFailure: true }
+    : { state: 'Upgrading', message: lost.message };
+}
+
+const isHeldByTenant = ({ reason }: Condition): boolean =>
+  reason === 'Locked' || reason === 'WebhookCanBlock';
 
 const pending = ({ conditions }: MemberCluster): Condition[] =>
   conditions.filter(({ type, status }) => type.endsWith('UpToDate') && status === 'False');
@@ -106,5 +136,5 @@ export const isConfigParked = (cluster: MemberCluster, now: Date): boolean =>
   cluster.held !== undefined ||
   hasOwnChange(cluster) ||
   cluster.failsHealthCheck === true ||
-  pending(cluster).some(({ reason }) => DEFERRALS.includes(reason) || reason === 'Locked') ||
+  pending(cluster).some((condition) => DEFERRALS.includes(condition.reason) || isHeldByTenant(condition)) ||
   now.getTime() - Date.parse(cluster.begunAt ?? '') >= STALLED_MS;

@@ -3,6 +3,7 @@ import type { ManifestSpec } from '../clusters/cluster-spec';
 import type { ObjectRef } from '../manifest/read-manifest';
 import {
   AGENT,
+  DIALS_MEMBERS,
   KONNECTIVITY_ALPN,
   KONNECTIVITY_IMAGES as IMAGES,
   KONNECTIVITY_PORTS as PORTS,
@@ -10,13 +11,28 @@ import {
   securityContext,
   toFlags,
 } from './konnectivity';
-import { ADD_ROUTES, haproxyConfig, HAS_IPV6, NODE_LOCAL_API, type GatewayRoutes } from './node-proxy';
+import { MEMBER_ROUTES, MEMBERS_FILE } from './member-routes';
+import {
+  ADD_ROUTES,
+  HAS_IPV6,
+  indirectProxyConfig,
+  NODE_LOCAL_API,
+  proxyConfig,
+  type GatewayRoutes,
+} from './node-proxy';
 
 export const AGENTS_MANIFEST = 'quorate:konnectivity';
+export const MEMBERS_MANIFEST = 'quorate:konnectivity-members';
 export const ENDPOINTS_MANIFEST = 'quorate:kubernetes-service';
 
 const IN_DEFAULT = { apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', namespace: 'default' };
 const AGENTS = { apiVersion: 'apps/v1', kind: 'DaemonSet', namespace: AGENT.namespace };
+export const MEMBERS_CONFIG_MAP: ObjectRef = {
+  ...AGENTS,
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  name: 'konnectivity-members',
+};
 /** Only Quorate creates this object, so it shows that an etcd had konnectivity. */
 export const IPV6_SLICE: ObjectRef = { ...IN_DEFAULT, name: 'kubernetes-ipv6' };
 /** The manifests' other objects. An API server recreates the Endpoints, but does not correct the port of existing ones. */
@@ -25,11 +41,17 @@ export const KONNECTIVITY_OBJECTS: readonly ObjectRef[] = [
   { ...AGENTS, name: AGENT.name },
   { ...AGENTS, name: `${AGENT.name}-control-plane` },
   { ...AGENTS, apiVersion: 'v1', kind: 'ServiceAccount', name: AGENT.name },
+  MEMBERS_CONFIG_MAP,
 ];
 
 type Role = 'control-plane' | 'worker';
 
-export function konnectivityManifests(gateway: GatewayRoutes, hiddenNodes: boolean): ManifestSpec[] {
+/** @param dialsMembers false for a cluster that has not begun its rollout of the direct routes. */
+export function konnectivityManifests(
+  gateway: GatewayRoutes,
+  hiddenNodes: boolean,
+  dialsMembers: boolean = true,
+): ManifestSpec[] {
   const account = {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
@@ -37,9 +59,16 @@ export function konnectivityManifests(gateway: GatewayRoutes, hiddenNodes: boole
   };
   const roles: Role[] = hiddenNodes ? ['worker'] : ['worker', 'control-plane'];
   return [
-    manifest(AGENTS_MANIFEST, [account, ...roles.map((role) => daemonSet(role, gateway))]),
+    manifest(AGENTS_MANIFEST, [account, ...roles.map((role) => daemonSet(role, gateway, dialsMembers))]),
     manifest(ENDPOINTS_MANIFEST, serviceEndpoints()),
   ];
+}
+
+/** The list is not in the DaemonSet, so that a repair or a move restarts no agent. */
+export function membersManifest(addresses: readonly string[]): ManifestSpec {
+  const { apiVersion, kind, namespace, name } = MEMBERS_CONFIG_MAP;
+  const data = { addresses: [...addresses].sort().join('\n') };
+  return manifest(MEMBERS_MANIFEST, [{ apiVersion, kind, metadata: { name, namespace }, data }]);
 }
 
 const manifest = (name: string, objects: readonly object[]): ManifestSpec => ({
@@ -59,7 +88,15 @@ const CREDENTIALS = {
   },
 };
 
-function daemonSet(role: Role, gateway: GatewayRoutes): object {
+const DIRECT_VOLUMES = [
+  { name: 'config', emptyDir: { medium: 'Memory' } },
+  { name: 'members', configMap: { name: MEMBERS_CONFIG_MAP.name, optional: true } },
+];
+
+/** An agent is ready with one connection. It gets this long for the others before the next node's agent restarts. */
+const MIN_READY_SECONDS = 15;
+
+function daemonSet(role: Role, gateway: GatewayRoutes, dialsMembers: boolean): object {
   const { serverName } = gateway;
   const name = role === 'worker' ? AGENT.name : `${AGENT.name}-control-plane`;
   const labels = { 'k8s-app': name };
@@ -90,20 +127,29 @@ function daemonSet(role: Role, gateway: GatewayRoutes): object {
         securityContext: securityContext('NET_ADMIN'),
       },
     ],
-    containers: [proxy(gateway), agent(role, serverName)],
-    volumes: [CREDENTIALS, { name: 'config', emptyDir: {} }],
+    containers: [proxy(gateway, dialsMembers), agent(role, dialsMembers, serverName)],
+    volumes: [CREDENTIALS, ...(dialsMembers ? DIRECT_VOLUMES : [{ name: 'config', emptyDir: {} }])],
   };
   const annotations = { 'kubectl.kubernetes.io/default-container': 'agent' };
   return {
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',
-    metadata: { name, namespace: AGENT.namespace, labels, annotations: { [RELOADS_CA]: 'true' } },
-    spec: { selector: { matchLabels: labels }, template: { metadata: { labels, annotations }, spec } },
+    metadata: {
+      name,
+      namespace: AGENT.namespace,
+      labels,
+      annotations: { [RELOADS_CA]: 'true', ...(dialsMembers && { [DIALS_MEMBERS]: 'true' }) },
+    },
+    spec: {
+      selector: { matchLabels: labels },
+      template: { metadata: { labels, annotations }, spec },
+      ...(dialsMembers && { minReadySeconds: MIN_READY_SECONDS }),
+    },
   };
 }
 
 /** The agent reads its CA only at start. It restarts in place, because a new pod could need a webhook that needs the agent. */
-const RUN_PROXY = `echo "$CONFIG" > /config/haproxy.cfg
+const RUN_INDIRECT_PROXY = `echo "$CONFIG" > /config/haproxy.cfg
 [ -f /config/ca.crt ] || cp /credentials/ca.crt /config
 while sleep 5; do
   cmp -s /credentials/ca.crt /config/ca.crt || { cp /credentials/ca.crt /config && kill -KILL $(pidof proxy-agent); } || true
@@ -112,18 +158,44 @@ if ${HAS_IPV6}; then export IPV6=true; fi
 exec haproxy -db -f /config/haproxy.cfg
 `;
 
-const proxy = (gateway: GatewayRoutes): object => ({
+/** This one also copies the list of members, and reloads HAProxy for a new CA. */
+const RUN_PROXY = `echo "$CONFIG" > /config/haproxy.cfg
+echo "$ROUTES" > /config/routes.lua
+[ -f /config/ca.crt ] || cp /credentials/ca.crt /config
+copy_members() { cat /members/addresses > /config/draft 2>/dev/null && mv /config/draft ${MEMBERS_FILE} || true; }
+copy_members
+while sleep 5; do
+  copy_members
+  if ! cmp -s /credentials/ca.crt /config/ca.crt && cp /credentials/ca.crt /config; then
+    kill -USR2 $(cat /config/haproxy.pid) || true
+    kill -KILL $(pidof proxy-agent) || true
+  fi
+done &
+if ${HAS_IPV6}; then export IPV6=true; fi
+exec haproxy -W -db -p /config/haproxy.pid -f /config/haproxy.cfg
+`;
+
+const proxy = (gateway: GatewayRoutes, dialsMembers: boolean): object => ({
   name: 'proxy',
   image: IMAGES.haproxy,
-  command: ['sh', '-ec', RUN_PROXY],
-  env: [{ name: 'CONFIG', value: haproxyConfig(gateway) }],
+  command: ['sh', '-ec', dialsMembers ? RUN_PROXY : RUN_INDIRECT_PROXY],
+  env: dialsMembers
+    ? [
+        { name: 'CONFIG', value: proxyConfig(gateway) },
+        { name: 'ROUTES', value: MEMBER_ROUTES },
+      ]
+    : [{ name: 'CONFIG', value: indirectProxyConfig(gateway) }],
   resources: { requests: { cpu: '5m', memory: '16Mi' } },
   securityContext: securityContext(),
-  volumeMounts: [CREDENTIALS_MOUNT, { name: 'config', mountPath: '/config' }],
+  volumeMounts: [
+    CREDENTIALS_MOUNT,
+    { name: 'config', mountPath: '/config' },
+    ...(dialsMembers ? [{ name: 'members', mountPath: '/members', readOnly: true }] : []),
+  ],
 });
 
 /** Talos puts 127.0.0.1 in every API server certificate. */
-const agent = (role: Role, serverName: string = '127.0.0.1'): object => ({
+const agent = (role: Role, dialsMembers: boolean, serverName: string = '127.0.0.1'): object => ({
   name: 'agent',
   image: IMAGES.agent,
   command: ['/proxy-agent'],
@@ -135,9 +207,10 @@ const agent = (role: Role, serverName: string = '127.0.0.1'): object => ({
     'service-account-token-path': '/credentials/token',
     // Only workers take the default route: a control-plane node may have no route to their pods.
     'agent-identifiers': `host=$(NODE_IP)${role === 'worker' ? '&default-route=true' : ''}`,
-    // Keep redialing: each connection reaches a random konnectivity server, so the agent finds new ones.
+    // Keep redialing, so that the agent finds new konnectivity servers.
     'sync-forever': true,
     'sync-interval': '3s',
+    ...(dialsMembers && { 'sync-interval-cap': '3s' }),
     // The default verbosity logs every packet.
     v: 1,
     'keepalive-time': '1m',

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { aCluster, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { readManifest } from '../manifest/read-manifest';
@@ -63,6 +64,19 @@ test.each([
   expect(read.flatMap(({ faults }) => faults)).toEqual([]);
   const daemonSets = read.flatMap(({ objects }) => objects).filter(({ kind }) => kind === 'DaemonSet');
   expect(daemonSets).toMatchObject(names.map((name) => ({ name })));
+});
+
+test.each([
+  [{ agents: 'gateway.test:8443', serverName: 'demo.test' }, 'd65534ef98b38a68'],
+  [{ agents: 'demo.test:20000', pods: 'demo.test:20000' }, 'a1cccd48d0516579'],
+])('without direct routes, the agents for %j are those of release 0.5.0', (gateway, hash) => {
+  const [agents] = konnectivityManifests(gateway, false, false);
+  expect(
+    createHash('sha256')
+      .update(agents?.content ?? '')
+      .digest('hex')
+      .slice(0, 16),
+  ).toBe(hash);
 });
 
 test.each([

@@ -33,6 +33,9 @@ export const AGENT = {
 /** Marks a workload that a CA rotation must not restart. */
 export const RELOADS_CA = 'quorate/reloads-ca';
 
+/** Marks a DaemonSet whose agents have direct routes to the members. */
+export const DIALS_MEMBERS = 'quorate/dials-members';
+
 /** The user ID that Talos runs the API server as. */
 export const NOBODY = 65_534;
 

@@ -6,6 +6,9 @@
  */
 export type Blocked = 'system pods' | 'leases' | 'drains' | 'certificate requests';
 
+/** The fix for a webhook that blocks system pods or leases. */
+export const EXCLUDE_SYSTEM = "exclude kube-system with the webhook's namespaceSelector";
+
 export interface BlockingWebhook {
   /** The configuration's kind in lower case and its name, as kubectl takes them. */
   readonly configuration: string;

@@ -27,6 +27,8 @@ const FIXES = {
   bypassesDownPeers: { revision: 1, isFor: ({ hiddenNodes }: ClusterKind): boolean => hiddenNodes },
   /** No admission webhook can keep konnectivity's agents out. */
   reviewsAgentsLocally: { revision: 2, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
+  /** Konnectivity's agents and the `kubernetes` Service reach the members without Quorate. It changes only manifests. */
+  agentsDialMembers: { revision: 3, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
 } as const;
 
 export type StagedFix = keyof typeof FIXES;

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { DIRECT_ROUTES } from '../../domain/planner/status/direct-routes-condition';
 import type { RequestContext } from '../../platform/http/request-context';
 import type { Call, ResponseOf } from '../../platform/http/route';
 import { newId } from '../../platform/ids';
@@ -13,6 +14,9 @@ import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { CheckApis } from './check-api';
 import type { advanceClusterCheck, deleteClusterCheck, startClusterCheck } from './checks.schemas';
 import { beginCheck, continueCheck, type CheckRun } from './run-check';
+
+/** What the cluster's conditions add to a report. Pods cannot show it while Quorate runs. */
+type Warnings = Pick<ClusterCheck, 'warnings'>;
 
 /** Connects a step of a check to the caller's cluster, within the cluster's limit of open requests. */
 @Injectable()
@@ -28,15 +32,21 @@ export class CheckRuns {
     caller: RequestContext,
     cluster: string,
     id: string,
-    step: (run: CheckRun) => Promise<T>,
+    step: (run: CheckRun, known: Warnings) => Promise<T>,
   ): Promise<T> {
     const found = await this.work.run(caller.tenant.id, (tx) => this.clusters.find(tx, cluster));
     refuse(refuseKubeconfig(existing(found, cluster)));
+    const warnings = existing(found, cluster).conditions.flatMap(({ type, status, message }) =>
+      type === DIRECT_ROUTES && status === 'False' ? [message] : [],
+    );
     const plane = await this.access.controlPlane(caller, cluster, undefined);
     const controlPlane = plane.machines.map(({ nodeName }) => nodeName);
     const end = this.access.beginLiveRead(plane);
     try {
-      return await step({ api: await this.apis.open(plane), id, controlPlane, now: Date.now() });
+      return await step(
+        { api: await this.apis.open(plane), id, controlPlane, now: Date.now() },
+        warnings.length === 0 ? {} : { warnings },
+      );
     } finally {
       end();
     }
@@ -63,14 +73,14 @@ export class StartCheckHandler implements ICommandHandler<StartCheck> {
   execute({ call }: StartCheck): Promise<ClusterCheck> {
     const { cluster } = call.params;
     const id = newId();
-    return this.runs.step(call, cluster, id, async (run) => {
+    return this.runs.step(call, cluster, id, async (run, known) => {
       await this.work.run(call.tenant.id, (tx) =>
         this.audit.allowed(tx, invocationOf(call), 'cluster.check', `cluster/${cluster}`, {
           check: id,
           ...call.body,
         }),
       );
-      return { id, ...(await beginCheck(run, call.body)) };
+      return { id, ...(await beginCheck(run, call.body)), ...known };
     });
   }
 }
@@ -85,9 +95,13 @@ export class AdvanceCheck extends Command<ClusterCheck> {
 export class AdvanceCheckHandler implements ICommandHandler<AdvanceCheck> {
   constructor(private readonly runs: CheckRuns) {}
 
-  async execute({ call }: AdvanceCheck): Promise<ClusterCheck> {
+  execute({ call }: AdvanceCheck): Promise<ClusterCheck> {
     const { cluster, check: id } = call.params;
-    return { id, ...(await this.runs.step(call, cluster, id, continueCheck)) };
+    return this.runs.step(call, cluster, id, async (run, known) => ({
+      id,
+      ...(await continueCheck(run)),
+      ...known,
+    }));
   }
 }
 

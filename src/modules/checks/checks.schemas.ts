@@ -26,6 +26,10 @@ const ClusterCheck = z
         }),
       )
       .describe('Empty while the check is running.'),
+    warnings: z
+      .array(z.string())
+      .optional()
+      .describe('Problems that do not fail the check, such as workers that depend on Quorate.'),
   })
   .meta({ id: 'ClusterCheck' });
 

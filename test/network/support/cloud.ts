@@ -22,12 +22,17 @@ export async function callSimulator(
   return [response.statusCode ?? 500, await text(response)];
 }
 
+/** A simulated machine reports only the addresses that it was created with. */
+const withAddress = (body: string, { address }: Host): string =>
+  JSON.stringify({ network: { addresses: [`${address}/30`] }, ...(JSON.parse(body) as object) });
+
 /** @param place the host of the provider's machine with this name. */
 export async function startCloud(hosts: readonly Host[], place: (ref: string) => Host): Promise<void> {
   const respond = async (incoming: IncomingMessage): Promise<Response> => {
     const { method = '', url = '' } = incoming;
-    const body = await text(incoming);
+    const sent = await text(incoming);
     const ref = /^\/machines\/([^/?]+)/.exec(url)?.[1];
+    const body = method === 'PUT' && url === `/machines/${ref}` ? withAddress(sent, place(ref ?? '')) : sent;
     const responses = await Promise.all(
       (ref === undefined ? hosts : [place(ref)]).map((host) => callSimulator(host, method, url, body)),
     );

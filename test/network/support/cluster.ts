@@ -8,7 +8,7 @@ import { Host, run, sh, SUPPORT } from './hosts';
 import type { Platform } from './platform';
 
 const TALOS = 'v1.13.9';
-const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+export const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 export class Cluster {
   readonly workerId = randomUUID();

@@ -94,7 +94,7 @@ export class Host {
     const child = daemon([...this.enter, ...variables, ...main], `${dir}/machine.log`);
     await until(
       `${name} has started`,
-      180_000,
+      300_000,
       () => existsSync(`${dir}/control.sock`) || (child.exitCode ?? undefined),
     );
     if (child.exitCode !== null) {
@@ -106,8 +106,13 @@ export class Host {
     return readFileSync(`${this.dir}/machine.log`, 'utf8');
   }
 
-  sh(script: string): Promise<string> {
-    return run([...this.enter, 'sh', '-ec', script]);
+  sh(script: string, input?: string): Promise<string> {
+    return run([...this.enter, 'sh', '-ec', script], input);
+  }
+
+  /** It runs until the suite ends, or until something on the host ends it. */
+  daemon(name: string, command: readonly string[]): void {
+    daemon([...this.enter, ...command], `${this.dir}/${name}.log`);
   }
 
   async blockUdp(): Promise<void> {

@@ -1,4 +1,5 @@
 /** A test host: a simulator for one machine, with a real container runtime under its simulated Talos API. */
+import { readdirSync } from 'node:fs';
 import { readBinarySettings } from '../../../src/simulator/binaries/binary-settings';
 import { forwardPort } from '../../../src/simulator/link/forward-port';
 import { SimulatedDataCenter } from '../../../src/simulator/simulated-data-center';
@@ -8,6 +9,7 @@ import { daemon, QUORATE, sh } from './hosts';
 import { NodeBackend } from './node-backend';
 import { writeFile } from './node-files';
 
+const IMAGES = '/run/sandbox/images';
 const CONTAINERD = `version = 2
 disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.aufs"]
 [plugins."io.containerd.grpc.v1.cri"]
@@ -31,7 +33,9 @@ export async function startMachine(dir: string, podSubnet: string): Promise<void
   writeFile('/etc/cni/net.d/pods.conf', cniConfig(podSubnet));
   daemon(['containerd', '--config', writeFile('/etc/containerd.toml', CONTAINERD)], `${dir}/containerd.log`);
   await until('containerd answers', 120_000, () => sh('ctr version'));
-  await sh('for image in /run/sandbox/images/*; do ctr -n k8s.io images import --no-unpack $image; done');
+  for (const image of readdirSync(IMAGES)) {
+    await sh(`ctr -n k8s.io images import --no-unpack ${IMAGES}/${image}`);
+  }
   const simulator = new SimulatedDataCenter({
     stateDir: '/var/lib/simulator',
     token: SIMULATOR_TOKEN,

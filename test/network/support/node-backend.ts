@@ -21,6 +21,7 @@ import { QUORATE, SUPPORT } from './hosts';
 import {
   CONTROL_PLANE,
   CONTROLLER_FLAGS,
+  hostAddress,
   KUBE_PRISM,
   kubeconfig,
   kubeletConfig,
@@ -109,6 +110,9 @@ export class NodeBackend extends RealBackend {
       splitEndpoint(atBoot.role === 'worker' ? atBoot.endpoint.host : local),
       alive,
     );
+    if (atBoot.role === 'controlplane') {
+      await forwardPort({ host: hostAddress(), port: 6443 }, splitEndpoint(local), alive);
+    }
     for (let config = atBoot; ;) {
       await pause(1_000, alive);
       const before = trustedCas(config);

@@ -15,6 +15,8 @@ import { issueClientCertificate } from '../../../src/simulator/pki/kubernetes-ce
 export const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
 export const KUBE_PRISM = { host: '127.0.0.1', port: 7445 } as const;
 
+export const hostAddress = (): string => networkInterfaces()['eth0']?.[0]?.address ?? '';
+
 /** Returns the path. */
 export function writeFile(file: string, content: string | object, mode = 0o644): string {
   const draft = path.join(path.dirname(file), '.draft');
@@ -62,7 +64,7 @@ export const renderUnconfined: typeof renderComponent = async (name, config, pla
     writeSecret(`${name}/apiserver.${part}`, readFileSync(`${placement.dir}/serving.${part}`, 'utf8'));
   }
   const flags = {
-    'advertise-address': networkInterfaces()['eth0']?.[0]?.address ?? '',
+    'advertise-address': hostAddress(),
     'endpoint-reconciler-type': 'lease',
     'egress-selector-config-file': [],
     'kubelet-client-certificate': writeSecret(`${name}/apiserver-kubelet-client.crt`, kubelet.certPem),

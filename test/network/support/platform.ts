@@ -1,4 +1,4 @@
-/** An embedded installation, with the link role and a provider agent as separate processes. */
+/** An embedded installation, with the link role, the gateway and a provider agent as separate processes. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -10,16 +10,18 @@ import { daemon, QUORATE } from './hosts';
 export const LINK_PORT = 8090;
 /** The source address of a load balancer in front of the gateway. */
 export const BALANCER = '203.0.113.254';
-const LINK_HTTP_PORT = 8089;
+const HTTP_PORTS = { link: 8089, 'kube-gateway': 8088 } as const;
+
+export type SeparateRole = keyof typeof HTTP_PORTS;
 
 export class Platform {
-  private link: ChildProcess | undefined;
+  private readonly roles = new Map<SeparateRole, ChildProcess>();
 
   private constructor(readonly installation: Installation) {}
 
   static async start(): Promise<Platform> {
     const installation = await Installation.start({
-      ROLES: ROLES.filter((role) => role !== 'link').join(),
+      ROLES: ROLES.filter((role) => !(role in HTTP_PORTS)).join(),
       AGENT_PROVIDER: 'external',
       LISTEN_HOST: QUORATE,
       LINK_URL: `grpc://${QUORATE}:${LINK_PORT}`,
@@ -32,8 +34,11 @@ export class Platform {
       DISCOVERY_URL: `http://${QUORATE}:8099/`,
       EMBEDDED_DISCOVERY_URL: `http://${QUORATE}:8099/`,
       BACKUP_DRILLS: 'false',
+      PATCH_UPGRADE_SOAK_SECONDS: '0',
     });
-    return new Platform(installation);
+    const platform = new Platform(installation);
+    await platform.startRole('kube-gateway');
+    return platform;
   }
 
   serverSettings(): NodeJS.ProcessEnv {
@@ -46,24 +51,31 @@ export class Platform {
     return { ...settings, NODE_CHANNEL_FD: undefined };
   }
 
-  async startLink(): Promise<void> {
-    const { installation } = this;
-    const env = { ...this.serverSettings(), ROLES: 'link', HTTP_PORT: String(LINK_HTTP_PORT) };
-    const log = `${installation.dir}/logs/link.log`;
-    this.link = daemon([process.execPath, 'dist/main.js'], log, env);
+  async startRole(role: SeparateRole): Promise<void> {
+    const env = { ...this.serverSettings(), ROLES: role, HTTP_PORT: String(HTTP_PORTS[role]) };
+    const log = `${this.installation.dir}/logs/${role}.log`;
+    this.roles.set(role, daemon([process.execPath, 'dist/main.js'], log, env));
     await until(
-      'the link role is ready',
+      `the ${role} role is ready`,
       120_000,
-      async () => (await fetch(`http://${QUORATE}:${LINK_HTTP_PORT}/readyz`)).ok || undefined,
+      async () => (await fetch(`http://${QUORATE}:${HTTP_PORTS[role]}/readyz`)).ok || undefined,
     ).catch((cause: unknown) => {
-      throw new Error(`The link role did not start:\n${readFileSync(log, 'utf8').slice(-1000)}`, { cause });
+      throw new Error(`The ${role} role did not start:\n${readFileSync(log, 'utf8').slice(-1000)}`, {
+        cause,
+      });
     });
   }
 
-  async killLink(): Promise<void> {
-    const link = this.link as ChildProcess;
-    link.kill('SIGKILL');
-    await once(link, 'exit');
+  async killRole(role: SeparateRole): Promise<void> {
+    const child = this.roles.get(role) as ChildProcess;
+    if (child.kill('SIGKILL')) {
+      await once(child, 'exit');
+    }
+  }
+
+  /** Its ports still accept connections, and nothing answers on them. */
+  freezeRole(role: SeparateRole): void {
+    this.roles.get(role)?.kill('SIGSTOP');
   }
 
   startAgent(): void {

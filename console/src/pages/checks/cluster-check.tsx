@@ -98,6 +98,11 @@ function Report({ report }: { report: ClusterCheck }) {
         <strong>{report.message}</strong>
         {report.cause !== undefined && <p>{report.cause}</p>}
       </Notice>
+      {report.warnings?.map((warning) => (
+        <Notice key={warning} tone="warn">
+          {warning}
+        </Notice>
+      ))}
       {report.status !== 'not-run' && (
         <ul className={classes.list}>
           {report.checks.map(({ name, status, message, cause }) => (

@@ -42,6 +42,12 @@ test('a failed check prints its cause as plain text, cleans up and exits with 1'
   expect(terminal.stdout).toMatch(/^dns +failed +No \[2J answer\.\n +Likely cause: CoreDNS\.\n/);
 });
 
+test('a check that passes with a warning prints it and exits with 0', async () => {
+  server.on(ADVANCE, report('passed', { warnings: ['worker-1 depends\non Quorate'] }));
+  expect(await terminal.run('cluster', 'check', 'shop')).toBe(0);
+  expect(terminal.stdout).toContain('It is passed.\nWarning: worker-1 depends on Quorate\n');
+});
+
 test('a check that cannot run says why and exits with 1', async () => {
   server.on(`POST ${CHECKS}`, report('not-run', { cause: 'Simulated.' }));
   expect(await terminal.run('cluster', 'check', 'shop')).toBe(1);

@@ -87,12 +87,13 @@ async function cleanUp({ terminal, api }: Session, ids: CheckIds): Promise<void>
   });
 }
 
-function reportText({ status, message, cause, checks }: ClusterCheck): string {
+function reportText({ status, message, cause, checks, warnings = [] }: ClusterCheck): string {
   const causeLine = (text: string | undefined, indent: number): string =>
     text === undefined ? '' : `${' '.repeat(indent)}Likely cause: ${plain(text)}\n`;
   const rows = checks.map(
     (one) =>
       `${one.name.padEnd(20)}${one.status.padEnd(9)}${plain(one.message)}\n${causeLine(one.cause, 29)}`,
   );
-  return `${status === 'not-run' ? '' : `${rows.join('')}\n`}${plain(message)}\n${causeLine(cause, 0)}`;
+  const notes = warnings.map((warning) => `Warning: ${plain(warning)}\n`).join('');
+  return `${status === 'not-run' ? '' : `${rows.join('')}\n`}${plain(message)}\n${causeLine(cause, 0)}${notes}`;
 }

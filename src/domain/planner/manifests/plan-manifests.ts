@@ -10,7 +10,8 @@ import {
   type ManifestView,
 } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST } from '../../konnectivity/agent-manifests';
+import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST, MEMBERS_MANIFEST } from '../../konnectivity/agent-manifests';
+import { agentRolloutHold } from './agent-rollout';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 
 /**
@@ -59,6 +60,7 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
     since === undefined ? Infinity : now.getTime() - since.getTime();
   const isDue = (manifest: ManifestView): boolean =>
     !awaitsControlPlane(snapshot, manifest) &&
+    (manifest.restartsAgents !== true || agentRolloutHold(snapshot) === undefined) &&
     age(manifest.failure?.at) >= pauseOf(manifest) &&
     (manifest.need !== 'nothing' ||
       (manifest.mode === 'full' && age(manifest.appliedAt) >= MANIFEST_STEP_MS));
@@ -76,16 +78,23 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
   };
 }
 
-/** Every cluster has the role bindings, and works without them, so they are left out of its status. */
-export const reportedManifests = ({ manifests }: ClusterSnapshot): ManifestView[] =>
-  manifests.filter(({ name }) => name !== ACCESS_MANIFEST);
+/** A cluster works without its role bindings and its list of members, so they are left out of its status. */
+const isAuxiliary = ({ name }: ManifestView): boolean =>
+  name === ACCESS_MANIFEST || name === MEMBERS_MANIFEST;
 
-/** An operation waits for one attempt at the role bindings, so that the first kubeconfig already uses them. */
+export const reportedManifests = ({ manifests }: ClusterSnapshot): ManifestView[] =>
+  manifests.filter((manifest) => !isAuxiliary(manifest));
+
+/**
+ * An operation waits for one attempt at the auxiliary manifests, so that the first kubeconfig already uses the role
+ * bindings. It does not wait for the platform's rollout of the agents.
+ */
 export const areManifestsDone = ({ manifests }: ClusterSnapshot): boolean =>
-  manifests.every(
-    ({ name, need, failure }) =>
-      need === 'nothing' || (name === ACCESS_MANIFEST ? failure !== undefined : failure?.final === true),
-  );
+  manifests.every((manifest) => {
+    const { need, failure, restartsAgents } = manifest;
+    const hasFailed = isAuxiliary(manifest) ? failure !== undefined : failure?.final === true;
+    return need === 'nothing' || restartsAgents === true || hasFailed;
+  });
 
 export function manifestConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const manifests = reportedManifests(snapshot);

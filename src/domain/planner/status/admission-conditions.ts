@@ -1,5 +1,5 @@
 /** The conditions for the leader leases, and for webhooks that can stop the cluster. Neither affects Ready. */
-import type { BlockingWebhook } from '../../kubernetes/blocking-webhooks';
+import { EXCLUDE_SYSTEM, type BlockingWebhook } from '../../kubernetes/blocking-webhooks';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import {
@@ -8,7 +8,6 @@ import {
   webhookThatBlocks,
 } from '../observe/health/observe-controllers';
 
-export const EXCLUDE_SYSTEM = "exclude kube-system with the webhook's namespaceSelector";
 const SPREAD = 'run its pods on two Nodes with a PodDisruptionBudget, or exclude nodes and pods/eviction';
 const MOST_NAMED = 3;
 

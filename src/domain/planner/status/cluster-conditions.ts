@@ -26,6 +26,8 @@ import { observeMembership } from '../observe/etcd/observe-membership';
 import { observeRollout, talosVersionState } from '../observe/changes/observe-talos-versions';
 import { configAccepted, configUpToDate } from '../config/config-conditions';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
+import { agentRolloutConditions } from '../manifests/agent-rollout';
+import { directRoutesConditions } from './direct-routes-condition';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 import { describeNoSpace } from '../etcd/plan-space-recovery';
@@ -67,7 +69,9 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     workersCondition(snapshot),
     ...autoscalingConditions(snapshot),
     ...konnectivityConditions(snapshot),
+    ...agentRolloutConditions(snapshot),
     workloadNetworkCondition(snapshot),
+    ...directRoutesConditions(snapshot),
     ...admissionConditions(snapshot),
     configAccepted(snapshot),
     ...[talosCondition(snapshot), configUpToDate(snapshot), kubernetesUpgradeCondition(snapshot)].map(ifSeen),

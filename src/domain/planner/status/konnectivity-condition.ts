@@ -5,7 +5,7 @@ import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import { webhookThatBlocks } from '../observe/health/observe-controllers';
-import { EXCLUDE_SYSTEM } from './admission-conditions';
+import { EXCLUDE_SYSTEM } from '../../kubernetes/blocking-webhooks';
 
 const type = 'KonnectivityReady';
 const REMEDY =

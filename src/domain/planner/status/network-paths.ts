@@ -5,6 +5,7 @@ import { activeMachines, type ClusterSnapshot, type MachineView } from '../model
 import { lacksDiscovery, NO_DISCOVERY } from '../observe/health/observe-discovery';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
+import { agentRolloutConditions } from '../manifests/agent-rollout';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 
@@ -23,7 +24,11 @@ export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
     const message = lacksDiscovery(snapshot, machine) ? NO_DISCOVERY : describePath(snapshot, machine);
     return message === undefined ? [] : [{ on: machine.hostname, message }];
   });
-  const agents = konnectivityConditions(snapshot)
+  // A rollout that waits for its tenant or the window may wait for days, and must not keep the cluster from being idle.
+  const rollout = agentRolloutConditions(snapshot).filter(({ reason }) =>
+    ['Applying', 'Waiting'].includes(reason),
+  );
+  const agents = [...konnectivityConditions(snapshot), ...rollout]
     .filter(({ status }) => status === 'False')
     .map(({ message }) => ({ on: 'konnectivity', message }));
   const { status, message } = workloadNetworkCondition(snapshot);

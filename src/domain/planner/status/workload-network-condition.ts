@@ -18,7 +18,7 @@ import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
 type Addons = NonNullable<MachineFacts['networkAddons']>;
 
 /** KubeSpan needs up to half a minute to connect a machine that has started. */
-const HANDSHAKE_MS = 60_000;
+export const HANDSHAKE_MS = 60_000;
 
 type Pair = readonly [MachineView, MachineView];
 
@@ -118,7 +118,8 @@ function pairsWithoutPath({ cluster }: ClusterSnapshot, ready: readonly MachineV
     peers.flatMap((m) => (m.facts?.peersUp ? [[m, new Set(m.facts.peersUp)] as const] : [])),
   );
   const sees = (from: MachineView, to: MachineView): boolean => seen.get(from)?.has(nodeNameOf(to)) === true;
-  return [...seen.keys()].flatMap((from) =>
+  const observers = [...seen.keys()].filter(({ role }) => role === 'worker');
+  return observers.flatMap((from) =>
     peers.filter((to) => to !== from && !sees(from, to) && !sees(to, from)).map((to) => [from, to] as const),
   );
 }

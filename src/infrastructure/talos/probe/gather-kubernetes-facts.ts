@@ -26,14 +26,14 @@ export async function kubernetesFacts(
   }
   const asked = { ...splitEndpoint(kubernetesEndpoint), identity: await identities.kubernetesAdmin(secrets) };
   const deadline = Date.now() + timeoutMs;
-  const [kubernetesReady, konnectivityAgents, networkAddons] = await Promise.all([
+  const [kubernetesReady, agents, networkAddons] = await Promise.all([
     isKubernetesReady(asked, deadline),
     konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,
     hasWorkers === true ? readNetworkAddons(asked, deadline) : undefined,
   ]);
   return {
     kubernetesReady,
-    ...(konnectivityAgents !== undefined && { konnectivityAgents }),
+    ...agents,
     ...(networkAddons && { networkAddons }),
     ...(kubernetesReady && (await factsOfReadyServer(connection, asked, target, deadline))),
   };

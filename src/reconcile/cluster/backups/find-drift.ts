@@ -1,5 +1,6 @@
 /** After a platform restore, compares a cluster's live configs and manifests with the restored records. */
 import { ACCESS_MANIFEST } from '../../../domain/access/access-manifest';
+import { MEMBERS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
 import { changedFields } from '../../../domain/machine-config/changed-fields';
 import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
 import { installerIn } from '../../../domain/machine-config/render/render-machine-config';
@@ -61,7 +62,7 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
     }),
   );
   for (const manifest of manifestsOf(rows, tools.settings).filter(
-    ({ mode, name }) => mode === 'full' && name !== ACCESS_MANIFEST,
+    ({ mode, name }) => mode === 'full' && name !== ACCESS_MANIFEST && name !== MEMBERS_MANIFEST,
   )) {
     await compare(`manifest ${manifest.name}`, objectChanges(tools, rows, manifest));
   }

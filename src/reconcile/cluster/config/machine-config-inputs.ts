@@ -179,7 +179,7 @@ const renamesNodeMask = (set: MachineSetView, talosVersion: string, patches: Wei
   talosHas('setsNodeMaskFlags', talosVersion) &&
   patches.some(({ content }) => maySetNodeMask(content));
 
-const hasFix = (fix: StagedFix, cluster: ClusterRow): boolean =>
+export const hasFix = (fix: StagedFix, cluster: ClusterRow): boolean =>
   hasStagedFix(
     fix,
     { ...cluster, konnectivity: usesKonnectivity(cluster) },

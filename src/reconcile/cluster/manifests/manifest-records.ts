@@ -6,8 +6,14 @@ import type { ManifestView } from '../../../domain/planner/model/cluster-snapsho
 import type { ClusterRow, ClusterRows, ManifestRecord } from '../cluster-rows';
 import { withFeaturesInForce } from '../config/reverted-patches';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
-import type { ConfigSettings } from '../config/machine-config-inputs';
-import { konnectivityManifests } from '../../../domain/konnectivity/agent-manifests';
+import { hasFix, type ConfigSettings } from '../config/machine-config-inputs';
+import { isIPv4 } from 'node:net';
+import {
+  AGENTS_MANIFEST,
+  konnectivityManifests,
+  MEMBERS_MANIFEST,
+  membersManifest,
+} from '../../../domain/konnectivity/agent-manifests';
 import type { GatewayRoutes } from '../../../domain/konnectivity/node-proxy';
 import { listTenantPatches } from '../../../domain/clusters/list-tenant-patches';
 import type { ManifestSpec } from '../../../domain/clusters/cluster-spec';
@@ -32,9 +38,7 @@ export function manifestsOf(rows: ClusterRows, settings: ConfigSettings): readon
   const { spec, hiddenNodes } = cluster;
   const platform = [
     ACCESS,
-    ...(usesKonnectivity(cluster)
-      ? konnectivityManifests(gatewayRoutesOf(cluster, settings), hiddenNodes)
-      : []),
+    ...(usesKonnectivity(cluster) ? konnectivityOf({ ...rows, cluster }, settings) : []),
     ...(hasAutoscaledPool(spec)
       ? [
           autoscalerManifest(
@@ -46,6 +50,35 @@ export function manifestsOf(rows: ClusterRows, settings: ConfigSettings): readon
     ...(runsMetricsServer(cluster, rows) ? [METRICS_SERVER_MANIFEST] : []),
   ].map((manifest) => withImageOverrides(manifest, cluster.platformConfig?.images));
   return [...platform, ...spec.manifests.filter(({ name }) => !platform.some((one) => one.name === name))];
+}
+
+/**
+ * Whether the cluster has agents that were started without a list of members. The planner decides when that list is
+ * first applied, and only then do the agents get the pods that use it.
+ */
+const hasIndirectAgents = (records: ClusterRow['manifests']): boolean =>
+  Object.hasOwn(records, AGENTS_MANIFEST) && !Object.hasOwn(records, MEMBERS_MANIFEST);
+
+function konnectivityOf(rows: ClusterRows, settings: ConfigSettings): ManifestSpec[] {
+  const { cluster } = rows;
+  const isWanted = hasFix('agentsDialMembers', cluster);
+  const dialsMembers = isWanted && !hasIndirectAgents(cluster.manifests);
+  return [
+    ...(isWanted ? [membersManifest(memberAddresses(rows))] : []),
+    ...konnectivityManifests(gatewayRoutesOf(cluster, settings), cluster.hiddenNodes, dialsMembers),
+  ];
+}
+
+/**
+ * One address for each member, because KubeSpan routes them all alike. A kubelet delivers the list about a minute late,
+ * so a machine is listed before it is installed. Like the gateway's routes, the list keeps it until it is given up.
+ */
+function memberAddresses({ sets, machines, requests }: ClusterRows): string[] {
+  const setId = sets.find(({ role }) => role === 'control-plane')?.id;
+  const givenUp = new Set(requests.flatMap(({ id, gateOpenedAt }) => (gateOpenedAt === undefined ? [] : id)));
+  return machines
+    .filter((machine) => machine.setId === setId && !machine.gone && !givenUp.has(machine.requestId ?? ''))
+    .flatMap(({ history: { addresses = [] } }) => addresses.find(isIPv4) ?? addresses.slice(0, 1));
 }
 
 /** While a registered API has no server, Kubernetes deletes no namespace. So it is registered only where it can be served. */
@@ -85,6 +118,7 @@ export function viewManifests(
       name,
       mode,
       need: isApplied ? 'nothing' : 'application',
+      ...(name === MEMBERS_MANIFEST && hasIndirectAgents(records) && { restartsAgents: true }),
       ...(record?.appliedAt && { appliedAt: record.appliedAt }),
       // A changed manifest is applied at once, even if its earlier content failed.
       ...(record?.failure?.hash === hash && { failure: record.failure }),

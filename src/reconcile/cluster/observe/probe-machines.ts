@@ -52,12 +52,17 @@ export async function probeMachines(
       (isDue(m, terms.now(), limitFactsAge(m, { role: roleOf(m), isSettled })) ||
         predatesWorkers(m, workers)),
   );
-  const observers = cluster.managed
-    ? workers
-        .map(({ id }) => id)
-        .sort()
-        .slice(0, PEER_OBSERVERS)
-    : [];
+  // The members' peers show which workers reach them without Quorate.
+  const observers =
+    cluster.managed && workers.length > 0
+      ? [
+          ...workers
+            .map(({ id }) => id)
+            .sort()
+            .slice(0, PEER_OBSERVERS),
+          ...members.map(({ id }) => id),
+        ]
+      : [];
   const servingNodes = servingNodesOf(rows);
   const look = (machines: readonly MachineRow[]): Promise<SeenFacts[]> =>
     Promise.all(

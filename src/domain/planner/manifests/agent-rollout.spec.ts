@@ -1,0 +1,141 @@
+import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { AGENTS_MANIFEST, MEMBERS_MANIFEST } from '../../konnectivity/agent-manifests';
+import type { MachineFacts } from '../../machines/machine-facts';
+import type { ManifestView } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+import { areManifestsDone, planManifests } from './plan-manifests';
+
+const NOW = later(120_000);
+const AGENTS: ManifestView = { name: AGENTS_MANIFEST, mode: 'full', need: 'nothing', appliedAt: T0 };
+const LISTED: ManifestView = { ...AGENTS, name: MEMBERS_MANIFEST };
+const UNLISTED: ManifestView = {
+  name: MEMBERS_MANIFEST,
+  mode: 'full',
+  need: 'application',
+  restartsAgents: true,
+};
+const POLICY = 'validatingwebhookconfiguration/policy';
+const SATURDAYS = {
+  days: ['sat'],
+  start: '02:00',
+  timeZone: 'UTC',
+  durationSeconds: 3600,
+  excludedDates: [],
+} as const;
+
+/** Three members that all have KubeSpan paths to the workers v and w. */
+function cluster(manifests: readonly ManifestView[], facts: Partial<MachineFacts> = {}): SnapshotBuilder {
+  const built = aCluster(3)
+    .with({ bootstrappedAt: T0, wasReady: true, konnectivity: true })
+    .set({ id: 'pool', name: 'workers', role: 'worker', replicas: 2, sourceKind: 'class' })
+    .machine('v', 'ready', { setId: 'pool' })
+    .machine('w', 'ready', { setId: 'pool' });
+  for (const name of ['a', 'b', 'c']) {
+    built.machine(name, 'ready').marked(name, { factsAt: NOW });
+    built.seen(name, { blockingWebhooks: [], konnectivityAgents: 2, peersUp: ['v', 'w'], ...facts });
+  }
+  return built.applies(...manifests).at(NOW);
+}
+
+function condition(given: SnapshotBuilder, type: string): string | undefined {
+  const found = planCluster(given.build()).conditions.find((one) => one.type === type);
+  return found && `${found.status} ${found.reason}: ${found.message}`;
+}
+
+describe('the rollout of direct routes', () => {
+  const waiting = (facts?: Partial<MachineFacts>): SnapshotBuilder => cluster([UNLISTED, AGENTS], facts);
+
+  test.each([
+    ['no webhook', waiting()],
+    [
+      'a webhook that blocks only drains',
+      waiting({ blockingWebhooks: [{ configuration: POLICY, blocks: ['drains'] }] }),
+    ],
+  ])('begins with %s', (_, given) => {
+    expect(planManifests(given.build()).steps).toMatchObject([{ name: MEMBERS_MANIFEST }]);
+    expect(condition(given, 'KonnectivityUpToDate')).toMatch(/^False Applying/);
+  });
+
+  test.each([
+    [
+      'a webhook on system pods',
+      waiting({ blockingWebhooks: [{ configuration: POLICY, blocks: ['system pods'] }] }),
+      /^False WebhookCanBlock: .*policy would block their new pods: exclude kube-system/,
+    ],
+    [
+      'a closed window',
+      waiting().with({ spec: { ...A_SPEC, maintenanceWindow: SATURDAYS } }),
+      /^False OutsideWindow: .*opens at 2026-01-03T02/,
+    ],
+    [
+      'unknown webhooks',
+      waiting({ blockingWebhooks: undefined }),
+      /^False Waiting: .*list the admission webhooks/,
+    ],
+    ['an unready member', waiting().seen('b', { contact: 'unreachable' }), /^False Waiting: .*to be ready/],
+  ])('waits for %s, says why, and holds up no operation', (_, given, expected) => {
+    expect(planManifests(given.build()).steps).toEqual([]);
+    expect(condition(given, 'KonnectivityUpToDate')).toMatch(expected);
+    expect([areManifestsDone(given.build()), condition(given, 'ManifestsApplied')]).toEqual([
+      true,
+      expect.stringMatching(/^True/),
+    ]);
+  });
+
+  test('a changed list is applied outside the window and under any webhook', () => {
+    const given = cluster([{ ...LISTED, need: 'application' }, AGENTS], {
+      blockingWebhooks: [{ configuration: POLICY, blocks: ['system pods'] }],
+    }).with({ spec: { ...A_SPEC, maintenanceWindow: SATURDAYS } });
+    expect(planManifests(given.build()).steps).toMatchObject([{ name: MEMBERS_MANIFEST }]);
+  });
+
+  test('lasts until Kubernetes has replaced the last agent, and keeps the cluster from being idle', () => {
+    const rolling = cluster([LISTED, AGENTS], { outdatedAgents: 1 });
+    expect(condition(rolling, 'KonnectivityUpToDate')).toMatch(
+      /^False Applying: 1 konnectivity agent has yet/,
+    );
+    expect(planCluster(rolling.build()).explain.waiting).toMatchObject([{ on: 'konnectivity' }]);
+    expect(condition(cluster([LISTED, AGENTS]), 'KonnectivityUpToDate')).toBeUndefined();
+  });
+});
+
+describe('DirectRoutesReady', () => {
+  const direct = (facts?: Partial<MachineFacts>): SnapshotBuilder => cluster([LISTED, AGENTS], facts);
+  const partial = (): SnapshotBuilder => direct().seen('b', { peersUp: ['v'] });
+  const failure = { at: T0, message: 'denied by policy', final: true };
+
+  test.each([
+    ['all paths up', direct(), /^True RoutesUp/],
+    [
+      'a worker that one member lacks',
+      partial(),
+      /^False PeersDown: .* machine and w, .*open UDP 51820 on w,/,
+    ],
+    ["that worker's own report of the path", partial().seen('w', { peersUp: ['b'] }), /^True/],
+    ['that worker without konnectivity', partial().with({ konnectivity: false }), /^True/],
+    [
+      'no path without konnectivity',
+      direct({ peersUp: ['v'] }).with({ konnectivity: false }),
+      /^False PeersDown/,
+    ],
+    [
+      'a worker that returned a moment ago',
+      partial().marked('w', { history: { returnedAt: later(90_000) } }),
+      /^Unknown NoAnswer: .* from w to/,
+    ],
+    [
+      'an earlier platform config',
+      cluster([AGENTS]),
+      /^False AgentsIndirect: .* on v.*w depend on Quorate, because the platform has not/,
+    ],
+    ['a rollout that waits', cluster([UNLISTED, AGENTS]), /^False AgentsIndirect: .*KonnectivityUpToDate/],
+    ['agents that have yet to restart', direct({ outdatedAgents: 1 }), /^False AgentsIndirect: .*some of/],
+    [
+      'a refused list',
+      cluster([{ ...LISTED, failure }, AGENTS]),
+      /^False AgentsIndirect: .*denied by policy/,
+    ],
+  ])('judges %s', (_, given, expected) => {
+    expect(condition(given, 'DirectRoutesReady')).toMatch(expected);
+  });
+});

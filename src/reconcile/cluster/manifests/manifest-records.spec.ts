@@ -1,0 +1,65 @@
+import { T0 } from '../../../../test/support/a-cluster';
+import { aMachineRow, aSetRow, clusterRows, type RowValues } from '../../../../test/support/cluster-rows';
+import { SETTINGS } from '../../../../test/support/step-tools';
+import { AGENTS_MANIFEST, MEMBERS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
+import { DIALS_MEMBERS } from '../../../domain/konnectivity/konnectivity';
+import type { MachineRequestView } from '../../../domain/planner/model/cluster-snapshot';
+import type { MachineRow, ManifestRecord } from '../cluster-rows';
+import { manifestsOf, viewManifests } from './manifest-records';
+
+const APPLIED: ManifestRecord = { mode: 'full', objects: [], hash: 'earlier', appliedAt: T0 };
+
+function render(revision: number, applied: readonly string[], values: RowValues = {}) {
+  const records = Object.fromEntries(applied.map((name) => [name, APPLIED]));
+  const cluster = { konnectivityDefault: true, platformConfig: { revision }, manifests: records };
+  const manifests = manifestsOf(clusterRows({ ...values, cluster }), SETTINGS);
+  const contentOf = (name: string): string => manifests.find((one) => one.name === name)?.content ?? '';
+  return {
+    agents: contentOf(AGENTS_MANIFEST),
+    members: contentOf(MEMBERS_MANIFEST),
+    view: viewManifests(manifests, records).find(({ name }) => name === MEMBERS_MANIFEST),
+  };
+}
+
+test.each([
+  ['a new cluster', 3, [], true, 'application'],
+  ['an earlier platform config', 2, [AGENTS_MANIFEST], false, undefined],
+  ['a rollout that has not begun', 3, [AGENTS_MANIFEST], false, 'restart'],
+  ['a rollout that has begun', 3, [AGENTS_MANIFEST, MEMBERS_MANIFEST], true, 'application'],
+  ['a rollout that was undone', 2, [AGENTS_MANIFEST, MEMBERS_MANIFEST], false, 'removal'],
+])('%s (revision %d, applied: %j) has direct routes: %s, and its list needs: %s', (...given) => {
+  const [, revision, applied, isDirect, need] = given;
+  const { agents, view } = render(revision, applied);
+  expect(agents.includes(DIALS_MEMBERS)).toBe(isDirect);
+  expect(view?.restartsAgents === true ? 'restart' : view?.need).toBe(need);
+});
+
+test('the list has one address of each member that was not given up, and does not change the agents', () => {
+  const at = (id: string, addresses: string[], values: Partial<MachineRow> = {}): MachineRow =>
+    aMachineRow(id, { requestId: id, history: { addresses }, ...values });
+  const request = (id: string, values: Partial<MachineRequestView>): MachineRequestView => ({
+    id,
+    name: id,
+    setId: aSetRow().id,
+    phase: 'Joined',
+    createdAt: T0,
+    neverClaimed: false,
+    givenUp: false,
+    outdated: false,
+    ...values,
+  });
+  const { agents, members } = render(3, [], {
+    requests: [request('leaving', { deprovisionRequestedAt: T0 }), request('left', { gateOpenedAt: T0 })],
+    machines: [
+      at('dual-stack', ['2001:db8::1', '192.0.2.1', '198.51.100.1']),
+      at('unreachable', ['2001:db8::2'], { facts: { contact: 'unreachable' } }),
+      at('leaving', ['192.0.2.3']),
+      at('left', ['192.0.2.4']),
+      at('gone', ['192.0.2.5'], { gone: true }),
+      at('worker', ['192.0.2.6'], { setId: 'workers' }),
+      at('unseen', []),
+    ],
+  });
+  expect(JSON.parse(members)).toMatchObject({ data: { addresses: '192.0.2.1\n192.0.2.3\n2001:db8::2' } });
+  expect(agents).toBe(render(3, []).agents);
+});
