@@ -20,7 +20,7 @@ function waitsInVain(world: World, cluster: Row): boolean {
     });
 }
 
-/** An operator names a provider that works, and a tenant restores a backup if the verdict says so. */
+/** An operator names a provider that works, and a tenant restores a backup if the cluster's status says so. */
 export function followAdvice({ world, orders, clusters }: IncidentTarget, waitedMs: number): Promise<void>[] {
   return clusters.flatMap(({ tenant, name }) => {
     const cluster = world.clusterNamed(name);
@@ -29,7 +29,9 @@ export function followAdvice({ world, orders, clusters }: IncidentTarget, waited
     }
     const move = cluster['move'] as StoredMove | null;
     const isNamed = move?.to === 'spare' && move.state !== 'halted';
-    const isRestoreAdvised = (cluster['verdict'] as Verdict | null)?.action === 'restore';
+    const isRestoreAdvised =
+      (cluster['verdict'] as Verdict | null)?.action === 'restore' ||
+      JSON.stringify(cluster['stuck']).includes('backup restore');
     if (waitsInVain(world, cluster) && !isNamed) {
       world.note('--', 'advised move', name);
       return [orders.move(tenant, name, world.site('spare'))];

@@ -214,4 +214,30 @@ export const PLACEMENT_SCENARIOS: readonly NamedScenario[] = [
       ],
     },
   },
+  {
+    name: "An overridden power cycle ran although the machine's etcd had brought the quorum back",
+    scenario: {
+      seed: 85165,
+      lagMs: 5000,
+      clusters: [
+        { size: 'xl', workers: 0 },
+        { size: 'm', workers: 0 },
+      ],
+      incidents: [
+        { at: 526, kind: 'replace', luck: 0.8667083368636668 },
+        { at: 201467, kind: 'providerFails', luck: 0.20991845871321857 },
+        { at: 306383, kind: 'rotateCa', luck: 0.40027467790059745 },
+        { at: 360099, kind: 'providerFails', luck: 0.5723643528763205 },
+        { at: 446424, kind: 'slowMachine', luck: 0.19909812090918422 },
+        { at: 540101, kind: 'platformMaintenance', luck: 0.747169885551557 },
+        { at: 587602, kind: 'slowCalls', luck: 0.8858802968170494 },
+        { at: 672577, kind: 'moveToEmptyProvider', luck: 0.06405831757001579 },
+        { at: 673756, kind: 'overridePowerCycle', luck: 0.5390925176907331 },
+        { at: 676354, kind: 'slowCalls', luck: 0.357381665147841 },
+        { at: 719619, kind: 'providerLies', luck: 0.4745299923233688 },
+        { at: 862139, kind: 'slowCalls', luck: 0.09655744303017855 },
+        { at: 1534758, kind: 'restoreOldThenLose', luck: 0.27418328006751835 },
+      ],
+    },
+  },
 ];

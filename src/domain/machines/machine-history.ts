@@ -30,6 +30,8 @@ export interface MachineHistory extends StartupProgress {
   readonly returnedAt?: Date;
   /** When its Node last appeared after a probe had found none. */
   readonly nodeReturnedAt?: Date;
+  /** When its API server was last ready again after an outage. */
+  readonly apiReturnedAt?: Date;
   /** When the first probe found both APIs unreachable. It dates other evidence; only `outages` justifies a step. */
   readonly silentSince?: Date;
   readonly outages?: Outages;
@@ -119,6 +121,7 @@ export function remember(
     ...(schematicId !== undefined && { schematicId }),
     ...(overlay && { overlay }),
     ...rememberBreak(history, factsAt, timing),
+    ...rememberApiReturn(history, outages, at),
     ...rememberNode(history, facts),
     ...rememberNodeId(history, facts),
     ...rememberDisk(history, facts),
@@ -135,6 +138,12 @@ function rememberBreak(
 ): MachineHistory {
   const resumedAt = probedAt !== undefined && unobservedMs > 0 ? at : history.resumedAt;
   return resumedAt === undefined ? {} : { resumedAt };
+}
+
+function rememberApiReturn(history: MachineHistory, outages: Outages | undefined, at: Date): MachineHistory {
+  const wasDown = history.healthyAt !== undefined && history.outages?.serving !== undefined;
+  const apiReturnedAt = wasDown && outages?.serving === undefined ? at : history.apiReturnedAt;
+  return apiReturnedAt === undefined ? {} : { apiReturnedAt };
 }
 
 function rememberOutages(

@@ -26,7 +26,9 @@ export function loseSite(simulation: IncidentTarget, { name }: LivingCluster, lu
   const keepPromise = (): void => {
     if (faults.isOffline) {
       // The operator confirms that the machines are off, and only one that still answers can prove that wrong.
-      machines.filter((m) => m.exists && isSilent(world, m)).forEach((m) => cutPower(world, m));
+      machines
+        .filter((m) => m.exists && (m !== survivor || isSilent(world, m)))
+        .forEach((m) => cutPower(world, m));
       clock.after(LOOK_MS, keepPromise);
     }
   };

@@ -59,6 +59,11 @@ test.each<[string, SnapshotBuilder, string[]]>([
     refused('the machine responded again'),
   ],
   [
+    'is refused if the Kubernetes API has come back, although the machine still hangs',
+    overridden().marked('a', { history: { memberId: 'a', apiReturnedAt: ago(1_000) } }),
+    refused('the Kubernetes API is available again, and may depend on the machine'),
+  ],
+  [
     'is refused while another machine is being restarted',
     overridden().marked('b', { repair: { action: 'PowerCycle', at: ago(1_000) } }),
     refused('b is being restarted'),

@@ -1,4 +1,5 @@
 /** Runs the repair that an operator requested for a control-plane machine, if it is safe, and reports its outcome. */
+import { servesKubernetes } from '../../machines/machine-outages';
 import { evaluateMachineHealth } from '../../machines/evaluate-machine-health';
 import { confirmedPower } from '../../machines/machine-presence';
 import type { Repair, RepairAction, RepairRequest, RequestedRepair } from '../../machines/repair';
@@ -140,7 +141,22 @@ export function refuseRequest(
   if (!isHung(machine) || (machine.history.returnedAt ?? at) > at) {
     return { reason: 'MachineRecovered', message: 'the machine responded again' };
   }
-  return no?.isOverridable === true ? undefined : no;
+  if (no?.isOverridable !== true) {
+    return no;
+  }
+  // Its etcd can return while its Talos API still hangs, and the operator has then judged another situation.
+  return hasApiReturned(snapshot, at)
+    ? {
+        reason: 'MachineRecovered',
+        message: 'the Kubernetes API is available again, and may depend on the machine',
+      }
+    : undefined;
+}
+
+/** Whether API servers are ready, and none of them has been all the time since `at`. */
+function hasApiReturned({ machines }: ClusterSnapshot, at: Date): boolean {
+  const serving = machines.filter(({ facts }) => facts !== undefined && servesKubernetes(facts));
+  return serving.length > 0 && serving.every(({ history }) => (history.apiReturnedAt ?? at) > at);
 }
 
 const isHung = ({ facts }: MachineView): boolean => facts?.contact === 'unreachable';
