@@ -31,7 +31,7 @@ const untilRequestedAtEmpty = (): Promise<boolean> =>
     return rows.length > 0 || undefined;
   });
 
-const untilBackupIsServed = (): Promise<true> =>
+const untilBackupIsServed = (): Promise<boolean> =>
   until('the backup is served', STEP_MS, async () => {
     expect([await statusOf(client, 'backed-up'), await statusOf(client, 'too-late')]).toEqual([200, 404]);
     return true;

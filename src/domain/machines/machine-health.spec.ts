@@ -109,7 +109,7 @@ describe('health history', () => {
         silentSince: at(1),
         outages: expect.any(Object) as object,
       },
-      { memberId: 'aa', disk: 'booted', healthyAt: at(0) },
+      { memberId: 'aa', disk: 'booted', healthyAt: at(0), apiReturnedAt: at(3) },
     ]);
   });
 
