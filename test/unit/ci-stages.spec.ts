@@ -105,11 +105,13 @@ describe('the runs', () => {
     expect(namesOf(suitesOfRun('kills'))).toEqual(['kills']);
   });
 
-  test('the default run has the whole browser and Terraform suites, and a move, a lost site and a pool change', () => {
+  test('the default run has samples of the browser and Terraform suites, and a move, a lost site and a pool change', () => {
     const inDefault = suitesOfRun('default').flatMap((suite: Suite) => specsOf(suite));
-    const wanted = specs.filter((spec) => /^test\/(browser|terraform)\//.test(spec));
     const short = ['moves', 'lost-site', 'pool-changes'].map((name) => `test/e2e/${name}-basics.spec.ts`);
-    expect(inDefault).toEqual(expect.arrayContaining([...wanted, ...short]));
+    expect(inDefault).toEqual(expect.arrayContaining(short));
+    expect(namesOf(suitesOfRun('default'))).toEqual(
+      expect.arrayContaining(['browser-basics', 'terraform-basics']),
+    );
   });
 
   test('a suite can be named by itself, and an unknown word selects nothing', () => {

@@ -55,6 +55,10 @@ const LINK = ['src/modules/link/', 'src/gateways/link/', 'src/infrastructure/wir
 const simulate = (first, runs, flags = '') =>
   `node test/world/main.cjs --seed ${first} --histories ${runs} ${flags}`.trim();
 
+/** @type {(project: string, ...specs: string[]) => string} */
+const jestOn = (project, ...specs) =>
+  `npx jest --runInBand --forceExit --selectProjects ${project} --runTestsByPath ${specs.join(' ')}`;
+
 /**
  * A feature's folders have its name in every layer.
  * @type {(...names: string[]) => string[]}
@@ -249,7 +253,7 @@ const SUITES = [
     // The console of a running installation, in Chromium.
     name: 'browser',
     stage: 'e2e',
-    tier: 'default',
+    tier: 'push',
     files: ['test/browser/'],
     projects: ['browser'],
     needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
@@ -271,6 +275,18 @@ const SUITES = [
       'test/browser/console/connection.spec.ts': 60,
     },
     soak: true,
+  },
+  {
+    name: 'browser-basics',
+    stage: 'e2e',
+    tier: 'default',
+    sampleOf: 'browser',
+    commands: [
+      jestOn('browser', 'test/browser/onboarding.spec.ts', 'test/browser/add-machines.spec.ts'),
+      jestOn('browser', 'test/browser/console/templates.spec.ts', 'test/browser/console/navigation.spec.ts'),
+    ],
+    needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
+    seconds: 160,
   },
   {
     name: 'kills',
@@ -521,7 +537,7 @@ const SUITES = [
     // The Terraform provider under OpenTofu. `npm run test:terraform` repeats it under HashiCorp Terraform.
     name: 'terraform',
     stage: 'terraform',
-    tier: 'default',
+    tier: 'push',
     files: ['test/terraform/'],
     projects: ['terraform'],
     needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
@@ -540,6 +556,15 @@ const SUITES = [
       'test/terraform/dependencies.spec.ts': 120,
       'test/terraform/resources.spec.ts': 90,
     },
+  },
+  {
+    name: 'terraform-basics',
+    stage: 'terraform',
+    tier: 'default',
+    sampleOf: 'terraform',
+    commands: [jestOn('terraform', 'test/terraform/source.spec.ts', 'test/terraform/resources.spec.ts')],
+    needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
+    seconds: 400,
   },
   {
     // Sample files with their verdicts, which are not part of the repository.
