@@ -20,7 +20,7 @@ function waitsInVain(world: World, cluster: Row): boolean {
     });
 }
 
-/** An operator names a provider that works, and a tenant restores a backup if the cluster's status says so. */
+/** An operator names a provider that works, and a tenant runs the restore or starts the maintenance that the status advises. */
 export function followAdvice({ world, orders, clusters }: IncidentTarget, waitedMs: number): Promise<void>[] {
   return clusters.flatMap(({ tenant, name }) => {
     const cluster = world.clusterNamed(name);
@@ -40,7 +40,8 @@ export function followAdvice({ world, orders, clusters }: IncidentTarget, waited
       world.note('--', 'advised restore', name);
       return [orders.restore(tenant, name)];
     }
-    return [];
+    const isStartAdvised = JSON.stringify(cluster['explain']).includes('quorate cluster window start');
+    return isStartAdvised ? [orders.startMaintenance(tenant, name)] : [];
   });
 }
 

@@ -81,7 +81,10 @@ function keepsToWindow(
   const machine = machines.find(({ hostname }) => hostname === step.target);
   const isUndisturbed =
     machine !== undefined && isMachineReady(machine) && !machine.configChange && !machine.kubernetes.sent;
-  const disrupts = DISRUPTIVE.includes(step.type) || (step.type === 'ApplyConfig' && isUndisturbed);
+  // Starting or stopping the autoscaler restarts nothing else.
+  const disrupts =
+    DISRUPTIVE.includes(step.type) ||
+    (step.type === 'ApplyConfig' && isUndisturbed && !machine.needsNoWindow);
   return disrupts && (now.getTime() < opensAt || now.getTime() >= closesAt)
     ? `${step.type} on ${step.target} begins outside the maintenance window`
     : undefined;

@@ -131,7 +131,7 @@ export function schematicsFrom(stored: unknown): ClusterRow['schematics'] {
 }
 
 export function drainFrom(stored: unknown): NodeDrain {
-  const { startedAt, triedAt, left, endedAt, blockedAt, ...rest } = stored as Record<
+  const { startedAt, triedAt, left, endedAt, blockedAt, failedAt, ...rest } = stored as Record<
     Exclude<keyof NodeDrain, 'budgets'>,
     string
   > & {
@@ -143,6 +143,7 @@ export function drainFrom(stored: unknown): NodeDrain {
     triedAt: new Date(triedAt),
     left,
     ...dated('blockedAt', blockedAt),
+    ...dated('failedAt', failedAt),
     ...dated('endedAt', endedAt),
   };
 }

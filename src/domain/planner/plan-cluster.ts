@@ -35,7 +35,7 @@ import { planTeardown } from './teardown/plan-teardown';
 import { projectMachines } from './status/project-machines';
 import { freezePlan, withholdPlan } from './disruption/withhold-plan';
 import { isTrue, hasHalted } from './status/condition-queries';
-import { stateOf, isConverged } from './status/cluster-state';
+import { stateOf, isConverged, isTooEarlyForService } from './status/cluster-state';
 import { summaryOf, explain } from './status/explain-plan';
 import { IDLE_RESYNC_MS, requeueAfter, requeueDeletion, allowBackoff } from './status/requeue-timing';
 import { awaitsHandshake } from './status/workload-network-condition';
@@ -112,7 +112,7 @@ function applyGuards(snapshot: ClusterSnapshot, planned: readonly ClusterStep[])
 
 function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: Contribution): DraftPlan {
   const conditions = clusterConditions(snapshot);
-  const state = stateOf(snapshot, conditions);
+  const state = isTooEarlyForService(snapshot, steps) ? 'Provisioning' : stateOf(snapshot, conditions);
   const complete = state === 'Ready' && steps.length === 0 && isConverged(snapshot, conditions);
   // A cluster is not idle while its upgrade is halted, because the failed machine may still recover.
   const isIdle =

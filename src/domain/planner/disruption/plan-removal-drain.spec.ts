@@ -171,3 +171,20 @@ test.each([
     expect(outcomeOf(leaving({}, { history, drain: blocked }))).toEqual([expected]);
   },
 );
+
+describe('a drain whose calls have failed for an hour', () => {
+  const failed = { startedAt: T0, triedAt: ago(9_000), failedAt: ago(9_000), left: [] };
+
+  test('is tried again, and names the command that forces the removal', () => {
+    const given = leaving({}, { drain: { ...failed, failure: 'it does not answer' } });
+    expect(outcomeOf(given)).toEqual(['DrainNode']);
+    expect(planCluster(given.build()).stuck).toMatchObject([
+      { waitsFor: 'KubernetesApi', forceable: true, action: expect.stringContaining('force-delete') },
+    ]);
+  });
+
+  test('gives the pods their whole time once a call succeeds', () => {
+    const drain = { ...failed, failedAt: ago(MINUTE_MS), left: ['shop/web'] };
+    expect(outcomeOf(leaving({}, { drain }))).toEqual(['DrainNode']);
+  });
+});

@@ -48,6 +48,17 @@ export const awaitsApiServer = (snapshot: ClusterSnapshot, machine: MachineView)
   whySkipDrain(snapshot, machine) === undefined &&
   findDrainServer(snapshot, machine) === undefined;
 
+/** Whether a worker's removal waits, because the API server fails or refuses the calls that drain it. */
+export const isDrainFailing = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.drain?.failure !== undefined &&
+  awaitsSuccess(snapshot, machine) &&
+  needsDrain(snapshot, machine) &&
+  whySkipDrain(snapshot, machine) === undefined;
+
+/** A failed attempt evicts nothing. Only a control plane's repair and a quota must not depend on a tenant's webhook. */
+const awaitsSuccess = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.role === 'worker' && !isRepairedBeyondQuota(snapshot, machine);
+
 /** A failed attempt does not show that the budgets are satisfied. */
 export const isHeldByBudget = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.drain?.endedAt === undefined &&
@@ -87,6 +98,7 @@ function limitOf(snapshot: ClusterSnapshot, machine: MachineView): number {
 function triedForMs(snapshot: ClusterSnapshot, machine: MachineView, drain: NodeDrain): number {
   // So do the pods that a budget has held back in a replacement.
   const blockedAt = isBeingReplaced(snapshot, machine) ? drain.blockedAt : undefined;
-  const starts = [drain.startedAt, blockedAt, snapshot.cluster.availableSince];
+  const failedAt = awaitsSuccess(snapshot, machine) ? drain.failedAt : undefined;
+  const starts = [drain.startedAt, blockedAt, failedAt, snapshot.cluster.availableSince];
   return drain.triedAt.getTime() - Math.max(...starts.map((at) => at?.getTime() ?? 0));
 }

@@ -486,6 +486,8 @@ export interface NodeDrain {
   readonly budgets?: readonly string[];
   /** When a budget last refused an eviction. */
   readonly blockedAt?: Date;
+  /** When an attempt last failed. */
+  readonly failedAt?: Date;
   /** Why the latest attempt could not cordon the Node or list its pods. */
   readonly failure?: string;
   readonly endedAt?: Date;

@@ -1,7 +1,8 @@
 /** Derives a cluster's state from its snapshot and conditions. */
 import { areManifestsDone } from '../manifests/plan-manifests';
 import type { ClusterState } from '../model/cluster-plan';
-import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { ClusterStep } from '../model/cluster-step';
 import { areWorkersComplete } from './cluster-conditions';
 import { PROVIDER_LIMIT_MS } from './stuck-requests';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
@@ -29,6 +30,17 @@ const isRequestedRestore = ({ cluster: { restore }, now }: ClusterSnapshot): boo
   restore !== undefined &&
   restore.by !== REBUILD_ACTOR &&
   now.getTime() - restore.at.getTime() < PROVIDER_LIMIT_MS;
+
+/** Before a cluster is in service, its control-plane machines take a config together. It must not enter service meanwhile. */
+export function isTooEarlyForService(snapshot: ClusterSnapshot, steps: readonly ClusterStep[]): boolean {
+  const isChanging = (machine: MachineView): boolean =>
+    steps.some((one) => one.type === 'ApplyConfig' && one.mode === 'live' && one.machineId === machine.id) ||
+    observeConfigChange(snapshot, machine)?.outcome === 'pending';
+  return (
+    !snapshot.cluster.wasReady &&
+    snapshot.machines.filter((m) => m.role === 'control-plane' && isChanging(m)).length > 1
+  );
+}
 
 /** A cluster that was Ready once becomes Degraded, never Provisioning again. */
 export function stateOf(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): ClusterState {

@@ -1,6 +1,6 @@
 /** Finds the removals whose drain waits for a disruption budget or for an API server. */
-import { AWAITS_API, blockedBy, drainLimitOf } from '../disruption/plan-drain';
-import { awaitsApiServer, isHeldByBudget } from '../disruption/plan-removal-drain';
+import { AWAITS_API, blockedBy, DRAIN_LIMIT_MS, drainLimitOf } from '../disruption/plan-drain';
+import { awaitsApiServer, isDrainFailing, isHeldByBudget } from '../disruption/plan-removal-drain';
 import type { StuckObject } from '../model/cluster-plan';
 import { unnamedWorkers, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { DISRUPTION_BUDGET } from '../observe/changes/platform-work';
@@ -36,27 +36,42 @@ function heldByBudgets(snapshot: ClusterSnapshot): StuckObject[] {
 }
 
 function withoutApi(snapshot: ClusterSnapshot): StuckObject[] {
-  const since = apiDownSince(snapshot);
-  if (since === undefined) {
+  const downSince = apiDownSince(snapshot);
+  if (downSince === undefined && snapshot.machines.every(({ drain }) => drain?.failure === undefined)) {
     return [];
   }
-  return machinesToDrain(snapshot)
-    .filter((machine) => awaitsApiServer(snapshot, machine))
-    .map((machine) => ({
-      kind: 'Machine',
-      name: machine.hostname,
-      waitsFor: KUBERNETES_API,
-      since,
-      message: AWAITS_API,
-      ...adviseOnMachine(
-        snapshot,
-        machine,
-        'The removal goes on when the API is back. To remove the machine now, whatever pods it runs:',
-        `force-delete ${snapshot.cluster.name} ${machine.hostname} --reason WHY`,
-      ),
-      forceable: true,
-    }));
+  return machinesToDrain(snapshot).flatMap((machine) => {
+    const { drain } = machine;
+    if (downSince !== undefined && awaitsApiServer(snapshot, machine)) {
+      return forceable(snapshot, machine, downSince, AWAITS_API);
+    }
+    const isLate =
+      drain !== undefined && snapshot.now.getTime() - drain.startedAt.getTime() >= DRAIN_LIMIT_MS;
+    return isLate && isDrainFailing(snapshot, machine)
+      ? forceable(snapshot, machine, drain.startedAt, `cannot drain the node: ${drain.failure ?? ''}`)
+      : [];
+  });
 }
+
+const forceable = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  since: Date,
+  message: string,
+): StuckObject => ({
+  kind: 'Machine',
+  name: machine.hostname,
+  waitsFor: KUBERNETES_API,
+  since,
+  message,
+  ...adviseOnMachine(
+    snapshot,
+    machine,
+    'The removal goes on when the API accepts the drain. To remove the machine now, whatever pods it runs:',
+    `force-delete ${snapshot.cluster.name} ${machine.hostname} --reason WHY`,
+  ),
+  forceable: true,
+});
 
 /** When the last API server stopped serving; undefined unless the outage of each is confirmed. */
 function apiDownSince({ machines, requests, now }: ClusterSnapshot): Date | undefined {

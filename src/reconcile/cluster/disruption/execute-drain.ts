@@ -36,15 +36,16 @@ export async function drainNode(
   } as const;
   await (before === undefined ? store.withEvent(event) : store).recordDrain(lease, machineId, begun);
   const result = await nodes.drain(via, nodeNameOf(machine), awaitsVolumes).catch(reasonOf);
-  const { startedAt, triedAt } = begun;
+  const { startedAt, triedAt, failedAt } = begun;
   const blockedAt = typeof result !== 'string' && result.budgets.length > 0 ? triedAt : begun.blockedAt;
   const drain =
     typeof result === 'string'
-      ? { ...begun, failure: result }
+      ? { ...begun, failure: result, failedAt: triedAt }
       : {
           startedAt,
           triedAt,
           ...(blockedAt && { blockedAt }),
+          ...(failedAt && { failedAt }),
           ...result,
           ...(result.left.length === 0 && { endedAt: now() }),
         };
