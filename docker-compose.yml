@@ -9,8 +9,9 @@ x-logging: &logging
   driver: json-file
   options: { max-size: 10m, max-file: '3' }
 
-x-server: &server # Built once, by the migrate service.
-  image: quorate:local
+# The migrate service builds the image if it is missing. Its name has the release, so a new release is built once.
+x-server: &server
+  image: &image quorate:0.6.0
   pull_policy: never
   restart: unless-stopped
   # A server can take 15 seconds to drain and stop.
@@ -27,6 +28,8 @@ x-server: &server # Built once, by the migrate service.
     KUBE_GATEWAY_PORT: '8443'
     KUBE_GATEWAY_CLUSTER_PORTS: ${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}
     KUBE_GATEWAY_TRUSTED_PROXIES: ${KUBE_GATEWAY_TRUSTED_PROXIES:-}
+    # With one gateway, draining it would only keep new connections out for longer.
+    KUBE_GATEWAY_DRAIN_SECONDS: '0'
     TALOS_PROXY_PORT: '50000'
     LINK_URL: ${LINK_URL:-}
     LINK_LISTEN_HOST: 0.0.0.0
@@ -102,7 +105,7 @@ x-server: &server # Built once, by the migrate service.
     LOG_LEVEL: ${LOG_LEVEL:-info}
 
 x-agent: &agent
-  image: quorate:local
+  image: *image
   pull_policy: never
   restart: unless-stopped
   profiles: [lab]
@@ -152,8 +155,7 @@ services:
   # On a new database the seed rejects the example key and tokens.
   migrate: &migrate
     <<: *server
-    build: .
-    pull_policy: build
+    build: { context: ., tags: ['quorate:local'] }
     restart: 'no'
     depends_on:
       postgres: { condition: service_healthy }
@@ -288,7 +290,7 @@ services:
 
   # Simulated machines listen on this address, so the other containers must be able to reach it.
   simulator:
-    image: quorate:local
+    image: *image
     pull_policy: never
     logging: *logging
     restart: unless-stopped
@@ -375,13 +377,14 @@ services:
   # Build the migrate service first: this image adds the provider to Quorate's.
   bridge: &bridge
     <<: *agent
-    image: quorate-omni:local
+    image: quorate-omni:0.6.0
     build:
       context: deploy/omni
+      tags: ['quorate-omni:local']
       args:
+        QUORATE_IMAGE: *image
         PROVIDER_IMAGE: ${OMNI_PROVIDER_IMAGE:-ghcr.io/siderolabs/omni-infra-provider-proxmox:v0.3.0}
         PROVIDER_PATH: ${OMNI_PROVIDER_PATH:-/omni-infra-provider-proxmox}
-    pull_policy: build
     profiles: [omni]
     stop_grace_period: 30s
     depends_on:

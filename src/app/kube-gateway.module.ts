@@ -11,7 +11,6 @@ import { createJsonLogger } from '../platform/logging/json-logger';
 const MAX_CONNECTIONS = 20_000;
 const CONNECTIONS_PER_CLUSTER = 4_000;
 /** The drain must fit the 15-second shutdown deadline, most of which other roles in the process need. */
-const DRAIN_MS = 10_000;
 const SHARED_DRAIN_MS = 2_000;
 
 @Module({})
@@ -25,6 +24,7 @@ export class KubeGatewayModule implements OnModuleInit {
 
   onModuleInit(): void {
     const { LISTEN_HOST: host, KUBE_GATEWAY_PORT: port } = this.config.values;
+    const drainMs = this.config.values.KUBE_GATEWAY_DRAIN_SECONDS * 1000;
     const log = createJsonLogger({ level: this.config.values.LOG_LEVEL });
     const gateway = new KubeGateway(new PrismaEndpointRepository(this.prisma), {
       host,
@@ -47,7 +47,8 @@ export class KubeGatewayModule implements OnModuleInit {
       start: async () => {
         await gateway.start();
       },
-      stop: () => gateway.stop(this.config.values.ROLES.length === 1 ? DRAIN_MS : SHARED_DRAIN_MS),
+      stop: () =>
+        gateway.stop(this.config.values.ROLES.length === 1 ? drainMs : Math.min(drainMs, SHARED_DRAIN_MS)),
     });
   }
 }

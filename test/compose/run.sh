@@ -58,6 +58,8 @@ nsenter --net=/run/netns/host unshare --mount --propagation slave sh -c \
   'mount -t tmpfs opt /opt && exec dockerd --data-root "$1" --config-file /run/docker-config/daemon.json' sh "$cache/data" >"$cache/dockerd.log" 2>&1 &
 for _ in $(seq 60); do docker info >/dev/null 2>&1 && break || sleep 1; done
 docker info >/dev/null || fail "Docker did not start: see $cache/dockerd.log."
+# Compose would run an image of an earlier working tree, which has the same name.
+docker images -q 'quorate*' | sort -u | xargs -r docker rmi -f >/dev/null
 LAST_RELEASE=$(sed -nE "s/^const LAST_RELEASE = '(.*)';/\1/p" tools/previous-release.mjs)
 export LAST_RELEASE
 bash test/compose/support/stand-ins.sh "$cache/root" "$LAST_RELEASE"

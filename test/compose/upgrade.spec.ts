@@ -1,7 +1,8 @@
-/** An installation that was made with the files of the last release. */
+/** An installation that was made with the files of the last release. The tests run in order. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '../e2e/support/installation';
 import { Checkout, SETTLE_MS } from './support/checkout';
+import { secondsRefused } from './support/refusals';
 import { commandsOf, HOST, ROOT, WAIT_MS } from './support/shell';
 import { Site } from './support/site';
 
@@ -12,6 +13,8 @@ const LAST_RELEASE = process.env['LAST_RELEASE'] ?? '';
 const DISCOVERY_URL = `http://${HOST}:8093/`;
 const SETTINGS = `COMPOSE_PROFILES=link,discovery
 PUBLISH_ON=0.0.0.0
+KUBE_GATEWAY_CLUSTER_PORTS=none
+GATEWAY_PUBLISHED_PORTS=8443
 PUBLIC_URL=https://${HOST}
 KUBE_GATEWAY_ADDRESS=${HOST}:8443
 TALOS_PROXY_ADDRESS=${HOST}:50000
@@ -34,6 +37,14 @@ const ports = (): Promise<string> =>
   host.run(
     "docker compose config --format json | jq -c '.services | map_values(.ports) | with_entries(select(.value))'",
   );
+
+const UPGRADE = commandsOf('docs/how-to/upgrade-quorate.md', 'With Compose')[0] ?? '';
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+const endpointHost = (): Promise<string> => host.sql("SELECT endpoint_host FROM clusters WHERE name = 'old'");
+
+/** Each running container, with its image and the time of its start. */
+const containers = (): Promise<string> =>
+  host.run("docker ps -q | xargs docker inspect --format '{{.Name}} {{.Image}} {{.State.StartedAt}}' | sort");
 
 /** A machine publishes an event at each boot, whose ID begins with its boot ID. */
 const bootIds = (): Set<string> =>
@@ -65,7 +76,8 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
   const releasedMiB = await idleMemoryMiB();
 
   await host.check();
-  await host.run(commandsOf('docs/how-to/upgrade-quorate.md', 'With Compose')[0] ?? '');
+  const refused = await secondsRefused(await endpointHost(), () => host.run(UPGRADE));
+  print(`The upgrade from ${LAST_RELEASE} refused connections to a linked control plane for ${refused} s`);
   await host.waitForDoctor();
   await quorate(token, 'cluster kubeconfig old --file kubeconfig');
   await until('kubectl works', SETTLE_MS, () =>
@@ -75,7 +87,29 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
   expect({ ports: await ports(), bootIds: bootIds(), configs: site.configs() }).toEqual(before);
   expect(before.configs).toHaveLength(1);
   expect(before.bootIds.size).toBeGreaterThan(0);
-  process.stdout.write(
-    `PSS without the databases: ${mib} MiB, ${(mib / releasedMiB).toFixed(2)}x the ${releasedMiB} MiB of the last release\n`,
+  print(
+    `PSS without the databases: ${mib} MiB, ${(mib / releasedMiB).toFixed(2)}x the ${releasedMiB} MiB of the last release`,
   );
+});
+
+test('a restart of the gateway and the link, as in the next upgrade, reboots no machine', async () => {
+  const before = bootIds();
+  const lines = UPGRADE.split('\n').filter((line) => line.includes('roles'));
+  const restart = lines.join('\n').replace('create ', 'create --force-recreate ');
+  const refused = await secondsRefused(await endpointHost(), () => host.run(restart));
+  print(`A restart refused connections to a linked control plane for ${refused} s`);
+  expect(refused).toBeGreaterThan(0);
+  expect(bootIds()).toEqual(before);
+});
+
+test('without the base images and with a changed checkout, up builds nothing and restarts nothing', async () => {
+  const before = await containers();
+  const bases = await host.run("sed -nE 's/^ARG \\w+_IMAGE=//p' Dockerfile | xargs");
+  await host.run(`docker rmi ${bases}; touch src/changed.ts`);
+  try {
+    await host.run('docker compose up -d');
+  } finally {
+    await host.run(`for name in ${bases}; do docker tag stand-in $name; done`);
+  }
+  expect(await containers()).toBe(before);
 });

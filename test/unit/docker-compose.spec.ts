@@ -13,6 +13,7 @@ type Environment = Readonly<Record<string, string>>;
 
 interface Service {
   readonly image: string;
+  readonly pull_policy?: string;
   readonly command?: readonly string[];
   readonly entrypoint?: readonly string[];
   readonly environment?: Environment;
@@ -65,13 +66,26 @@ function keysReadBy(program: (env: Environment) => unknown, env: Environment): S
 }
 
 const { migrate, restore, ...others } = Object.fromEntries(
-  Object.entries(services).filter(([, { image }]) => /^quorate(-omni)?:local$/.test(image)),
+  Object.entries(services).filter(([, { image }]) => /^quorate(-omni)?:/.test(image)),
 );
 
 describe('docker-compose.yml', () => {
   it('passes every server setting to the worker', () => {
     const { environment = {} } = services['worker'] ?? {};
     expect(CONFIG_KEYS.filter((key) => !(key in environment))).toEqual([]);
+  });
+
+  it("names Quorate's images after this release, and builds one only if it is missing", () => {
+    const { version } = JSON.parse(read('package.json')) as { version: string };
+    const own = [migrate, restore, ...Object.values(others)];
+    expect(new Set(own.map((service) => `${service?.image} ${service?.pull_policy}`))).toEqual(
+      new Set([`quorate:${version} never`, `quorate-omni:${version} never`]),
+    );
+  });
+
+  it('stops the only gateway without a drain', () => {
+    const { values } = loadConfig(environmentOf(services['kube-gateway'] as Service));
+    expect(values.KUBE_GATEWAY_DRAIN_SECONDS).toBe(0);
   });
 
   it('allows tenant machines at public addresses and in the simulator, but not in other containers', () => {

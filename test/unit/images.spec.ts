@@ -17,7 +17,7 @@ const filesIn = (folder: string, name: RegExp): string[] =>
     .map((file) => `${folder}/${file}`)
     .filter((file) => name.test(file));
 
-const BUILT_HERE = /^quorate(-omni)?:local$/;
+const BUILT_HERE = /^quorate(-omni)?:/;
 
 /** The first group of `pattern` is the image. */
 const find = (files: string[], pattern: RegExp): Use[] =>

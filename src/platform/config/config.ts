@@ -74,6 +74,15 @@ export const ConfigSchema = z.object({
   KUBE_GATEWAY_TRUSTED_PROXIES: networks.describe(
     'Comma-separated CIDRs of load balancers in front of the gateway. They must send the PROXY protocol, and no other client may.',
   ),
+  KUBE_GATEWAY_DRAIN_SECONDS: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .max(10)
+    .default(10)
+    .describe(
+      'How long a stopping gateway keeps its open connections; at most 2 in a process with other roles. It accepts no new ones meanwhile, so use 0 with a single replica, as Compose does.',
+    ),
   TALOS_PROXY_PORT: port.default(50000).describe('Port of the Talos API proxy.'),
   ...LINK_SETTINGS,
   PUBLIC_URL: z.url().default('http://127.0.0.1:8080').describe('External URL of the API and console.'),

@@ -37,11 +37,12 @@ export class Checkout extends Shell {
     });
   }
 
-  /** Removes the containers and volumes of every profile, which leaves an empty host. */
+  /** Removes the containers and volumes of every profile and Quorate's images, which leaves an empty host. */
   async removeAll(): Promise<void> {
     await this.run(
       'docker ps -aq | xargs -r docker rm -f; docker volume ls -q | xargs -r docker volume rm; docker network prune -f',
     );
+    await this.run("docker images -q 'quorate*' | sort -u | xargs -r docker rmi -f");
   }
 
   /** The proportional set size of all containers but the databases, and of Docker's port proxies. */
