@@ -21,14 +21,14 @@ interface ClusterKind {
 
 /** The revision that introduced each fix, and the clusters that it is for. Never add a fix to a released revision. */
 const FIXES = {
-  /** On Kubernetes 1.37, the autoscaler's static pod runs its release 1.37. */
-  updatesAutoscaler: { revision: 3, isFor: ({ hiddenNodes }: ClusterKind): boolean => hiddenNodes },
   /** A control-plane machine returns to etcd without discovery. */
   bypassesDownPeers: { revision: 1, isFor: ({ hiddenNodes }: ClusterKind): boolean => hiddenNodes },
   /** No admission webhook can keep konnectivity's agents out. */
   reviewsAgentsLocally: { revision: 2, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
   /** Konnectivity's agents and the `kubernetes` Service reach the members without Quorate. It changes only manifests. */
   agentsDialMembers: { revision: 3, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
+  /** On Kubernetes 1.37, the autoscaler's static pod runs its release 1.37. */
+  updatesAutoscaler: { revision: 3, isFor: ({ hiddenNodes }: ClusterKind): boolean => hiddenNodes },
 } as const;
 
 export type StagedFix = keyof typeof FIXES;
