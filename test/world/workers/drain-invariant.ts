@@ -1,9 +1,9 @@
 /** A worker whose Node is Ready is drained before it is wiped or destroyed. */
 import { DRAIN_LIMIT_MS } from '../../../src/domain/planner/disruption/plan-drain';
 import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
+import type { MemoryDatabase } from '../database/memory-database';
 import type { Machine } from '../universe/machine';
 import type { Action, Surroundings } from '../universe/talos-api';
-import type { World } from '../universe/world';
 
 /** Longer than a server can be suspended between planning a step and running it. */
 const KNOWN_MS = 2 * 60_000;
@@ -20,7 +20,7 @@ export function noteGivenUpDrain({ center, clock }: Surroundings, step: ClusterS
 }
 
 export function drainsReadyWorker(
-  { database, clock }: World,
+  { database, clock }: Pick<Surroundings, 'clock'> & { readonly database: MemoryDatabase },
   { kind, machine }: Action,
   { readySince, drain }: WorkerBefore,
 ): string | undefined {

@@ -250,3 +250,16 @@ test.each([
     expect(statusWrite(rows([]), plan({ conditions, machines }), T0)?.reachedTalos).toBe(version);
   },
 );
+
+test.each([
+  ['has ended', false, 'Succeeded'],
+  ['was only requested', true, 'Running'],
+])('while a move runs, the operation of a restore that %s is as expected', (_, isRequested, is) => {
+  const given = rows([], { operations: [anOperationRow('restore', { state: 'Pending' })] });
+  const hold = { by: 'ann', at: T0, reason: '' };
+  const move = { ...hold, providerId: 'p', to: 'p', overridesWindow: false, state: 'running' } as const;
+  const restore = { ...hold, backupId: 'b', clusterId: 'c', takenAt: T0, formerNodes: [] };
+  const cluster = { ...given.cluster, move, ...(isRequested && { restore }) };
+  const written = statusWrite({ ...given, cluster }, plan({ complete: false }), T0);
+  expect(written?.operations.map(({ state }) => state)).toEqual([is]);
+});

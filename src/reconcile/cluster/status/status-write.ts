@@ -102,8 +102,12 @@ function progressOfOperation(
   { kind }: OperationRow,
   kinds: readonly string[],
   plan: ClusterPlan,
-  { maintenance }: ClusterRow,
+  { maintenance, move, restore }: ClusterRow,
 ): OperationProgress {
+  // A move runs again only once the restored control plane is healthy, and the restore does not wait for it.
+  if (kind === 'restore' && restore === undefined && move?.state === 'running') {
+    return { ...plan, complete: true, begun: true };
+  }
   if (kind === 'rotate-ca') {
     // The plan omits the CA rotation stage once it is complete.
     const isOver = !plan.progress.some(({ name }) => name === CA_STAGE);
