@@ -58,6 +58,7 @@ function openPart(
   const isRetried =
     sent !== undefined &&
     sentComponents(sent).includes(component) &&
+    !isAhead(snapshot, from) &&
     !isComponentUpgraded(machine) &&
     !hasFailed(snapshot, machine);
   return isBehind || isRetried ? { machine, component, from } : undefined;
