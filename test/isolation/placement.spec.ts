@@ -200,6 +200,9 @@ describe('the drain of a provider', () => {
     await api.sql.query(`UPDATE clusters SET move = move || $1 WHERE move ->> 'state' = 'waiting'`, [
       outcome,
     ]);
+    await api.sql.query(`
+      UPDATE machine_request_sets s SET provider_id = (c.move ->> 'providerId')::uuid
+      FROM clusters c WHERE c.id = s.cluster_id AND c.move ->> 'state' = 'done'`);
     await api.app.get(FleetUpgradeRunner).poll(new Date());
     return (await asOperator('GET', `fleet/upgrades/${id}`)).body;
   }
