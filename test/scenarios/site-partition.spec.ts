@@ -51,6 +51,10 @@ test('a partition before a move halts it, and the only member keeps serving', as
     `UPDATE machines SET config_applied_at = config_applied_at - interval '10 minutes' WHERE provider_id = $1`,
     [site],
   );
+  await world.sql.query(
+    `UPDATE clusters SET move = move || jsonb_build_object('since', now() - interval '10 minutes') WHERE id = $1`,
+    [id],
+  );
   await world.hint(id);
   await waitFor('the move halts', async () => (await world.moveState(id)).state === 'halted');
   expect((await world.moveState(id)).message).toContain('the sites must reach each other');
