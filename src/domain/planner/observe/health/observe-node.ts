@@ -6,7 +6,9 @@ import { hasConfig } from './machine-health';
 /** Whether the machine may have a Node with pods. A control-plane machine counts only if it was seen with a Node. */
 export function mayRunPods({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
   const { role, destroyed, resetSentAt, facts, history } = machine;
-  const hadKubernetes = cluster.wasReady || cluster.bootstrappedAt !== undefined;
+  // A restore clears the record of the bootstrap, also in a cluster that has never been Ready.
+  const hasWorked = cluster.restore !== undefined && role === 'worker' && history.healthyAt !== undefined;
+  const hadKubernetes = cluster.wasReady || cluster.bootstrappedAt !== undefined || hasWorked;
   const isWiped = destroyed === true || resetSentAt !== undefined || facts?.contact === 'maintenance';
   const registers = role === 'worker' || (facts?.nodeReady ?? history.registeredKubelet) !== undefined;
   return hadKubernetes && hasConfig(machine) && !isWiped && registers;
