@@ -97,15 +97,22 @@ type OperationProgress = Pick<ClusterPlan, 'progress' | 'complete' | 'conditions
   readonly begun: boolean;
 };
 
+/** A move runs again only once the restored control plane is healthy, and the restore does not wait for it. */
+const isRestoredBeforeMove = (kind: string, { move, restore }: ClusterRow): boolean =>
+  kind === 'restore' && restore === undefined && move?.state === 'running';
+
+/** A tenant's changes end without the platform's deferred work, unless they need the same reboot. */
+const awaitsDeferredWork = (kind: string, { maintenance }: ClusterRow): boolean =>
+  UPGRADES.includes(kind) || maintenance?.blockedDrain?.holdsTenantChange === true;
+
 /** Selects the progress stages of a plan that belong to one of several concurrent operations. */
 function progressOfOperation(
   { kind }: OperationRow,
   kinds: readonly string[],
   plan: ClusterPlan,
-  { maintenance, move, restore }: ClusterRow,
+  cluster: ClusterRow,
 ): OperationProgress {
-  // A move runs again only once the restored control plane is healthy, and the restore does not wait for it.
-  if (kind === 'restore' && restore === undefined && move?.state === 'running') {
+  if (isRestoredBeforeMove(kind, cluster)) {
     return { ...plan, complete: true, begun: true };
   }
   if (kind === 'rotate-ca') {
@@ -115,8 +122,7 @@ function progressOfOperation(
     const progress = isOver ? [...plan.progress, over] : plan.progress;
     return { ...plan, progress, complete: plan.complete && isOver, begun: true };
   }
-  // A tenant's changes end without the platform's deferred work, unless they need the same reboot.
-  const isDeferred = UPGRADES.includes(kind) || maintenance?.blockedDrain?.holdsTenantChange === true;
+  const isDeferred = awaitsDeferredWork(kind, cluster);
   const isPaused = plan.conditions.some(
     ({ reason }) => reason === 'Paused' || (DEFERRALS.includes(reason) && isDeferred),
   );
