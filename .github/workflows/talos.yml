@@ -17,7 +17,7 @@ on:
         description: Kubernetes version to upgrade to
         default: 1.37.4
       stages:
-        description: Comma-separated stages; empty for all
+        description: Comma-separated stages; empty for all but outage
         default: ''
 
 permissions:

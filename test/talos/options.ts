@@ -4,7 +4,13 @@ import { isIPv4 } from 'node:net';
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import semver from 'semver';
-import { DESTROYING_STAGES, selectStages, STAGE_NAMES, type StageName } from './agent-mode/stage-names';
+import {
+  DEFAULT_STAGES,
+  DESTROYING_STAGES,
+  selectStages,
+  STAGE_NAMES,
+  type StageName,
+} from './agent-mode/stage-names';
 
 /** The options of the mode in which a provider agent supplies the machines. */
 export interface AgentOptions {
@@ -13,6 +19,7 @@ export interface AgentOptions {
   /** The shell command that destroys a machine. */
   readonly destroy?: string;
   readonly stages: readonly StageName[];
+  readonly outageMinutes: number;
   readonly writerImage: string;
   readonly baseline: boolean;
   /** The size `m` gets machines of the shape of `xs`. */
@@ -73,7 +80,13 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
     .addOption(
       new Option('--stages <list>', `with --agent: some of ${STAGE_NAMES.join(', ')}`)
         .argParser(stageList)
-        .default(STAGE_NAMES, 'all'),
+        .default(DEFAULT_STAGES, 'all but outage'),
+    )
+    .option(
+      '--outage-minutes <minutes>',
+      'with --agent: how long the stage outage stops Quorate',
+      minutes,
+      35,
     )
     .option('--writer-image <image>', 'with --agent: an image with sh and curl', 'curlimages/curl:8.11.1')
     .option('--baseline', 'with --agent: instead of the stages, compare creation times with talosctl', false)
@@ -83,14 +96,31 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
     .parse(args, { from: 'user' });
   const [controlPlanes] = command.processedArgs as [string[]];
   const { worker: workers = [], patch: patchFiles = [], ...flags } = command.opts<Flags>();
-  const { agent: agentCommand, destroy, stages, writerImage, baseline, smallMachines, ...settings } = flags;
+  const {
+    agent: agentCommand,
+    destroy,
+    stages,
+    outageMinutes,
+    writerImage,
+    baseline,
+    smallMachines,
+    ...settings
+  } = flags;
   const patches = patchFiles.map((path) => readFileSync(path, 'utf8'));
   const options = { ...settings, controlPlanes, workers, patches, patchFiles };
   if (agentCommand === undefined) {
     checkAddresses(command, options);
     return options;
   }
-  const agent = { command: agentCommand, destroy, stages, writerImage, baseline, smallMachines };
+  const agent = {
+    command: agentCommand,
+    destroy,
+    stages,
+    outageMinutes,
+    writerImage,
+    baseline,
+    smallMachines,
+  };
   checkAgent(command, options, agent);
   return { ...options, agent };
 }
@@ -119,6 +149,9 @@ function checkAgent(
     command.error('error: with --agent, Quorate chooses the disks. Use --install-disk only with --baseline.');
   }
   const selected = baseline ? [] : stages;
+  if (isGiven(command, 'outageMinutes') && !selected.includes('outage')) {
+    command.error('error: --outage-minutes needs the stage outage. Add it to --stages.');
+  }
   const destroying = selected.find((stage) => DESTROYING_STAGES.includes(stage));
   if (destroying !== undefined && destroy === undefined) {
     command.error(`error: the stage ${destroying} needs --destroy. Pass it, or choose others with --stages.`);
@@ -128,6 +161,9 @@ function checkAgent(
 
 function checkAddresses(command: Command, options: SuiteOptions): void {
   const { controlPlanes, workers } = options;
+  if (isGiven(command, 'outageMinutes')) {
+    command.error('error: --outage-minutes needs --agent and the stage outage.');
+  }
   if (isGiven(command, 'destroy', 'stages', 'writerImage', 'baseline', 'smallMachines')) {
     command.error(
       'error: --destroy, --stages, --writer-image, --baseline and --small-machines need --agent.',

@@ -31,12 +31,22 @@ it.each([
   [`${AGENT} 192.0.2.1`, /supplies all machines/],
   [AGENT, /lose-only-machine needs --destroy/],
   [`${AGENT} --stages grow,reboot`, /no stage "reboot"/],
+  [`${AGENT} --stages grow --outage-minutes 1`, /needs the stage outage/],
   [`${AGENT} --stages lose-leader`, /lose-leader needs grow/],
   [`${AGENT} --stages upgrade-talos --talos-version 1.14.2`, /Use a version newer/],
   [`${AGENT} --stages grow --baseline`, /instead of the stages/],
   [`${AGENT} --stages grow --install-disk /dev/sdb`, /only with --baseline/],
 ])('rejects the arguments "%s"', (args, message) => {
   expect(() => parseOptions(args.split(' ').filter(Boolean))).toThrow(message);
+});
+
+it('runs the stage outage only on request, for 35 minutes', () => {
+  const parse = (flags: string) => parseOptions(`${AGENT} ${flags}`.split(' ')).agent;
+  expect(parse('--destroy true')?.stages).not.toContain('outage');
+  expect(parse('--stages add-workers,outage')).toMatchObject({
+    stages: ['create', 'add-workers', 'outage', 'delete'],
+    outageMinutes: 35,
+  });
 });
 
 it('runs the stages of --stages in their fixed order, between create and delete, and needs no upgrade target for them', () => {

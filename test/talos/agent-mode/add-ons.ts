@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { assertSucceeded } from '../assertions';
 import type { TestCluster } from '../test-cluster';
-import type { AgentRun } from './agent-run';
 import { FORBIDDEN_NAME, POLICY_LOG_LINE, POLICY_PODS, policyWebhook } from './policy-webhook';
 import { WRITERS, type Manifest } from './writer-manifests';
 
@@ -14,14 +13,17 @@ const MAX_METRICS_AGE_MS = 30_000;
 interface Pod {
   readonly metadata: { readonly name: string };
   readonly spec: { readonly nodeName?: string };
-  readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
+  readonly status: {
+    readonly podIP?: string;
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+  };
 }
 
 interface NodeMetrics {
   readonly timestamp: string;
 }
 
-export async function installAddOns({ cluster }: AgentRun): Promise<void> {
+export async function installAddOns({ cluster }: { readonly cluster: TestCluster }): Promise<void> {
   assertSucceeded(await cluster.sync({ hasAddOns: true }));
   const { server, configuration } = await policyWebhook();
   for (const manifest of server) {
@@ -31,7 +33,7 @@ export async function installAddOns({ cluster }: AgentRun): Promise<void> {
   await create(cluster, configuration);
 }
 
-async function create(cluster: TestCluster, { path, body }: Manifest): Promise<void> {
+export async function create(cluster: TestCluster, { path, body }: Manifest): Promise<void> {
   const answer = await cluster.kubernetes('POST', path, body);
   // 409: an earlier attempt had already created it.
   assert.ok([201, 409].includes(answer.status), `POST ${path}: ${JSON.stringify(answer.body)}`);
@@ -62,7 +64,7 @@ export async function waitForAddOns(cluster: TestCluster): Promise<void> {
   assert.doesNotMatch(deployment, /kubelet-insecure-tls/, 'metrics-server does not verify the kubelets.');
 }
 
-async function readyPods(cluster: TestCluster): Promise<Pod[]> {
+export async function readyPods(cluster: TestCluster): Promise<Pod[]> {
   const ready = (await list<Pod>(cluster, POLICY_PODS)).filter(({ status }) =>
     status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True'),
   );

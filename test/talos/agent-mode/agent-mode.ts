@@ -6,6 +6,7 @@ import { TestCluster } from '../test-cluster';
 import { AgentProcesses } from './agent-processes';
 import { baselineStages } from './baseline';
 import { lifeCycleStages, summarizeWrites } from './life-cycle';
+import { Traffic } from './traffic';
 import { Writers } from './writers';
 
 /** The discovery service's distance from the installation's base port. */
@@ -27,7 +28,7 @@ export function agentMode(installation: Installation, suite: SuiteOptions, optio
   const agents = new AgentProcesses(installation, options.command);
   const cluster = new TestCluster(installation, [], suite, () => agents.assertRunning());
   const writers = new Writers(cluster);
-  const run = { cluster, agents, writers, options };
+  const run = { cluster, agents, writers, traffic: new Traffic(cluster), options };
   agents.startPlatform();
   return {
     stages: options.baseline ? baselineStages(run) : lifeCycleStages(run),

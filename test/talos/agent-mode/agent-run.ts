@@ -7,12 +7,14 @@ import type { TestCluster } from '../test-cluster';
 import type { AgentProcesses } from './agent-processes';
 import { assertEtcdHealthy, reachMachines, type ReachableMachine } from './direct-access';
 import { assertApiServersReady } from './poll-api-servers';
+import type { Traffic } from './traffic';
 import type { Writers } from './writers';
 
 export interface AgentRun {
   readonly cluster: TestCluster;
   readonly agents: AgentProcesses;
   readonly writers: Writers;
+  readonly traffic: Traffic;
   readonly options: AgentOptions;
 }
 

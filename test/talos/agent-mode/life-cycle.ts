@@ -6,11 +6,13 @@ import type { AgentRun } from './agent-run';
 import * as changes from './change-stages';
 import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './failure-stages';
 import { move } from './move';
+import { outage } from './outage';
 import { replacePool } from './replace-pool';
 import { rotateCa } from './rotate-ca';
 import type { StageName } from './stage-names';
-import { judgeUpgrade, judgeWriteGap, type Poll } from './upgrade-rules';
+import { judgeTrafficGap, judgeUpgrade, judgeWriteGap, type Poll } from './upgrade-rules';
 import { describeFigures, sumFigures } from './write-history';
+import { describeTraffic } from './traffic';
 import type { Writers } from './writers';
 
 /** An upgrade of three machines returns its polls of the API servers. */
@@ -30,6 +32,7 @@ const ACTIONS: Readonly<Record<StageName, Action>> = {
   grow: changes.grow,
   'lose-leader': loseLeader,
   'reboot-member': rebootMember,
+  outage,
   move,
   'bad-config': changes.rollBackBadConfig,
   'upgrade-kubernetes': changes.upgradeKubernetesWatched,
@@ -39,6 +42,9 @@ const ACTIONS: Readonly<Record<StageName, Action>> = {
   'check-again': check,
   delete: changes.remove,
 };
+
+/** The stages besides upgrades in which some pod must always be able to write. */
+const KEEP_WRITING: readonly StageName[] = ['reboot-member', 'outage', 'move'];
 
 export function lifeCycleStages(run: AgentRun): Stage[] {
   return run.options.stages.map((name) => ({
@@ -56,15 +62,21 @@ async function runStage(name: StageName, run: AgentRun): Promise<string | undefi
     await waitForAddOns(cluster);
   }
   const figures = writers.areStarted && name !== 'delete' ? await writers.measure() : undefined;
+  const trafficGapMs = name === 'outage' ? await run.traffic.measure() : undefined;
   const lost = figures?.firstLost;
   const problems = [
     ...(polls ? judgeUpgrade(polls, figures?.longestGapMs) : []),
-    ...(name === 'move' ? judgeWriteGap(figures?.longestGapMs) : []),
+    ...(KEEP_WRITING.includes(name) ? judgeWriteGap(figures?.longestGapMs) : []),
+    ...(name === 'outage' ? judgeTrafficGap(trafficGapMs) : []),
     ...(lost
       ? [`The first lost write is ${lost.name}, acknowledged at ${new Date(lost.at).toISOString()}.`]
       : []),
   ];
-  const note = figures && describeFigures(figures);
+  const notes = [
+    ...(figures ? [describeFigures(figures)] : []),
+    ...(name === 'outage' ? [describeTraffic(trafficGapMs)] : []),
+  ];
+  const note = notes.length === 0 ? undefined : notes.join('; ');
   if (problems.length > 0) {
     throw new MissedTarget([...(note ? [note] : []), ...problems].join('\n  '));
   }

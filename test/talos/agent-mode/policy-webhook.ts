@@ -4,7 +4,7 @@ import { maintenanceCertificate } from '../../../src/simulator/pki/certificates'
 import type { Manifest } from './writer-manifests';
 
 const NAME = 'policy';
-const PORT = 8443;
+export const POLICY_PORT = 8443;
 const labels = { app: NAME };
 const metadata = { name: NAME };
 
@@ -24,7 +24,7 @@ frontend policy
   mode http
   timeout client 1m
   option http-buffer-request
-  bind :${PORT} ssl crt /policy/server.pem
+  bind :${POLICY_PORT} ssl crt /policy/server.pem
   ${review('"allowed":false,"status":{"code":422}')} if { req.body,json_query($.request.name) -m str ${FORBIDDEN_NAME} }
   ${review('"allowed":true')}
 `;
@@ -43,7 +43,7 @@ const pod = {
       name: NAME,
       image: KONNECTIVITY_IMAGES.haproxy,
       command: ['sh', '-c', `echo ${POLICY_LOG_LINE}; exec haproxy -db -f /policy/haproxy.cfg`],
-      readinessProbe: { tcpSocket: { port: PORT }, periodSeconds: 2 },
+      readinessProbe: { tcpSocket: { port: POLICY_PORT }, periodSeconds: 2 },
       // It keeps serving until it has left the Service.
       lifecycle: { preStop: { exec: { command: ['sleep', '5'] } } },
       volumeMounts: [{ name: NAME, mountPath: '/policy' }],
@@ -87,7 +87,9 @@ export async function policyWebhook(): Promise<PolicyWebhook> {
       within('/apis/apps/v1', 'deployments', {
         spec: { replicas: 2, selector, template: { metadata: { labels }, spec: pod } },
       }),
-      within('/api/v1', 'services', { spec: { selector: labels, ports: [{ port: 443, targetPort: PORT }] } }),
+      within('/api/v1', 'services', {
+        spec: { selector: labels, ports: [{ port: 443, targetPort: POLICY_PORT }] },
+      }),
       within('/apis/policy/v1', 'poddisruptionbudgets', { spec: { minAvailable: 1, selector } }),
     ],
     configuration: {

@@ -12,6 +12,7 @@ export const STAGE_NAMES = [
   'grow',
   'lose-leader',
   'reboot-member',
+  'outage',
   'move',
   'bad-config',
   'upgrade-kubernetes',
@@ -23,6 +24,9 @@ export const STAGE_NAMES = [
 ] as const;
 export type StageName = (typeof STAGE_NAMES)[number];
 
+/** `outage` takes 40 minutes, so it runs only on request. */
+export const DEFAULT_STAGES: readonly StageName[] = STAGE_NAMES.filter((name) => name !== 'outage');
+
 const ALWAYS: readonly StageName[] = ['create', 'delete'];
 
 const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
@@ -32,6 +36,7 @@ const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
   check: 'add-workers',
   'lose-leader': 'grow',
   'reboot-member': 'grow',
+  outage: 'add-workers',
   move: 'grow',
   'check-again': 'add-workers',
 };

@@ -1,7 +1,7 @@
-/** What an upgrade or a move of three control-plane machines must keep available. */
+/** What must stay available in an upgrade or a move of three control-plane machines, and while Quorate is stopped. */
 import { formatSeconds } from './write-history';
 
-const MAX_WRITE_GAP_MS = 10_000;
+const MAX_GAP_MS = 10_000;
 
 /** One round of `/readyz` requests to all API servers. */
 export interface Poll {
@@ -49,10 +49,12 @@ export function judgeUpgrade(polls: readonly Poll[], longestGapMs: number | unde
   return [...problems, ...judgeWriteGap(longestGapMs)];
 }
 
-export function judgeWriteGap(longestGapMs: number | undefined): string[] {
-  return longestGapMs !== undefined && longestGapMs > MAX_WRITE_GAP_MS
-    ? [
-        `No pod could write for ${formatSeconds(longestGapMs)}; the limit is ${formatSeconds(MAX_WRITE_GAP_MS)}.`,
-      ]
+const judgeGap = (what: string, gapMs: number | undefined): string[] =>
+  gapMs !== undefined && gapMs > MAX_GAP_MS
+    ? [`${what} for ${formatSeconds(gapMs)}; the limit is ${formatSeconds(MAX_GAP_MS)}.`]
     : [];
-}
+
+export const judgeWriteGap = (gapMs: number | undefined): string[] => judgeGap('No pod could write', gapMs);
+
+export const judgeTrafficGap = (gapMs: number | undefined): string[] =>
+  judgeGap('A pod could not reach the other worker', gapMs);

@@ -17,7 +17,7 @@ export interface DiscardedPeriod {
 const CLOCK_TOLERANCE_MS = 2_000;
 
 /** A record is `SECONDS STATUS NAME`. Where `date` has no `%N`, the seconds end in `.` or `.%N`. */
-const ACKNOWLEDGED = /^(\d+(?:\.\d+)?)\S* 201 (\S+)\n/gm;
+const ACKNOWLEDGED = /^(\d+(?:\.\d+)?)\S* 20[01] (\S+)\n/gm;
 
 /** Skips failed attempts, and a last line that is still being written. */
 export function parseWrites(records: string): Write[] {

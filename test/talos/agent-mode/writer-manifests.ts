@@ -7,6 +7,7 @@ const RECORDS_DIRECTORY = '/var/lib/talos-test';
 
 export const WRITERS = 2;
 export const RECORDS_FILE = `${RECORDS_DIRECTORY}/writes`;
+export const TRAFFIC_FILE = `${RECORDS_DIRECTORY}/traffic`;
 export const WRITTEN_OBJECTS = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
 
 /**
@@ -39,6 +40,10 @@ export interface Manifest {
 
 const labels = { app: NAME };
 const READY_FILE = '/state/ready';
+/** The host path has no type: the kubelet would create it in its own container, where Talos does not mount it. */
+const RECORDS_VOLUME = { name: 'records', hostPath: { path: RECORDS_DIRECTORY } };
+/** The container runtime creates the host path for root. */
+const AS_ROOT = { runAsUser: 0, allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 const RBAC = 'rbac.authorization.k8s.io';
 
 export function writerManifests(image: string): readonly Manifest[] {
@@ -72,6 +77,41 @@ export function writerManifests(image: string): readonly Manifest[] {
   ];
 }
 
+/** Like a write, each request opens a new connection and leaves a record. */
+export const TRAFFIC_SCRIPT = `trap 'exit 0' TERM
+while :; do
+  status=$(curl --silent --insecure --output /dev/null --write-out '%{http_code}' --max-time 2 --noproxy '*' "$PEER")
+  echo "$(date +%s.%N) $status $PEER" >> "$RECORDS"
+  sleep 1
+done
+`;
+
+/** A pod on this Node that requests the URL every second. It needs the writers' namespace. */
+export function trafficManifest(image: string, nodeName: string, url: string): Manifest {
+  const container = {
+    name: 'traffic',
+    image,
+    imagePullPolicy: 'IfNotPresent',
+    command: ['/bin/sh', '-c', TRAFFIC_SCRIPT],
+    env: [
+      { name: 'PEER', value: url },
+      { name: 'RECORDS', value: '/records/traffic' },
+    ],
+    securityContext: AS_ROOT,
+    volumeMounts: [{ name: 'records', mountPath: '/records' }],
+  };
+  const spec = {
+    nodeName,
+    terminationGracePeriodSeconds: 5,
+    containers: [container],
+    volumes: [RECORDS_VOLUME],
+  };
+  return {
+    path: `/api/v1/namespaces/${NAMESPACE}/pods`,
+    body: { metadata: { name: `traffic-${nodeName}` }, spec },
+  };
+}
+
 function podSpec(image: string): object {
   const env = {
     ACCOUNT: '/var/run/secrets/kubernetes.io/serviceaccount',
@@ -95,8 +135,7 @@ function podSpec(image: string): object {
       failureThreshold: 900,
     },
     resources: { requests: { cpu: '10m', memory: '16Mi' } },
-    // The container runtime creates the host path for root.
-    securityContext: { runAsUser: 0, allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+    securityContext: AS_ROOT,
     volumeMounts: [
       { name: 'records', mountPath: '/records' },
       { name: 'state', mountPath: '/state' },
@@ -113,10 +152,6 @@ function podSpec(image: string): object {
       },
     },
     containers: [container],
-    // The host path has no type: the kubelet would create it in its own container, where Talos does not mount it.
-    volumes: [
-      { name: 'records', hostPath: { path: RECORDS_DIRECTORY } },
-      { name: 'state', emptyDir: {} },
-    ],
+    volumes: [RECORDS_VOLUME, { name: 'state', emptyDir: {} }],
   };
 }
