@@ -276,11 +276,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
 
   /** Finds peers by discovery, or else by the same cluster endpoint and Kubernetes CA. */
   controlPlanes(config: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {
-    const isPeer = (machine: SimulatedMachine): boolean =>
-      machine !== self &&
-      machine.isReachableByPeers &&
-      machine.config?.role === 'controlplane' &&
-      this.partition?.separates(self.record.site, machine.record.site) !== true;
+    const isPeer = (machine: SimulatedMachine): boolean => this.isControlPlaneFor(self, machine);
     if (config.discoveryEndpoint === undefined) {
       return [...this.machines.values()].filter(
         (machine) =>
@@ -292,6 +288,24 @@ export class SimulatedDataCenter implements MachineEnvironment {
     return this.peers(config, self)
       .filter(isPeer)
       .sort((a, b) => a.record.createdAt.localeCompare(b.record.createdAt));
+  }
+
+  undiscoveredControlPlanes({ clusterId, cluster }: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {
+    return [...this.machines.values()].filter(
+      (machine) =>
+        machine.config?.clusterId !== clusterId &&
+        machine.config?.cluster.ca?.crt === cluster.ca?.crt &&
+        this.isControlPlaneFor(self, machine),
+    );
+  }
+
+  private isControlPlaneFor(self: SimulatedMachine, machine: SimulatedMachine): boolean {
+    return (
+      machine !== self &&
+      machine.isReachableByPeers &&
+      machine.config?.role === 'controlplane' &&
+      this.partition?.separates(self.record.site, machine.record.site) !== true
+    );
   }
 
   peers(config: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {

@@ -16,7 +16,6 @@ import { shellBlocks } from '../support/shell-blocks';
 import { startDataCenter } from '../support/simulated-cloud';
 import {
   bundle,
-  createBootstrapToken,
   credentialsIn,
   eventually,
   home,
@@ -130,7 +129,6 @@ describe('after an export', () => {
 
     const { bootstraptoken } = (parse(read('out/secrets.yaml')) as { secrets: { bootstraptoken: string } })
       .secrets;
-    await inNewCluster(createBootstrapToken(bootstraptoken));
     await sh(`cd out; WORKER=${worker.talosEndpoint}\n${cleanUp}${addWorker}`);
     expect(await inNewCluster('kubectl -n kube-system get secrets -o name')).toBe(
       `secret/bootstrap-token-${bootstraptoken.slice(0, 6)}`,

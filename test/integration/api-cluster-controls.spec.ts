@@ -53,6 +53,40 @@ describe('actions on a cluster', () => {
     await become('bootstrapped_at = now()');
     expect((await ask()).body).toMatchObject({ status: 409, code: 'UPGRADE_RUNNING' });
     await become('observed_generation = generation');
+    const withIdentity = (query: string): Promise<Answered> =>
+      api.send('POST', `tenants/acme/clusters/leaky:rotate-ca${query}`, {
+        token: operator,
+        body: { reason: 'theft', replaceDiscoveryIdentity: true },
+      });
+    const preview = await withIdentity('?dryRun=true');
+    expect(preview.status).toBe(200);
+    expect(preview.body.consequences).toEqual(
+      expect.arrayContaining([
+        {
+          what: expect.stringMatching(/^Ends .*bootstrap tokens.*the discovery identity/),
+          destructive: true,
+        },
+        { what: expect.stringMatching(/^Keeps .*service-account tokens/), destructive: false },
+        { what: expect.stringMatching(/^Pods' traffic .* is interrupted/), destructive: true },
+      ]),
+    );
+    const move = {
+      providerId: api.tenantIds.acme,
+      to: 'other',
+      by: 'ops',
+      at: new Date(),
+      reason: '',
+      state: 'waiting',
+    };
+    await become(`move = '${JSON.stringify(move)}'`);
+    for (const query of ['?dryRun=true', '']) {
+      expect((await withIdentity(query)).body).toMatchObject({
+        status: 409,
+        code: 'DISCOVERY_IDENTITY_NEEDED',
+        detail: expect.stringContaining('being moved'),
+      });
+    }
+    await become('move = NULL');
     const { status, body } = await ask();
     const again = await ask();
     expect([status, body.kind, body.state]).toEqual([202, 'rotate-ca', 'Pending']);

@@ -8,6 +8,7 @@ import { writeFile } from './support/node-files';
 import type { Platform } from './support/platform';
 
 const CHECKS = ['dns', 'kubernetes-service', 'worker-traffic', 'logs', 'exec'];
+const POD_CA = '/var/run/secrets/kubernetes.io/serviceaccount/ca.crt';
 const AGENTS = 'get pods -n kube-system -l k8s-app=konnectivity-agent -o name';
 
 const results = (failures: Record<string, RegExp> = {}): object[] =>
@@ -44,10 +45,15 @@ export function describeWorkloadPath(cluster: Cluster, platform: () => Platform)
         cluster.kubectl(AGENTS),
       ]);
     const before = await state();
+    const oldCa = await cluster.exec(`cat ${POD_CA}`);
     await platform().cli('cluster', 'rotate-ca', cluster.name, '--reason', 'test', '--yes', '--wait');
     await cluster.logIn();
     await expectPass(cluster);
     expect(await state()).toEqual(before);
+    // Like a client that read its CA before the rotation, curl fails if it refuses the server's certificate.
+    await cluster.exec(
+      `echo '${oldCa}' > /old.crt; curl -sS -m 10 --cacert /old.crt https://$KUBERNETES_SERVICE_HOST/version`,
+    );
     const logs = [worker, neighbour].map(({ dir }) => readFileSync(`${dir}/kubelet.log`, 'utf8'));
     expect(logs.join('').match(/.*(lease|node status).*Unauthorized.*/gi) ?? []).toEqual([]);
   });

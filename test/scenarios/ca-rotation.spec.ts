@@ -1,5 +1,6 @@
 /** Tests CA rotation on a running cluster. Certificates from the old CAs must be rejected afterwards. */
 import { Metadata } from '@grpc/grpc-js';
+import { GrpcDiscovery } from '../../src/infrastructure/discovery/grpc-discovery';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
@@ -54,16 +55,25 @@ async function credentials(clusterId: string) {
 }
 
 test(
-  'the CAs are replaced, and leaked credentials stop working',
+  'the CAs, tokens and discovery identity are replaced without a reboot, and leaked credentials stop working',
   async () => {
-    const id = await world.create('rotated', 's', 1);
+    const id = await world.create('rotated', 's', 1, 0, undefined, { talosVersion: '1.14.7' });
     await world.addWorker(id, 'spare');
     await eventually('made', async () => (await world.operation(id, 'create')) === 'Succeeded', LIMIT_MS);
     const leaked = await credentials(id);
+    const before = await world.secrets(id);
+    const boots = async (): Promise<unknown[]> =>
+      (await world.sql.query(`SELECT facts ->> 'bootId' AS boot FROM machines ORDER BY id`)).rows;
+    const booted = await boots();
     const opens = [{ talos: true, kubernetes: 200 }, { talos: true }];
     expect(await Promise.all((await endpointsOf(id)).map(leaked))).toEqual(opens);
 
-    const word = JSON.stringify({ by: 'test', at: new Date(), reason: 'leaked' });
+    const word = JSON.stringify({
+      by: 'test',
+      at: new Date(),
+      reason: 'leaked',
+      replaceDiscoveryIdentity: true,
+    });
     await world.sql.query('UPDATE clusters SET ca_rotation = $2 WHERE id = $1', [id, word]);
     await world.operate(id, 'rotate-ca');
     await eventually(
@@ -83,8 +93,22 @@ test(
     ]);
     expect([await world.state(id), await world.events(id, 'AuthoritiesReplaced')]).toEqual([
       'Ready',
-      ['certificates signed by the old CAs are now rejected'],
+      [expect.stringMatching(/^Ended .* the trustd token; the discovery identity\. Kept /)],
     ]);
+    const after = await world.secrets(id);
+    const secretOf = ({ bootstrapToken }: typeof before): Promise<unknown> =>
+      world.kubernetes(
+        id,
+        `/api/v1/namespaces/kube-system/secrets/bootstrap-token-${bootstrapToken.slice(0, 6)}`,
+      );
+    expect([await secretOf(before), await secretOf(after)]).toEqual([undefined, expect.anything()]);
+    expect(after.trustdToken).not.toBe(before.trustdToken);
+    expect(await boots()).toEqual(booted);
+    const discovery = new GrpcDiscovery({ url: world.cloud.discoveryEndpoint });
+    expect(await discovery.list(after.cluster.id, after.cluster.secret)).toHaveLength(2);
+    // An unknown ID makes the service read the clusters again, as its periodic sweep does.
+    await expect(discovery.list('unknown', '')).rejects.toThrow(/discovery/);
+    await expect(discovery.list(before.cluster.id, before.cluster.secret)).rejects.toThrow(/discovery/);
   },
   4 * LIMIT_MS,
 );

@@ -17,7 +17,7 @@ export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]
   MarkMachine: ['protectMachine'],
   DefragmentEtcd: ['defragment'],
   RestoreCluster: ['restore', 'staffRestore', 'restoreOldThenLose'],
-  RotateCa: ['rotateCa'],
+  RotateCa: ['rotateCa', 'rotateIdentity'],
   DeleteCluster: ['delete'],
   TerminateCluster: ['delete'],
   SetClusterPause: ['pause'],

@@ -98,6 +98,45 @@ function withMoves(scenario: Scenario): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, ...moves].sort((a, b) => a.at - b.at) };
 }
 
+/** These set versions of Talos before 1.14. */
+const SETS_TALOS: readonly IncidentKind[] = ['changeTalos', 'platformMaintenance', 'blockUpgrade'];
+
+/** Adds rotations that replace all they can, more workers, and faults that meet their first minutes. */
+function withRotations(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 5_000_003);
+  const faults = [
+    'rebootMachine',
+    'rebootMachine',
+    'hangMachine',
+    'destroyMachine',
+    'scaleWorkers',
+    'replace',
+    'restore',
+  ] as const;
+  const rotations = Array.from({ length: random.between(1, 2) }).flatMap(() => {
+    const at = random.between(3 * MINUTE, 20 * MINUTE);
+    const kind = random.chance(0.5) ? ('rotateIdentity' as const) : ('rotateCa' as const);
+    const others = Array.from({ length: random.between(0, 3) }, () => ({
+      at: at + random.between(0, 12 * MINUTE),
+      kind: random.pick(faults) ?? 'rebootMachine',
+      luck: random.roll(),
+    }));
+    return [{ at, kind, luck: random.roll() }, ...others];
+  });
+  const isNewest = !scenario.incidents.some(({ kind }) => SETS_TALOS.includes(kind));
+  const clusters = scenario.clusters.map((cluster) => ({
+    ...cluster,
+    workers: random.between(1, 2),
+    konnectivity: random.chance(0.5),
+    ...(isNewest && { talosVersion: '1.14.7' }),
+  }));
+  return {
+    ...scenario,
+    clusters,
+    incidents: [...scenario.incidents, ...rotations].sort((a, b) => a.at - b.at),
+  };
+}
+
 function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   const episodes = EPISODES.filter(([, chance]) => random.chance(chance)).map(([kind, , from, until]) => ({
     at: random.between(from * MINUTE + 1_000, until * MINUTE),
@@ -107,11 +146,11 @@ function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, ...episodes].sort((a, b) => a.at - b.at) };
 }
 
-/** The random scenarios of `count` seeds, from `first` on. Some have moves or an autoscaler; the options give all of them one. */
+/** The random scenarios of `count` seeds, from `first` on. Some have moves, an autoscaler or full rotations; the options give all of them one. */
 export function drawScenarios(
   first: number,
   count: number,
-  { autoscaled = false, moved = false } = {},
+  { autoscaled = false, moved = false, rotated = false } = {},
 ): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
     const seed = first + index;
@@ -123,7 +162,11 @@ export function drawScenarios(
     if (random.chance(0.1) || autoscaled) {
       scenario = withAutoscaler(scenario);
     }
-    return { name: `seed ${seed}`, scenario: withEpisodes(scenario, random) };
+    scenario = withEpisodes(scenario, random);
+    return {
+      name: `seed ${seed}`,
+      scenario: random.chance(0.15) || rotated ? withRotations(scenario) : scenario,
+    };
   });
 }
 

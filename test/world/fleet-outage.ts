@@ -31,7 +31,7 @@ export async function runFleetOutage(): Promise<Record<string, unknown>> {
     }
     const orders = new Orders(database);
     for (let index = 0; index < CLUSTERS; index += 1) {
-      await orders.create(tenants[index % tenants.length]!, `c${index}`, 'xs', 0, 3600);
+      await orders.create(tenants[index % tenants.length]!, `c${index}`, { size: 'xs', workers: 0 }, 3600);
     }
     await pass(12 * MINUTE);
     const original = center.machines.map((machine) => ({ machine, boots: machine.boots }));

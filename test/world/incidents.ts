@@ -152,6 +152,7 @@ export const INCIDENTS = {
   ),
   retryUpgrade: toCluster(({ orders }, { tenant, name }) => orders.retryUpgrade(tenant, name)),
   rotateCa: toCluster(({ orders }, { tenant, name }) => orders.rotateCa(tenant, name)),
+  rotateIdentity: toCluster(({ orders }, { tenant, name }) => orders.rotateCa(tenant, name, true)),
   delete: toCluster(({ orders }, { tenant, name }) => orders.delete(tenant, name)),
 
   /** A restore on request, whatever the cluster's state. */
@@ -270,6 +271,7 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'restore',
       'restoreOldThenLose',
       'rotateCa',
+      'rotateIdentity',
       'badConfig',
       'repair',
       'defragment',

@@ -7,6 +7,7 @@ import type { Row } from './database/match-row';
 import { sparesLostSite } from './placement/placement-invariants';
 import { drainsReadyWorker, type WorkerBefore } from './workers/drain-invariant';
 import { RESTORE_INVARIANTS } from './restore-history';
+import { flagsOnlySeenChain } from './rotation-invariants';
 import type { Actor } from './universe/clock';
 import type { Etcd } from './universe/etcd';
 import type { Period } from './universe/kubernetes-parts';
@@ -230,6 +231,7 @@ export const INVARIANTS = {
 
   ...RESTORE_INVARIANTS,
   sparesLostSite,
+  flagsOnlySeenChain,
   drainsReadyWorker: (world, action, { worker }) => drainsReadyWorker(world, action, worker),
 
   keepsTenantsApart: (world, { kind, machine, identity }) =>

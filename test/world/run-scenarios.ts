@@ -10,7 +10,7 @@ import { Report } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -20,6 +20,7 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --all        do not shrink the first failure
   --autoscaled  give every drawn run an autoscaled pool, not only some
   --moved      give every drawn run moves between providers, not only some
+  --rotated    give every drawn run rotations of all tokens, not only some
   --json       print one line of JSON for each scenario and mutant, and nothing else
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 
@@ -38,6 +39,7 @@ export async function main(words: readonly string[]): Promise<number> {
       all: { type: 'boolean' },
       autoscaled: { type: 'boolean' },
       moved: { type: 'boolean' },
+      rotated: { type: 'boolean' },
       mutants: { type: 'boolean' },
       json: { type: 'boolean' },
     },

@@ -12,7 +12,7 @@ import { startOver } from './support/numbered-ids';
 import { followAdvice, intervene } from './interventions';
 import { findClusterThatIsDown, watchMoves } from './placement/placement-invariants';
 import { watchQuotas } from './workers/quota';
-import { Orders } from './universe/orders';
+import { Orders, type NewCluster } from './universe/orders';
 import { identityOf } from './universe/world-secrets';
 import { T0, World } from './universe/world';
 import type { LivingCluster } from './incident-target';
@@ -27,11 +27,7 @@ export interface Incident {
 export interface Scenario {
   readonly seed: number;
   readonly lagMs: number;
-  readonly clusters: readonly {
-    readonly size: string;
-    readonly workers: number;
-    readonly isHidden?: boolean;
-  }[];
+  readonly clusters: readonly NewCluster[];
   readonly incidents: readonly Incident[];
   /** The provider agents have no power operations. */
   readonly oldAgents?: boolean;
@@ -104,15 +100,12 @@ export class Simulation {
     )
       ? 3600
       : 0;
-    scenario.clusters.forEach(({ size, workers, isHidden }, index) => {
+    scenario.clusters.forEach((cluster, index) => {
       const tenant = world.tenants[index % world.tenants.length];
       if (tenant !== undefined) {
         const name = `c${index}`;
         this.clusters.push({ tenant, name });
-        clock.after(
-          0,
-          () => void this.order(orders.create(tenant, name, size, workers, backupIntervalSeconds, isHidden)),
-        );
+        clock.after(0, () => void this.order(orders.create(tenant, name, cluster, backupIntervalSeconds)));
       }
     });
     for (const { at, kind, luck } of scenario.incidents) {

@@ -11,6 +11,7 @@ import {
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import { isMachineReady } from '../../src/domain/planner/observe/health/machine-health';
 import { noteGivenUpDrain } from './workers/drain-invariant';
+import { endsTokensBeforeSwitch, leavesOneToken, switchesWorkersFirst } from './rotation-invariants';
 import { rollKeepsWorkers } from './workers/roll-invariant';
 import type { Machine } from './universe/machine';
 import type { Surroundings } from './universe/talos-api';
@@ -93,6 +94,9 @@ function keepsToWindow(
 const STEP_INVARIANTS = {
   keepsToWindow,
   rollKeepsWorkers,
+  endsTokensBeforeSwitch,
+  leavesOneToken,
+  switchesWorkersFirst,
 
   /** A surplus in an autoscaled pool would cost a machine that the autoscaler did not drain. Only a roll may take one. */
   leavesRemovalsToAutoscaler: (_world, step, { cluster, sets, requests }) => {
@@ -141,7 +145,10 @@ const STEP_INVARIANTS = {
       !center.isDiscoveryAway &&
       clock.now - center.discoveryAwayAt > STALE_PLAN_MS &&
       center.machines.some(({ id, exists }) => id === row.id && !exists);
-    return isDue && center.affiliates.get(identityOf(cluster.id))?.has(`node-${row.id}`) === true
+    const { discoveryId = '' } =
+      center.machines.find((m) => m.clusterId === cluster.id && m.exists)?.config ?? {};
+    return isDue &&
+      center.affiliates.get(discoveryId || identityOf(cluster.id))?.has(`node-${row.id}`) === true
       ? `${row.hostname} is forgotten, and its discovery record stays`
       : undefined;
   },

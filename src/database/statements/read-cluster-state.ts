@@ -129,6 +129,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     healthChecks: (r.healthChecks ?? undefined) as HealthCheckRound | undefined,
     nodeCleanup: (r.nodeCleanup ?? undefined) as ClusterRow['nodeCleanup'],
     servingApproval: (r.servingApproval ?? undefined) as ClusterRow['servingApproval'],
+    credentials: (r.credentials ?? undefined) as ClusterRow['credentials'],
     poolNodes: (r.poolNodes ?? undefined) as ClusterRow['poolNodes'],
     maintenance: maintenanceFrom(r),
     createdWithTalos: r.createdWithTalos,

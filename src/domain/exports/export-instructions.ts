@@ -3,6 +3,7 @@ import { AUTOSCALER } from '../autoscaling/autoscaler-pod';
 import { MEMBERS_CONFIG_MAP } from '../konnectivity/agent-manifests';
 import { DNS_DAEMON_SET } from '../konnectivity/node-local-dns';
 import { AGENT } from '../konnectivity/konnectivity';
+import { RENEWAL_BINDING } from '../rotation/node-credentials';
 import { formatTime } from '../shared/format-time';
 import { safeName, SECRETS_KEY_FILE, type ExportPatches } from './export-patches';
 
@@ -16,7 +17,7 @@ export interface ExportedBackup {
 
 export const EXPORT_WARNING =
   'Keep this export as secret as an admin kubeconfig. Its key decrypts every Secret in the snapshot, including the ' +
-  'bootstrap token and any service-account tokens, which work against the cluster for as long as it runs. ' +
+  "bootstrap token, which works until the cluster's next CA rotation, and any service-account tokens, which outlast it. " +
   'The snapshot also reveals the addresses of its machines.';
 
 export const NO_TEMPLATE_WARNING =
@@ -92,13 +93,16 @@ The bootstrap fails until Talos is installed, which takes a few minutes.
 ## 3. Remove the old credentials, Nodes and Quorate's objects
 
 **Never run this against the old cluster.** It waits until Talos has created the new bootstrap token. The API server
-recreates the deleted ConfigMap without the old CAs.
+recreates the deleted ConfigMap without the old CAs. In a backup from during a CA rotation, kubelets cannot renew their
+certificates until the binding has its subject again.
 
 \`\`\`sh
 export KUBECONFIG="$PWD/kubeconfig"
 TOKEN=bootstrap-token-$(sed -n 's/^ *bootstraptoken: \\(.*\\)\\..*/\\1/p' secrets.yaml)
 until kubectl -n kube-system get secret "$TOKEN"; do sleep 10; done
 kubectl -n kube-system delete secret --field-selector "type=bootstrap.kubernetes.io/token,metadata.name!=$TOKEN"
+kubectl delete certificatesigningrequests --all
+kubectl set subject clusterrolebinding ${RENEWAL_BINDING} --group system:nodes
 kubectl delete secret --all-namespaces --field-selector type=kubernetes.io/service-account-token
 kubectl -n kube-system delete configmap extension-apiserver-authentication
 kubectl delete --ignore-not-found clusterrolebinding/quorate:cluster-admins clusterrolebinding/quorate:viewers \\

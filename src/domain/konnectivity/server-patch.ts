@@ -9,6 +9,7 @@ import {
   securityContext,
   toFlags,
 } from './konnectivity';
+import { CHAIN_DIRECTORY, CHAIN_FILE, INPUTS_DIRECTORY, PUBLISH_CHAIN } from './serving-chain';
 import { REVIEWER_CONTAINER, REVIEWER_KUBECONFIG, reviewerConfig } from './token-reviewer';
 
 const DIRECTORY = '/var/lib/konnectivity';
@@ -56,25 +57,62 @@ const API_REVIEW: Review = {
   containers: [],
 };
 
+/** Which certificate the server presents, and what the pod needs for that. */
+interface Identity {
+  /** The paths of the certificate and of its key. */
+  readonly cert: string;
+  readonly key: string;
+  /** Shell functions, and the one of them that writes the file. Both are empty if Talos writes it. */
+  readonly functions: string;
+  readonly publish: string;
+  readonly hostPaths: readonly { readonly name: string; readonly path: string; readonly readOnly: boolean }[];
+}
+
+const OWN_CERTIFICATE: Identity = {
+  cert: '/apiserver/apiserver.crt',
+  key: '/apiserver/apiserver.key',
+  functions: '',
+  publish: '',
+  hostPaths: [],
+};
+
+const CHAIN: Identity = {
+  cert: `/chain/${CHAIN_FILE}`,
+  key: `/chain/${CHAIN_FILE}`,
+  functions: PUBLISH_CHAIN,
+  publish: 'publish',
+  hostPaths: [
+    { name: 'chain', path: CHAIN_DIRECTORY, readOnly: false },
+    { name: 'inputs', path: INPUTS_DIRECTORY, readOnly: true },
+  ],
+};
+
+type Variant = Review & Identity;
+
 /** Talos renews these files. The server faces the internet, so it gets copies and does not see the keys next to them. */
 const prelude = ({
+  cert,
+  key,
   file,
-}: Review): string => `files="/apiserver/apiserver.crt /apiserver/apiserver.key ${file}"
+  functions,
+}: Variant): string => `files="${[...new Set([cert, key, file])].join(' ')}"
 copy() { cp $files /credentials && chmod 440 /credentials/*; }
 current() { for file in $files; do cmp -s $file /credentials/\${file##*/} || return 1; done; }
-`;
+${functions}`;
+
+const copyOf = (path: string): string => `/credentials${path.slice(path.lastIndexOf('/'))}`;
 
 const writeFiles = ({ written }: Review): string =>
   Object.entries(written)
     .map(([name, text]) => `cat > /credentials/${name} <<'END'\n${text}\nEND\n`)
     .join('');
 
-const PREPARE = `chown ${NOBODY} ${SOCKET_DIRECTORY}
-until copy; do sleep 1; done
+const prepare = ({ publish }: Identity): string => `chown ${NOBODY} ${SOCKET_DIRECTORY}
+until ${publish && `${publish} && `}copy; do sleep 1; done
 `;
 /** Restarts the server to reload credentials. Kills it, because a graceful stop waits for every open stream. */
-const RELOAD = `while sleep 5; do
-  current || { copy && kill -KILL $(pidof proxy-server); } || true
+const reload = ({ publish }: Identity): string => `while sleep 5; do
+  ${publish && `${publish} || true; `}current || { copy && kill -KILL $(pidof proxy-server); } || true
 done
 `;
 
@@ -83,19 +121,24 @@ const SHARED_MOUNTS = [
   { name: 'socket', mountPath: SOCKET_DIRECTORY },
 ];
 
-const helper = (review: Review, name: string, script: string, capability: string): object => ({
+const helper = (variant: Variant, name: string, script: string, capability: string): object => ({
   name,
   image: IMAGES.haproxy,
-  command: ['sh', '-ec', prelude(review) + script],
+  command: ['sh', '-ec', prelude(variant) + script],
   securityContext: securityContext('DAC_OVERRIDE', capability),
   volumeMounts: [
     ...SHARED_MOUNTS,
-    ...review.secrets.map((secret) => ({ name: secret, mountPath: `/${secret}`, readOnly: true })),
+    ...variant.secrets.map((secret) => ({ name: secret, mountPath: `/${secret}`, readOnly: true })),
+    ...variant.hostPaths.map((one) => ({
+      name: one.name,
+      mountPath: `/${one.name}`,
+      readOnly: one.readOnly,
+    })),
   ],
 });
 
 /** No readiness probe: it would need an agent, and Talos counts static pods toward the machine's readiness. */
-const server = ({ flags }: Review): object => ({
+const server = ({ flags, cert, key }: Variant): object => ({
   name: 'server',
   image: IMAGES.server,
   command: ['/proxy-server'],
@@ -108,8 +151,8 @@ const server = ({ flags }: Review): object => ({
     'health-port': PORTS.serverHealth,
     'admin-bind-address': '127.0.0.1',
     'admin-port': PORTS.serverAdmin,
-    'cluster-cert': '/credentials/apiserver.crt',
-    'cluster-key': '/credentials/apiserver.key',
+    'cluster-cert': copyOf(cert),
+    'cluster-key': copyOf(key),
     kubeconfig: '/credentials/kubeconfig',
     'kubeconfig-qps': 100,
     'kubeconfig-burst': 200,
@@ -129,7 +172,7 @@ const server = ({ flags }: Review): object => ({
   volumeMounts: SHARED_MOUNTS.map((mount) => ({ ...mount, readOnly: mount.name === 'credentials' })),
 });
 
-const pod = (review: Review): object => ({
+const pod = (variant: Variant): object => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: 'konnectivity-server', namespace: 'kube-system' },
@@ -139,24 +182,25 @@ const pod = (review: Review): object => ({
     priority: 2_000_000_000,
     priorityClassName: 'system-cluster-critical',
     terminationGracePeriodSeconds: 5,
-    initContainers: [helper(review, 'prepare', writeFiles(review) + PREPARE, 'CHOWN')],
-    containers: [server(review), helper(review, 'reload', RELOAD, 'KILL'), ...review.containers],
+    initContainers: [helper(variant, 'prepare', writeFiles(variant) + prepare(variant), 'CHOWN')],
+    containers: [server(variant), helper(variant, 'reload', reload(variant), 'KILL'), ...variant.containers],
     // Host paths have no type: the kubelet would check it in its own container, where Talos does not mount them.
     volumes: [
       { name: 'credentials', emptyDir: { medium: 'Memory' } },
       { name: 'socket', hostPath: { path: SOCKET_DIRECTORY } },
-      ...review.secrets.map((name) => ({
+      ...variant.secrets.map((name) => ({
         name,
         hostPath: { path: `/system/secrets/kubernetes/kube-${name}` },
       })),
+      ...variant.hostPaths.map(({ name, path }) => ({ name, hostPath: { path } })),
     ],
   },
 });
 
-const config = (review: Review): object => ({
+const config = (variant: Variant): object => ({
   machine: {
     files: [{ path: EGRESS_FILE, op: 'create', permissions: 0o644, content: JSON.stringify(EGRESS) }],
-    pods: [pod(review)],
+    pods: [pod(variant)],
   },
   cluster: {
     apiServer: {
@@ -168,13 +212,16 @@ const config = (review: Review): object => ({
 });
 
 /** Written as JSON: the text is part of the config hash, and must not depend on YAML formatting. */
-const patchWith = (review: Review): WeightedPatch => ({
+const patchWith = (review: Review, identity: Identity): WeightedPatch => ({
   name: 'managed-konnectivity',
   weight: MANAGED_PATCH_WEIGHT,
   origin: 'managed',
-  content: JSON.stringify(config(review)),
+  content: JSON.stringify(config({ ...review, ...identity })),
 });
 
-export const KONNECTIVITY_PATCH: WeightedPatch = patchWith(LOCAL_REVIEW);
+export const KONNECTIVITY_PATCH: WeightedPatch = patchWith(LOCAL_REVIEW, OWN_CERTIFICATE);
 /** For clusters whose platform config has not been rolled forward yet. */
-export const API_REVIEW_KONNECTIVITY_PATCH: WeightedPatch = patchWith(API_REVIEW);
+export const API_REVIEW_KONNECTIVITY_PATCH: WeightedPatch = patchWith(API_REVIEW, OWN_CERTIFICATE);
+/** The same two for clusters whose CAs have been rotated. */
+export const CHAIN_KONNECTIVITY_PATCH: WeightedPatch = patchWith(LOCAL_REVIEW, CHAIN);
+export const API_REVIEW_CHAIN_KONNECTIVITY_PATCH: WeightedPatch = patchWith(API_REVIEW, CHAIN);

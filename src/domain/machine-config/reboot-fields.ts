@@ -6,6 +6,8 @@ import { isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from './config-do
 
 const LIVE_TOP = ['debug', 'cluster'];
 const LIVE_MACHINE = [
+  // Only a rotation changes it, and only on Talos 1.14, whose trustd and apid follow it at once.
+  'token',
   'ca',
   'acceptedCAs',
   'time',

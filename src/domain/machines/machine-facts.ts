@@ -122,6 +122,10 @@ export interface MachineFacts {
   readonly servingRequests?: readonly ServingRequest[];
   /** Whether kube-root-ca.crt has the current CA in every namespace. Read only during a restore. */
   readonly rootCa?: 'current' | 'stale' | 'unknown';
+  /** The file from which the API server can serve a chain for two CAs. Read only if the machine is to have one. */
+  readonly servingChain?: ServingChainFact | 'missing';
+  /** The machine has the discovery identity that a rotation is replacing. */
+  readonly hasRetiringIdentity?: true;
   /** How many workers have a connected konnectivity agent, as this machine's API server reports it. */
   readonly konnectivityAgents?: number;
   /** How many agents are not the newest with direct routes; absent if none. */
@@ -153,6 +157,13 @@ export interface MachineFacts {
   readonly isCordoned?: true;
   /** Why the probe failed. For operators only; may contain addresses. */
   readonly error?: string;
+}
+
+export interface ServingChainFact {
+  /** The names and addresses in Talos's own certificate for the API server. */
+  readonly names: readonly string[];
+  /** The chain begins with a certificate of the newest CA. */
+  readonly isNewest: boolean;
 }
 
 /** A machine's network, as Talos reports it. */

@@ -50,6 +50,8 @@ export interface MachineHistory extends StartupProgress {
   readonly agentlessSince?: Date;
   /** Its latest addresses, which no other machine may claim while it is unreachable. */
   readonly addresses?: readonly string[];
+  /** The names for which its API server serves a chain. Absent until the chain's file is seen, and after a wipe. */
+  readonly chainNames?: readonly string[];
   /** It answered while its provider's inventory lacked it, so the provider's word that it is absent does not count. */
   readonly contradictsProvider?: true;
 }
@@ -125,6 +127,7 @@ export function remember(
     ...rememberNode(history, facts),
     ...rememberNodeId(history, facts),
     ...rememberDisk(history, facts),
+    ...rememberChain(history, facts, status === 'True'),
     ...rememberOutages(history, facts, timing),
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
@@ -176,6 +179,24 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
 function rememberNodeId(history: MachineHistory, facts: MachineFacts): MachineHistory {
   const nodeId = facts.nodeId ?? history.nodeId;
   return nodeId === undefined ? {} : { nodeId };
+}
+
+/**
+ * Other names restart the API server. So they wait until the machine is healthy, and a name that a reboot has dropped
+ * from the certificate changes nothing.
+ */
+function rememberChain(
+  { chainNames: known }: MachineHistory,
+  { contact, stage, servingChain }: MachineFacts,
+  isHealthy: boolean,
+): MachineHistory {
+  // Early in a boot the file's partition is not mounted yet.
+  if (contact === 'maintenance' || (servingChain === 'missing' && stage === 'running')) {
+    return {};
+  }
+  const seen = typeof servingChain === 'object' && isHealthy ? servingChain.names : [];
+  const chainNames = seen.some((name) => known?.includes(name) !== true) ? seen : known;
+  return chainNames === undefined ? {} : { chainNames };
 }
 
 function rememberDisk(history: MachineHistory, facts: MachineFacts): MachineHistory {

@@ -3,7 +3,13 @@ import type { ClusterSpec } from '../clusters/cluster-spec';
 import { EXAMPLE_URLS, type ClusterUrls } from '../clusters/cluster-urls';
 import { AUDIT_ROOTS_PATCH, auditPatch } from '../logs/audit-patch';
 import { usesKonnectivity } from '../konnectivity/konnectivity';
-import { API_REVIEW_KONNECTIVITY_PATCH, KONNECTIVITY_PATCH } from '../konnectivity/server-patch';
+import {
+  API_REVIEW_CHAIN_KONNECTIVITY_PATCH,
+  API_REVIEW_KONNECTIVITY_PATCH,
+  CHAIN_KONNECTIVITY_PATCH,
+  KONNECTIVITY_PATCH,
+} from '../konnectivity/server-patch';
+import { servingChainPatch, type ServingChain } from '../konnectivity/serving-chain';
 import { linkPatches } from '../link/join-configuration';
 import { trustedRootPatch } from '../link/trusted-root';
 import type { WeightedPatch } from '../machine-config/machine-config-input';
@@ -36,6 +42,8 @@ export interface PlatformPatchesInput {
   readonly urls?: ClusterUrls;
   /** Set for a control-plane machine of a cluster with an autoscaled pool. */
   readonly autoscaler?: AutoscalerPlacement;
+  /** Set for a control-plane machine with konnectivity, from its cluster's first CA rotation on. */
+  readonly servingChain?: ServingChain | undefined;
 }
 
 export interface PlatformPatch extends WeightedPatch {
@@ -59,6 +67,7 @@ export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
     ...(isControlPlane ? controlPlaneFixes(input).map((fix) => ({ ...fix, visible: true as const })) : []),
     ...(!isControlPlane && metricsServer ? [{ ...SERVING_CERTIFICATE_PATCH, visible: true as const }] : []),
     ...(input.autoscaler ? [withImageOverrides(autoscalerPatch(input.autoscaler), input.images)] : []),
+    ...(input.servingChain ? [servingChainPatch(input.servingChain)] : []),
     ...installationPatches(input),
   ].sort(inPatchOrder);
 }
@@ -69,8 +78,12 @@ const installationPatches = ({ spec, role, linkUrl, rootCert }: PlatformPatchesI
   ...(rootCert === undefined ? [] : [trustedRootPatch(rootCert)]),
 ];
 
-const konnectivityPatch = ({ apiServerReviewsAgents }: PlatformPatchesInput): WeightedPatch =>
-  apiServerReviewsAgents === true ? API_REVIEW_KONNECTIVITY_PATCH : KONNECTIVITY_PATCH;
+function konnectivityPatch({ apiServerReviewsAgents, servingChain }: PlatformPatchesInput): WeightedPatch {
+  if (apiServerReviewsAgents === true) {
+    return servingChain ? API_REVIEW_CHAIN_KONNECTIVITY_PATCH : API_REVIEW_KONNECTIVITY_PATCH;
+  }
+  return servingChain ? CHAIN_KONNECTIVITY_PATCH : KONNECTIVITY_PATCH;
+}
 
 const controlPlaneFixes = ({ spec, managed, configRevision }: PlatformPatchesInput): WeightedPatch[] => [
   ...(spec.features.auditLog && hasConfigFix('auditTrustsMachineRoots', configRevision)

@@ -55,7 +55,7 @@ export function checkTalosCall<N extends TalosNode>(call: TalosCall<N>): TalosRo
   const targets = route.kind === 'one' ? [route] : route.targets;
   if (call.method.startsWith('/cosi.') && targets.some(({ node }) => node.exposesKeys)) {
     const message =
-      "resources are closed on this machine, because its Talos version would show the autoscaler's keys";
+      'resources are closed on this machine, because its Talos version would show the keys of the autoscaler or of a CA rotation';
     throw new DomainError('forbidden', 'TALOS_METHOD_CLOSED', message, {
       help: 'Upgrade to Talos 1.12.11, or to 1.13.4 or later.',
     });

@@ -8,8 +8,8 @@ export const clusterKeyOf = (discoveryId: string): string =>
 export abstract class AffiliateRepository {
   /** Fails if the store is unavailable. */
   abstract ping(): Promise<void>;
-  /** Lists the IDs of clusters that have secrets. */
-  abstract clusterIds(): Promise<readonly string[]>;
+  /** The revision of each cluster's secrets, by the cluster's ID. */
+  abstract secretRevisions(): Promise<ReadonlyMap<string, number>>;
   /** Lists a cluster's affiliates, including expired ones that have not been deleted. */
   abstract list(clusterKey: string): Promise<readonly StoredAffiliate[]>;
   /**

@@ -64,7 +64,7 @@ export class DiscoveryService {
     };
   }
 
-  /** Drops expired records and deleted clusters. */
+  /** Drops expired records, deleted clusters and replaced identities. */
   async sweep(): Promise<void> {
     await this.clusters.refresh();
     [...this.feeds].filter(([key]) => !this.clusters.has(key)).forEach(([, feed]) => feed.end());

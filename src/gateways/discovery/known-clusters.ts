@@ -1,4 +1,5 @@
 /** Admits only this installation's clusters. Any number of unknown IDs costs at most two queries a second. */
+import { discoveryIdentities } from '../../domain/machine-config/secrets/rotate-cas';
 import { DomainError } from '../../domain/shared/errors';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
@@ -8,9 +9,15 @@ import { coalesced } from './coalesced';
 const REFRESH_PAUSE_MS = 500;
 const MAX_WAITING = 2000;
 
+/** A cluster has two keys while a rotation replaces its discovery identity. */
+interface KnownCluster {
+  readonly revision: number;
+  readonly keys: readonly string[];
+}
+
 export class KnownClusters {
   readonly refresh = coalesced(REFRESH_PAUSE_MS, () => this.load());
-  private keyById = new Map<string, string>();
+  private byId = new Map<string, KnownCluster>();
   private keys = new Set<string>();
   private readonly waiting = new KeyedSemaphore(MAX_WAITING);
 
@@ -41,20 +48,26 @@ export class KnownClusters {
   }
 
   private async load(): Promise<void> {
-    const keyById = new Map<string, string>();
-    for (const id of await this.affiliates.clusterIds()) {
-      // Secrets that were just deleted or cannot be read must not lock out other clusters. The next refresh retries.
-      const key =
-        this.keyById.get(id) ??
-        (await this.secrets.load(id).then(
-          ({ cluster }) => clusterKeyOf(cluster.id),
-          () => undefined,
-        ));
-      if (key !== undefined) {
-        keyById.set(id, key);
+    const byId = new Map<string, KnownCluster>();
+    for (const [id, revision] of await this.affiliates.secretRevisions()) {
+      const cached = this.byId.get(id);
+      const known = cached?.revision === revision ? cached : ((await this.read(id)) ?? cached);
+      if (known !== undefined) {
+        byId.set(id, known);
       }
     }
-    this.keyById = keyById;
-    this.keys = new Set(keyById.values());
+    this.byId = byId;
+    this.keys = new Set([...byId.values()].flatMap(({ keys }) => keys));
+  }
+
+  /** Secrets that were just deleted or cannot be read must not lock out other clusters. The next refresh retries. */
+  private read(id: string): Promise<KnownCluster | undefined> {
+    return this.secrets.load(id).then(
+      (bundle) => ({
+        revision: bundle.revision ?? 0,
+        keys: discoveryIdentities(bundle).map((identity) => clusterKeyOf(identity.id)),
+      }),
+      () => undefined,
+    );
   }
 }

@@ -8,6 +8,9 @@ import { BundleKubeconfigIssuer } from './bundle-kubeconfig-issuer';
 
 class OneBundle extends ClusterSecrets {
   async turn(): Promise<void> {}
+  issueServingCertificate(): Promise<string> {
+    return Promise.reject(new Error('a kubeconfig needs none'));
+  }
 
   constructor(private readonly bundle: SecretsBundle) {
     super();

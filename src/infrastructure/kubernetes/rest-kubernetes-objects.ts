@@ -4,6 +4,7 @@ import { inApplyOrder } from '../../domain/manifest/apply-order';
 import { isSystemNamespace } from '../../domain/manifest/deleted-objects';
 import { isSameObject, type KubernetesObject, type ObjectRef } from '../../domain/manifest/read-manifest';
 import { RENEWING, renewObject, type RenewedObject } from '../../domain/manifest/renew-object';
+import type { Renewals } from '../../domain/rotation/credential-record';
 import { DomainError } from '../../domain/shared/errors';
 import {
   KubernetesObjects,
@@ -20,6 +21,7 @@ import { listMetadata } from './list-metadata';
 import { ObjectApi } from './object-api';
 import { restartSystemWorkloads } from './restart-system-workloads';
 import { runJob } from './run-job';
+import { syncNodeCredentials } from './sync-node-credentials';
 
 /** This timeout is shorter than the reconcile step's deadline, so that the call ends first. */
 const TIMEOUT_MS = 50_000;
@@ -92,6 +94,10 @@ export class RestKubernetesObjects extends KubernetesObjects {
     stage: RestartStage,
   ): Promise<StartedRestart> {
     return restartSystemWorkloads(await this.open(via), via.secrets.certs.k8s.crt, stamp, stage);
+  }
+
+  async syncNodeCredentials(via: ConfiguredTarget, renewals: Renewals): Promise<void> {
+    await syncNodeCredentials(await this.open(via), via.secrets.bootstrapToken, renewals);
   }
 
   async delete(via: ConfiguredTarget, refs: readonly ObjectRef[], kept: readonly ObjectRef[]): Promise<void> {

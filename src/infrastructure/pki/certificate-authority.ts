@@ -91,6 +91,31 @@ export class CertificateAuthority {
     return this.certify((await csr.publicKey.export()) as CryptoKey, request);
   }
 
+  /**
+   * Signs another CA's key, so that clients of this CA accept that one's servers. Verifiers apply a CA's extended usage
+   * to its whole chain, so no client can authenticate through this certificate.
+   */
+  async crossSign(successorPem: string): Promise<string> {
+    const successor = new x509.X509Certificate(successorPem);
+    const kept = successor.extensions.filter((one) => !(one instanceof x509.ExtendedKeyUsageExtension));
+    const certificate = await x509.X509CertificateGenerator.create({
+      serialNumber: randomSerial(),
+      subject: successor.subjectName,
+      issuer: this.certificate.subjectName,
+      notBefore: successor.notBefore,
+      notAfter: successor.notAfter,
+      signingKey: this.privateKey,
+      publicKey: successor.publicKey,
+      signingAlgorithm: signingAlgorithm(this.kind),
+      extensions: [
+        ...kept,
+        new x509.ExtendedKeyUsageExtension(extendedUsage('server')),
+        await this.authorityKeyIdentifier(),
+      ],
+    });
+    return pemOf(certificate);
+  }
+
   private async certify(publicKey: CryptoKey, request: LeafRequest): Promise<string> {
     const { now, ttlMs } = request;
     const certificate = await x509.X509CertificateGenerator.create({

@@ -29,7 +29,8 @@ export class ClusterWorkerCertificates extends WorkerCertificates {
     csr: string,
   ): Promise<{ ca: string; crt: string }> {
     const bundle = await this.secrets.load(clusterId);
-    if (!timingSafeEqual(hashToken(token), hashToken(bundle.trustdToken))) {
+    const accepted = [bundle.trustdToken, bundle.retiring?.trustdToken ?? bundle.trustdToken];
+    if (!accepted.some((one) => timingSafeEqual(hashToken(token), hashToken(one)))) {
       throw linkRefused("the machine token does not belong to this machine's cluster");
     }
     const ca = await CertificateAuthority.load(bundle.certs.os);

@@ -1,5 +1,9 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import type { Authorities, SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
+import type {
+  Authorities,
+  FreshSecrets,
+  SecretsBundle,
+} from '../../domain/machine-config/secrets/secrets-bundle';
 import { talosContract } from '../../domain/machine-config/talos-contract';
 import { CertificateAuthority } from './certificate-authority';
 import { talosHas } from '../../domain/version/talos-capabilities';
@@ -28,7 +32,20 @@ export async function generateSecretsBundle(
   };
 }
 
-export async function generateAuthorities(now: Date): Promise<Authorities> {
+/** Generates all that a rotation of this bundle may need. Every Talos version accepts either form of the cluster ID. */
+export async function generateFreshSecrets({ certs }: SecretsBundle, now: Date): Promise<FreshSecrets> {
+  const authorities = await generateAuthorities(now);
+  const replaced = await CertificateAuthority.load(certs.k8s);
+  return {
+    authorities,
+    crossCertificate: await replaced.crossSign(authorities.k8s.crt),
+    bootstrapToken: token(),
+    trustdToken: token(),
+    cluster: { id: secret(), secret: secret() },
+  };
+}
+
+async function generateAuthorities(now: Date): Promise<Authorities> {
   const [os, k8s] = await Promise.all([
     CertificateAuthority.create({ kind: 'ed25519', organization: 'talos', now }),
     CertificateAuthority.create({ kind: 'p256', organization: 'kubernetes', now }),

@@ -1,15 +1,21 @@
 import { LRUCache } from 'lru-cache';
-import { rotateCas } from '../../domain/machine-config/secrets/rotate-cas';
-import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
+import { isIP } from 'node:net';
+import { newestKubernetesCa, rotateCas } from '../../domain/machine-config/secrets/rotate-cas';
+import type { RotationScope, SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
+import { DAY_MS } from '../../domain/shared/units';
 import { ClusterSecrets, type InheritedSecrets } from '../../reconcile/ports/cluster-secrets';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
-import { generateAuthorities, generateSecretsBundle } from '../pki/generate-secrets-bundle';
+import { CertificateAuthority } from '../pki/certificate-authority';
+import { generateFreshSecrets, generateSecretsBundle } from '../pki/generate-secrets-bundle';
 
 /** Clusters are reconciled in turn, so a cache smaller than the number of changing clusters would never hit. */
 const CACHED_BUNDLES = 5_000;
 /** Cached bundles expire, because another process may have deleted them. */
 const CACHED_MS = 5 * 60_000;
+
+/** The lifetime of Talos's own certificate for an API server. */
+const SERVING_TTL_MS = 365 * DAY_MS;
 
 export interface StoredClusterSecretsOptions {
   readonly store: SecretRepository;
@@ -73,16 +79,31 @@ export class StoredClusterSecrets extends ClusterSecrets {
   async turn(
     clusterId: string,
     revision: number,
+    scope: RotationScope | undefined,
     isUnderstood: (next: SecretsBundle) => Promise<boolean>,
   ): Promise<void> {
     const bundle = await this.read(clusterId);
     if (revisionOf(bundle) !== revision) {
       return;
     }
-    const next = rotateCas(bundle, await generateAuthorities(this.options.now()));
+    const next = rotateCas(bundle, await generateFreshSecrets(bundle, this.options.now()), scope);
     if (await isUnderstood(next)) {
       await this.options.store.replace(nameOf(clusterId), revision, bytesOf(next));
     }
+  }
+
+  async issueServingCertificate(bundle: SecretsBundle, names: readonly string[]): Promise<string> {
+    const ca = await CertificateAuthority.load(newestKubernetesCa(bundle));
+    const { crt, key } = await ca.issue({
+      commonName: 'kube-apiserver',
+      organizations: ['kube-master'],
+      dnsNames: names.filter((name) => isIP(name) === 0),
+      ipAddresses: names.filter((name) => isIP(name) !== 0),
+      usage: 'server',
+      now: this.options.now(),
+      ttlMs: SERVING_TTL_MS,
+    });
+    return crt + key;
   }
 
   async destroy(clusterId: string): Promise<void> {

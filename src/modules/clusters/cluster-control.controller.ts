@@ -21,6 +21,7 @@ import { SetDeletionProtection } from './commands/set-deletion-protection.comman
 import { TerminateCluster } from './commands/terminate-cluster.command';
 import { presentDryRun } from './dry-run.schemas';
 import { PreviewResume } from './queries/preview-change.query';
+import { PreviewRotation } from './queries/preview-rotation.query';
 
 @Controller()
 export class ClusterControlController {
@@ -76,7 +77,17 @@ export class ClusterControlController {
   }
 
   @Route(rotateCa)
-  async rotateCa(@Checked() call: Call<typeof rotateCa>): Promise<HttpResponse<ResponseOf<typeof rotateCa>>> {
+  async rotateCa(
+    @Checked() call: Call<typeof rotateCa>,
+  ): Promise<HttpResponse<ResponseOf<typeof rotateCa> | ReturnType<typeof presentDryRun>>> {
+    if (call.query.dryRun === 'true') {
+      const query = new PreviewRotation(
+        call.tenant.id,
+        call.params.cluster,
+        call.body.replaceDiscoveryIdentity,
+      );
+      return new HttpResponse(presentDryRun(await this.queries.execute(query)), { status: 200 });
+    }
     const command = new RotateCa(invocationOf(call), call.params.cluster, call.body);
     const operation = await this.commands.execute(command);
     return new HttpResponse(presentOperation(operation), {

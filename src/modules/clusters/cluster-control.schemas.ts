@@ -35,21 +35,29 @@ export const rotateCa = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}:rotate-ca',
   tag: 'Clusters',
-  summary: 'Rotates the cluster CAs, invalidating certificates signed by the old ones',
+  summary: 'Rotates the cluster CAs and tokens, ending the credentials of kubeconfigs and removed workers',
   description:
-    'Rotates the Kubernetes and Talos API CAs, one machine at a time, without reboots. Every kubeconfig has to be fetched again. Quorate restarts the kube-system workloads after the switch; then restart other pods that use the Kubernetes API.',
+    'Replaces the Kubernetes and Talos API CAs, the bootstrap token and, from Talos 1.14 on, the trustd token, one machine at a time and without reboots. Every kubeconfig has to be fetched again. Use dryRun to see what the rotation ends and keeps, and what pods notice. The message of the finished operation says what it ended.',
   access: { resource: 'cluster', verb: 'rotate-ca' },
   params: ClusterParams,
+  query: DryRun,
   body: WithReason.extend({
     graceSeconds: z
       .int()
       .min(0)
       .max(MOST_GRACE_SECONDS)
       .default(0)
-      .describe('Delays the switch. Kubeconfigs fetched in this period trust both CAs; pods do not.'),
+      .describe('Delays the switch. Kubeconfigs fetched in this period trust both CAs.'),
+    replaceDiscoveryIdentity: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Also replaces the secret that admits a machine to KubeSpan. This interrupts pods' traffic between machines.",
+      ),
   }),
   status: 202,
   response: OperationView,
+  alternatives: { 200: DryRunView },
 });
 
 export const resumeCluster = declareRoute({

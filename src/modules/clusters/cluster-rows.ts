@@ -84,7 +84,10 @@ export interface StoredRestore extends StoredHold {
 /** A pause or lock as it is stored in JSON, with `at` in ISO 8601. */
 export type StoredHold = Omit<Hold, 'at'> & { readonly at: string };
 
-export type StoredCaRotation = StoredHold & { readonly issueAfter?: string };
+export type StoredCaRotation = StoredHold & {
+  readonly issueAfter?: string;
+  readonly replaceDiscoveryIdentity?: boolean;
+};
 
 export type StoredUpgradeHold = Omit<UpgradeHold, 'at'> & { readonly at: string };
 

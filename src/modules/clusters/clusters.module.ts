@@ -17,6 +17,7 @@ import { MarkMachineHandler } from './commands/mark-machine.command';
 import { ReplaceMachineHandler } from './commands/replace-machine.command';
 import { RestoreClusterHandler } from './commands/restore-cluster.command';
 import { RotateCaHandler } from './commands/rotate-ca.command';
+import { PreviewRotationHandler } from './queries/preview-rotation.query';
 import { SetClusterPauseHandler } from './commands/set-cluster-pause.command';
 import { SetDeletionProtectionHandler } from './commands/set-deletion-protection.command';
 import { TerminateClusterHandler } from './commands/terminate-cluster.command';
@@ -59,6 +60,7 @@ import { WindowOverrides } from './window-overrides';
     DeleteClusterHandler,
     IssueKubeconfigHandler,
     RotateCaHandler,
+    PreviewRotationHandler,
     BackUpClusterHandler,
     RestoreChecks,
     RestoreClusterHandler,

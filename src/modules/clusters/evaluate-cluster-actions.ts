@@ -5,6 +5,8 @@ import { decideAccess } from '../../domain/access/decide-access';
 import { explainRefusal } from '../../domain/access/explain-refusal';
 import { isOperatorPause, mayChangePause, PLATFORM_OPERATOR } from '../../domain/access/pause-owner';
 import { roleOn, type Principal, type TenantRef } from '../../domain/access/principal';
+import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
+import { whyKeepDiscoveryIdentity } from '../../domain/rotation/rotation-scope';
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterMachineRow, ClusterOverview } from './cluster-rows';
@@ -148,6 +150,12 @@ export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined 
   return isUpgradeOpen({ ...cluster, conditions })
     ? { code: 'UPGRADE_RUNNING', reason: `an upgrade of cluster ${name} has not finished` }
     : undefined;
+}
+
+export function refuseNewDiscoveryIdentity(snapshot: ClusterSnapshot): Refusal | undefined {
+  const risk = whyKeepDiscoveryIdentity(snapshot);
+  const reason = `the discovery identity of cluster ${snapshot.cluster.name} cannot be replaced: ${risk ?? ''}`;
+  return risk === undefined ? undefined : { code: 'DISCOVERY_IDENTITY_NEEDED', reason };
 }
 
 const ofCluster = {

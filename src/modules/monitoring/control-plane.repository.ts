@@ -15,6 +15,7 @@ export class ControlPlaneRepository {
         c.spec #>> '{features,auditLog}' IS NOT NULL AS "hasAuditLog",
         coalesce((c.pool_nodes ->> 'isAutoscaled')::boolean, c.pool_nodes IS NOT NULL)
           OR jsonb_path_exists(c.spec, '$.workers[*].source.autoscale') AS "hasAutoscaler",
+        c.ca_rotation IS NOT NULL AS "isRotating",
         coalesce((SELECT revision FROM secrets WHERE cluster_id = c.id), 0) AS "secretsRevision",
         (SELECT coalesce(json_agg(json_strip_nulls(json_build_object(
             'hostname', m.hostname, 'nodeName', coalesce(m.history ->> 'nodeName', m.hostname),

@@ -16,6 +16,7 @@ export interface ControlPlane {
   readonly tenantId: string;
   readonly managed: boolean;
   readonly hasAutoscaler?: boolean;
+  readonly isRotating?: boolean;
   readonly secretsRevision: number;
   /** When the tenant claimed it from a standby pool. Earlier logs are not the tenant's. */
   readonly claimedAt?: Date | null;

@@ -108,7 +108,9 @@ export class TalosCallers {
         managed: false,
         configured: true,
         endpoint: talosEndpoint,
-        exposesKeys: plane.hasAutoscaler === true && !talosHas('hidesExtensionConfigs', talosVersion),
+        exposesKeys:
+          (plane.hasAutoscaler === true || plane.isRotating === true) &&
+          !talosHas('hidesExtensionConfigs', talosVersion),
         mayBeLinked: true,
       }),
     );

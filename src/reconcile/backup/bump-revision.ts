@@ -19,7 +19,7 @@ import {
   type BoltMeta,
 } from './bbolt-format';
 import { isFormatError, MAX_DEPTH, readBucketLeaf, readNode } from './bbolt-reader';
-import { SnapshotEditor, type OpenSnapshot, type SnapshotEdit } from './snapshot-editor';
+import { SnapshotEditor, type OpenSnapshot, type Rewrite, type SnapshotEdit } from './snapshot-editor';
 
 const META_BUCKET = Buffer.from('meta');
 const COMPACTION_KEYS: readonly string[] = ['finishedCompactRev', 'scheduledCompactRev'];
@@ -36,14 +36,18 @@ export interface PreparedSnapshot {
  * The new revision is `now` in microseconds. No etcd commits a million revisions a second, so this exceeds every revision
  * that clients have seen, even after an earlier restore of the same backup. An unknown format never blocks the restore.
  */
-export async function bumpRevision(open: OpenSnapshot, now: Date): Promise<PreparedSnapshot> {
+export async function bumpRevision(
+  open: OpenSnapshot,
+  now: Date,
+  rewrite?: Rewrite,
+): Promise<PreparedSnapshot> {
   const editor = new SnapshotEditor(open);
   const head = await editor.read(0, META_BYTES);
   if (!isBolt(head)) {
     return { snapshot: open() };
   }
   try {
-    return { snapshot: editor.write(await planEdit(editor, head, BigInt(now.getTime()) * 1000n)) };
+    return { snapshot: editor.write(await planEdit(editor, head, BigInt(now.getTime()) * 1000n), rewrite) };
   } catch (error) {
     if (isFormatError(error)) {
       return { snapshot: open(), skipped: error.message };

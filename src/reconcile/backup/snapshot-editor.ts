@@ -5,6 +5,9 @@ import { changed } from './seal-stream';
 /** Every call streams the snapshot again. The stream throws, at the latest at its end, if the backup was changed. */
 export type OpenSnapshot = () => AsyncIterable<Uint8Array>;
 
+/** Changes bytes of the database as they pass, and keeps its length. */
+export type Rewrite = (database: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
+
 interface Range {
   readonly offset: number;
   readonly bytes: Buffer;
@@ -41,8 +44,17 @@ export class SnapshotEditor {
   }
 
   /** The new hash follows only after all of the original was verified, so etcd rejects an interrupted upload. */
-  async *write({ length, overwrite, append }: SnapshotEdit): AsyncGenerator<Uint8Array> {
+  async *write(edit: SnapshotEdit, rewrite: Rewrite = (database) => database): AsyncGenerator<Uint8Array> {
     const hash = createHash('sha256');
+    for await (const chunk of rewrite(this.overwritten(edit))) {
+      hash.update(chunk);
+      yield chunk;
+    }
+    const appended = Buffer.concat(edit.append);
+    yield Buffer.concat([appended, hash.update(appended).digest()]);
+  }
+
+  private async *overwritten({ length, overwrite }: SnapshotEdit): AsyncGenerator<Buffer> {
     let position = 0;
     for await (const chunk of this.open()) {
       if (this.reads.some((range) => Buffer.compare(...overlap(chunk, position, range)) !== 0)) {
@@ -54,14 +66,11 @@ export class SnapshotEditor {
         inChunk.set(inRange);
       }
       position += chunk.length;
-      hash.update(edited);
       yield edited;
     }
     if (position < length) {
       throw changed();
     }
-    const appended = Buffer.concat(append);
-    yield Buffer.concat([appended, hash.update(appended).digest()]);
   }
 }
 

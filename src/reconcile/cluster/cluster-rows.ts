@@ -41,6 +41,7 @@ import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { MachineQuota } from '../../domain/quota/machine-quotas';
+import type { CredentialRecord } from '../../domain/rotation/credential-record';
 import type { Condition } from '../../domain/shared/condition';
 import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import type { MoveView } from '../../domain/planner/model/move-view';
@@ -120,6 +121,7 @@ export interface ClusterRow {
   readonly abandoned?: AbandonedMachines;
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
+  readonly credentials?: CredentialRecord | undefined;
   readonly bootstrapManifests?: BootstrapManifests;
   readonly healthChecks?: HealthCheckRound | undefined;
   readonly nodeCleanup?: NodeCleanup | undefined;

@@ -1,4 +1,6 @@
 /** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
+import type { RotationScope } from '../../domain/machine-config/secrets/secrets-bundle';
+import type { NodeCredentialSync } from '../../domain/rotation/credential-record';
 import type { ServingApproval } from '../../domain/metrics-server/serving-certificates';
 import type { PortRange } from '../../domain/clusters/gateway-ports';
 import type { ConfigChange } from '../../domain/machines/config-change';
@@ -247,10 +249,12 @@ export abstract class ClusterStateRepository {
   abstract refuseRestore(lease: Lease, cluster: ClusterRow, refusal: RestoreRefusal): Promise<void>;
   /** Switches a restore to the `older` backup, when its own backup is broken and no etcd data is left. */
   abstract restoreOlder(lease: Lease, cluster: ClusterRow, broken: string, older: KnownBackup): Promise<void>;
-  /** Starts a CA rotation, which is complete when the cluster's secrets reach `toRevision`. */
-  abstract beginCaRotation(lease: Lease, cluster: ClusterRow, toRevision: number): Promise<void>;
+  /** Starts a CA rotation, which is complete when the cluster's secrets have been through all its phases. */
+  abstract beginCaRotation(lease: Lease, cluster: ClusterRow, scope: RotationScope): Promise<void>;
+  abstract recordWorkersSwitched(lease: Lease): Promise<void>;
+  abstract recordNodeCredentials(lease: Lease, cluster: ClusterRow, nodes: NodeCredentialSync): Promise<void>;
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
-  abstract endCaRotation(lease: Lease, clusterId: string): Promise<void>;
+  abstract endCaRotation(lease: Lease, cluster: ClusterRow, result: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void>;
   /** Starts removing a machine that the template listed by ID. Repeating the call keeps the time of the first one. */
   abstract markRemoval(lease: Lease, machineId: string, at: Date): Promise<void>;

@@ -1,6 +1,5 @@
 /** Executes one planned step. All decisions belong in the planner. */
 import { wantsGatewayPort } from '../../domain/clusters/gateway-ports';
-import { ROTATION_PHASES } from '../../domain/machine-config/secrets/rotate-cas';
 import type { ClusterStep, StepOf } from '../../domain/planner/model/cluster-step';
 import { assertNever } from '../../domain/shared/assert-never';
 import { DomainError } from '../../domain/shared/errors';
@@ -15,7 +14,8 @@ import {
   removeTraces,
 } from './membership/execute-departure';
 import { promoteLearner } from './membership/execute-promotion';
-import { restartSystemWorkloads, advanceCaRotation } from './config/execute-ca-rotation';
+import { restartSystemWorkloads, advanceCaRotation, endCaRotation } from './config/execute-ca-rotation';
+import { syncNodeCredentials } from './config/sync-node-credentials';
 import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
 import { normal, oneLine } from './step-events';
@@ -138,15 +138,17 @@ export async function executeStep(
     case 'RecordBootstrapped':
       return recordBootstrapped(tools, rows, lease);
     case 'BeginCaRotation':
-      return store.beginCaRotation(lease, cluster, cluster.secretsRevision + ROTATION_PHASES);
+      return store.beginCaRotation(lease, cluster, step.scope);
+    case 'RecordWorkersSwitched':
+      return store.recordWorkersSwitched(lease);
+    case 'SyncNodeCredentials':
+      return syncNodeCredentials(tools, step, rows, lease);
     case 'TurnAuthorities':
-      return advanceCaRotation(tools, rows, lease);
+      return advanceCaRotation(tools, step, rows, lease);
     case 'RestartSystemWorkloads':
       return restartSystemWorkloads(tools, step, rows, lease);
     case 'EndCaRotation':
-      return store
-        .withEvent(normal('AuthoritiesReplaced', 'certificates signed by the old CAs are now rejected'))
-        .endCaRotation(lease, cluster.id);
+      return endCaRotation(tools, rows, lease);
     case 'BeginTeardown':
       return store.beginTeardown(lease, now());
     case 'RequestDeprovision':

@@ -1,4 +1,4 @@
-import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
+import type { RotationScope, SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 
 /** The secrets that a cluster inherits from another cluster's backup. */
 export interface InheritedSecrets {
@@ -7,7 +7,7 @@ export interface InheritedSecrets {
   readonly k8sServiceAccountKey?: string;
 }
 
-/** Each cluster's secrets bundle: created once and stored encrypted. Only its CAs are ever replaced. */
+/** Each cluster's secrets bundle: created once and stored encrypted. Only a CA rotation changes it. */
 export abstract class ClusterSecrets {
   /**
    * Creates the bundle if missing; concurrent callers get the same one. A cluster restored from another's backup inherits
@@ -24,8 +24,11 @@ export abstract class ClusterSecrets {
   abstract turn(
     clusterId: string,
     revision: number,
+    scope: RotationScope | undefined,
     isUnderstood: (next: SecretsBundle) => Promise<boolean>,
   ): Promise<void>;
+  /** Issues an API server's certificate from the bundle's newest Kubernetes CA. Returns it with its key, as PEM. */
+  abstract issueServingCertificate(bundle: SecretsBundle, names: readonly string[]): Promise<string>;
   /** Deletes the bundle, including its CA keys. Idempotent. */
   abstract destroy(clusterId: string): Promise<void>;
 }

@@ -1,5 +1,6 @@
 import type { RestartStage } from '../../domain/kubernetes/restart-stages';
 import type { KubernetesObject, ObjectRef } from '../../domain/manifest/read-manifest';
+import type { Renewals } from '../../domain/rotation/credential-record';
 import type { ConfiguredTarget } from './talos-machines';
 
 /** The result of updating Talos's bootstrap objects, by kind and name. */
@@ -58,6 +59,12 @@ export abstract class KubernetesObjects {
     stamp: Date,
     stage: RestartStage,
   ): Promise<StartedRestart>;
+
+  /**
+   * Leaves only the bootstrap token of `via`, deletes kubelets' certificate requests that are not issued yet, and blocks
+   * or allows their renewals. @throws as `apply`.
+   */
+  abstract syncNodeCredentials(via: ConfiguredTarget, renewals: Renewals): Promise<void>;
 
   /** Deletes the objects, except missing ones and those in `kept`. @throws as `apply`. */
   abstract delete(

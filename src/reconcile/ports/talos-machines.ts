@@ -35,8 +35,12 @@ export interface TalosTarget {
   readonly agentNode?: string | undefined;
   /** The Nodes whose pending requests for serving certificates a probe of a control-plane machine also lists. */
   readonly servingNodes?: readonly string[] | undefined;
+  /** Those requests count only if they were made with a client certificate of the signing CA. */
+  readonly distrustsOldKubelets?: boolean;
   /** Whether a probe of a control-plane machine also checks the CA that pods get. */
   readonly watchesRootCa?: boolean;
+  /** Whether a probe of a control-plane machine also reads the file of its serving chain. */
+  readonly watchesChain?: boolean;
   /** Hints that the machine is in maintenance mode, which makes a probe cheaper. */
   readonly expectsMaintenance?: boolean;
   /** If the Talos API does not answer, a probe waits longer than usual for the API server. */

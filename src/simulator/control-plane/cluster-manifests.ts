@@ -1,7 +1,7 @@
 import { parseAllDocuments } from 'yaml';
 import { addressIn, serviceSubnets } from '../config/cluster-network';
 import type { NodeConfig } from '../config/node-config';
-import { bootstrapManifests } from '../kubernetes/bootstrap-manifests';
+import { bootstrapManifests, nodeManifests } from '../kubernetes/bootstrap-manifests';
 import { textAt, type KubeObject } from '../kubernetes/kube-object';
 import type { ApiClient } from './api-client';
 
@@ -22,7 +22,10 @@ export function builtInManifests(
   };
   const [dnsAddress] = serviceSubnets(cluster).map((subnet) => addressIn(subnet, 10));
   const builtIn = Object.entries(bootstrapManifests(talosMinor, components['kube-proxy'], dnsAddress));
-  return Object.fromEntries(builtIn.filter(([name]) => disabled[name] !== true));
+  return {
+    ...nodeManifests(cluster.token ?? ''),
+    ...Object.fromEntries(builtIn.filter(([name]) => disabled[name] !== true)),
+  };
 }
 
 export function clusterManifests(

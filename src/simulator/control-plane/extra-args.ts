@@ -58,6 +58,7 @@ const REPLACED: readonly string[] = [
   'audit-webhook-config-file',
   'egress-selector-config-file',
   'endpoint-reconciler-type',
+  'tls-sni-cert-key',
 ];
 
 const SECTIONS = {

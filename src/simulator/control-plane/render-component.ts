@@ -8,6 +8,7 @@ import { decodePem, type ClusterSection, type NodeConfig, type StaticPod } from 
 import type { KeyPairPem } from '../pki/certificates';
 import { issueClientCertificate, issueServingCertificate } from '../pki/kubernetes-certificates';
 import { filterExtraArgs, toArguments, type Flags } from './extra-args';
+import { flaggedChain } from './serving-chain';
 import { refuseDeniedFlags, talosFlags } from './talos-flags';
 
 export interface ComponentPlacement {
@@ -59,6 +60,13 @@ export const keyPairOf = (ca: ClusterSection['ca']): KeyPairPem => ({
 export const trustedCas = ({ cluster, acceptedKubernetesCas }: NodeConfig): string =>
   [decodePem(cluster.ca?.crt), ...acceptedKubernetesCas].join('\n');
 
+export const issueOwnCertificate = (config: NodeConfig): Promise<KeyPairPem> =>
+  issueServingCertificate(keyPairOf(config.cluster.ca), [
+    config.endpoint.hostname,
+    ...config.apiServerSans,
+    ...serviceSubnets(config.cluster).map((subnet) => addressIn(subnet, 1)),
+  ]);
+
 export async function renderComponent(
   name: StaticPod,
   config: NodeConfig,
@@ -71,11 +79,9 @@ export async function renderComponent(
     writeFileSync(target, typeof content === 'string' ? content : JSON.stringify(content), { mode: 0o600 });
     return target;
   };
-  const serving = await issueServingCertificate(keyPairOf(config.cluster.ca), [
-    config.endpoint.hostname,
-    ...config.apiServerSans,
-    ...serviceSubnets(config.cluster).map((subnet) => addressIn(subnet, 1)),
-  ]);
+  const serving = await issueOwnCertificate(config);
+  const chain = name === 'kube-apiserver' ? flaggedChain(config, serving) : undefined;
+  const chainFile = chain && file('chain.pem', chain.pem);
   const render = {
     'kube-apiserver': apiServer,
     'kube-controller-manager': controllerManager,
@@ -88,6 +94,7 @@ export async function renderComponent(
     'secure-port': String(placement.port),
     'tls-cert-file': file('serving.crt', serving.certPem),
     'tls-private-key-file': file('serving.key', serving.keyPem),
+    ...(chain && { 'tls-sni-cert-key': `${chainFile},${chainFile}:${chain.names}` }),
     ...(await render({ ...placement, config, file })),
   });
 }

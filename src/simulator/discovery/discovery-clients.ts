@@ -23,6 +23,10 @@ export class DiscoveryClients {
 
   announce(ref: string, config: NodeConfig, affiliate: Affiliate): void {
     const { clusterId } = config;
+    // Talos leaves its record under an identity that it no longer has.
+    if (this.announced.get(ref)?.config.clusterId !== clusterId) {
+      this.leave(ref, 'keep-record');
+    }
     if (this.usesService(config)) {
       const session =
         this.sessions.get(clusterId) ??

@@ -71,6 +71,49 @@ const coreDns = (talosMinor: number): KubeObject => ({
   status: { observedGeneration: 1, replicas: 2, readyReplicas: 2 },
 });
 
+const RBAC = 'rbac.authorization.k8s.io';
+const BOOTSTRAPPERS = 'system:bootstrappers:nodes';
+const REQUESTS = 'system:certificates.k8s.io:certificatesigningrequests';
+
+const binding = (name: string, role: string, ...groups: readonly string[]): KubeObject => ({
+  apiVersion: `${RBAC}/v1`,
+  kind: 'ClusterRoleBinding',
+  metadata: { name },
+  subjects: groups.map((group) => ({ kind: 'Group', name: group, apiGroup: RBAC })),
+  roleRef: { kind: 'ClusterRole', name: role, apiGroup: RBAC },
+});
+
+/** The bootstrap token's Secret, and the bindings with which a kubelet gets and renews its certificate. */
+export function nodeManifests(token: string): Readonly<Record<string, readonly KubeObject[]>> {
+  const [id = '', secret = ''] = token.split('.');
+  const data = {
+    'token-id': btoa(id),
+    'token-secret': btoa(secret),
+    'usage-bootstrap-authentication': btoa('true'),
+    'auth-extra-groups': btoa(BOOTSTRAPPERS),
+  };
+  const metadata = { name: `bootstrap-token-${id}`, namespace: NAMESPACE };
+  return {
+    '00-kubelet-bootstrapping-token': [
+      { apiVersion: 'v1', kind: 'Secret', metadata, type: 'bootstrap.kubernetes.io/token', data },
+    ],
+    '01-csr-approver-role-binding': [
+      binding('system-bootstrap-approve-node-client-csr', `${REQUESTS}:nodeclient`, BOOTSTRAPPERS),
+    ],
+    '01-csr-node-bootstrap': [
+      binding(
+        'system-bootstrap-node-bootstrapper',
+        'system:node-bootstrapper',
+        BOOTSTRAPPERS,
+        'system:nodes',
+      ),
+    ],
+    '01-csr-renewal-role-binding': [
+      binding('system-bootstrap-node-renewal', `${REQUESTS}:selfnodeclient`, 'system:nodes'),
+    ],
+  };
+}
+
 /** Manifests are keyed by their Talos names. */
 export const bootstrapManifests = (
   talosMinor: number,

@@ -12,6 +12,7 @@ import { parseRequestPath } from './parse-request-path';
 import { Registry } from './registry';
 import { resourceKind } from './resource-kinds';
 import { seedCluster } from './seed-cluster';
+import type { KeyPairPem } from '../pki/certificates';
 import { issueServingCertificate } from '../pki/kubernetes-certificates';
 import { StatusError } from './status-error';
 import { RequestMetrics } from './request-metrics';
@@ -32,6 +33,8 @@ export interface KubernetesApiOptions {
   readonly manifests: readonly KubeObject[];
   /** Certificate names in addition to the standard ones. */
   readonly certSans: readonly string[];
+  /** Given the server's own certificate, returns the certificates and key to serve in its place, as one PEM text. */
+  readonly chainFor?: (own: KeyPairPem) => string | undefined;
   /** A warning header for every response; kubectl and helm print it. */
   readonly warning?: string;
   readonly latencyMs?: number;
@@ -129,9 +132,10 @@ export async function startKubernetesApi(options: KubernetesApiOptions): Promise
   const registry = new Registry(options.store);
   const ca = { certPem: options.caCertPem, keyPem: options.caKeyPem };
   const serving = await issueServingCertificate(ca, [options.host, ...options.certSans]);
+  const chain = options.chainFor?.(serving);
   const tls = {
-    cert: serving.certPem,
-    key: serving.keyPem,
+    cert: chain ?? serving.certPem,
+    key: chain ?? serving.keyPem,
     ca: [options.caCertPem, ...(options.acceptedCas ?? [])],
     requestCert: true,
     rejectUnauthorized: false, // an unauthenticated client gets 401 and a Status, as from the real server, and not a broken handshake

@@ -45,6 +45,8 @@ export interface MachineEnvironment {
   warn(text: string): void;
   /** Lists the other running control planes of the same cluster. */
   controlPlanes(config: NodeConfig, self: Machine): Machine[];
+  /** Lists those with another discovery identity, which the machine reaches through the cluster's endpoint. */
+  undiscoveredControlPlanes(config: NodeConfig, self: Machine): Machine[];
   /** Lists the other machines that the discovery service names. */
   peers(config: NodeConfig, self: Machine): Machine[];
   log(machine: string, text: string): void;
@@ -90,6 +92,7 @@ export interface Machine {
   readonly isCutOff: boolean;
   readonly isReachableByPeers: boolean;
   controlPlanes(): Machine[];
+  apiHosts(): Machine[];
   leave(stage: Stage, beforeDown: () => Promise<void>, afterDown: () => Promise<void> | void): void;
   reboot(): void;
   powerOnAgain(): Promise<void>;

@@ -31,6 +31,14 @@ import { MachineLink } from '../link/machine-link';
 const CERTIFICATE_RENEWAL_MS = 12 * 3_600_000;
 /** Retry delay while another program holds one of the machine's fixed ports. */
 const BOOT_RETRY_MS = 2_000;
+const TRUSTD_ANSWER_MS = 2_000;
+
+const certificateSettings = ({ certSans, osCa, acceptedCas, token }: NodeConfig): unknown[] => [
+  certSans,
+  osCa,
+  acceptedCas,
+  token,
+];
 
 export class SimulatedMachine implements Machine {
   stage: Stage = 'booting';
@@ -111,6 +119,14 @@ export class SimulatedMachine implements Machine {
   controlPlanes(): Machine[] {
     const others = this.config === undefined ? [] : this.world.controlPlanes(this.config, this);
     return this.etcd === undefined ? others : [this, ...others];
+  }
+
+  /** Lists the machines whose API servers it can use. Without discovery, that needs the cluster's endpoint. */
+  apiHosts(): Machine[] {
+    const discovered = this.controlPlanes();
+    return discovered.length > 0 || this.config === undefined
+      ? discovered
+      : this.world.undiscoveredControlPlanes(this.config, this);
   }
 
   /** Boots the machine according to what is on its disk. */
@@ -228,16 +244,11 @@ export class SimulatedMachine implements Machine {
       return;
     }
     this.config = next;
-    if (
-      !isDeepStrictEqual(
-        [before.certSans, before.osCa, before.acceptedCas],
-        [next.certSans, next.osCa, next.acceptedCas],
-      )
-    ) {
-      const keys = await obtainProxyKeys(this, next, this.life.signal);
-      this.apid.renew(keys);
-    }
     announceNode(this);
+    if (!isDeepStrictEqual(certificateSettings(before), certificateSettings(next))) {
+      // A worker keeps its certificate for as long as no trustd accepts its token.
+      await Promise.race([this.renewCertificate(), pause(TRUSTD_ANSWER_MS, this.life.signal)]);
+    }
     this.kube?.configure(next);
     this.world.notifier.notify(clusterTopic(next));
   }
@@ -338,9 +349,7 @@ export class SimulatedMachine implements Machine {
     announceNode(this);
     await this.openListener(signal);
     world.notifier.notify(clusterTopic(config)); // workers wait for a control plane that signs their certificate
-    this.every(CERTIFICATE_RENEWAL_MS, () => {
-      void obtainProxyKeys(this, this.config ?? config, signal).then((keys) => this.apid.renew(keys));
-    });
+    this.every(CERTIFICATE_RENEWAL_MS, () => void this.renewCertificate());
     await this.waitForBootableConfig(config, signal);
     await this.etcd?.run(signal);
     await this.kube.start(signal);
@@ -360,6 +369,18 @@ export class SimulatedMachine implements Machine {
       await this.apid.open(keys);
     }
     this.listenerStarted = true;
+  }
+
+  private async renewCertificate(): Promise<void> {
+    const { config, alive } = this;
+    try {
+      const keys = config && (await obtainProxyKeys(this, config, alive));
+      if (keys !== undefined && !alive.aborted) {
+        this.apid.renew(keys);
+      }
+    } catch (error) {
+      this.log(`apid: ${(error as Error).message}`);
+    }
   }
 
   private async waitForBootableConfig(first: NodeConfig, signal: AbortSignal): Promise<void> {

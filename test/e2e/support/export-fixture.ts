@@ -1,11 +1,8 @@
 /** The cluster `shop` with a real API server, a Secret, a Deployment and each feature that leaves traces in etcd. */
 import { join } from 'node:path';
-import { secretKeys } from '../../../src/app/secret-keys';
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
-import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
-import { PrismaSecretRepository } from '../../../src/infrastructure/secrets/prisma-secret.repository';
 import { READY_MS, until, type Installation } from './installation';
-import { shell, startRealInstallation, STEP_MS } from './real-installation';
+import { readSecrets, shell, startRealInstallation, STEP_MS } from './real-installation';
 
 const TEMPLATE = `kind: Cluster
 name: shop
@@ -43,8 +40,7 @@ export function startShop(): void {
         'kubectl -n kube-system get daemonset/konnectivity-agent daemonset/coredns-local clusterrole/quorate:viewer role/quorate:cluster-autoscaler',
       );
     });
-    bundle = await readBundle();
-    await sh(createBootstrapToken(bundle.bootstrapToken));
+    bundle = await readSecrets(installation, 'shop');
   });
   afterAll(() => installation.remove());
 }
@@ -54,21 +50,6 @@ export const sh = (script: string, files?: Record<string, string>): Promise<stri
 export const home = (file: string): string => join(installation.dir, 'home', file);
 export const eventually = (check: () => Promise<void>): Promise<boolean> =>
   until('the expectation holds', 2 * READY_MS, () => check().then(() => true));
-
-async function readBundle(): Promise<SecretsBundle> {
-  const prisma = new SystemPrisma({ url: installation.databaseUrl, poolSize: 1 });
-  try {
-    const { current } = secretKeys({
-      SECRETS_KEY: installation.secrets.secretsKey,
-      SECRETS_KEY_SECOND: undefined,
-    });
-    const { id } = await prisma.cluster.findFirstOrThrow({ where: { name: 'shop' } });
-    const stored = await new PrismaSecretRepository(prisma, current).get(`cluster:${id}`);
-    return JSON.parse(Buffer.from(stored ?? []).toString()) as SecretsBundle;
-  } finally {
-    await prisma.$disconnect();
-  }
-}
 
 /** The names of the keys and tokens that the content holds, as text or in base64. */
 export function credentialsIn(content: Buffer): string[] {
@@ -87,10 +68,4 @@ export function credentialsIn(content: Buffer): string[] {
   return Object.entries({ ...all, operatorToken, demoToken, secretsKey })
     .filter(([, secret]) => forms(secret).some((form) => content.includes(form)))
     .map(([name]) => name);
-}
-
-/** Talos creates this Secret, and a simulated machine does not. */
-export function createBootstrapToken(token: string): string {
-  const [id, secret] = token.split('.');
-  return `kubectl -n kube-system create secret generic bootstrap-token-${id} --type bootstrap.kubernetes.io/token --from-literal token-id=${id} --from-literal token-secret=${secret}`;
 }

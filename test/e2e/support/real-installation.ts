@@ -2,6 +2,10 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { secretKeys } from '../../../src/app/secret-keys';
+import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
+import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
+import { PrismaSecretRepository } from '../../../src/infrastructure/secrets/prisma-secret.repository';
 import { Installation } from './installation';
 
 const root = resolve(__dirname, '../../..');
@@ -45,4 +49,20 @@ export function shell(
       error === null ? done(stdout.trim()) : fail(new Error(`${stdout}${stderr}`, { cause: error })),
     );
   });
+}
+
+/** Reads a cluster's secrets from the database, because the API never shows them. */
+export async function readSecrets(installation: Installation, name: string): Promise<SecretsBundle> {
+  const prisma = new SystemPrisma({ url: installation.databaseUrl, poolSize: 1 });
+  try {
+    const { current } = secretKeys({
+      SECRETS_KEY: installation.secrets.secretsKey,
+      SECRETS_KEY_SECOND: undefined,
+    });
+    const { id } = await prisma.cluster.findFirstOrThrow({ where: { name } });
+    const stored = await new PrismaSecretRepository(prisma, current).get(`cluster:${id}`);
+    return JSON.parse(Buffer.from(stored ?? []).toString()) as SecretsBundle;
+  } finally {
+    await prisma.$disconnect();
+  }
 }

@@ -11,6 +11,8 @@ import type { NodeConfig } from '../../../src/simulator/config/node-config';
 import { ApiClient } from '../../../src/simulator/control-plane/api-client';
 import { keepsKubeletCertificate } from '../../../src/simulator/control-plane/kubelet-identity';
 import { trustedCas } from '../../../src/simulator/control-plane/render-component';
+import { nodeManifests } from '../../../src/simulator/kubernetes/bootstrap-manifests';
+import { extensionFiles } from '../../../src/simulator/control-plane/serving-chain';
 import type { KubeObject } from '../../../src/simulator/kubernetes/kube-object';
 import { forwardPort } from '../../../src/simulator/link/forward-port';
 import type { Manifests, RunningKubelet } from '../../../src/simulator/machine/backends/kube-backend';
@@ -32,7 +34,6 @@ import {
 const PKI = '/var/lib/kubelet/pki';
 const CLIENT_PEM = `${PKI}/kubelet-client-current.pem`;
 const KUBECONFIG = `${PKI}/kubeconfig`;
-const BOOTSTRAPPERS = 'system:bootstrappers:nodes';
 const KUBE_PROXY_FLAGS = [
   '--proxy-mode=nftables',
   '--conntrack-max-per-core=0',
@@ -68,41 +69,32 @@ export class NodeBackend extends RealBackend {
 
   /** No flannel. kube-proxy runs outside a pod, with the kubelet's credentials. */
   override manifests({ cluster }: NodeConfig): Manifests {
-    const [id = '', secret] = (cluster.token ?? '').split('.');
-    const token = {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name: `bootstrap-token-${id}`, namespace: 'kube-system' },
-      type: 'bootstrap.kubernetes.io/token',
-      stringData: {
-        'token-id': id,
-        'token-secret': secret,
-        'usage-bootstrap-authentication': 'true',
-        'auth-extra-groups': BOOTSTRAPPERS,
-      },
-    };
-    const bindings = Object.entries({
-      'system:node-bootstrapper': BOOTSTRAPPERS,
-      'system:certificates.k8s.io:certificatesigningrequests:nodeclient': BOOTSTRAPPERS,
-      'system:node-proxier': 'system:nodes',
-    }).map(([role, group]) => ({
+    const proxy = {
       apiVersion: 'rbac.authorization.k8s.io/v1',
       kind: 'ClusterRoleBinding',
-      metadata: { name: `test:${role}` },
-      roleRef: { kind: 'ClusterRole', name: role },
-      subjects: [{ kind: 'Group', name: group }],
-    }));
+      metadata: { name: 'test:system:node-proxier' },
+      roleRef: { kind: 'ClusterRole', name: 'system:node-proxier' },
+      subjects: [{ kind: 'Group', name: 'system:nodes' }],
+    };
     const dns = parseAllDocuments(readFileSync(`${SUPPORT}/coredns.yaml`, 'utf8'));
-    return { '00-nodes': [...bindings, token], '11-core-dns': dns.map((one) => one.toJS() as KubeObject) };
+    return {
+      '00-kube-proxy': [proxy],
+      ...nodeManifests(cluster.token ?? ''),
+      '11-core-dns': dns.map((one) => one.toJS() as KubeObject),
+    };
+  }
+
+  readPodFile(path: string): string | undefined {
+    return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
   }
 
   private async run(atBoot: NodeConfig, alive: AbortSignal): Promise<void> {
     const { machine } = this;
-    const { files = [], pods = [] } = atBoot.machine as HostSettings;
+    const { files = [] } = atBoot.machine as HostSettings;
     files.forEach(({ path, content, permissions }) => writeFile(path, content, permissions));
     rmSync('/etc/kubernetes/manifests', { recursive: true, force: true });
     mkdirSync('/etc/kubernetes/manifests', { recursive: true });
-    pods.forEach((pod, index) => writeFile(`/etc/kubernetes/manifests/${index}.json`, pod));
+    writeLiveFiles(atBoot);
     writeFile('/etc/hosts', `127.0.0.1 localhost\n${QUORATE} ${atBoot.certSans.join(' ')}\n`);
     const local = `127.0.0.1:${machine.record.ports.kubernetes}`;
     await forwardPort(
@@ -115,9 +107,12 @@ export class NodeBackend extends RealBackend {
     }
     for (let config = atBoot; ;) {
       await pause(1_000, alive);
-      const before = trustedCas(config);
+      const before = config;
       config = machine.config ?? config;
-      if (trustedCas(config) !== before) {
+      if (config !== before) {
+        writeLiveFiles(config);
+      }
+      if (trustedCas(config) !== trustedCas(before)) {
         await this.stopServices();
         refreshKubeletCredentials(config, machine.hostname);
       }
@@ -172,6 +167,18 @@ export class NodeBackend extends RealBackend {
         .finally(() => admin.close());
     }
   }
+}
+
+/** Talos applies static pods and the files of an ExtensionServiceConfig without a reboot. */
+function writeLiveFiles(config: NodeConfig): void {
+  const name = 'quorate-serving-chain';
+  const inputs = extensionFiles(config, name) ?? new Map<string, string>();
+  inputs.forEach((content, path) => writeFile(`/system/overlays/extensions/${name}${path}`, content));
+  if (!inputs.has('/issued.pem')) {
+    rmSync(`/system/overlays/extensions/${name}/issued.pem`, { force: true });
+  }
+  const { pods = [] } = config.machine as HostSettings;
+  pods.forEach((pod, index) => writeFile(`/etc/kubernetes/manifests/${index}.json`, pod));
 }
 
 /** As Talos does: a certificate stays while an accepted CA verifies it, and only the trusted CAs are updated. */

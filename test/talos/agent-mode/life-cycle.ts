@@ -8,7 +8,7 @@ import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './fail
 import { move } from './move';
 import { outage } from './outage';
 import { replacePool } from './replace-pool';
-import { rotateCa } from './rotate-ca';
+import { rotateCa, rotateIdentity } from './rotate-ca';
 import type { StageName } from './stage-names';
 import { judgeTrafficGap, judgeUpgrade, judgeWriteGap, type Poll } from './upgrade-rules';
 import { describeFigures, sumFigures } from './write-history';
@@ -38,6 +38,7 @@ const ACTIONS: Readonly<Record<StageName, Action>> = {
   'upgrade-kubernetes': changes.upgradeKubernetesWatched,
   'upgrade-talos': changes.upgradeTalosWatched,
   'rotate-ca': rotateCa,
+  'rotate-identity': rotateIdentity,
   restore: restoreBackup,
   'check-again': check,
   delete: changes.remove,
@@ -45,6 +46,10 @@ const ACTIONS: Readonly<Record<StageName, Action>> = {
 
 /** The stages besides upgrades in which some pod must always be able to write. */
 const KEEP_WRITING: readonly StageName[] = ['reboot-member', 'outage', 'move'];
+
+/** A rotation restarts each API server, so it needs three. */
+const mustKeepWriting = (name: StageName, { cluster }: AgentRun): boolean =>
+  KEEP_WRITING.includes(name) || (name === 'rotate-ca' && cluster.desired.size === 'm');
 
 export function lifeCycleStages(run: AgentRun): Stage[] {
   return run.options.stages.map((name) => ({
@@ -66,7 +71,7 @@ async function runStage(name: StageName, run: AgentRun): Promise<string | undefi
   const lost = figures?.firstLost;
   const problems = [
     ...(polls ? judgeUpgrade(polls, figures?.longestGapMs) : []),
-    ...(KEEP_WRITING.includes(name) ? judgeWriteGap(figures?.longestGapMs) : []),
+    ...(mustKeepWriting(name, run) ? judgeWriteGap(figures?.longestGapMs) : []),
     ...(name === 'outage' ? judgeTrafficGap(trafficGapMs) : []),
     ...(lost
       ? [`The first lost write is ${lost.name}, acknowledged at ${new Date(lost.at).toISOString()}.`]

@@ -18,6 +18,7 @@ export const STAGE_NAMES = [
   'upgrade-kubernetes',
   'upgrade-talos',
   'rotate-ca',
+  'rotate-identity',
   'restore',
   'check-again',
   'delete',
@@ -38,6 +39,7 @@ const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
   'reboot-member': 'grow',
   outage: 'add-workers',
   move: 'grow',
+  'rotate-identity': 'add-workers',
   'check-again': 'add-workers',
 };
 

@@ -11,18 +11,19 @@ export const TRAFFIC_FILE = `${RECORDS_DIRECTORY}/traffic`;
 export const WRITTEN_OBJECTS = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
 
 /**
- * It needs only a POSIX shell, `date`, `sleep` and curl. Each attempt reads the token and the CA again, because both
- * change. The start time keeps the names unique when a container restarts.
+ * It needs only a POSIX shell, `date`, `sleep` and curl. Each attempt reads the token again, but like most clients it
+ * reads the CA only once. The start time keeps the names unique when a container restarts.
  */
 export const WRITER_SCRIPT = `trap 'exit 0' TERM
 started=$(date +%s)
+cat "$ACCOUNT/ca.crt" > "$READY.ca"
 n=0
 while :; do
   n=$((n + 1))
   name="$POD-$started-$n"
   read -r token < "$ACCOUNT/token"
   status=$(curl --silent --show-error --output /dev/null --write-out '%{http_code}' \\
-    --connect-timeout 2 --max-time 3 --noproxy '*' --cacert "$ACCOUNT/ca.crt" \\
+    --connect-timeout 2 --max-time 3 --noproxy '*' --cacert "$READY.ca" \\
     --header "Authorization: Bearer $token" --header 'Content-Type: application/json' \\
     --data '{"metadata":{"name":"'"$name"'"}}' \\
     "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT${WRITTEN_OBJECTS}")

@@ -83,6 +83,12 @@ export class Writers {
     );
   }
 
+  /** Identifies the writer that runs on each worker, by its pod and the time at which its container started. */
+  async listProcesses(): Promise<string[]> {
+    await this.waitForWrites();
+    return (await this.readRecords()).map((writes) => writes.at(-1)?.name.replace(/-\d+$/, '') ?? '');
+  }
+
   private async waitForWrites(): Promise<Write[]> {
     let before: readonly Write[][] | undefined;
     return this.cluster.eventually(`a pod on each worker to record a write in ${RECORDS_FILE}`, async () => {

@@ -7,7 +7,7 @@ import { DomainError } from '../../../src/domain/shared/errors';
 import type { Clock } from './clock';
 import type { DataCenter } from './data-center';
 import type { Machine } from './machine';
-import { identityOf } from './world-secrets';
+import { identityIn, identityOf } from './world-secrets';
 
 const EVERY_MS = 5 * 60_000;
 
@@ -123,7 +123,7 @@ export class Backups {
     await this.clock.sleep(1_000);
     const machine = this.center.byEndpoint(talosEndpoint);
     const waits = machine?.answersPlatform === true && machine.memberId === undefined;
-    if (!waits || machine.config?.identity !== secrets.cluster.id) {
+    if (!waits || machine.config?.identity !== identityIn(secrets)) {
       throw new DomainError('unavailable', 'MACHINE_UNAVAILABLE', 'its etcd does not wait for a snapshot');
     }
     machine.snapshot = backup.revision;

@@ -4,12 +4,14 @@ import { Etcd, type Member } from './etcd';
 import type { Machine } from './machine';
 
 export const LOOK_MS = 5_000;
+/** Stands for whatever token a snapshot holds. */
+const RESTORED_TOKEN = 'restored';
 
 export class DataCenter {
   readonly machines: Machine[] = [];
   /** By the identity of their cluster. */
   readonly etcds = new Map<string, Etcd>();
-  /** Discovery records: node id to hostname, by the identity of their cluster. */
+  /** Discovery records: node id to hostname, by discovery ID. */
   readonly affiliates = new Map<string, Map<string, string>>();
   /** How long a learner needs until it can vote. */
   learnerMs = 10_000;
@@ -58,6 +60,7 @@ export class DataCenter {
     etcd.revision = revision;
     etcd.restoredAt = revision === 0 ? undefined : this.clock.now;
     // A snapshot lacks objects created after it.
+    etcd.bootstrapTokens = new Set(revision === 0 ? [] : [RESTORED_TOKEN]);
     etcd.manifests = revision === 0 ? machine.manifests : 'older';
     this.etcds.set(identity, etcd);
     machine.memberId = etcd.add(machine.id, hostname, this.clock.now, false).id;
@@ -77,6 +80,29 @@ export class DataCenter {
     }
   }
 
+  /** The control-plane machines of this one's cluster, without those that discovery refuses. */
+  controlPlaneOf({ config }: Machine): Machine[] {
+    return this.machines.filter(
+      (m) => m.exists && m.isControlPlane && !m.isRefused && m.config?.identity === config?.identity,
+    );
+  }
+
+  /** A worker gets its certificate, and the CAs that it trusts, from a member with its token and discovery ID. */
+  askTrustd(worker: Machine): void {
+    const { config } = worker;
+    const members = this.controlPlaneOf(worker);
+    const matching = members.filter(
+      (m) => m.config?.trustdToken === config?.trustdToken && m.config?.discoveryId === config?.discoveryId,
+    );
+    const isRejected = members.length > 0 && matching.length === 0;
+    worker.lacksCertificate = isRejected && (worker.lacksCertificate || this.clock.now < worker.awayUntil);
+    const signer = matching.find((m) => m.isUp)?.config;
+    if (worker.awaitsTrustd && config !== undefined && signer !== undefined) {
+      worker.config = { ...config, authority: signer.authority, trusted: signer.trusted };
+      worker.awaitsTrustd = false;
+    }
+  }
+
   /** Makes a learner a voter if it is in touch with the leader. Returns whether it is a voter now. */
   promote(etcd: Etcd, member: Member): boolean {
     const machine = this.machines.find((m) => m.id === member.machineId);
@@ -89,6 +115,7 @@ export class DataCenter {
 
   private live(): void {
     this.discover();
+    this.machines.filter((m) => m.config?.role === 'worker').forEach((m) => this.askTrustd(m));
     for (const etcd of this.etcds.values()) {
       etcd.settle();
       const ripe = etcd.members.find((m) => m.isLearner && this.clock.now - m.joinedAt >= this.learnerMs);
@@ -124,20 +151,27 @@ export class DataCenter {
     if (config === undefined) {
       return;
     }
-    const affiliates = this.affiliates.get(config.identity) ?? new Map<string, string>();
+    const affiliates = this.affiliates.get(config.discoveryId) ?? new Map<string, string>();
     if (!machine.isRefused) {
-      this.affiliates.set(config.identity, affiliates.set(`node-${id}`, config.hostname));
+      this.affiliates.set(config.discoveryId, affiliates.set(`node-${id}`, config.hostname));
     }
     const etcd = this.etcdOf(machine);
     if (config.role === 'worker' || etcd === undefined) {
       return;
+    }
+    if (machine.memberId !== undefined && etcd.isAvailable) {
+      etcd.bootstrapTokens.add(config.bootstrapToken);
     }
     if (machine.memberId !== undefined && !etcd.members.some((m) => m.id === machine.memberId)) {
       // Its data says that it was removed for good.
       machine.memberId = undefined;
       machine.etcdEnded = 'removed';
     }
-    const findsMembers = !machine.isCutFromPeers && !machine.isRefused && machine.lostPeersAt === undefined;
+    const sharesIdentity = this.controlPlaneOf(machine).some(
+      (m) => m.memberId !== undefined && m.config?.discoveryId === config.discoveryId,
+    );
+    const findsMembers =
+      sharesIdentity && !machine.isCutFromPeers && !machine.isRefused && machine.lostPeersAt === undefined;
     if (machine.memberId === undefined && machine.etcdEnded === undefined && findsMembers) {
       this.join(machine, etcd, config.hostname);
     }

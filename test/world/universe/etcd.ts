@@ -28,6 +28,9 @@ export class Etcd {
   hasLostKeys = false;
   /** The Talos and kube-proxy versions of its bootstrap manifests. */
   manifests = '';
+  /** The bootstrap tokens that have a Secret. Talos creates the one of each member's config. */
+  bootstrapTokens = new Set<string>();
+  allowsRenewals = true;
   private ids = 0;
   /** The last member list seen by each partitioned member. */
   private readonly oldNews = new Map<string, readonly Member[]>();

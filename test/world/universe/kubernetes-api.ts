@@ -1,6 +1,7 @@
 /** The simulation's Kubernetes API for Nodes. It is available while etcd is. */
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import type { SyncedNodes, WantedNodes } from '../../../src/domain/planner/model/autoscaling-view';
+import type { Renewals } from '../../../src/domain/rotation/credential-record';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { ClusterNodes } from '../../../src/reconcile/ports/cluster-nodes';
 import type { Renewal, StartedRestart } from '../../../src/reconcile/ports/kubernetes-objects';
@@ -77,6 +78,19 @@ export class FakeKubernetesApi extends ClusterNodes {
     }
     etcd.manifests = made.name;
     return { kept: [], failures: [] };
+  }
+
+  /** Lost responses stand in for a webhook that refuses the change. */
+  async syncNodeCredentials(via: ConfiguredTarget, renewals: Renewals): Promise<void> {
+    const { center, random, faultRates } = this.world;
+    await this.serve(via);
+    const machine = center.byEndpoint(via.talosEndpoint);
+    const etcd = machine && center.etcdOf(machine);
+    if (etcd === undefined || random.chance(faultRates.lostAnswers)) {
+      throw new DomainError('refused', 'KUBERNETES_REFUSED', 'Secret bootstrap-token: denied');
+    }
+    etcd.bootstrapTokens = new Set([via.secrets.bootstrapToken]);
+    etcd.allowsRenewals = renewals === 'allowed';
   }
 
   async restartSystemWorkloads(via: ConfiguredTarget): Promise<StartedRestart> {

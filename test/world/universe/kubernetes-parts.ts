@@ -67,10 +67,11 @@ export class KubernetesParts {
     this.cas = cas;
     const orphans = before !== undefined && minorOf(kubelet) !== minorOf(before);
     const isBad = config.includes('NoSuchGate');
+    const hasChain = config.includes('tls-sni-cert-key');
     const [apiServer] = STATIC_PODS.map((name) => {
       const version = this.versions[name];
       // The scheduler's config is one of the files whose versions are part of the API server's spec.
-      const spec = [version, cas, ...(name === 'apiServer' ? [scheduler, isBad] : [])].join();
+      const spec = [version, cas, ...(name === 'apiServer' ? [scheduler, isBad, hasChain] : [])].join();
       const last = this.pods[name].at(-1);
       if (version === undefined || (spec === last?.spec && !orphans)) {
         return undefined;

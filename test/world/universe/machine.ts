@@ -6,11 +6,15 @@ import type { ClaimedRequest } from '../../../src/modules/providers/machines/mac
 import type { Clock } from './clock';
 import type { Etcd } from './etcd';
 import { KubernetesParts, type Period } from './kubernetes-parts';
+import { identityIn } from './world-secrets';
 
 /** What its config says that matters here. */
 export interface Config {
-  /** `cluster.id` of the secrets, which identifies its cluster. */
+  /** The first `cluster.id` of the secrets, which identifies its cluster. */
   readonly identity: string;
+  readonly discoveryId: string;
+  readonly trustdToken: string;
+  readonly bootstrapToken: string;
   readonly hostname: string;
   readonly role: 'control-plane' | 'worker';
   readonly text: string;
@@ -55,6 +59,12 @@ export class Machine {
   isAbandoned = false;
   /** The discovery service refuses its record, so it finds no peer and none finds it. */
   isRefused = false;
+  /** No trustd has accepted the worker since its latest config. */
+  awaitsTrustd = false;
+  /** No trustd has accepted it since it booted, so its Talos API has not started. */
+  lacksCertificate = false;
+  /** The file of its serving chain was read since its last wipe. */
+  hasShownChain = false;
   /** Since when it has been a worker whose Node is Ready. */
   readySince = Infinity;
   private hasRegistered = false;
@@ -112,7 +122,7 @@ export class Machine {
   }
 
   get answersPlatform(): boolean {
-    return this.isReachable && this.clock.now >= this.talosHangsUntil;
+    return this.isReachable && this.clock.now >= this.talosHangsUntil && !this.lacksCertificate;
   }
 
   get isReachable(): boolean {
@@ -201,6 +211,9 @@ export class Machine {
     this.config = undefined;
     this.apiRestart = undefined;
     this.hasRegistered = false;
+    this.awaitsTrustd = false;
+    this.lacksCertificate = false;
+    this.hasShownChain = false;
     this.readySince = Infinity;
     this.drain = undefined;
     this.kubernetes = new KubernetesParts();
@@ -214,7 +227,7 @@ export class Machine {
     const { config } = this;
     return (
       secrets !== undefined &&
-      config?.identity === secrets.cluster.id &&
+      config?.identity === identityIn(secrets) &&
       config.trusted.includes(secrets.certs.os.crt) &&
       trustedBundle(secrets, 'os').includes(config.authority)
     );
@@ -245,6 +258,7 @@ export class Machine {
       bootId: `${this.id}-${this.boots}`,
       hostname: config.hostname,
       nodeId: `node-${this.id}`,
+      ...(config.discoveryId === secrets?.retiring?.cluster?.id && { hasRetiringIdentity: true as const }),
       ...this.kubernetes.facts(now),
     } as const;
     if (config.role === 'worker') {

@@ -26,6 +26,14 @@ import type { Tenant } from './world';
 
 const WORKERS = { name: 'workers', role: 'worker', patches: [], labels: {}, annotations: {} } as const;
 
+export interface NewCluster {
+  readonly size: string;
+  readonly workers: number;
+  readonly isHidden?: boolean;
+  readonly talosVersion?: string;
+  readonly konnectivity?: boolean;
+}
+
 export class Orders {
   private readonly work: PrismaTenantUnitOfWork;
   private readonly clusters = new ClusterRepository();
@@ -46,23 +54,18 @@ export class Orders {
   create(
     tenant: Tenant,
     name: string,
-    size: string,
-    workers: number,
+    { size, workers, isHidden = false, talosVersion = '1.12.6', konnectivity = false }: NewCluster,
     backupIntervalSeconds: number,
-    hiddenNodes = false,
   ): Promise<string> {
     const features = { ...A_SPEC.features, backupIntervalSeconds };
-    const spec = sized(
-      { ...A_SPEC, name, features, talosVersion: '1.12.6', kubernetesVersion: '1.35.2' },
-      size,
-    );
+    const spec = sized({ ...A_SPEC, name, features, talosVersion, kubernetesVersion: '1.35.2' }, size);
     return this.work.run(tenant.id, async (tx) => {
       const write = writeOf(workers > 0 ? withWorkers(spec, tenant, workers) : spec);
       const cluster = await this.clusters.create(tx, {
         ...write,
         endpointHost: `${name}.${tenant.name}.test`,
-        hiddenNodes,
-        konnectivityDefault: false,
+        hiddenNodes: isHidden,
+        konnectivityDefault: konnectivity,
         configRevision: NEWEST_CONFIG_REVISION,
       });
       await this.operations.start(tx, cluster, 'create', 'tenant');
@@ -148,10 +151,15 @@ export class Orders {
     });
   }
 
-  rotateCa(tenant: Tenant, name: string): Promise<void> {
+  rotateCa(tenant: Tenant, name: string, replaceDiscoveryIdentity = false): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       if (cluster.caRotation === null && cluster.bootstrappedAt !== null) {
-        const word = { by: 'tenant', at: new Date().toISOString(), reason: 'leaked' };
+        const word = {
+          by: 'tenant',
+          at: new Date().toISOString(),
+          reason: 'leaked',
+          replaceDiscoveryIdentity,
+        };
         this.asked(name);
         await this.clusters.rotateCa(tx, cluster.id, word);
         await this.operations.start(tx, cluster, 'rotate-ca', 'tenant');

@@ -111,6 +111,7 @@ export class Server {
         runJob: () => FOR_EVER,
         delete: () => Promise.resolve(),
         renew: (via, made) => nodes.renew(via, made),
+        syncNodeCredentials: (via, renewals) => nodes.syncNodeCredentials(via, renewals),
         restartSystemWorkloads: (via) => nodes.restartSystemWorkloads(via),
       },
       discovery: this.withCrashes(discovery),

@@ -1,6 +1,6 @@
 /** The simulated Talos API as one server sees it, with latency, lost calls and Talos's refusals. */
 import type { WeightedPatch } from '../../../src/domain/machine-config/machine-config-input';
-import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
+import { newestKubernetesCa, trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
 import type { MachineFacts } from '../../../src/domain/machines/machine-facts';
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import { DomainError } from '../../../src/domain/shared/errors';
@@ -21,6 +21,8 @@ import type { SeededRandom } from './seeded-random';
 import type { Etcd } from './etcd';
 import type { Period } from './kubernetes-parts';
 import type { Config, Machine } from './machine';
+import { identityIn } from './world-secrets';
+import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import type { MachineDisk } from '../../../src/domain/disk/choose-install-disk';
 import { aDisk } from '../../support/a-disk';
 import { talosHas } from '../../../src/domain/version/talos-capabilities';
@@ -111,6 +113,8 @@ export class FakeTalosApi extends TalosMachines {
     secrets,
     awaitsSlowApi,
     watchesContainers,
+    watchesChain,
+    konnectivity,
   }: TalosTarget): Promise<MachineFacts> {
     await this.travel();
     const { center, clock, random } = this.world;
@@ -125,7 +129,12 @@ export class FakeTalosApi extends TalosMachines {
         ...(isReady && { kubernetesServes: true }),
       };
     }
-    const facts = machine.facts(secrets, center.etcdOf(machine));
+    const seen = machine.facts(secrets, center.etcdOf(machine));
+    const facts = {
+      ...seen,
+      ...(konnectivity === true && seen.kubernetesReady === true && { blockingWebhooks: [] }),
+      ...(watchesChain === true && seen.etcd && secrets && { servingChain: readChain(machine, secrets) }),
+    };
     return watchesContainers === true && facts.contact === 'configured'
       ? { ...facts, runningContainers: machine.kubernetes.runningContainers(clock.now) }
       : facts;
@@ -150,12 +159,17 @@ export class FakeTalosApi extends TalosMachines {
         }
         const hostname = /hostname: (\S+)/.exec(text)?.[1] ?? machine.ref;
         machine.config = {
-          identity: secrets?.cluster.id ?? '',
+          identity: secrets === undefined ? '' : identityIn(secrets),
+          ...tokensIn(text),
           hostname,
           role,
           text,
-          ...this.trustOf(target),
+          ...trustOf(target, machine),
         };
+        if (role === 'worker') {
+          machine.awaitsTrustd = true;
+          this.world.center.askTrustd(machine);
+        }
         if (isNew) {
           machine.isInstalled = true;
           machine.talosVersion = INSTALLER.exec(text)?.[1] ?? machine.talosVersion;
@@ -325,21 +339,6 @@ export class FakeTalosApi extends TalosMachines {
     });
   }
 
-  /** A worker gets its certificate, and the CAs that it trusts, from any control plane that it has discovered. */
-  private trustOf({ secrets, role }: TalosTarget): Pick<Config, 'authority' | 'trusted'> {
-    if (secrets === undefined) {
-      return { authority: '', trusted: '' };
-    }
-    const { machines } = this.world.center;
-    const signer = machines
-      .filter((m) => role === 'worker' && m.isUp && m.isControlPlane && !m.isRefused)
-      .find((m) => m.config?.identity === secrets.cluster.id);
-    return {
-      authority: signer?.config?.authority ?? secrets.certs.os.crt,
-      trusted: signer?.config?.trusted ?? trustedBundle(secrets, 'os'),
-    };
-  }
-
   private async call<T>(
     { talosEndpoint, secrets }: TalosTarget,
     kind: ActionKind,
@@ -354,7 +353,7 @@ export class FakeTalosApi extends TalosMachines {
       await clock.sleep(TIMEOUT_MS);
       throw unavailable('it does not answer');
     }
-    const identity = secrets?.cluster.id;
+    const identity = secrets && identityIn(secrets);
     const action: Action = {
       kind,
       machine,
@@ -377,3 +376,29 @@ export class FakeTalosApi extends TalosMachines {
 }
 
 const markOf = (text = ''): string | undefined => REBOOT_MARK.exec(text)?.[0];
+
+/** A running worker keeps its certificate, and the CAs that it trusts, until trustd answers. */
+function trustOf({ secrets, role }: TalosTarget, { config }: Machine): Pick<Config, 'authority' | 'trusted'> {
+  if (role === 'worker' && config !== undefined) {
+    return { authority: config.authority, trusted: config.trusted };
+  }
+  return { authority: secrets?.certs.os.crt ?? '', trusted: secrets ? trustedBundle(secrets, 'os') : '' };
+}
+
+/** The machine section comes before the cluster section. */
+function tokensIn(text: string): Pick<Config, 'discoveryId' | 'trustdToken' | 'bootstrapToken'> {
+  const [trustdToken = '', bootstrapToken = ''] = [...text.matchAll(/^ +token: "?([\w.]+)/gm)].map(
+    ([, one]) => one,
+  );
+  return { discoveryId: /^ +id: (identity\S+)/m.exec(text)?.[1] ?? '', trustdToken, bootstrapToken };
+}
+
+function readChain(machine: Machine, secrets: SecretsBundle): NonNullable<MachineFacts['servingChain']> {
+  const { text = '', authority = '', trusted = '' } = machine.config ?? {};
+  if (!text.includes('/cross.crt')) {
+    return 'missing';
+  }
+  machine.hasShownChain = true;
+  const issuers = text.includes('mountPath: /issued.pem') ? trusted : authority;
+  return { names: ['127.0.0.1', 'kubernetes'], isNewest: issuers.includes(newestKubernetesCa(secrets).crt) };
+}

@@ -1,6 +1,6 @@
 /** Cluster secrets without cryptography. Tracks their owner and CA, and that they are created and destroyed once. */
 import { rotateCas } from '../../../src/domain/machine-config/secrets/rotate-cas';
-import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
+import type { RotationScope, SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { newId } from '../../../src/platform/ids';
 import { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
@@ -11,6 +11,9 @@ const pair = authority('first');
 
 /** `cluster.id` of the bundle, which identifies a machine's cluster. */
 export const identityOf = (clusterId: string): string => `identity-${clusterId}`;
+
+/** A rotation appends its revision to the ID. */
+export const identityIn = ({ cluster }: SecretsBundle): string => cluster.id.replace(/\/.*/, '');
 
 export class WorldSecrets extends ClusterSecrets {
   constructor(
@@ -54,16 +57,29 @@ export class WorldSecrets extends ClusterSecrets {
   async turn(
     clusterId: string,
     revision: number,
+    scope: RotationScope | undefined,
     isUnderstood: (next: SecretsBundle) => Promise<boolean>,
   ): Promise<void> {
-    const fresh = authority(`authority ${revision}`);
-    const next = rotateCas(await this.load(clusterId), { os: fresh, k8s: fresh });
+    const newest = authority(`authority ${revision}`);
+    const token = `${String(revision).padStart(6, '0')}.0123456789abcdef`;
+    const fresh = {
+      authorities: { os: newest, k8s: newest },
+      crossCertificate: `cross ${revision}\n`,
+      bootstrapToken: token,
+      trustdToken: token,
+      cluster: { id: `${identityOf(clusterId)}/${revision}`, secret: 'secret' },
+    };
+    const next = rotateCas(await this.load(clusterId), fresh, scope);
     if (next.revision === revision + 1 && (await isUnderstood(next))) {
       const data = { envelope: Buffer.from(JSON.stringify(next)), revision: revision + 1 };
       if (this.secrets.change({ clusterId, revision }, data).length > 0) {
         this.turned(clusterId, next);
       }
     }
+  }
+
+  async issueServingCertificate(): Promise<string> {
+    return 'issued';
   }
 
   async destroy(clusterId: string): Promise<void> {

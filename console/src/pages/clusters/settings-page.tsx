@@ -1,13 +1,14 @@
-import { NativeSelect } from '@mantine/core';
+import { Checkbox, NativeSelect } from '@mantine/core';
 import type { ReactNode, ComponentType } from 'react';
 import { useNavigate } from 'react-router';
 import { useQuery } from '@tanstack/react-query';
-import { api } from '../../api/client';
+import { api, unwrap } from '../../api/client';
 import { settingsQuery } from '../../api/cluster';
 import { useMay } from '../../api/permissions';
 import { maintenanceQuery } from '../../api/upgrades';
 import { refusalOf, RequestButton } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { DRY_RUN, DryRun } from '../../ui/forms/dry-run';
 import { Section } from '../../ui/page';
 import { LastBackup } from '../backups/last-backup';
 import { labelsText } from '../machines/labels';
@@ -44,7 +45,7 @@ export function SettingsPage() {
         </Row>
         <Row
           title="Certificate authorities"
-          text="Rotate the cluster CAs without downtime, for example after a kubeconfig leaks."
+          text="Rotate the CAs and tokens without a reboot, for example after a kubeconfig leaks or a worker is stolen."
         >
           <RotateButton context={context} />
         </Row>
@@ -162,21 +163,33 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
       isDanger
       needsReason
       name={cluster}
-      initial={{ graceSeconds: '0' }}
+      initial={{ graceSeconds: '0', replaceDiscoveryIdentity: false }}
       act={({ values, reason }) =>
         api.POST(`${PATH}:rotate-ca`, {
           params: { path: { tenant, cluster } },
-          body: { reason, graceSeconds: Number(values.graceSeconds) },
+          body: { ...values, reason, graceSeconds: Number(values.graceSeconds) },
         })
       }
     >
-      {({ field }) => (
+      {({ field, values: { replaceDiscoveryIdentity } }) => (
         <>
-          <p>
-            Every kubeconfig has to be fetched again. Quorate restarts the kube-system workloads after the
-            switch; then restart your other pods that use the Kubernetes API.
-          </p>
           <NativeSelect label="Grace period for kubeconfigs" data={GRACES} {...field('graceSeconds')} />
+          <Checkbox
+            label="Replace the discovery identity too"
+            description="This locks removed machines out of KubeSpan."
+            {...field('replaceDiscoveryIdentity')}
+          />
+          <DryRun
+            key={String(replaceDiscoveryIdentity)}
+            run={() =>
+              unwrap(
+                api.POST(`${PATH}:rotate-ca`, {
+                  params: { path: { tenant, cluster }, query: DRY_RUN.query },
+                  body: { ...DRY_RUN.body, replaceDiscoveryIdentity },
+                }),
+              )
+            }
+          />
         </>
       )}
     </ConfirmButton>

@@ -201,16 +201,28 @@ Operation op-1: create Running, 0s ago
   test.each([
     ['without --grace sends no grace period', [], {}],
     ['--grace 1h sends the grace period in seconds', ['--grace', '1h'], { graceSeconds: 3600 }],
+    [
+      '--replace-discovery-identity asks for that',
+      ['--replace-discovery-identity'],
+      { replaceDiscoveryIdentity: true },
+    ],
   ])('rotate-ca %s', async (_, flags, grace) => {
-    server
-      .on('GET tenants/acme/clusters/shop', { body: CLUSTER })
-      .on('POST tenants/acme/clusters/shop:rotate-ca', {
-        status: 202,
-        body: fakeOperation({ kind: 'rotate-ca' }),
-      });
+    server.on('POST tenants/acme/clusters/shop:rotate-ca', {
+      status: 202,
+      body: fakeOperation({ kind: 'rotate-ca' }),
+    });
     const line = ['cluster', 'rotate-ca', 'shop', '--reason', 'leaked', '--confirm', 'shop', ...flags];
     expect([await terminal.run(...line), terminal.stderr.includes('Error')]).toEqual([0, false]);
     expect(server.asked.at(-1)?.body).toEqual({ reason: 'leaked', ...grace });
+  });
+
+  test('rotate-ca on a terminal shows the preview before it asks, and sends nothing else for a wrong name', async () => {
+    const consequences = [{ what: 'Ends all earlier bootstrap tokens.', destructive: true }];
+    server.on('POST tenants/acme/clusters/shop:rotate-ca', { body: { consequences } });
+    Object.assign(terminal, { stdinIsTty: true, stderrIsTty: true, answers: ['nope'] });
+    expect(await terminal.run('cluster', 'rotate-ca', 'shop', '--reason', 'theft')).toBe(1);
+    expect(terminal.stderr).toContain('Ends all earlier bootstrap tokens.');
+    expect(server.asked.filter(({ method }) => method === 'POST')).toHaveLength(1);
   });
 
   test('terminate sends its reason and --force, and nothing without a confirmation', async () => {

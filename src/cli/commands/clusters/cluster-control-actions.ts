@@ -1,10 +1,10 @@
 import { printOne } from '../../output/print-result';
 import { clusterShape } from '../../output/shapes';
-import { confirmName, type Confirmation } from '../../terminal/confirm';
+import { confirmName, shouldAsk, type Confirmation } from '../../terminal/confirm';
 import { holdText, upgradeRunText } from './cluster-texts';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { durationFlag, secondsFlag, type Session } from '../session';
-import { refuseIfBlocked } from './check-request';
+import { refuseIfBlocked, showRisks } from './check-request';
 import { type DryRunFlags, printForeseen } from '../templates/run-change';
 
 export interface ReasonFlags {
@@ -65,20 +65,40 @@ export const setProtection =
     await printOne(session, cluster, clusterShape(session.now), () => text);
   };
 
+interface RotationFlags {
+  readonly grace?: string;
+  readonly replaceDiscoveryIdentity?: boolean;
+}
+
 export async function rotateCa(
   session: Session,
   name: string,
-  { reason, grace, ...flags }: ReasonFlags & WaitFlags & Confirmation & { readonly grace?: string },
+  {
+    reason,
+    grace,
+    replaceDiscoveryIdentity,
+    dryRun,
+    ...flags
+  }: ReasonFlags & RotationFlags & DryRunFlags & WaitFlags & Confirmation,
 ): Promise<void> {
   durationFlag('--timeout', flags.timeout);
-  const input = { reason, ...(grace !== undefined && { graceSeconds: secondsFlag('--grace', grace, '7d') }) };
-  await session.api.get('clusters/{cluster}', { cluster: name }); // fail before prompting if the cluster does not exist
+  const body = {
+    reason,
+    ...(grace !== undefined && { graceSeconds: secondsFlag('--grace', grace, '7d') }),
+    ...(replaceDiscoveryIdentity === true && { replaceDiscoveryIdentity }),
+  };
+  const input = { cluster: name, body };
+  if (dryRun === true) {
+    return printForeseen(session, await session.api.dryRun('clusters/{cluster}:rotate-ca', input));
+  }
+  if (flags.confirm === undefined && shouldAsk(session.terminal, flags)) {
+    showRisks(session.terminal, await session.api.dryRun('clusters/{cluster}:rotate-ca', input));
+  }
   await confirmName(session.terminal, name, flags, {
     doing: 'rotating the CAs of',
-    danger: `You will need to download new kubeconfigs for ${name} and restart pods that use the Kubernetes API.`,
+    danger: `You will need to download new kubeconfigs for ${name}.`,
   });
-  const operation = await session.api.post('clusters/{cluster}:rotate-ca', { cluster: name, body: input });
-  return finishOperation(session, operation, flags);
+  return finishOperation(session, await session.api.post('clusters/{cluster}:rotate-ca', input), flags);
 }
 
 /** Shows a cluster's rollout, after the action if there is one. */

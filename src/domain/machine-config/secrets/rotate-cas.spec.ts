@@ -1,16 +1,24 @@
 import { parseConfigDocuments, valueAt } from '../config-document';
 import { fixtureInput, fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
 import { renderMachineConfig } from '../render/render-machine-config';
-import { ROTATION_PHASES, trustedBundle, rotateCas } from './rotate-cas';
-import type { Authorities, SecretsBundle } from './secrets-bundle';
+import { discoveryIdentities, keepRetiring, ROTATION_PHASES, trustedBundle, rotateCas } from './rotate-cas';
+import type { Authorities, FreshSecrets, RotationScope, SecretsBundle } from './secrets-bundle';
 
 const fresh: Authorities = { os: { crt: 'new os', key: 'K' }, k8s: { crt: 'new k8s', key: 'K' } };
 const other: Authorities = { os: { crt: 'other', key: 'K' }, k8s: { crt: 'other', key: 'K' } };
 
+const freshWith = (authorities: Authorities, name = 'new'): FreshSecrets => ({
+  authorities,
+  crossCertificate: `${name} cross`,
+  bootstrapToken: `${name} bootstrap`,
+  trustdToken: `${name} trustd`,
+  cluster: { id: `${name} id`, secret: `${name} secret` },
+});
+
 /** The original secrets, and the secrets after each phase of one CA rotation. */
 const turns: SecretsBundle[] = [fixtureSecrets];
 for (let turn = 0; turn < ROTATION_PHASES; turn += 1) {
-  turns.push(rotateCas(turns.at(-1) ?? fixtureSecrets, turn === 0 ? fresh : other));
+  turns.push(rotateCas(turns.at(-1) ?? fixtureSecrets, freshWith(turn === 0 ? fresh : other)));
 }
 
 const { os: old } = fixtureSecrets.certs;
@@ -26,7 +34,7 @@ it.each([
   expect(trustedBundle(bundle, 'os')).toBe(trusted);
 });
 
-it('drops the private keys of the old CAs, and changes no other secret', () => {
+it('drops the private keys of the old CAs, and changes no other secret if an earlier release began the rotation', () => {
   const last = turns[ROTATION_PHASES];
   expect(JSON.stringify(turns[2])).not.toContain(JSON.stringify(old.key));
   expect(last).toEqual({
@@ -59,4 +67,39 @@ it.each(['control-plane', 'worker'] as const)('a %s has accepted CAs only during
     [crt(old.crt), role === 'worker' ? undefined : crt(fixtureSecrets.certs.k8s.crt)],
     [undefined, undefined],
   ]);
+});
+
+describe('the tokens', () => {
+  const ALL = { trustdToken: true, discoveryIdentity: true };
+  const advance = (from: SecretsBundle, scope: RotationScope, names: readonly string[]): SecretsBundle =>
+    names.reduce((bundle, name) => rotateCas(bundle, freshWith(fresh, name), scope), from);
+
+  it('change in the first phase, and no old one is left after it', () => {
+    const second = advance(fixtureSecrets, ALL, ['a', 'b']);
+    expect(second).toMatchObject({ bootstrapToken: 'a bootstrap', trustdToken: 'a trustd' });
+    expect(discoveryIdentities(second)).toEqual([{ id: 'a id', secret: 'a secret' }]);
+    expect(keepRetiring(second, ['trustdToken', 'cluster'])).toEqual(second);
+  });
+
+  it('keep their old values in the first phase for a machine that needs them', () => {
+    const first = advance(fixtureSecrets, ALL, ['a']);
+    const { trustdToken, cluster } = fixtureSecrets;
+    expect(keepRetiring(first, ['trustdToken'])).toMatchObject({ trustdToken, cluster: { id: 'a id' } });
+    expect(keepRetiring(first, ['cluster'])).toMatchObject({ trustdToken: 'a trustd', cluster });
+    expect(discoveryIdentities(first).map(({ id }) => id)).toEqual(['a id', cluster.id]);
+  });
+
+  it('of trustd and discovery stay unless they are in the scope', () => {
+    const { trustdToken, cluster } = fixtureSecrets;
+    const first = advance(fixtureSecrets, { trustdToken: false, discoveryIdentity: false }, ['a']);
+    expect(first).toMatchObject({ bootstrapToken: 'a bootstrap', trustdToken, cluster });
+  });
+});
+
+it('keeps the cross-certificates of the last two rotations', () => {
+  const scope = { trustdToken: false, discoveryIdentity: false };
+  const last = 'a a a b b b c c c'
+    .split(' ')
+    .reduce((one, name) => rotateCas(one, freshWith(fresh, name), scope), fixtureSecrets);
+  expect(last.crossCertificates).toEqual(['c cross', 'b cross']);
 });

@@ -2,23 +2,67 @@
  * CA rotation has three phases: trust the new CAs, issue from them, and drop the old ones. Each phase waits until
  * every machine has the previous one.
  */
-import type { Authorities, SecretsBundle } from './secrets-bundle';
+import type {
+  Authorities,
+  CertificateAndKey,
+  FreshSecrets,
+  RetiringSecret,
+  RotationScope,
+  SecretsBundle,
+} from './secrets-bundle';
 
 export const ROTATION_PHASES = 3;
 
-/** Returns the cluster's secrets for the next phase of a CA rotation. Only the first phase uses the `fresh` CAs. */
-export function rotateCas(bundle: SecretsBundle, fresh: Authorities): SecretsBundle {
-  const { next, former, ...kept } = bundle;
+/** Pods that have not restarted outlast this many rotations, so a second one may follow the first at once. */
+const CROSS_CERTIFICATES = 2;
+
+/**
+ * Returns the cluster's secrets for the next phase of a CA rotation. Only the first phase uses the `fresh` ones.
+ * @param scope absent if a release before 0.6.0 began the rotation, which then replaces only the CAs.
+ */
+export function rotateCas(bundle: SecretsBundle, fresh: FreshSecrets, scope?: RotationScope): SecretsBundle {
+  const { next, former, retiring: _retired, ...kept } = bundle;
   const rest = { ...kept, revision: (bundle.revision ?? 0) + 1 };
   if (former !== undefined) {
     return rest;
   }
   if (next === undefined) {
-    return { ...rest, next: fresh };
+    return { ...rest, next: fresh.authorities, ...(scope && replaceTokens(bundle, fresh, scope)) };
   }
   const { os, k8s } = rest.certs;
   return { ...rest, certs: { ...rest.certs, ...next }, former: { os: os.crt, k8s: k8s.crt } };
 }
+
+function replaceTokens(
+  { trustdToken, cluster, crossCertificates = [] }: SecretsBundle,
+  fresh: FreshSecrets,
+  scope: RotationScope,
+): Partial<SecretsBundle> {
+  return {
+    bootstrapToken: fresh.bootstrapToken,
+    crossCertificates: [fresh.crossCertificate, ...crossCertificates].slice(0, CROSS_CERTIFICATES),
+    ...(scope.trustdToken && { trustdToken: fresh.trustdToken }),
+    ...(scope.discoveryIdentity && { cluster: fresh.cluster }),
+    retiring: { ...(scope.trustdToken && { trustdToken }), ...(scope.discoveryIdentity && { cluster }) },
+  };
+}
+
+/** The secrets for the config of a machine that must keep some of the retiring ones. */
+export function keepRetiring(bundle: SecretsBundle, kept: readonly RetiringSecret[] = []): SecretsBundle {
+  const { trustdToken, cluster } = bundle.retiring ?? {};
+  return {
+    ...bundle,
+    ...(trustdToken !== undefined && kept.includes('trustdToken') && { trustdToken }),
+    ...(cluster !== undefined && kept.includes('cluster') && { cluster }),
+  };
+}
+
+/** The discovery identities that the cluster's machines may have. */
+export const discoveryIdentities = ({ cluster, retiring }: SecretsBundle): SecretsBundle['cluster'][] =>
+  retiring?.cluster === undefined ? [cluster] : [cluster, retiring.cluster];
+
+/** The Kubernetes CA that signs now, or that is about to. */
+export const newestKubernetesCa = ({ next, certs }: SecretsBundle): CertificateAndKey => (next ?? certs).k8s;
 
 /** The trusted CA certificates other than the issuing one, as PEM. */
 export function alsoTrusted({ next, former }: SecretsBundle, of: keyof Authorities): readonly string[] {

@@ -32,4 +32,24 @@ export interface SecretsBundle {
   readonly next?: Authorities;
   /** During a CA rotation, the PEM certificates of old CAs that are still trusted but no longer issue certificates. */
   readonly former?: Authorities<string>;
+  /** In the first phase of a rotation, the replaced secrets that some machines still have. */
+  readonly retiring?: Partial<Pick<SecretsBundle, RetiringSecret>>;
+  /** The PEM certificates in which a Kubernetes CA signs its successor's key for servers, newest first. */
+  readonly crossCertificates?: readonly string[];
+}
+
+/** Talos has no overlap for the trustd token and the discovery identity, so the order of the machines matters. */
+export type RetiringSecret = 'trustdToken' | 'cluster';
+
+/** The secrets that a rotation may bring in. */
+export interface FreshSecrets extends Pick<SecretsBundle, 'bootstrapToken' | RetiringSecret> {
+  readonly authorities: Authorities;
+  /** The Kubernetes CA that is being replaced signs the new one's key. */
+  readonly crossCertificate: string;
+}
+
+/** What a rotation replaces besides the CAs and the bootstrap token. It is chosen when the rotation begins. */
+export interface RotationScope {
+  readonly trustdToken: boolean;
+  readonly discoveryIdentity: boolean;
 }

@@ -11,6 +11,7 @@ import { stayingMachines } from '../observe/etcd/leaving-machines';
 import { nodeNameOf } from '../../machines/reported-names';
 import { unwipedMachines } from '../observe/etcd/observe-restore';
 import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
+import { needsNodeSync } from '../observe/changes/observe-rotation';
 import { CURRENT_CA_LIMIT_MS, whoLacksCurrentCa } from './await-current-ca';
 import { awaitUndoBackup } from './await-undo-backup';
 import { chooseKeptForRestore } from './keep-for-restore';
@@ -92,6 +93,12 @@ function planRestoreEnd(snapshot: ClusterSnapshot): Decision {
   const living = new Set(machines.filter((m) => !m.gone).map(nodeNameOf));
   if (via === undefined) {
     return planRestoreFailure(snapshot);
+  }
+  if (needsNodeSync(snapshot)) {
+    return waitingFor(
+      cluster.name,
+      "the restore is waiting for the removal of the backup's bootstrap tokens",
+    );
   }
   const lacking = whoLacksCurrentCa(snapshot, via);
   if (

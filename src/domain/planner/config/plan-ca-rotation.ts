@@ -6,12 +6,26 @@ import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import { formatTime } from '../../shared/format-time';
-import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { step } from '../model/cluster-step';
+import { chooseScope } from '../../rotation/rotation-scope';
+import { joinContributions, NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
+import {
+  activeMachines,
+  type CaRotationView,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step, type ClusterStep } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
-import { isMachineReady, mayReturn } from '../observe/health/machine-health';
+import { mayReturn } from '../observe/health/machine-health';
+import {
+  awaitingChain,
+  awaitsWorkers,
+  behind,
+  ISSUING,
+  withoutChain,
+} from '../observe/changes/observe-rotation';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
+import { areNodeCredentialsSettled, planNodeCredentials } from './plan-node-credentials';
 
 export const CA_ROTATION = 'AuthoritiesReplaced';
 
@@ -23,60 +37,90 @@ const PHASES = [
   'waiting to start',
 ] as const;
 
-/** The number of rotation phases left just before the new CAs start issuing. */
-const ISSUING = 2;
 const RESTART_RETRY_MS = 5_000;
 
 const graceText = (until: Date): string =>
   `the new CAs start signing at ${formatTime(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
 
-/**
- * Lists machines that lack the current CA rotation phase. Departing ones count, as they must stay reachable for the
- * wipe. So do those that are only reported as gone: one that returned two phases late would be locked out.
- */
-function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
-  const living = new Set(activeMachines(snapshot));
-  return snapshot.machines
-    .filter((m) => (m.gone ? mayReturn(m) : !(living.has(m) && isSettled(m))))
-    .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
+/** A restore and a new control-plane machine need a rotation's work on tokens and chains too. */
+export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
+  const { caRotation } = snapshot.cluster;
+  return joinContributions([
+    ...awaitingChain(snapshot).map(({ hostname }) =>
+      waitingFor(hostname, 'waiting for the certificate chain that pods with an earlier CA accept'),
+    ),
+    planNodeCredentials(snapshot),
+    caRotation === undefined
+      ? NOTHING
+      : (planWorkloadRestart(snapshot) ?? planWorkerSwitch(snapshot) ?? planPhase(snapshot, caRotation)),
+  ]);
 }
 
-const isSettled = (machine: MachineView): boolean =>
-  machine.configHash === machine.desiredConfigHash &&
-  isMachineReady(machine) &&
-  machine.configChange === undefined;
+function planPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): Contribution {
+  const message = whyWait(snapshot, rotation);
+  if (message !== undefined) {
+    return waitingFor(snapshot.cluster.name, message);
+  }
+  const isReady =
+    !awaitsWorkers(snapshot) && awaitingChain(snapshot).length === 0 && areNodeCredentialsSettled(snapshot);
+  return isReady ? { steps: [nextPhase(snapshot, rotation)], waiting: [] } : NOTHING;
+}
 
-export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
-  const { name, caRotation } = snapshot.cluster;
-  if (caRotation === undefined) {
-    return NOTHING;
-  }
-  const restart = planWorkloadRestart(snapshot);
-  if (restart !== undefined) {
-    return restart;
-  }
+function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): string | undefined {
+  const { turnsLeft, issueAfter = snapshot.now } = rotation;
   const awaited = behind(snapshot).map(({ hostname }) => hostname);
   // A halted Talos upgrade blocks the CA rotation: machines that await it get no config, and only a user can resume it.
   if (awaited.length > 0 && observeRollout(snapshot).failed.length > 0) {
-    const message = `the CA rotation is blocked by a halted Talos upgrade: run "quorate cluster rollout retry ${name}"`;
-    return { steps: [], waiting: [{ on: name, message }] };
+    return `the CA rotation is blocked by a halted Talos upgrade: run "quorate cluster rollout retry ${snapshot.cluster.name}"`;
   }
   if (awaited.length > 0) {
-    const message = `CA rotation is waiting for machines to be healthy with their config, or removed: ${firstFew(awaited)}`;
-    return { steps: [], waiting: [{ on: name, message }] };
+    return `CA rotation is waiting for machines to be healthy with their config, or removed: ${firstFew(awaited)}`;
   }
-  const { turnsLeft, issueAfter } = caRotation;
-  if (turnsLeft === ISSUING && issueAfter !== undefined && snapshot.now < issueAfter) {
-    return { steps: [], waiting: [{ on: name, message: graceText(issueAfter) }] };
+  if (snapshot.cluster.restore?.begunAt !== undefined) {
+    return 'CA rotation is waiting for the restore';
   }
-  const [type, because] =
-    turnsLeft === undefined
-      ? (['BeginCaRotation', 'CA rotation was requested'] as const)
-      : turnsLeft > 0
-        ? (['TurnAuthorities', `machines are healthy; next phase: ${PHASES[turnsLeft - 1] ?? ''}`] as const)
-        : (['EndCaRotation', 'no machine trusts the old CAs any more'] as const);
-  return { steps: [step(type, name, because, {})], waiting: [] };
+  // A member whose config is up to date has the old identity only if a repair has spread the control plane.
+  if (activeMachines(snapshot).some(({ facts }) => facts?.hasRetiringIdentity === true)) {
+    return 'the new discovery identity is waiting for a move that brings the control plane to one provider';
+  }
+  return turnsLeft === ISSUING && snapshot.now < issueAfter ? graceText(issueAfter) : undefined;
 }
+
+function nextPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): ClusterStep {
+  const { name } = snapshot.cluster;
+  const { turnsLeft, replaceDiscoveryIdentity = false } = rotation;
+  if (turnsLeft === undefined) {
+    const scope = chooseScope(snapshot, replaceDiscoveryIdentity);
+    return step('BeginCaRotation', name, 'CA rotation was requested', { scope });
+  }
+  if (turnsLeft === 0) {
+    return step('EndCaRotation', name, 'no machine trusts the old CAs any more', {});
+  }
+  const chainless = turnsLeft === ISSUING ? withoutChain(snapshot).map(({ hostname }) => hostname) : [];
+  const because = `machines are healthy; next phase: ${PHASES[turnsLeft - 1] ?? ''}`;
+  return step('TurnAuthorities', name, because, chainless.length === 0 ? {} : { chainless });
+}
+
+/**
+ * A worker needs trustd, and finds it through discovery, before its Talos API can start. So the control plane keeps the
+ * old secrets until no worker has them. A worker that has rebooted with the new ones is unreachable until then.
+ */
+function planWorkerSwitch(snapshot: ClusterSnapshot): Contribution | undefined {
+  if (!awaitsWorkers(snapshot)) {
+    return undefined;
+  }
+  const workers = snapshot.machines.filter((m) => m.role === 'worker' && (!m.gone || mayReturn(m)));
+  const because = 'no worker has the old secrets any more';
+  return workers.some(mayHaveOldSecrets)
+    ? undefined
+    : { steps: [step('RecordWorkersSwitched', snapshot.cluster.name, because, {})], waiting: [] };
+}
+
+/** A config that is still being verified may be rolled back. */
+const mayHaveOldSecrets = (worker: MachineView): boolean =>
+  worker.keepsRetiring === true ||
+  worker.configHash !== worker.desiredConfigHash ||
+  (worker.configChange !== undefined && worker.facts?.contact === 'configured');
 
 /**
  * Restarts kube-system workloads once the control plane signs with the new CA, because Talos gives pods only the

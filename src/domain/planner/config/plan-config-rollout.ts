@@ -30,6 +30,7 @@ import {
   workersAwaitIssuers,
 } from '../observe/changes/config-status';
 import { whyWorkersAwaitAgents } from '../observe/changes/await-agents';
+import { awaitsTrustd } from '../observe/changes/observe-rotation';
 import { awaitedWindow, describeWindow } from '../observe/changes/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
 import { isMachineReady } from '../observe/health/machine-health';
@@ -157,7 +158,9 @@ function planWorkers(
     return NOTHING;
   }
   const able = workersAwaitIssuers(snapshot) ? [] : candidates(snapshot, outdated);
-  const changing = activeMachines(snapshot).filter((m) => m.setId === set.id && m.configChange !== undefined);
+  const changing = activeMachines(snapshot).filter(
+    (m) => m.setId === set.id && m.configChange !== undefined && !awaitsTrustd(snapshot, m),
+  );
   // During a machine replacement no healthy machine gets a new config: one that cuts it off cannot be rolled back.
   const isRepairing = snapshot.remediations.some((r) => r.setId === set.id && r.endedAt === undefined);
   const agents = whyWorkersAwaitAgents(snapshot);

@@ -169,3 +169,12 @@ test('a cluster without etcd has no bootstrap manifests', () => {
   const plan = planCluster(aCluster(1).machine('a', 'maintenance').build());
   expect(plan.conditions.map(({ type }) => type)).not.toContain('BootstrapManifestsUpToDate');
 });
+
+test.each([
+  ['with its etcd', T0, true],
+  ['whose etcd a restore is about to wipe', undefined, false],
+])('only a bootstrapped cluster gets node-local DNS: one %s', (_what, bootstrappedAt, isSynced) => {
+  const cluster = given(made(), { konnectivity: true, bootstrappedAt }).seen('w', { nodeReady: true });
+  const { steps } = planCluster(cluster.build());
+  expect(steps.some(({ type }) => type === 'SyncBootstrapManifests')).toBe(isSynced);
+});

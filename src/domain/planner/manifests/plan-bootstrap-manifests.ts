@@ -37,6 +37,10 @@ function areOld({ cluster: { bootstrapManifests: made, bootstrappedAt, spec } }:
  */
 function isDnsOutdated(snapshot: ClusterSnapshot): boolean {
   const { konnectivity = false, bootstrapManifests: made } = snapshot.cluster;
+  // A restore has cleared the record, and an update of the etcd that it is about to wipe would write a new one.
+  if (snapshot.cluster.bootstrappedAt === undefined) {
+    return false;
+  }
   return made?.nodeLocalDns === true
     ? !konnectivity
     : konnectivity &&

@@ -11,6 +11,8 @@ import type { Repair, RepairRequest } from '../../machines/repair';
 import type { ServingApproval } from '../../metrics-server/serving-certificates';
 import type { ProviderHealth } from '../../providers/evaluate-heartbeat';
 import type { MachineQuota } from '../../quota/machine-quotas';
+import type { RotationScope } from '../../machine-config/secrets/secrets-bundle';
+import type { CredentialRecord } from '../../rotation/credential-record';
 import type { VersionPart } from '../../version/resolve-versions';
 import type { RestartStage } from '../../kubernetes/restart-stages';
 import type { KubernetesComponent } from '../../kubernetes/components';
@@ -80,6 +82,9 @@ export interface ClusterView {
   /** Set after a platform restore. No steps run on the cluster until an operator releases it. */
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
+  readonly credentials?: CredentialRecord | undefined;
+  /** From its first CA rotation on, its API servers serve a certificate chain that two CAs accept. */
+  readonly mayServeChain?: boolean;
   readonly bootstrapManifests?: BootstrapManifests;
   readonly healthChecks?: HealthCheckRound | undefined;
   readonly nodeCleanup?: NodeCleanup | undefined;
@@ -185,6 +190,12 @@ export interface CaRotationView extends Hold {
   readonly turnsLeft?: number;
   /** When the new CAs may start issuing. Until then, users can fetch kubeconfigs that trust both the old and new CAs. */
   readonly issueAfter?: Date;
+  /** The request asked for a new discovery identity too. */
+  readonly replaceDiscoveryIdentity?: boolean;
+  /** Absent until the rotation starts, and if a release before 0.6.0 started it. */
+  readonly scope?: RotationScope;
+  /** All workers have the new trustd token and discovery identity, so the control plane may drop the old ones. */
+  readonly workersSwitched?: true;
   readonly restart?: WorkloadRestart;
 }
 
@@ -400,8 +411,10 @@ export interface MachineView extends Presence {
   readonly desiredConfigHash: string;
   /** After a rollback, a rejection or a call for a reboot, the hash of the desired config with the last good patches. */
   readonly goodConfigHash?: string;
-  /** The desired config only starts or stops the autoscaler, which disturbs nothing. */
+  /** The desired config only starts or stops the autoscaler, or completes a new machine's with its serving chain. */
   readonly needsNoWindow?: true;
+  /** The desired config still has a trustd token or discovery identity that a rotation is replacing. */
+  readonly keepsRetiring?: true;
   /** The desired config renames a flag with which the controller manager exits on Talos 1.14. */
   readonly renamesNodeMask?: true;
   /** The Image Factory schematic that the template asks for. If absent, the machine keeps its current image. */

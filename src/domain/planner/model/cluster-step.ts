@@ -1,4 +1,6 @@
 /** The steps that a reconcile can run on a cluster. Each is idempotent and planned from observation, so a crash is safe. */
+import type { RotationScope } from '../../machine-config/secrets/secrets-bundle';
+import type { Renewals } from '../../rotation/credential-record';
 import type { MoveState } from './move-view';
 import type { KubernetesComponent } from '../../kubernetes/components';
 import type { Repair } from '../../machines/repair';
@@ -149,10 +151,14 @@ export type ClusterStep =
   | Of<'AbandonRestore', { readonly isLost?: true }>
   /** Ends a platform operator's restore that has wiped nothing yet. It changes only records, so no hold stops it. */
   | Of<'WithdrawRestore'>
-  /** Starts a CA rotation and records its number of phases. */
-  | Of<'BeginCaRotation'>
-  /** Advances a CA rotation to its next phase. */
-  | Of<'TurnAuthorities'>
+  /** Starts a CA rotation and records its number of phases and what it replaces. */
+  | Of<'BeginCaRotation', { readonly scope: RotationScope }>
+  /** Lets the control plane drop the old trustd token and discovery identity. */
+  | Of<'RecordWorkersSwitched'>
+  /** Deletes other bootstrap tokens and kubelets' open certificate requests, and blocks or allows renewals. */
+  | Of<'SyncNodeCredentials', { readonly viaMachineId: string; readonly renewals: Renewals }>
+  /** Advances a CA rotation to its next phase, although the `chainless` machines will refuse pods with the old CA. */
+  | Of<'TurnAuthorities', { readonly chainless?: readonly string[] }>
   /** Restarts the workloads in kube-system during a CA rotation, so that their pods load the new CA. */
   | Of<'RestartSystemWorkloads', { readonly viaMachineId: string }>
   | Of<'EndCaRotation'>

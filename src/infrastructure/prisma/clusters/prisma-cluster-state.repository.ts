@@ -1,3 +1,6 @@
+import { ROTATION_PHASES } from '../../../domain/machine-config/secrets/rotate-cas';
+import type { RotationScope } from '../../../domain/machine-config/secrets/secrets-bundle';
+import type { NodeCredentialSync } from '../../../domain/rotation/credential-record';
 import type { GateReason, RemediationOutcome, StepOf } from '../../../domain/planner/model/cluster-step';
 import type {
   BlockedDrain,
@@ -64,7 +67,7 @@ import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
 import { FencedClusterWrites } from './fenced-cluster-writes';
 import { writeKubernetes } from '../../../database/statements/machine-kubernetes-statements';
 import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
-import { putManifest, putNodeTask, putSchematic, putWorkloadRestart } from './put-cluster-records';
+import { putManifest, putNodeTask, putSchematic, putRotationProgress } from './put-cluster-records';
 import { readClusterRecords } from '../../../database/statements/read-cluster-records';
 import { json } from '../../../database/statements/json-columns';
 import {
@@ -214,16 +217,35 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.write(lease, (tx) => abandonRestore(tx, cluster, message, bootstrappedAt));
   }
 
-  beginCaRotation(lease: Lease, { id, caRotation }: ClusterRow, toRevision: number): Promise<void> {
-    return this.changeCluster(lease, id, { caRotation: { ...caRotation, toRevision } });
+  beginCaRotation(lease: Lease, cluster: ClusterRow, scope: RotationScope): Promise<void> {
+    const { id, caRotation, secretsRevision, credentials } = cluster;
+    return this.changeCluster(lease, id, {
+      caRotation: { ...caRotation, scope, toRevision: secretsRevision + ROTATION_PHASES },
+      credentials: { crossSignedFrom: secretsRevision + 1, ...credentials },
+    });
+  }
+
+  recordWorkersSwitched(lease: Lease): Promise<void> {
+    return this.write(lease, (tx) => putRotationProgress(tx, lease.id, { workersSwitched: true }));
+  }
+
+  recordNodeCredentials(
+    lease: Lease,
+    { id, credentials }: ClusterRow,
+    nodes: NodeCredentialSync,
+  ): Promise<void> {
+    return this.changeCluster(lease, id, { credentials: { ...credentials, nodes } });
   }
 
   recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void> {
-    return this.write(lease, (tx) => putWorkloadRestart(tx, clusterId, restart));
+    return this.write(lease, (tx) => putRotationProgress(tx, clusterId, { restart }));
   }
 
-  endCaRotation(lease: Lease, clusterId: string): Promise<void> {
-    return this.changeCluster(lease, clusterId, { caRotation: null });
+  endCaRotation(lease: Lease, { id, credentials }: ClusterRow, rotationResult: string): Promise<void> {
+    return this.changeCluster(lease, id, {
+      caRotation: null,
+      credentials: { ...credentials, rotationResult },
+    });
   }
 
   refuseRestore(lease: Lease, cluster: ClusterRow, refusal: RestoreRefusal): Promise<void> {

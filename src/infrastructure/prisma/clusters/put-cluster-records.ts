@@ -1,6 +1,6 @@
 /** Writes single entries of a cluster's JSON columns, and leaves the others unchanged. */
 import type { Prisma } from '../../../generated/prisma/client';
-import type { NodeTask, WorkloadRestart } from '../../../domain/planner/model/cluster-snapshot';
+import type { CaRotationView, NodeTask } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
 import { json } from '../../../database/statements/json-columns';
 
@@ -33,12 +33,16 @@ export async function putNodeTask(tx: Tx, id: string, node: string, task?: NodeT
 }
 
 /** During a CA rotation, only the holder of the cluster's lease writes the `ca_rotation` column. */
-export async function putWorkloadRestart(tx: Tx, id: string, restart: WorkloadRestart): Promise<void> {
+export async function putRotationProgress(
+  tx: Tx,
+  id: string,
+  progress: Pick<CaRotationView, 'restart' | 'workersSwitched'>,
+): Promise<void> {
   const cluster = await tx.cluster.findUnique({ where: { id }, select: { caRotation: true } });
   if (cluster?.caRotation) {
     await tx.cluster.updateMany({
       where: { id },
-      data: { caRotation: json({ ...(cluster.caRotation as object), restart }) },
+      data: { caRotation: json({ ...(cluster.caRotation as object), ...progress }) },
     });
   }
 }

@@ -32,12 +32,12 @@ export class PrismaAffiliateRepository extends AffiliateRepository {
     await this.prisma.$executeRaw`SELECT 1`;
   }
 
-  async clusterIds(): Promise<readonly string[]> {
+  async secretRevisions(): Promise<ReadonlyMap<string, number>> {
     const rows = await this.prisma.secret.findMany({
       where: { clusterId: { not: null } },
-      select: { clusterId: true },
+      select: { clusterId: true, revision: true },
     });
-    return rows.flatMap(({ clusterId }) => clusterId ?? []);
+    return new Map(rows.map(({ clusterId, revision }) => [clusterId ?? '', revision]));
   }
 
   async list(clusterKey: string): Promise<readonly StoredAffiliate[]> {

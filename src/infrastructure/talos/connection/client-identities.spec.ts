@@ -1,7 +1,7 @@
 /** Tests the platform's Talos client certificates: how long one is cached, and when it is replaced. */
 import { rotateCas } from '../../../domain/machine-config/secrets/rotate-cas';
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
-import { generateAuthorities, generateSecretsBundle } from '../../pki/generate-secrets-bundle';
+import { generateFreshSecrets, generateSecretsBundle } from '../../pki/generate-secrets-bundle';
 import { ClientIdentities } from './client-identities';
 
 const HOUR = 3_600_000;
@@ -40,7 +40,7 @@ test('each CA rotation phase replaces it at once', async () => {
   let bundle = secrets;
   for (let turn = 0; turn <= 3; turn += 1) {
     seen.add((await identities.kubernetesAdmin(bundle)).crt);
-    bundle = rotateCas(bundle, await generateAuthorities(new Date(now)));
+    bundle = rotateCas(bundle, await generateFreshSecrets(bundle, new Date(now)));
   }
   expect(seen.size).toBe(4);
 });

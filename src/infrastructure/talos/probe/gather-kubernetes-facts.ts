@@ -42,9 +42,10 @@ export async function kubernetesFacts(
 async function factsOfReadyServer(
   connection: TalosConnection,
   asked: KubernetesTarget,
-  { secrets, watchesRootCa, hasWorkers, agentNode, servingNodes }: ConfiguredTarget,
+  { secrets, watchesRootCa, hasWorkers, agentNode, servingNodes, distrustsOldKubelets }: ConfiguredTarget,
   deadline: number,
 ): Promise<Partial<MachineFacts>> {
+  const clientCa = distrustsOldKubelets === true ? secrets.certs.k8s.crt : undefined;
   const [leaders, rootCa, isAgentless, blockingWebhooks, servingRequests] = await Promise.all([
     findLeaderless(connection, asked, deadline),
     watchesRootCa === true
@@ -55,7 +56,7 @@ async function factsOfReadyServer(
       : undefined,
     agentNode !== undefined && lacksAgents(asked, agentNode, deadline),
     hasWorkers === true ? readBlockingWebhooks(asked, deadline) : undefined,
-    servingNodes && listServingRequests(asked, servingNodes, deadline).catch(() => undefined),
+    servingNodes && listServingRequests(asked, servingNodes, deadline, clientCa).catch(() => undefined),
   ]);
   return {
     ...leaders,

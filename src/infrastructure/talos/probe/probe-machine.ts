@@ -22,6 +22,7 @@ import { listContainers } from './list-containers';
 import { readLog } from '../read-log';
 import { readAffiliates } from './read-affiliates';
 import { readNetwork, readPeersUp } from './read-network';
+import { rotationFacts } from './read-rotation';
 import { schematicFacts } from '../read-running-image';
 import { splitEndpoint, observeLink } from '../../../platform/network/machine-dialer';
 import { TalosConnection } from '../connection/talos-connection';
@@ -162,12 +163,13 @@ async function probeAsCluster(
         target.watchesContainers === true
           ? await listContainers(connection, Date.now() + timeoutMs).catch(() => undefined)
           : undefined;
-      const [facts, kubernetes, peers] = await Promise.all([
+      const [facts, kubernetes, peers, rotation] = await Promise.all([
         gatherMachineFacts(connection, target.role, boot, Date.now() + timeoutMs),
         kubernetesFacts(connection, target, timeoutMs, identities),
         target.watchesPeers === true ? readPeersUp(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
+        rotationFacts(connection, target, Date.now() + timeoutMs),
       ]);
-      const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers };
+      const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers, ...rotation };
       const lacksLeader = target.role === 'control-plane' && all.etcd?.leaderId === undefined;
       const [log, affiliates] = await Promise.all([
         apiServerLogFacts(connection, all, timeoutMs),

@@ -5,15 +5,20 @@ import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
-import { refuse, refuseCaRotation } from '../evaluate-cluster-actions';
+import { refuse, refuseCaRotation, refuseNewDiscoveryIdentity } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
+import { ClusterInspector } from '../ports/cluster-inspector';
 
-/** Rotates the cluster CAs, invalidating certificates signed by the old ones. */
+/** Rotates the cluster CAs and tokens, which ends all earlier certificates. */
 export class RotateCa extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    readonly input: { readonly reason: string; readonly graceSeconds: number },
+    readonly input: {
+      readonly reason: string;
+      readonly graceSeconds: number;
+      readonly replaceDiscoveryIdentity: boolean;
+    },
   ) {
     super();
   }
@@ -26,19 +31,29 @@ export class RotateCaHandler implements ICommandHandler<RotateCa> {
     private readonly clusters: ClusterRepository,
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
+    private readonly inspector: ClusterInspector,
   ) {}
 
-  execute({ invocation, cluster: name, input }: RotateCa): Promise<OperationRow> {
+  async execute({ invocation, cluster: name, input }: RotateCa): Promise<OperationRow> {
+    const { reason, graceSeconds, replaceDiscoveryIdentity } = input;
+    if (replaceDiscoveryIdentity) {
+      // The planner checks this again before it begins, so it needs no lock.
+      const { id } = existing(
+        await this.work.run(invocation.tenantId, (tx) => this.clusters.find(tx, name)),
+        name,
+      );
+      refuse(refuseNewDiscoveryIdentity(existing(await this.inspector.inspect(id), name).snapshot));
+    }
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       refuse(refuseCaRotation(cluster));
-      const { reason, graceSeconds } = input;
       const now = Date.now();
       const word = {
         by: invocation.actor,
         at: new Date(now).toISOString(),
         reason,
         issueAfter: new Date(now + graceSeconds * 1000).toISOString(),
+        replaceDiscoveryIdentity,
       };
       await this.clusters.rotateCa(tx, cluster.id, word);
       const operation = await this.operations.start(tx, cluster, 'rotate-ca', invocation.actor);

@@ -99,6 +99,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Wait for the rotation to finish: quorate cluster explain NAME.',
   },
+  DISCOVERY_IDENTITY_NEEDED: {
+    status: 409,
+    title: 'A new discovery identity could cost etcd its quorum',
+    help: 'Rotate without a new discovery identity, or when the control plane no longer depends on KubeSpan.',
+  },
   UPGRADE_RUNNING: {
     status: 409,
     title: 'An upgrade has not finished',

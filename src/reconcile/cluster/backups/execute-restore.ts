@@ -8,6 +8,9 @@ import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
 import { formatTime } from '../../../domain/shared/format-time';
 import { bumpRevision } from '../../backup/bump-revision';
+import { hideBootstrapTokens } from '../../backup/hide-bootstrap-tokens';
+import type { Rewrite } from '../../backup/snapshot-editor';
+import { tokenIdOf } from '../../../domain/rotation/node-credentials';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
@@ -108,7 +111,11 @@ export async function recover(
   const name = { clusterId: restore.clusterId, id: restore.backupId };
   let skipped: string | undefined;
   try {
-    const prepared = await bumpRevision(() => backups.archive.read(name, key), tools.now());
+    const prepared = await bumpRevision(
+      () => backups.archive.read(name, key),
+      tools.now(),
+      withoutOldTokens(rows, target),
+    );
     skipped = prepared.skipped;
     await backups.snapshots.upload(target, prepared.snapshot);
   } catch (error) {
@@ -124,6 +131,13 @@ export async function recover(
     await tools.store.recordEvent(lease, notBumped(skipped));
   }
   await bootstrap(tools, machineId, rows, lease, 'recover');
+}
+
+/** A cluster's own backups have no other token than its current one, until a rotation has deleted one. */
+function withoutOldTokens({ cluster }: ClusterRows, { secrets }: ConfiguredTarget): Rewrite | undefined {
+  return cluster.restore?.clusterId === cluster.id && cluster.credentials?.nodes === undefined
+    ? undefined
+    : (database) => hideBootstrapTokens(database, tokenIdOf(secrets.bootstrapToken));
 }
 
 const notBumped = (why: string): ClusterEvent => ({

@@ -3,6 +3,7 @@ import { RESTART_STAGES } from '../../../domain/kubernetes/restart-stages';
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import type { WorkloadRestart } from '../../../domain/planner/model/cluster-snapshot';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
+import { describeResult } from '../../../domain/rotation/describe-rotation';
 import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
 import type { StartedRestart } from '../../ports/kubernetes-objects';
@@ -19,19 +20,32 @@ import { findMachine, findSet, targetOf } from '../step-target';
  */
 export async function advanceCaRotation(
   { secrets, store, ...tools }: StepTools,
+  { chainless }: StepOf<'TurnAuthorities'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { id, secretsRevision } = rows.cluster;
+  const { id, secretsRevision, caRotation } = rows.cluster;
   const machines = rows.machines.filter((machine) => !machine.gone);
-  await secrets.turn(id, secretsRevision, async (next) => {
+  await secrets.turn(id, secretsRevision, caRotation?.scope, async (next) => {
     const understood = await Promise.all(machines.map((one) => understands(tools, rows, one, next)));
     const deaf = machines.filter((_, index) => understood[index] !== true);
     for (const { id: machineId } of deaf) {
       await store.recordConfigState(lease, machineId, { hash: null });
     }
+    if (deaf.length === 0 && chainless !== undefined) {
+      const message = `No certificate chain for both CAs appeared on ${firstFew(chainless)}. After the switch, pods cannot connect there until they restart.`;
+      await store.recordEvent(lease, { type: 'Warning', reason: 'ServingChainMissing', message });
+    }
     return deaf.length === 0;
   });
+}
+
+export function endCaRotation({ store }: StepTools, { cluster }: ClusterRows, lease: Lease): Promise<void> {
+  const wasExposed = cluster.credentials?.nodes?.wasExposed === true;
+  const message = describeResult(cluster.caRotation, wasExposed);
+  return store
+    .withEvent({ type: wasExposed ? 'Warning' : 'Normal', reason: 'AuthoritiesReplaced', message })
+    .endCaRotation(lease, cluster, message);
 }
 
 async function understands(

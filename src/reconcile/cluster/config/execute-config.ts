@@ -7,7 +7,7 @@ import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
-import { deleteFormerRecords } from '../membership/execute-discovery';
+import { deleteFormerRecords, leaveDiscoveryId } from '../membership/execute-discovery';
 import { registerOwnSchematic } from '../provision/prepare-installer';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { renderForMachine, type RenderedConfig } from './render-for-machine';
@@ -58,6 +58,7 @@ export async function applyConfig(
   if (verdict.outcome !== 'applied') {
     return recordRejection(tools, lease, rows, machine, { ...verdict, hash: config.hash });
   }
+  await leaveDiscoveryId(tools, rows, machine, config.leavesDiscoveryId);
   const message =
     mode === 'maintenance' ? `config applied; installing Talos to ${config.installDisk}` : 'config updated';
   await store
@@ -85,6 +86,7 @@ export async function rebootIntoConfig(
     await store.recordUpgradeEnd(lease, machineId, null);
     return recordRejection(tools, lease, rows, machine, { ...verdict, hash: config.hash });
   }
+  await leaveDiscoveryId(tools, rows, machine, config.leavesDiscoveryId);
   const message = `${machine.hostname}: rebooting to apply the config`;
   return store.withEvent(normal('ConfigApplied', message)).recordConfig(lease, machineId, config.hash, now());
 }

@@ -16,6 +16,8 @@ import { sortKeys } from '../../../domain/shared/sort-keys';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
 import { goodPatchesOf, revertOf, sparesNewMachines, withGoodFeatures } from './reverted-patches';
+import { retiringSecretsOf, servingChainOf } from './rotation-inputs';
+import type { RetiringSecret } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { schematicIdFor } from '../provision/wanted-image';
 import { TUNNEL_ENDPOINT } from '../../../domain/link/join-configuration';
 import { memoizeText } from '../../../domain/shared/memoize-text';
@@ -57,6 +59,8 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
   readonly installDiskSelector?: string;
   /** How often the cluster's secrets were replaced; absent if never. */
   readonly secretsRevision?: number;
+  /** The secrets of which the config has the old value, although a rotation has replaced them. */
+  readonly keepsRetiring?: readonly RetiringSecret[];
   /** The config may have a node mask flag that is renamed for Talos 1.14. Configs of 0.5.0 and earlier kept its name. */
   readonly renamesNodeMask?: true;
 }
@@ -170,7 +174,20 @@ function inputFrom(
       }),
     ...(renamesNodeMask(set, talosVersion, patches) && { renamesNodeMask: true }),
     patches,
-    ...(cluster.secretsRevision > 0 && { secretsRevision: cluster.secretsRevision }),
+    ...secretsInput(rows, set, machine),
+  };
+}
+
+function secretsInput(
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+): Pick<SecretlessInput, 'secretsRevision' | 'keepsRetiring'> {
+  const { secretsRevision } = rows.cluster;
+  const keepsRetiring = retiringSecretsOf(rows, set.role, machine);
+  return {
+    ...(secretsRevision > 0 && { secretsRevision }),
+    ...(keepsRetiring.length > 0 && { keepsRetiring }),
   };
 }
 
@@ -213,6 +230,7 @@ function patchesFor(
     ...(cluster.spec.features.auditLog && { urls: clusterUrls(publicUrl, cluster.id) }),
     ...(set.role === 'control-plane' &&
       hasAutoscaledPool(cluster.spec) && { autoscaler: placementOf(rows, machine, settings) }),
+    ...(set.role === 'control-plane' && { servingChain: servingChainOf(rows, machine) }),
   });
   return [...stored, ...platform].sort(inPatchOrder);
 }
@@ -243,6 +261,20 @@ export function onlyTogglesAutoscaler(
     ? input.patches.filter((patch) => !isAutoscalerPatch(patch))
     : [...input.patches, autoscalerPatch(placementOf(rows, machine, settings))].sort(inPatchOrder);
   return machine.configHash === inputHash({ ...input, patches });
+}
+
+/** Whether a new or wiped machine lacks only the flag for its serving chain, without which it refuses some pods. */
+export function onlyLacksChain(
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  settings: ConfigSettings,
+): boolean {
+  const { chainNames, ...history } = machine.history;
+  return (
+    chainNames !== undefined &&
+    machine.configHash === inputHash(machineConfigInput(rows, set, { ...machine, history }, settings))
+  );
 }
 
 /**

@@ -11,8 +11,14 @@ import {
 } from '../../../domain/machine-config/render/render-machine-config';
 import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
 import { taintOf } from '../../../domain/kubernetes/labels-and-taints';
-import type { MachineConfigInput } from '../../../domain/machine-config/machine-config-input';
+import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import {
+  findIssuedCertificate,
+  needsIssuedCertificate,
+  withChainCertificates,
+} from '../../../domain/konnectivity/serving-chain';
+import { keepRetiring } from '../../../domain/machine-config/secrets/rotate-cas';
 import { findAddressClash, staticAddresses } from '../../../domain/network/address-clash';
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { ConfigMode, ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
@@ -31,6 +37,8 @@ export interface RenderedConfig {
   /** The disk that Talos is installed to, as messages show it. */
   readonly installDisk: string;
   readonly faults: readonly string[];
+  /** The discovery ID that a rotation replaces, if this config no longer has it. */
+  readonly leavesDiscoveryId?: string | undefined;
 }
 
 interface Tools {
@@ -58,15 +66,16 @@ export async function renderForMachine(
     ...(machine.linked && linkUrl !== undefined && { linkArgs: linkKernelArgs(linkUrl, rootCert) }),
     ...unhashedInput(rows, set, machine),
     keepsHostname,
-    secrets: target.secrets,
+    secrets: keepRetiring(target.secrets, input.keepsRetiring),
   };
   const patched = patchedInstallDisk(complete);
   const disk = await chooseInstallDisk(await tools.talos.listDisks(target, mode), {
     ...(patched !== undefined && { installDisk: patched }),
     ...own,
   });
-  const credentialed = await withAutoscalerCredentials(input.patches, () =>
-    tools.autoscalerCertificates.issue(rows.cluster.id, target.secrets, rows.cluster.abandoned?.times),
+  const credentialed = await withAutoscalerCredentials(
+    await withChain(tools, target, machine, input.patches),
+    () => tools.autoscalerCertificates.issue(rows.cluster.id, target.secrets, rows.cluster.abandoned?.times),
   );
   // The install disk in a template's Machine document overrides one set by a patch.
   const patches = [
@@ -78,7 +87,10 @@ export async function renderForMachine(
     ...validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`),
     ...(input.role === 'worker' ? patchedAddressFaults(text, machine, rows, tools.settings) : []),
   ];
-  const config = { target, hash: inputHash(input), text, faults, installDisk: disk.path };
+  const leavesDiscoveryId = input.keepsRetiring?.includes('cluster')
+    ? undefined
+    : target.secrets.retiring?.cluster?.id;
+  const config = { target, hash: inputHash(input), text, faults, installDisk: disk.path, leavesDiscoveryId };
   if (hasDiskSelector(text)) {
     return { ...config, installDisk: 'the disk that machine.install.diskSelector matches' };
   }
@@ -86,6 +98,24 @@ export async function renderForMachine(
   return disk.fault !== undefined && mode === 'maintenance'
     ? { ...config, faults: [...faults, disk.fault] }
     : config;
+}
+
+/** A machine keeps its certificate throughout a rotation, because each new one restarts its konnectivity server. */
+async function withChain(
+  { talos, secrets }: Tools,
+  target: ConfiguredTarget,
+  { history: { chainNames = [] } }: MachineRow,
+  patches: readonly WeightedPatch[],
+): Promise<readonly WeightedPatch[]> {
+  const crossCertificates = (target.secrets.crossCertificates ?? []).join('');
+  if (!needsIssuedCertificate(patches)) {
+    return withChainCertificates(patches, crossCertificates);
+  }
+  const live = parseConfigDocuments(await talos.readConfig(target));
+  const issued =
+    findIssuedCertificate(live, crossCertificates, chainNames) ??
+    (await secrets.issueServingCertificate(target.secrets, chainNames));
+  return withChainCertificates(patches, crossCertificates, issued);
 }
 
 /** These are no part of the config's hash, so a running machine gets them only with its next change. */

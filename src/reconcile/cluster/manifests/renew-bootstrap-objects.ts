@@ -3,6 +3,7 @@ import { AUTOSCALER_BINDING, AUTOSCALER_OBJECTS } from '../../../domain/autoscal
 import { IPV6_SLICE, KONNECTIVITY_OBJECTS } from '../../../domain/konnectivity/agent-manifests';
 import { nodeLocalDns } from '../../../domain/konnectivity/node-local-dns';
 import type { KubernetesObject } from '../../../domain/manifest/read-manifest';
+import { RENEWAL_BINDING } from '../../../domain/rotation/node-credentials';
 import type { KubernetesObjects, Renewal } from '../../ports/kubernetes-objects';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
 import { reasonOf } from '../../runtime/reason-of';
@@ -20,8 +21,8 @@ export async function renewBootstrapObjects(
   rendered: readonly KubernetesObject[],
   { has, wants, kubernetesVersion }: NodeLocalDnsState,
 ): Promise<Renewal> {
-  // Skip bootstrap Secrets: their token never changes, and Kubernetes stores them in another form than Talos renders.
-  const objects = rendered.filter(({ kind }) => kind !== 'Secret');
+  // The token's Secret and the binding for renewals belong to the step SyncNodeCredentials, which may have emptied it.
+  const objects = rendered.filter(({ kind, name }) => kind !== 'Secret' && name !== RENEWAL_BINDING);
   const dns = nodeLocalDns(objects, kubernetesVersion);
   if (dns !== undefined && wants && (await kubernetes.exists(via, dns.source))) {
     const failures = await kubernetes.apply(via, [dns.daemonSet], 'full').then(

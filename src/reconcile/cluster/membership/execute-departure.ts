@@ -8,7 +8,7 @@ import { changeNode } from '../disruption/execute-node-cleanup';
 import type { StepTools } from '../step-tools';
 import { findMachine, findSet, targetOf } from '../step-target';
 import { nodeNameOf, reportedHostname } from '../../../domain/machines/reported-names';
-import { discoveryOf } from './execute-discovery';
+import { recordsOf } from './execute-discovery';
 
 export async function leaveEtcd(
   tools: StepTools,
@@ -106,8 +106,7 @@ export async function removeTraces(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { store, secrets } = tools;
-  const discovery = discoveryOf(tools, rows);
+  const { store } = tools;
   const machine = findMachine(rows, machineId);
   const via =
     viaMachineId === undefined ? undefined : await targetOf(tools, rows, findMachine(rows, viaMachineId));
@@ -116,10 +115,9 @@ export async function removeTraces(
   const left = [
     refusal === undefined ? undefined : `the Kubernetes Node was not removed yet: ${refusal}`,
     await reasonToLeave(async () => {
-      const { cluster } = await secrets.load(rows.cluster.id);
-      const affiliates = await discovery.list(cluster.id, cluster.secret);
-      const own = affiliates.filter((a) => isOf(machine, a));
-      await Promise.all(own.map((affiliate) => discovery.delete(cluster.id, affiliate.id)));
+      const records = await recordsOf(tools, rows);
+      const own = (await records.list()).filter((a) => isOf(machine, a));
+      await records.delete(own.map(({ id }) => id));
     }, 'its discovery record'),
   ].filter((what) => what !== undefined);
   if (left.length > 0) {

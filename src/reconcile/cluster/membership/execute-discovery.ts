@@ -4,24 +4,43 @@ import { findStaleAffiliates } from '../../../domain/planner/membership/find-sta
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { counted } from '../../../domain/shared/counted';
 import { DomainError } from '../../../domain/shared/errors';
+import { discoveryIdentities } from '../../../domain/machine-config/secrets/rotate-cas';
+import type { Affiliate } from '../../ports/discovery';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 
 const UNAVAILABLE = 'the discovery service is unreachable; stale records expire within 30 minutes';
 
-export const discoveryOf = (
+const discoveryOf = (
   { discovery, embeddedDiscovery = discovery, settings }: StepTools,
   { cluster }: ClusterRows,
 ): StepTools['discovery'] =>
   cluster.embeddedDiscovery && settings.embeddedDiscoveryUrl !== undefined ? embeddedDiscovery : discovery;
 
-export async function checkAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
-  const { secrets, store, now } = tools;
+interface DiscoveryRecords {
+  list(): Promise<readonly Affiliate[]>;
+  delete(affiliateIds: readonly string[]): Promise<void>;
+}
+
+/** The cluster's records. While a rotation replaces its discovery identity, they are under both. */
+export async function recordsOf(tools: StepTools, rows: ClusterRows): Promise<DiscoveryRecords> {
   const discovery = discoveryOf(tools, rows);
+  const identities = discoveryIdentities(await tools.secrets.load(rows.cluster.id));
+  return {
+    list: async () =>
+      (await Promise.all(identities.map(({ id, secret }) => discovery.list(id, secret)))).flat(),
+    delete: async (affiliateIds) => {
+      await Promise.all(identities.flatMap(({ id }) => affiliateIds.map((one) => discovery.delete(id, one))));
+    },
+  };
+}
+
+export async function checkAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
+  const { store, now } = tools;
   const before = rows.cluster.discovery?.stale ?? [];
-  const { cluster } = await secrets.load(rows.cluster.id);
-  const affiliates = await unlessUnavailable(() => discovery.list(cluster.id, cluster.secret));
+  const records = await recordsOf(tools, rows);
+  const affiliates = await unlessUnavailable(() => records.list());
   const lookedAt = now();
   await store.recordDiscoveryCheck(
     lease,
@@ -38,13 +57,10 @@ export async function deleteAffiliates(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { secrets, store, now } = tools;
-  const discovery = discoveryOf(tools, rows);
+  const { store, now } = tools;
   const { lookedAt = now(), stale = [] } = rows.cluster.discovery ?? {};
-  const { cluster } = await secrets.load(rows.cluster.id);
-  const done = await unlessUnavailable(() =>
-    Promise.all(affiliateIds.map((id) => discovery.delete(cluster.id, id))),
-  );
+  const records = await recordsOf(tools, rows);
+  const done = await unlessUnavailable(() => records.delete(affiliateIds));
   if (done === 'unavailable') {
     return store.recordDiscoveryCheck(lease, rows.cluster.id, {
       lookedAt: now(),
@@ -60,13 +76,11 @@ export async function deleteAffiliates(
 }
 
 export async function cleanAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
-  const { secrets, store } = tools;
-  const discovery = discoveryOf(tools, rows);
-  const { cluster } = await secrets.load(rows.cluster.id);
-  const done = await unlessUnavailable(async () => {
-    const affiliates = await discovery.list(cluster.id, cluster.secret);
-    return Promise.all(affiliates.map((affiliate) => discovery.delete(cluster.id, affiliate.id)));
-  });
+  const { store } = tools;
+  const records = await recordsOf(tools, rows);
+  const done = await unlessUnavailable(async () =>
+    records.delete((await records.list()).map(({ id }) => id)),
+  );
   if (done === 'unavailable') {
     await store.recordEvent(lease, { type: 'Warning', reason: 'AffiliatesLeft', message: UNAVAILABLE });
   }
@@ -81,16 +95,13 @@ export async function deleteFormerRecords(
   rows: ClusterRows,
   wiped: MachineRow,
 ): Promise<void> {
-  const discovery = discoveryOf(tools, rows);
-  const { cluster } = await tools.secrets.load(rows.cluster.id);
+  const records = await recordsOf(tools, rows);
   const names = [wiped.hostname, reportedHostname(wiped)];
   const others = rows.machines.filter(({ id }) => id !== wiped.id);
   await unlessUnavailable(async () => {
-    const named = (await discovery.list(cluster.id, cluster.secret)).filter(({ hostname = '' }) =>
-      names.includes(hostname),
-    );
+    const named = (await records.list()).filter(({ hostname = '' }) => names.includes(hostname));
     const former = findStaleAffiliates(others, named, [], tools.now());
-    await Promise.all(former.map(({ affiliateId }) => discovery.delete(cluster.id, affiliateId)));
+    await records.delete(former.map(({ affiliateId }) => affiliateId));
   });
 }
 
@@ -100,9 +111,23 @@ export async function deleteRecordsOf(
   nodeIds: readonly string[],
 ): Promise<void> {
   if (nodeIds.length > 0) {
-    const { cluster } = await tools.secrets.load(rows.cluster.id);
-    const discovery = discoveryOf(tools, rows);
-    await unlessUnavailable(() => Promise.all(nodeIds.map((id) => discovery.delete(cluster.id, id))));
+    const records = await recordsOf(tools, rows);
+    await unlessUnavailable(() => records.delete(nodeIds));
+  }
+}
+
+/**
+ * Deletes a machine's record under the identity that it has just left. Talos does not, and the machines that still have
+ * that identity would send their traffic into a tunnel that no longer exists.
+ */
+export async function leaveDiscoveryId(
+  tools: StepTools,
+  rows: ClusterRows,
+  { history: { nodeId } }: MachineRow,
+  discoveryId: string | undefined,
+): Promise<void> {
+  if (discoveryId !== undefined && nodeId !== undefined) {
+    await unlessUnavailable(() => discoveryOf(tools, rows).delete(discoveryId, nodeId));
   }
 }
 

@@ -3,7 +3,11 @@ import { needsGatewayPort, usesGatewayPort } from '../../../domain/clusters/gate
 import { machineHostname } from '../../../domain/clusters/machine-hostname';
 import type { MarkKind } from '../../../domain/machines/machine-marks';
 import { isRequestedRepair } from '../../../domain/machines/repair';
-import type { ClusterSnapshot, MachineView } from '../../../domain/planner/model/cluster-snapshot';
+import type {
+  ClusterSnapshot,
+  MachineSetView,
+  MachineView,
+} from '../../../domain/planner/model/cluster-snapshot';
 import { isRetried } from '../../../domain/planner/observe/changes/config-status';
 import { AVAILABLE } from '../../../domain/planner/status/available-condition';
 import type { Hold } from '../../../domain/shared/hold';
@@ -12,14 +16,17 @@ import {
   goodInput,
   inputHash,
   machineConfigInput,
+  onlyLacksChain,
   onlyTogglesAutoscaler,
   membersOf,
   type ConfigSettings,
+  type SecretlessInput,
 } from '../config/machine-config-inputs';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { manifestsOf, viewManifests } from '../manifests/manifest-records';
 import { revertOf, sparesNewMachines, withFeaturesInForce } from '../config/reverted-patches';
+import { mayServeChain } from '../config/rotation-inputs';
 import { unregistered, wantedImage } from '../provision/wanted-image';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
@@ -41,6 +48,8 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       nodeCleanup: cluster.nodeCleanup,
       poolNodes: cluster.poolNodes,
       servingApproval: cluster.servingApproval,
+      credentials: cluster.credentials,
+      mayServeChain: mayServeChain({ ...rows, cluster: withFeaturesInForce(rows) }),
       maintenance: cluster.maintenance,
       bootstrapRefusedAt: cluster.bootstrapRefusedAt,
       hasSecrets: cluster.hasSecrets,
@@ -110,6 +119,21 @@ export function wasReady(cluster: ClusterRow): boolean {
   return ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'].includes(cluster.state);
 }
 
+const markersOf = (input: SecretlessInput): Pick<MachineView, 'renamesNodeMask' | 'keepsRetiring'> => ({
+  ...(input.renamesNodeMask && { renamesNodeMask: true }),
+  ...(input.keepsRetiring && { keepsRetiring: true }),
+});
+
+const needsNoWindow = (
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  settings: ConfigSettings,
+  input: SecretlessInput,
+): boolean =>
+  rows.cluster.spec.maintenanceWindow !== undefined &&
+  (onlyTogglesAutoscaler(rows, machine, settings, input) || onlyLacksChain(rows, set, machine, settings));
+
 function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings): MachineView[] {
   const set = rows.sets.find((s) => s.id === machine.setId);
   if (set === undefined) {
@@ -117,8 +141,6 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
   }
   const input = machineConfigInput(rows, set, machine, settings);
   const desiredConfigHash = inputHash(input);
-  const mayAwaitWindow =
-    rows.cluster.spec.maintenanceWindow !== undefined && machine.configHash !== desiredConfigHash;
   const { wanted, missing } = wantedImage(rows.cluster, settings.imageFactory, set.name, machine);
   const marks = rows.marks.filter((m) => m.machineId === (machine.requestId ?? machine.id));
   const marked = (kind: MarkKind): Hold | undefined => marks.find((m) => m.kind === kind);
@@ -147,8 +169,9 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
       ...(repairAsked && { repairAsked }),
       drainSkipAsked,
       desiredConfigHash,
-      ...(input.renamesNodeMask && { renamesNodeMask: true }),
-      ...(mayAwaitWindow && onlyTogglesAutoscaler(rows, machine, settings, input) && { needsNoWindow: true }),
+      ...markersOf(input),
+      ...(machine.configHash !== desiredConfigHash &&
+        needsNoWindow(rows, set, machine, settings, input) && { needsNoWindow: true }),
       ...((configRejection?.rolledBack ??
         configRejection?.rejectedAtOnce ??
         configRejection?.needsReboot) && {

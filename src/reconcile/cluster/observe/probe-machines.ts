@@ -9,7 +9,7 @@ import { awaitsSlowApi } from '../../../domain/planner/observe/health/awaits-slo
 import { limitFactsAge } from '../../../domain/planner/observe/health/limit-facts-age';
 import { doMembersDisagree } from '../../../domain/planner/observe/etcd/observe-membership';
 import type { ClusterNodes } from '../../ports/cluster-nodes';
-import type { TalosMachines } from '../../ports/talos-machines';
+import type { TalosMachines, TalosTarget } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { SeenFacts } from '../cluster-state.repository';
 import { withFeaturesInForce } from '../config/reverted-patches';
@@ -83,6 +83,7 @@ export async function probeMachines(
           ...(observers.includes(machine.id) && { watchesPeers: true }),
           ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
           ...(cluster.restore !== undefined && { watchesRootCa: true }),
+          ...rotationTerms(rows),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
         const facts = refuseImpostor(machine.id, found);
@@ -104,6 +105,15 @@ export async function probeMachines(
     ...(await look(again)),
   ];
   return withNodeReadiness(nodes, rows, seen, terms);
+}
+
+function rotationTerms(rows: ClusterRows): Pick<TalosTarget, 'watchesChain' | 'distrustsOldKubelets'> {
+  const { crossSignedFrom, nodes } = rows.cluster.credentials ?? {};
+  return {
+    ...(crossSignedFrom !== undefined &&
+      usesKonnectivity(withFeaturesInForce(rows)) && { watchesChain: true }),
+    ...(nodes?.renewals === 'blocked' && { distrustsOldKubelets: true }),
+  };
 }
 
 function workersOf({ sets, machines }: ClusterRows): MachineRow[] {

@@ -105,6 +105,16 @@ const isRestoredBeforeMove = (kind: string, { move, restore }: ClusterRow): bool
 const awaitsDeferredWork = (kind: string, { maintenance }: ClusterRow): boolean =>
   UPGRADES.includes(kind) || maintenance?.blockedDrain?.holdsTenantChange === true;
 
+function progressOfRotation(plan: ClusterPlan, cluster: ClusterRow): OperationProgress {
+  // The plan omits the CA rotation stage once it is complete.
+  const isOver = !plan.progress.some(({ name }) => name === CA_STAGE);
+  const over = { name: CA_STAGE, state: 'done', message: '' } as const;
+  const progress = isOver ? [...plan.progress, over] : plan.progress;
+  const complete = plan.complete && isOver;
+  const summary = (complete ? cluster.credentials?.rotationResult : undefined) ?? plan.explain.summary;
+  return { ...plan, progress, complete, explain: { ...plan.explain, summary }, begun: true };
+}
+
 /** Selects the progress stages of a plan that belong to one of several concurrent operations. */
 function progressOfOperation(
   { kind }: OperationRow,
@@ -116,11 +126,7 @@ function progressOfOperation(
     return { ...plan, complete: true, begun: true };
   }
   if (kind === 'rotate-ca') {
-    // The plan omits the CA rotation stage once it is complete.
-    const isOver = !plan.progress.some(({ name }) => name === CA_STAGE);
-    const over = { name: CA_STAGE, state: 'done', message: '' } as const;
-    const progress = isOver ? [...plan.progress, over] : plan.progress;
-    return { ...plan, progress, complete: plan.complete && isOver, begun: true };
+    return progressOfRotation(plan, cluster);
   }
   const isDeferred = awaitsDeferredWork(kind, cluster);
   const isPaused = plan.conditions.some(

@@ -1,3 +1,6 @@
+import { X509Certificate } from 'node:crypto';
+import { issueOwnCertificate } from '../../control-plane/render-component';
+import { PUBLIC_FILE, servingChain } from '../../control-plane/serving-chain';
 import { randomUUID } from 'node:crypto';
 import { status, type Server } from '@grpc/grpc-js';
 import { ContainerDriver } from '../../../generated/proto/talos/common/common';
@@ -37,7 +40,7 @@ export function machineService(server: Server, machine: Machine): void {
       return {};
     }),
     read: serverStream(machine, 'Read', async ({ path }) => [
-      { metadata: undefined, bytes: readFile(machine, path) },
+      { metadata: undefined, bytes: Buffer.from(await readFile(machine, path)) },
     ]),
     containers: unary(machine, 'Containers', ({ namespace }) => ({
       messages: [{ metadata: undefined, containers: listContainers(machine, namespace) }],
@@ -66,11 +69,27 @@ export function machineService(server: Server, machine: Machine): void {
 }
 
 /** Serves only the boot ID, the one file that Quorate reads. */
-function readFile(machine: Machine, path: string): Buffer {
-  if (path !== '/proc/sys/kernel/random/boot_id') {
+async function readFile(machine: Machine, path: string): Promise<string> {
+  if (path === '/proc/sys/kernel/random/boot_id') {
+    return `${machine.bootId}\n`;
+  }
+  const content = path === PUBLIC_FILE ? await readPublicChain(machine) : undefined;
+  if (content === undefined) {
     throw new TalosError(status.NOT_FOUND, `stat ${path}: no such file or directory`);
   }
-  return Buffer.from(`${machine.bootId}\n`);
+  return content;
+}
+
+async function readPublicChain({ config, kube }: Machine): Promise<string | undefined> {
+  if (kube?.backend?.readPodFile !== undefined) {
+    return kube.backend.readPodFile(PUBLIC_FILE);
+  }
+  if (config?.role !== 'controlplane' || kube?.backend === undefined) {
+    return undefined;
+  }
+  const own = await issueOwnCertificate(config);
+  const chain = servingChain(config, own);
+  return chain && `${own.certPem}\n${new X509Certificate(chain).toString()}`;
 }
 
 function lifecycleCalls(

@@ -39,4 +39,6 @@ export interface KubeBackend {
   startContainer(request: ContainerRequest): Promise<Container>;
   startKubelet(node: SimulatedNode): RunningKubelet;
   manifests(config: NodeConfig): Manifests;
+  /** Reads a file that a pod has written, on a machine that runs real pods. Undefined if there is none. */
+  readPodFile?(path: string): string | undefined;
 }

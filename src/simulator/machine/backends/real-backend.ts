@@ -163,7 +163,7 @@ export class RealBackend implements KubeBackend {
 
   private apiServers(): ServingApi[] {
     return this.machine
-      .controlPlanes()
+      .apiHosts()
       .flatMap(({ kube }) => (kube?.backend instanceof RealBackend ? (kube.backend.api ?? []) : []));
   }
 }

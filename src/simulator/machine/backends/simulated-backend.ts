@@ -2,6 +2,7 @@
 import type { NodeConfig } from '../../config/node-config';
 import { builtInManifests } from '../../control-plane/cluster-manifests';
 import { extraArgs, type Flags } from '../../control-plane/extra-args';
+import { flaggedChain } from '../../control-plane/serving-chain';
 import { refuseDeniedFlags, talosFlags } from '../../control-plane/talos-flags';
 import { StoreOfMembers } from '../../etcd/store-of-members';
 import type { KubeObject } from '../../kubernetes/kube-object';
@@ -95,9 +96,7 @@ export class SimulatedBackend implements KubeBackend {
 
   private store(): StoreOfMembers {
     return new StoreOfMembers(async () =>
-      this.machine
-        .controlPlanes()
-        .flatMap(({ etcd }) => (etcd?.state === 'Running' ? (etcd.member ?? []) : [])),
+      this.machine.apiHosts().flatMap(({ etcd }) => (etcd?.state === 'Running' ? (etcd.member ?? []) : [])),
     );
   }
 
@@ -117,6 +116,7 @@ export class SimulatedBackend implements KubeBackend {
       caKeyPem: config.kubernetesCa.key,
       acceptedCas: config.acceptedKubernetesCas,
       certSans: [config.endpoint.hostname, hostname, world.published.host, ...config.apiServerSans],
+      chainFor: (own) => flaggedChain(config, own)?.pem,
       warning: `this cluster has a simulated Kubernetes API with few resource types and no controllers: ${this.choice.reason}`,
     });
   }

@@ -33,6 +33,7 @@ export class StaticPodSpecs {
       'talos.dev/secrets-version': this.versionOf('secrets', [
         cluster.ca,
         cluster.acceptedCAs,
+        cluster.token,
         cluster.aggregatorCA,
         cluster.serviceAccount,
         cluster.secretboxEncryptionSecret,

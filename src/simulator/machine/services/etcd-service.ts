@@ -170,7 +170,7 @@ export class EtcdService {
 
   /** etcd allows one learner at a time, so others wait until it is promoted. */
   private async tryJoin(signal: AbortSignal): Promise<RunningEtcdMember | undefined> {
-    for (const peer of this.world.controlPlanes(this.config, this.machine)) {
+    for (const peer of this.world.controlPlanes(this.machine.config ?? this.config, this.machine)) {
       const via = peer.etcd?.member;
       if (via === undefined || peer.etcd?.state !== 'Running') {
         continue;
@@ -250,7 +250,7 @@ export class EtcdService {
   /** A learner cannot promote itself: another member does it. */
   private promoter(own: RunningEtcdMember): RunningEtcdMember | undefined {
     return this.world
-      .controlPlanes(this.config, this.machine)
+      .controlPlanes(this.machine.config ?? this.config, this.machine)
       .map((peer) => peer.etcd?.member)
       .find((member) => member !== undefined && member !== own && member.etcdClusterId === own.etcdClusterId);
   }

@@ -106,7 +106,7 @@ export class KubeServices {
     const { world, config, machine } = this;
     const serves = ({ kube }: Machine): boolean => kube?.isApiServerReady === true;
     const needsNoApi = config.skipNodeRegistration || this.pods.size === 0;
-    if (needsNoApi || serves(machine) || world.controlPlanes(config, machine).some(serves)) {
+    if (needsNoApi || machine.apiHosts().some(serves)) {
       this.unauthorizedSince = undefined;
       return true;
     }
@@ -238,5 +238,6 @@ const kubeletSettings = ({ machine, cluster, hostname }: NodeConfig): unknown[] 
   hostname,
   cluster.ca,
   cluster.acceptedCAs,
+  cluster.token,
   cluster.controlPlane,
 ];

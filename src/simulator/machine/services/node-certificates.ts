@@ -41,13 +41,14 @@ async function findIssuer(
   }
   const { notifier } = machine.world;
   for (;;) {
-    const seen = notifier.version(clusterTopic(config));
-    for (const { config: peer } of machine.world.controlPlanes(config, machine)) {
-      if (peer?.token === config.token && peer.osCa.key !== undefined) {
+    const current = machine.config ?? config;
+    const seen = notifier.version(clusterTopic(current));
+    for (const { config: peer } of machine.world.controlPlanes(current, machine)) {
+      if (peer?.token === current.token && peer.osCa.key !== undefined) {
         return { crt: peer.osCa.crt, key: peer.osCa.key, accepted: peer.acceptedCas };
       }
     }
-    await notifier.wait(clusterTopic(config), seen, signal);
+    await notifier.wait(clusterTopic(current), seen, signal);
     signal.throwIfAborted();
   }
 }

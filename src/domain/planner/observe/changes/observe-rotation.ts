@@ -1,0 +1,98 @@
+/** What a CA rotation waits for, and what it and a restore need of the credentials with which kubelets join. */
+import type { NodeCredentialSync, Renewals } from '../../../rotation/credential-record';
+import { MINUTE_MS } from '../../../shared/units';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import { isMachineReady, mayReturn } from '../health/machine-health';
+
+/** The number of rotation phases left just before the new CAs start issuing. */
+export const ISSUING = 2;
+
+/** A chain only spares pods, so a machine without one must not keep a leaked CA trusted. */
+const CHAIN_LIMIT_MS = 5 * MINUTE_MS;
+
+/**
+ * Lists machines that lack the current CA rotation phase. Departing ones count, as they must stay reachable for the
+ * wipe. So do those that are only reported as gone: one that returned two phases late would be locked out.
+ */
+export function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
+  const living = new Set(activeMachines(snapshot));
+  return snapshot.machines
+    .filter((m) => (m.gone ? mayReturn(m) : !(living.has(m) && isSettled(m))))
+    .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
+}
+
+const isSettled = (machine: MachineView): boolean =>
+  machine.configHash === machine.desiredConfigHash &&
+  isMachineReady(machine) &&
+  machine.configChange === undefined;
+
+/** Lists the healthy control-plane machines that are to serve a chain of the newest CA, and have none. */
+export function withoutChain(snapshot: ClusterSnapshot): readonly MachineView[] {
+  const { mayServeChain, credentials, caRotation } = snapshot.cluster;
+  const hasChain = ({ facts }: MachineView): boolean =>
+    typeof facts?.servingChain === 'object' && facts.servingChain.isNewest;
+  const isBeforeFirstPhase = (caRotation?.turnsLeft ?? ISSUING) > ISSUING;
+  return mayServeChain === true && credentials?.crossSignedFrom !== undefined && !isBeforeFirstPhase
+    ? activeMachines(snapshot).filter((m) => m.role === 'control-plane' && isSettled(m) && !hasChain(m))
+    : [];
+}
+
+export const awaitingChain = (snapshot: ClusterSnapshot): readonly MachineView[] =>
+  withoutChain(snapshot).filter(
+    ({ configAppliedAt = snapshot.now }) =>
+      snapshot.now.getTime() - configAppliedAt.getTime() < CHAIN_LIMIT_MS,
+  );
+
+/** Whether the rotation replaces a secret that the control plane must keep until no worker has it. */
+export function awaitsWorkers({ cluster: { caRotation } }: ClusterSnapshot): boolean {
+  const { scope, turnsLeft, workersSwitched } = caRotation ?? {};
+  const hasRetiring = scope !== undefined && (scope.trustdToken || scope.discoveryIdentity);
+  return turnsLeft === ISSUING && hasRetiring && workersSwitched !== true;
+}
+
+/** Whether the worker has rebooted with the new secrets. Its Talos API returns once the other workers have them too. */
+export const awaitsTrustd = (snapshot: ClusterSnapshot, { facts }: MachineView): boolean =>
+  awaitsWorkers(snapshot) && facts?.contact === 'unreachable' && facts.nodeReady === true;
+
+/** Whether the first phase has ended on every machine, and its grace period too. */
+const isReadyToSwitch = (snapshot: ClusterSnapshot): boolean =>
+  snapshot.now >= (snapshot.cluster.caRotation?.issueAfter ?? snapshot.now) &&
+  !awaitsWorkers(snapshot) &&
+  behind(snapshot).length + awaitingChain(snapshot).length === 0 &&
+  !activeMachines(snapshot).some(({ facts }) => facts?.hasRetiringIdentity === true);
+
+/**
+ * While an API server accepts the old CA and the new one signs, an old kubelet certificate could renew itself. Our own
+ * kubelets use the new bootstrap token then.
+ */
+export function wantedRenewals(snapshot: ClusterSnapshot): Renewals {
+  const { caRotation, credentials } = snapshot.cluster;
+  const isBlocked = credentials?.nodes?.renewals === 'blocked';
+  const acceptsOldCa = (): boolean => behind(snapshot).some(({ role }) => role === 'control-plane');
+  switch (caRotation?.scope && caRotation.turnsLeft) {
+    case ISSUING:
+      return isBlocked || isReadyToSwitch(snapshot) ? 'blocked' : 'allowed';
+    case 1:
+      return 'blocked';
+    case 0:
+      return isBlocked && acceptsOldCa() ? 'blocked' : 'allowed';
+    default:
+      return 'allowed';
+  }
+}
+
+/** The latest attempt, unless it had another goal or was made in an etcd that a restore has replaced. */
+export function currentNodeSync(snapshot: ClusterSnapshot): NodeCredentialSync | undefined {
+  const { credentials, bootstrappedAt } = snapshot.cluster;
+  const last = credentials?.nodes;
+  const isSameEtcd = last?.bootstrappedAt === bootstrappedAt?.toISOString();
+  return isSameEtcd && last?.renewals === wantedRenewals(snapshot) ? last : undefined;
+}
+
+/** A cluster's own backups have no other token than its current one, until a rotation has deleted one. */
+export function needsNodeSync(snapshot: ClusterSnapshot): boolean {
+  const { id, credentials, restore, bootstrappedAt } = snapshot.cluster;
+  const isForeign = restore?.begunAt !== undefined && restore.clusterId !== id;
+  const isConcerned = credentials?.nodes !== undefined || isForeign || wantedRenewals(snapshot) === 'blocked';
+  return bootstrappedAt !== undefined && isConcerned && currentNodeSync(snapshot) === undefined;
+}

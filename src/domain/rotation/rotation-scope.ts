@@ -1,0 +1,45 @@
+/** Decides what a rotation can replace in a cluster without a reboot, and without a risk to etcd's quorum. */
+import { listTenantPatches } from '../clusters/list-tenant-patches';
+import type { RotationScope } from '../machine-config/secrets/secrets-bundle';
+import type { ClusterSnapshot } from '../planner/model/cluster-snapshot';
+import { isUnfinished } from '../planner/model/move-view';
+import { talosHas } from '../version/talos-capabilities';
+
+/** A rotation follows a leak, so it does not wait for a move that began after the request. */
+export const chooseScope = (snapshot: ClusterSnapshot, isIdentityAsked: boolean): RotationScope => ({
+  trustdToken: changesTokenLive(snapshot),
+  discoveryIdentity: isIdentityAsked && whyKeepDiscoveryIdentity(snapshot) === undefined,
+});
+
+/** An upgrade may be waiting for its maintenance window, so the machines count as well as the template. */
+function changesTokenLive({ cluster, machines }: ClusterSnapshot): boolean {
+  const running = machines.flatMap(({ gone, facts }) => (gone ? [] : (facts?.talosVersion ?? [])));
+  return [cluster.spec.talosVersion, ...running].every((one) => talosHas('appliesWithoutReboot', one));
+}
+
+/** For each control-plane machine, whether it is at another provider than new ones come from. */
+const placementsOf = ({ sets, requests }: Pick<ClusterSnapshot, 'sets' | 'requests'>): boolean[] =>
+  requests
+    .filter(({ setId }) => sets.some(({ id, role }) => id === setId && role === 'control-plane'))
+    .filter(({ phase }) => phase !== 'Deprovisioned')
+    .map(({ isMisplaced }) => isMisplaced === true);
+
+/** Whether the control plane has machines at two providers. Only KubeSpan may connect those. */
+export const spansProviders = (cluster: Pick<ClusterSnapshot, 'sets' | 'requests'>): boolean =>
+  new Set(placementsOf(cluster)).size > 1;
+
+/**
+ * Says why the discovery identity cannot be replaced. Members with different identities have no KubeSpan between them,
+ * so they need a direct route, as the machines of one provider have.
+ */
+export function whyKeepDiscoveryIdentity(snapshot: ClusterSnapshot): string | undefined {
+  const { cluster, sets } = snapshot;
+  if (isUnfinished(cluster.move) || placementsOf(snapshot).includes(true)) {
+    return 'the control plane is being moved, or has machines at a former provider, so etcd may depend on KubeSpan and lose quorum';
+  }
+  const hasPeers = sets.some(({ role, replicas }) => role === 'control-plane' && replicas > 1);
+  const usesKubeSpan = listTenantPatches(cluster.spec).some(({ content }) => /kubespan/i.test(content));
+  return !cluster.managed && hasPeers && usesKubeSpan
+    ? 'a patch configures KubeSpan, and if your control-plane machines have no other route to each other, etcd would lose quorum'
+    : undefined;
+}

@@ -1,0 +1,46 @@
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { controlPlaneSet } from '../../../domain/planner/model/cluster-snapshot';
+import type { Consequence } from '../../../domain/preview/list-consequences';
+import { previewRotation } from '../../../domain/rotation/describe-rotation';
+import { chooseScope } from '../../../domain/rotation/rotation-scope';
+import { ClusterRepository } from '../cluster.repository';
+import { refuse, refuseCaRotation, refuseNewDiscoveryIdentity } from '../evaluate-cluster-actions';
+import { existing } from '../existing-cluster';
+import { ClusterInspector } from '../ports/cluster-inspector';
+
+/** Says what a CA rotation would end and keep, with the same checks as the real request. */
+export class PreviewRotation extends Query<readonly Consequence[]> {
+  constructor(
+    readonly tenantId: string,
+    readonly cluster: string,
+    readonly replaceDiscoveryIdentity: boolean,
+  ) {
+    super();
+  }
+}
+
+@QueryHandler(PreviewRotation)
+export class PreviewRotationHandler implements IQueryHandler<PreviewRotation> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly inspector: ClusterInspector,
+  ) {}
+
+  async execute({
+    tenantId,
+    cluster: name,
+    replaceDiscoveryIdentity,
+  }: PreviewRotation): Promise<readonly Consequence[]> {
+    const cluster = existing(await this.work.run(tenantId, (tx) => this.clusters.find(tx, name)), name);
+    refuse(refuseCaRotation(cluster));
+    const { snapshot } = existing(await this.inspector.inspect(cluster.id), name);
+    refuse(replaceDiscoveryIdentity ? refuseNewDiscoveryIdentity(snapshot) : undefined);
+    return previewRotation({
+      ...chooseScope(snapshot, replaceDiscoveryIdentity),
+      servesChain: snapshot.cluster.mayServeChain === true,
+      members: controlPlaneSet(snapshot)?.replicas ?? 1,
+    });
+  }
+}

@@ -1,0 +1,229 @@
+/** A rotation on real Kubernetes servers, while someone uses a removed worker's credentials and a pod keeps its old CA. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseConfigDocuments, valueAt } from '../../src/domain/machine-config/config-document';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
+import { issueServingCertificate } from '../../src/simulator/pki/kubernetes-certificates';
+import { READY_MS, until, type Installation } from './support/installation';
+import { readSecrets, shell, startRealInstallation, STEP_MS } from './support/real-installation';
+import {
+  call,
+  fetchCertificate,
+  isSignedBy,
+  requestCertificate,
+  type Credential,
+  type NodeRequest,
+} from './support/saved-credentials';
+
+const cluster = (name: string, source = ''): string => `kind: Cluster
+name: ${name}
+kubernetes: { version: v1.34.3 }
+talos: { version: v1.14.7 }
+features: { konnectivity: true, metricsServer: true }
+---
+kind: ControlPlane
+managed: { enabled: true, size: xs }
+${source}`;
+const POOL = '---\nkind: Workers\nname: pool\nmachineClass: { name: small, size: 2 }';
+
+jest.setTimeout(STEP_MS);
+
+let installation: Installation;
+let endpoint: string;
+let before: SecretsBundle;
+let backup: { id: string; clusterId: string };
+/** The removed worker, and the one that stays. */
+let removed: string;
+let living: string;
+let token: Credential;
+let kubelet: Credential;
+/** A certificate that the token got for the living worker's Node. */
+let impostor: Credential;
+
+const sh = (script: string, files?: Record<string, string>): Promise<string> =>
+  shell(installation, script, files);
+const secrets = (): Promise<SecretsBundle> => readSecrets(installation, 'shop');
+const statusOf = async (credential: Credential, at = endpoint): Promise<number> =>
+  (await call(at, { path: '/version' }, credential)).status;
+
+async function endpointOf(name: string): Promise<string> {
+  const machines = await installation.cloudMachines('platform');
+  return machines.find(({ hostname }) => hostname.startsWith(name))?.kubernetesEndpoint ?? '';
+}
+
+async function obtain(
+  credential: Credential,
+  node: string,
+  use?: 'server',
+): Promise<{ cert: string; key: string }> {
+  const request = await until('the request is accepted', READY_MS, () =>
+    requestCertificate(endpoint, credential, node, use),
+  );
+  return until('the certificate is issued', READY_MS, () => fetchCertificate(endpoint, credential, request));
+}
+
+function readDisk(ref: string, file: string): string {
+  const root = join(installation.dir, 'simulator');
+  const [dir = ''] = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((one) =>
+    one.endsWith(ref),
+  );
+  return readFileSync(join(root, dir, file), 'utf8');
+}
+
+/** Repeats `attempt` until `work` has ended. An API server that restarts refuses connections, which is no finding. */
+async function meanwhile<T>(work: Promise<T>, attempt: () => Promise<void>): Promise<T> {
+  const state = { isOver: false };
+  const ended = work.finally(() => (state.isOver = true));
+  ended.catch(() => undefined);
+  while (!state.isOver) {
+    await attempt().catch((error: unknown) => {
+      const { code = '' } = error as NodeJS.ErrnoException;
+      if (!['ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'ABORT_ERR'].includes(code)) {
+        throw error;
+      }
+    });
+    await sleep(700);
+  }
+  return ended;
+}
+
+beforeAll(async () => {
+  installation = await startRealInstallation();
+  await sh(
+    `quorate template sync -f template --wait --timeout 12m
+    quorate cluster kubeconfig shop > kubeconfig
+    cp kubeconfig departed`,
+    { template: cluster('shop') + POOL },
+  );
+  [removed = '', living = ''] = (await sh('kubectl get nodes -o name')).match(/shop-pool-\w+/g) ?? [];
+  const [config = {}] = parseConfigDocuments(readDisk(removed, 'config.yaml'));
+  token = { token: valueAt(config, 'cluster.token') as string };
+  const saved = JSON.parse(readDisk(removed, 'kubernetes/kubelet-client.json')) as Record<
+    'certPem' | 'keyPem',
+    string
+  >;
+  kubelet = { cert: saved.certPem, key: saved.keyPem };
+  before = await secrets();
+  endpoint = await endpointOf('shop');
+  await sh(`quorate cluster pool scale shop pool 1 --remove ${removed} --yes --wait
+    quorate backup create shop --wait`);
+  [backup] = (await installation.sql<typeof backup>(
+    'SELECT id, cluster_id AS "clusterId" FROM etcd_backups ORDER BY taken_at DESC',
+  )) as [typeof backup];
+});
+afterAll(() => installation.remove());
+
+test("before a rotation, a removed worker renews its certificate and gets another Node's", async () => {
+  impostor = await obtain(token, living);
+  const renewed = await obtain(kubelet, removed);
+  expect([await statusOf(impostor), await statusOf(renewed)]).toEqual([200, 200]);
+});
+
+test('during a rotation its credentials get no certificate of the new CA, and clients of either CA connect', async () => {
+  const requests: NodeRequest[] = [];
+  const phases = new Map<number, Set<string>>();
+  const attempt = async (): Promise<void> => {
+    const now = await secrets();
+    const seen = phases.get(now.revision ?? 0) ?? new Set();
+    phases.set(now.revision ?? 0, seen);
+    // These calls fail the test if the server's certificate is refused.
+    await call(endpoint, { path: '/version', ca: before.certs.k8s.crt });
+    if (now.former !== undefined) {
+      await call(endpoint, { path: '/version', ca: now.certs.k8s.crt });
+    }
+    const tries = {
+      token: () => requestCertificate(endpoint, token, living),
+      renewal: () => requestCertificate(endpoint, kubelet, removed),
+      serving: () => requestCertificate(endpoint, impostor, living, 'server'),
+    };
+    for (const [name, ask] of Object.entries(tries)) {
+      const request = await ask();
+      seen.add(`${name} ${request ? 'accepted' : 'refused'}`);
+      requests.push(...(request ? [request] : []));
+    }
+  };
+  const command =
+    'quorate cluster rotate-ca shop --reason theft --replace-discovery-identity --yes --wait --timeout 12m 2>&1';
+  const output = await meanwhile(sh(command), attempt);
+
+  expect(output).toMatch(
+    /Ended all earlier .* bootstrap tokens; the trustd token; the discovery identity\. Kept /,
+  );
+  expect(output).not.toContain('Rotate again');
+  expect([...(phases.get(1) ?? [])]).toEqual(expect.arrayContaining(['token accepted', 'token refused']));
+  expect([...(phases.get(2) ?? [])].sort()).toEqual([
+    'renewal accepted',
+    'serving accepted',
+    'token refused',
+  ]);
+  expect(phases.get(3)).toContain('renewal refused');
+
+  // Kubernetes has had the time to sign an open request once it has signed later ones of both kinds.
+  const after = await secrets();
+  const joined = await obtain({ token: after.bootstrapToken }, living);
+  expect(isSignedBy((await obtain(joined, living, 'server')).cert, after.certs.k8s.crt)).toBe(true);
+  expect(await statusOf(await obtain(joined, living))).toBe(200);
+  const list = await sh('quorate cluster kubeconfig shop > kubeconfig; kubectl get csr -o json');
+  const { items } = JSON.parse(list) as {
+    items: { metadata: { name: string }; status: { certificate?: string } }[];
+  };
+  const left = items.filter(({ metadata }) => requests.some(({ name }) => name === metadata.name));
+  const issuers = left.map(
+    ({ status: { certificate } }) => certificate && isSignedBy(atob(certificate), before.certs.k8s.crt),
+  );
+  expect(new Set(issuers)).toEqual(new Set([true]));
+});
+
+async function expectAllRefused(): Promise<void> {
+  expect(await Promise.all([token, kubelet, impostor].map((one) => statusOf(one)))).toEqual([401, 401, 401]);
+  // The departed admin's kubectl has only the old CA, and accepts the server.
+  await expect(sh('kubectl --kubeconfig departed get nodes')).rejects.toThrow(/must be logged in/);
+}
+
+test("afterwards the worker's credentials and the admin's kubeconfig are refused", expectAllRefused);
+
+test('a client with the new CA refuses a server certificate from the old key, whatever follows it', async () => {
+  const after = await secrets();
+  const { crt: certPem, key: keyPem } = before.certs.k8s;
+  const forged = await issueServingCertificate({ certPem, keyPem }, []);
+  const cert = [`${forged.certPem}\n`, ...(after.crossCertificates ?? []), certPem].join('');
+  const server = createServer({ cert, key: forged.keyPem }, (_, response) => response.end());
+  await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
+  const at = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  try {
+    await expect(call(at, { path: '/', ca: certPem })).resolves.toMatchObject({ status: 200 });
+    await expect(call(at, { path: '/', ca: after.certs.k8s.crt })).rejects.toThrow(/certificate/);
+  } finally {
+    server.close();
+  }
+});
+
+test('the restore of an earlier backup never accepts the old token, and the wiped machine serves the chain again', async () => {
+  const answers = new Set<number>();
+  const restore = sh(
+    `quorate backup restore shop ${backup.id} --reason test --confirm shop --wait --timeout 12m`,
+  );
+  await meanwhile(restore, async () => void answers.add(await statusOf(token)));
+  expect([...answers]).toEqual([401]);
+  await expectAllRefused();
+  const { bootstrapToken } = await secrets();
+  const joined = await obtain({ token: bootstrapToken }, living);
+  expect(await statusOf(await obtain(joined, living))).toBe(200);
+});
+
+test('a new cluster from that backup has only its own token', async () => {
+  const source = `bootstrapSpec: { clusterUUID: ${backup.clusterId}, snapshot: ${backup.id} }`;
+  const tokens = await sh(
+    `quorate cluster delete shop --confirm shop
+    quorate template sync -f template --wait --timeout 12m > /dev/null
+    quorate cluster kubeconfig copy > kubeconfig
+    kubectl -n kube-system get secrets --field-selector type=bootstrap.kubernetes.io/token -o name`,
+    { template: cluster('copy', source) },
+  );
+  const { bootstrapToken } = await readSecrets(installation, 'copy');
+  expect(tokens.match(/bootstrap-token-\w+/g)).toEqual([`bootstrap-token-${bootstrapToken.slice(0, 6)}`]);
+  expect(await statusOf(token, await endpointOf('copy'))).toBe(401);
+});
