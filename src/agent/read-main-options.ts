@@ -16,6 +16,7 @@ export interface SimulatedOptions {
   readonly kind: 'simulated';
   readonly url: string;
   readonly token: string;
+  readonly memoryGib?: number;
 }
 
 export interface LibvirtOptions {
@@ -70,7 +71,10 @@ function readSimulated(reader: Reader): SimulatedOptions {
   if (blocked !== undefined) {
     reader.problems.push(blocked);
   }
-  return { kind: 'simulated', url, token: reader.required('SIMULATOR_TOKEN') };
+  const token = reader.required('SIMULATOR_TOKEN');
+  const isAmount = (value: string): boolean => /^[1-9]\d{0,5}$/.test(value);
+  const memory = reader.optional('SIMULATOR_HOST_GIB', '', isAmount, 'a whole number of GiB');
+  return { kind: 'simulated', url, token, ...(memory !== '' && { memoryGib: Number(memory) }) };
 }
 
 /** The site is part of the names of libvirt's domains and Proxmox's ISOs. */

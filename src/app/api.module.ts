@@ -46,6 +46,7 @@ import { WatchModule } from '../modules/watch/watch.module';
 import { WorkloadIdentityModule } from '../modules/workload-identity/workload-identity.module';
 import { HttpModule } from '../platform/http/http.module';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
+import { CapacityModule } from '../modules/capacity/capacity.module';
 import { ApiAdaptersModule } from './api-adapters.module';
 
 @Module({
@@ -76,6 +77,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     UsageModule,
     StuckModule,
     FleetModule,
+    CapacityModule,
     FleetUpgradesModule,
     MovesModule,
     MaintenanceModule,

@@ -1,4 +1,4 @@
-/** The worker's jobs for notifications: delivery to webhooks, and the limits of their logs. */
+/** The worker's jobs for notifications: alerts about providers, delivery to webhooks, and the limits of their logs. */
 import { Module } from '@nestjs/common';
 import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { GuardedWebhookNetworks } from '../infrastructure/notifications/guarded-webhook-networks';
@@ -14,6 +14,10 @@ import { Metrics } from '../platform/metrics/metrics';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { reasonOf } from '../reconcile/runtime/reason-of';
 import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
+import { CapacityRepository } from '../modules/capacity/capacity.repository';
+import { ProviderAlertRepository } from '../modules/capacity/provider-alert.repository';
+import { ProviderMonitor } from '../modules/capacity/provider-monitor';
+import { SizeRepository } from '../modules/sizes/size.repository';
 import { JobsModule } from './jobs.module';
 
 @Module({ imports: [JobsModule] })
@@ -49,6 +53,12 @@ export class NotificationWorkerModule {
     jobs.register('notificationCleanup', async () =>
       outcomes.inc({ outcome: 'dropped' }, await repository.prune()),
     );
+    const monitor = new ProviderMonitor(
+      new CapacityRepository(prisma),
+      new SizeRepository(prisma),
+      new ProviderAlertRepository(prisma),
+    );
+    jobs.register('providerAlerts', () => monitor.poll(new Date()));
     lifecycle.register({ name: 'webhook deliveries', stage: 'workers', stop: () => deliveries.stop() });
   }
 }

@@ -65,9 +65,11 @@ describe('other commands', () => {
       },
     });
     expect([await terminal.run(...args), terminal.stderr.includes('Error')]).toEqual([0, false]);
-    expect(server.asked.map((asked) => [`${asked.method} ${asked.path}`, asked.body])).toEqual([
-      [route, body],
-    ]);
+    expect(
+      server.asked
+        .filter(({ path }) => path !== 'fleet/quota-defaults')
+        .map((asked) => [`${asked.method} ${asked.path}`, asked.body]),
+    ).toEqual([[route, body]]);
     expect(terminal.stderr).not.toContain('s3cret');
   });
 

@@ -20,6 +20,21 @@ function commandOf(command: Command, [word, ...rest]: readonly string[]): Comman
   return child === undefined ? command : commandOf(child, rest);
 }
 
+/** Accepts the plural of each group of commands, as in `clusters list` or `cluster pools list`. */
+function inSingular(command: Command, [word, ...rest]: readonly string[]): string[] {
+  if (word === undefined) {
+    return [];
+  }
+  const child =
+    command.commands.find((one) => one.name() === word || one.aliases().includes(word)) ??
+    command.commands.find(
+      (one) => one.commands.length > 0 && [`${one.name()}s`, `${one.name()}es`].includes(word),
+    );
+  return child === undefined || child.commands.length === 0
+    ? [word, ...rest]
+    : [child.name(), ...inSingular(child, rest)];
+}
+
 /** Suggests `cluster list` for kubectl-style `get clusters`. */
 function suggestSwappedCommand(
   program: Command,
@@ -63,7 +78,7 @@ function reportUsage(
       command,
     );
   }
-  const guess = error.code === 'commander.unknownCommand' ? hintFor(args) : undefined;
+  const guess = hintFor(args, error.code === 'commander.unknownCommand');
   if (guess !== undefined) {
     return report(context, new CliError(what, { exitCode: EXIT.usage, next: guess }), command);
   }
@@ -73,8 +88,9 @@ function reportUsage(
   return report(context, usage, command);
 }
 
-export async function runCli(args: readonly string[], context: ProgramContext): Promise<ExitCode> {
+export async function runCli(typed: readonly string[], context: ProgramContext): Promise<ExitCode> {
   const program = buildProgram(context);
+  const args = inSingular(program, typed);
   try {
     await program.parseAsync([...args], { from: 'user' });
     return EXIT.ok;

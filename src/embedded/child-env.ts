@@ -39,6 +39,8 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
         DEFAULT_KUBERNETES_WARNING: String(Boolean(process.env.PREFERRED_KUBERNETES_RELEASES)),
         AUTOSCALING_NOTICE:
           'Autoscaling cannot be tried here: simulated machines run no autoscaler, so the pool will not grow or shrink.',
+        METRICS_SERVER_NOTICE:
+          'metrics-server cannot be tried here: simulated machines run no pods, and no namespace can be deleted while it is on.',
         // Allow the demo tenant's simulated machines.
         TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
         // A restore drill needs a snapshot of a real etcd.
@@ -141,6 +143,7 @@ export function agentEnv(
     AGENT_JOIN_TOKEN: secrets.joinTokens[provider],
     AGENT_STATE_DIR: path.join(dir, 'agents', provider),
     AGENT_SITE: provider,
+    SIMULATOR_HOST_GIB: process.env.SIMULATOR_HOST_GIB ?? '',
     SIMULATOR_URL: `http://${LOOPBACK.host}:${ports.simulator}`,
     SIMULATOR_TOKEN: secrets.simulatorToken,
   });

@@ -5,6 +5,7 @@
 import { status } from '@grpc/grpc-js';
 import {
   Action,
+  Capacity,
   FailureCode,
   PowerAction,
   powerStateFromJSON,
@@ -47,6 +48,7 @@ const POWER_FLAWS = [
 
 export type Flaw =
   | (typeof POWER_FLAWS)[number]
+  | 'reports the capacity of another failure domain'
   | 'speaks another version'
   | 'beats once'
   | 'never renews its certificate'
@@ -187,7 +189,14 @@ export class SmallAgent implements RunningAgent {
   }
 
   private beat(): Promise<void> {
-    const request = { softwareVersion: '1', inFlight: 0, supportsPower: this.supportsPower };
+    const isElsewhere = this.has('reports the capacity of another failure domain');
+    const capacity = Capacity.create({ failureDomains: [{ name: isElsewhere ? 'elsewhere' : '' }] });
+    const request = {
+      softwareVersion: '1',
+      inFlight: 0,
+      supportsPower: this.supportsPower,
+      ...((this.flaw === undefined || isElsewhere) && { capacity }),
+    };
     return this.again(() => this.call(Rpc.heartbeat, request), this.has('beats once'));
   }
 

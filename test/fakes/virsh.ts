@@ -6,12 +6,16 @@ interface Domain {
   readonly name: string;
   readonly mac: string;
   readonly memoryKib: number;
+  readonly cpus?: number;
   state: 'running' | 'paused' | 'crashed' | 'shut off';
   isSaved?: boolean;
 }
 
 const infoOf = ({ name, state, isSaved }: Domain): string =>
   `Name:           ${name}\nState:          ${state}\nPersistent:     yes\nManaged save:   ${isSaved === true ? 'yes' : 'no'}\n\n`;
+
+const statsOf = ({ name, memoryKib, cpus = 1 }: Domain, group = ''): string =>
+  `Domain: '${name}'\n  ${group === '--vcpu' ? `vcpu.current=${cpus}` : `balloon.maximum=${memoryKib}`}\n\n`;
 
 export class FakeVirsh implements Virsh {
   readonly domains = new Map<string, Domain>();
@@ -43,13 +47,15 @@ export class FakeVirsh implements Virsh {
       case 'nodeinfo':
         return `CPU model:           x86_64\nCPU(s):              ${this.cpus}\nCPU socket(s):       1\nMemory size:         ${this.memoryKib} KiB\n\n`;
       case 'domstats':
-        return [...this.domains.values()]
-          .map(({ name, memoryKib }) => `Domain: '${name}'\n  balloon.maximum=${memoryKib}\n\n`)
-          .join('');
+        return [...this.domains.values()].map((domain) => statsOf(domain, args[0])).join('');
+      case 'capabilities':
+        return '<capabilities>\n\n  <host>\n    <uuid>4c4c4544-0047-3510-8052-b4c04f4e3232</uuid>\n  </host>\n\n</capabilities>\n';
+      case 'hostname':
+        return 'kvm-1\n\n';
       case 'net-dhcp-leases':
         return ` Expiry Time           MAC address         Protocol   IP address     Hostname   Client ID or DUID\n${'-'.repeat(90)}\n${this.leases()}\n`;
       case 'net-dumpxml':
-        return `<network>\n  <mac address='52:54:00:e3:73:27'/>\n${[...this.reservations].map(([mac, ip]) => `      <host mac='${mac}' ip='${ip}'/>\n`).join('')}</network>\n`;
+        return `<network>\n  <mac address='52:54:00:e3:73:27'/>\n      <range start='127.0.0.1' end='127.0.0.10'/>\n${[...this.reservations].map(([mac, ip]) => `      <host mac='${mac}' ip='${ip}'/>\n`).join('')}</network>\n`;
       case 'net-update':
         return this.updateNetwork(args);
       case 'define':
@@ -88,7 +94,13 @@ export class FakeVirsh implements Virsh {
       throw new Error(`domain '${name}' already exists with another uuid`);
     }
     const memoryKib = Number(of(/<memory unit='b'>(.*)<\/memory>/)) / 1024;
-    this.domains.set(id, { name, memoryKib, mac: of(/<mac address='(.*)'\/>/), state: 'shut off' });
+    this.domains.set(id, {
+      name,
+      memoryKib,
+      cpus: Number(of(/<vcpu[^>]*>(\d+)</)),
+      mac: of(/<mac address='(.*)'\/>/),
+      state: 'shut off',
+    });
     return `Domain '${name}' defined from file\n`;
   }
 

@@ -167,6 +167,9 @@ test('workers count as usage from their creation until their removal, for their 
   expect((await acme('GET', 'usage:export?from=2020-01-01&of=workers')).text).toMatch(
     /\nacme,shop,[\w-]+,small,3,false,/,
   );
+  expect((await staff('GET', 'fleet/usage:export?from=2020-01-01&of=totals')).text).toMatch(
+    /^tenant,kind,name,hours,from,to\n(acme,control-plane,.*\n)*acme,worker,small,3,2020-01-01T/,
+  );
   const other = await api.send('GET', 'tenants/globex/usage?from=2020-01-01', {
     token: await api.token('globex', 'viewer'),
   });

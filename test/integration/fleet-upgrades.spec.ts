@@ -120,7 +120,11 @@ test.each([
 
 test('a failed canary halts the fleet upgrade until it is resumed', async () => {
   const { status, body: run } = await ask('', { ...WISH, stages: ['1'] });
-  expect([status, run.state, run.clusters]).toEqual([201, 'Running', [{ state: 'Waiting', count: 4 }]]);
+  expect([status, run.state, run.clusters]).toEqual([
+    201,
+    'Running',
+    [{ state: 'Waiting', label: 'Waiting', count: 4 }],
+  ]);
   expect((await ask('', WISH)).body.code).toBe('FLEET_UPGRADE_OPEN');
   await until('the first is asked', run.id, has('Upgrading', 1));
   expect(await asked()).toEqual(order.slice(0, 1));

@@ -214,4 +214,8 @@ test.each([
   ]);
   const policies = await api.sql.query('SELECT policy FROM version_policies');
   expect(policies.rows).toEqual(recorded === 'production' ? [{ policy: { managedMinimum: '1.13.0' } }] : []);
+  const quotas = await api.sql.query('SELECT clusters, sizes FROM quota_defaults');
+  expect(quotas.rows).toEqual(
+    recorded === 'production' ? [{ clusters: 10, sizes: { xs: 3, s: 3, m: 2, '*': 0 } }] : [],
+  );
 });

@@ -1,5 +1,6 @@
 /** What the agent of a hidden provider for tenants' workers reports. */
 import { newId } from '../../src/platform/ids';
+import { Capacity } from '../../src/generated/proto/quorate/provider/v1/provider';
 import {
   createProviderFixture,
   machine,
@@ -104,3 +105,55 @@ test.each([
     expect([isListed, isClaimed]).toEqual([isOffered, isOffered]);
   },
 );
+
+describe("an agent's capacity", () => {
+  const memory = { id: 'pve1', total: 64n, promised: 60n, available: 0n };
+  const beat = (
+    from: TestAgent,
+    ...failureDomains: object[]
+  ): Promise<{ capacityWarning?: string | undefined }> =>
+    from.call('heartbeat', {
+      softwareVersion: '1',
+      inFlight: 0,
+      ...(failureDomains.length > 0 && { capacity: Capacity.create({ failureDomains }) }),
+    });
+  const stored = async ({ agentId }: TestAgent): Promise<unknown> =>
+    (
+      await world.sql(`SELECT capacity -> 'domains' AS domains FROM provider_agents WHERE id = $1`, [agentId])
+    )[0]?.['domains'];
+
+  test('is kept over heartbeats without one, and a full provider is still offered work', async () => {
+    await beat(agent, { name: 'pve1', memory });
+    await beat(agent);
+    expect(await stored(agent)).toEqual([
+      { name: 'pve1', memory: { id: 'shared memory pve1', total: 64, promised: 60, available: 0 } },
+    ]);
+    const requestId = await world.request(provider);
+    expect(await agent.offered()).toContain(requestId);
+  });
+
+  test.each([
+    ['two domains of one name', [{ name: 'a' }, { name: 'a' }], 'capacity.failure_domains[1].name'],
+    [
+      'a negative amount',
+      [{ name: 'a', memory: { ...memory, available: 2n ** 64n - 1n } }],
+      '.memory.available',
+    ],
+    ['a line break in a name', [{ name: 'a\nb' }], 'capacity.failure_domains[0].name'],
+  ])('with %s is ignored with a warning, and the heartbeat counts', async (_, domains, place) => {
+    const fresh = await world.join(provider);
+    expect((await beat(fresh, ...domains)).capacityWarning).toContain(place);
+    expect(
+      await world.sql(
+        'SELECT capacity FROM provider_agents WHERE id = $1 AND last_heartbeat_at IS NOT NULL',
+        [fresh.agentId],
+      ),
+    ).toEqual([{ capacity: null }]);
+  });
+
+  test("is not stored for a tenant's provider", async () => {
+    const own = await world.join(await world.provider(await world.tenant('tenant')));
+    await beat(own, { name: 'pve1', memory });
+    expect(await stored(own)).toBeNull();
+  });
+});

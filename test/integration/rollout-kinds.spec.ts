@@ -173,7 +173,7 @@ const BY_OPERATOR = {
   state: 'Running',
   message: '',
   endedAt: null,
-  clusters: [{ state: 'Waiting', count: 1 }],
+  clusters: [{ state: 'Waiting', label: 'Waiting', count: 1 }],
 };
 const AUTOMATIC = { ...BY_OPERATOR, soakSeconds: 60, atOnce: 20, by: 'automatic', automatic: true };
 const PROVIDERS = { from: HIDDEN_PROVIDER, to: 'rack-two' };
@@ -379,7 +379,7 @@ describe("a cluster's command fails", () => {
 test.each<[Kind, string]>([
   ['versions', '1 of 1 cluster upgraded'],
   ['patch', '1 of 1 cluster upgraded'],
-  ['config', '1 of 1 cluster upgraded'],
+  ['config', '1 of 1 cluster reconfigured'],
   ['drain', '1 of 1 cluster moved'],
   ['lostSite', '1 of 1 cluster restored'],
 ])('a %s rollout succeeds with "%s"', async (kind, message) => {
@@ -397,19 +397,19 @@ test.each<[Kind, string]>([
 });
 
 test.each<[Kind, string]>([
-  ['versions', 'Talos 1.8.3'],
-  ['patch', 'Talos 1.8.3'],
-  ['config', 'a new platform config'],
-  ['drain', 'provider rack-two'],
-  ['lostSite', 'provider rack-two'],
-])('the event of a halted %s rollout names its target, %s', async (kind, target) => {
+  ['versions', 'fleet upgrade ID to Talos 1.8.3'],
+  ['patch', 'fleet upgrade ID to Talos 1.8.3'],
+  ['config', 'config rollout ID'],
+  ['drain', `drain ID of provider ${HIDDEN_PROVIDER} to provider rack-two`],
+  ['lostSite', `recovery ID of lost provider ${HIDDEN_PROVIDER} at provider rack-two`],
+])('the event of a halted %s rollout names it as "%s"', async (kind, name) => {
   await START[kind]();
   await runJob();
   const [{ id }] = await rowsOf(
     `UPDATE fleet_upgrades SET state = 'Halted', message = 'it failed' RETURNING id`,
   );
   expect(await rowsOf(`SELECT message FROM events WHERE reason = 'FleetUpgradeHalted'`)).toEqual([
-    { message: `fleet upgrade ${id} to ${target}: it failed` },
+    { message: `${name.replace('ID', id)}: it failed` },
   ]);
 });
 

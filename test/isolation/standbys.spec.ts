@@ -300,6 +300,24 @@ test.each([
   expect(await claimAs(api.tenantIds.acme, id)).toBeNull();
 });
 
+test('claims at the same moment get no control plane beyond the quota of their size', async () => {
+  await api.send('PUT', 'tenants/acme/quota', { token: tokens.platform, body: { sizes: { xs: 1 } } });
+  const id = await readyStandby();
+  const claim = async (name: string): Promise<number> =>
+    (await post('acme', 'sync', fittingTemplate(name))).status;
+  const answers = await Promise.all(['one', 'two', 'three'].map(claim));
+  expect(answers.filter((status) => status === 202)).toHaveLength(1);
+  expect(await select('SELECT count(*)::int FROM clusters WHERE tenant_id = $1', api.tenantIds.acme)).toEqual(
+    [1],
+  );
+  expect(['acme', '_standby']).toContain(await ownerOf(id));
+
+  await api.send('PUT', 'tenants/acme/quota', { token: tokens.platform, body: { sizes: { xs: 0 } } });
+  const next = await readyStandby();
+  expect([await claim('four'), await ownerOf(next)]).toEqual([429, '_standby']);
+  await select('DELETE FROM tenant_quotas WHERE tenant_id = $1', api.tenantIds.acme);
+});
+
 test('a sync beyond the quota is refused, counts no hit, and leaves the standby in its pool', async () => {
   const hits = async (): Promise<number> => Number((await select('SELECT hits FROM standby_pools'))[0]);
   const before = await hits();

@@ -102,6 +102,9 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
   ],
   'To a cluster, a revoked agent is a provider that is offline, which a run has.': ['RevokeAgent'],
   'The same rule enforces it as the quota of machines, which a run has.': ['SetOfferedClassQuota'],
+  'It only limits which clusters are admitted, and a run has its clusters from the start.': [
+    'WriteQuotaDefaults',
+  ],
   'A run takes a backup every five minutes, and has no store.': [
     'BackUpCluster',
     'RemoveBackupBucket',

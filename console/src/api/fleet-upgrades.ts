@@ -14,11 +14,12 @@ export type FleetUpgradeRequest =
   paths[typeof UPGRADES]['post']['requestBody']['content']['application/json'];
 export type FleetUpgradeAction = 'pause' | 'resume' | 'abort';
 
-export const fleetUpgradesQuery = pagedQuery(
-  [PLATFORM, 'FleetUpgrade'],
-  (page, signal) => api.GET(UPGRADES, { params: { query: { ...page, pageSize: 20 } }, signal }),
-  POLLED,
-);
+export const fleetUpgradesQuery = (of: 'upgrades' | 'providers') =>
+  pagedQuery(
+    [PLATFORM, 'FleetUpgrade', { of }],
+    (page, signal) => api.GET(UPGRADES, { params: { query: { ...page, pageSize: 20, of } }, signal }),
+    POLLED,
+  );
 
 export const fleetUpgradeQuery = (upgrade: string) =>
   queryOptions({

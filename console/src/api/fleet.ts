@@ -63,3 +63,26 @@ export const kernelLogQuery = (machine: string) =>
     refetchOnReconnect: false,
     gcTime: 0,
   });
+
+export const capacityQuery = queryOptions({
+  queryKey: [PLATFORM, 'Capacity'],
+  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/fleet/capacity', { signal })),
+  refetchInterval: POLL_MS,
+});
+
+export const quotaDefaultsQuery = queryOptions({
+  queryKey: [PLATFORM, 'QuotaDefaults'],
+  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/fleet/quota-defaults', { signal })),
+});
+
+const PREVIEW = '/api/v1/fleet/providers/{name}/preview';
+export type ProviderAction = paths[typeof PREVIEW]['get']['parameters']['query'];
+
+export const providerPreviewQuery = (name: string, query: ProviderAction) =>
+  queryOptions({
+    // Not under PLATFORM: the action refetches those queries, and may have deleted the provider.
+    queryKey: ['DryRun', 'Provider', name, query],
+    queryFn: ({ signal }) => unwrap(api.GET(PREVIEW, { params: { path: { name }, query }, signal })),
+    gcTime: 0,
+    retry: false,
+  });

@@ -8,6 +8,8 @@ export const TOPICS: readonly (readonly [pattern: RegExp, topic: string])[] = [
   [/^\/t\/[^/]+\/clusters\/[^/]+\/machines\/./, 'operate.md#check-machine-health'],
   [/^\/platform\/clusters\/[^/]+\/[^/]+(\/backups)?$/, 'repair-a-control-plane.md'],
   [/^\/platform\/tenants/, 'tenants.md'],
+  [/^\/platform\/providers\/[^/]+\/rollouts/, 'move.md'],
+  [/^\/platform\/providers\/./, 'capacity.md'],
   [/^\/platform\/providers/, 'offer-workers.md'],
   [/^\/platform\/audit|^\/t\/[^/]+\/audit$/, 'audit-log.md'],
 

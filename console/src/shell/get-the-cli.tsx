@@ -17,7 +17,7 @@ export function GetTheCli({ children }: { children: ReactNode }) {
   });
   return (
     <>
-      <Anchor component="button" type="button" inherit onClick={() => setOpen(true)}>
+      <Anchor component="button" type="button" inherit aria-haspopup="dialog" onClick={() => setOpen(true)}>
         {children}
       </Anchor>
       <Modal opened={isOpen} onClose={() => setOpen(false)} title="Get the CLI" size="xl">

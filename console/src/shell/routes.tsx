@@ -239,6 +239,13 @@ const ofPlatform: RouteObject[] = [
     ),
   },
   {
+    path: 'providers/:provider/rollouts/:upgrade',
+    lazy: page(
+      () => import('../pages/fleet-upgrades/fleet-upgrade-page').then((m) => m.FleetUpgradePage),
+      ['fleet', 'get'],
+    ),
+  },
+  {
     path: 'sizes',
     lazy: page(() => import('../pages/sizes/sizes-page').then((m) => m.SizesPage), ['size', 'list']),
   },

@@ -1,5 +1,4 @@
 import { Link } from 'react-router';
-import type { Schemas } from '../api/client';
 import { Glyph, toneOf } from './state';
 import { displayLabel, grouped } from './format';
 import classes from './health-bar.module.css';
@@ -12,7 +11,7 @@ export function HealthBar({
 }: {
   to: string;
   by: 'state' | 'verdict';
-  shares: Schemas['ClusterSummary']['states'];
+  shares: readonly { readonly value: string; readonly label?: string; readonly count: number }[];
 }) {
   const linkTo = (value: string): string => `${to}?${by}=${encodeURIComponent(value)}`;
   return (
@@ -26,12 +25,12 @@ export function HealthBar({
         ))}
       </div>
       <ul className={classes.legend}>
-        {shares.map(({ value, count }) => (
+        {shares.map(({ value, label = displayLabel(value), count }) => (
           <li key={value}>
             <Link to={linkTo(value)}>
               <strong className="q-number">{grouped(count)}</strong>
               <span>
-                <Glyph tone={toneOf(displayLabel(value))} size={12} /> {displayLabel(value)}
+                <Glyph tone={toneOf(displayLabel(value))} size={12} /> {label}
               </span>
             </Link>
           </li>

@@ -1,6 +1,7 @@
 /** States use text, shape and color together, for accessibility. */
 import type { ReactNode } from 'react';
 import classes from './state.module.css';
+import { displayLabel } from './format';
 
 export type Tone = 'ok' | 'busy' | 'warn' | 'bad' | 'idle';
 
@@ -57,10 +58,20 @@ export function Glyph({ tone, size = 14 }: { tone: Tone; size?: number }) {
   );
 }
 
-const HEALTH: Readonly<Record<string, Tone>> = { Healthy: 'ok', Degraded: 'warn', Offline: 'bad' };
+const HEALTH: Readonly<Record<string, Tone>> = {
+  Healthy: 'ok',
+  Degraded: 'warn',
+  Offline: 'bad',
+  Draining: 'busy',
+  Lost: 'bad',
+};
 
+/** Shows the health of an agent, or the state of a provider. */
 export const ProviderHealth = ({ health }: { health: string }) => (
-  <State state={health} tone={HEALTH[health] ?? 'idle'} />
+  <State
+    state={health === 'Waiting' ? 'Waiting for an agent' : displayLabel(health)}
+    tone={HEALTH[health] ?? 'idle'}
+  />
 );
 
 export function State({ state, tone = toneOf(state) }: { state: string; tone?: Tone }) {

@@ -36,6 +36,7 @@ const BREAKS: readonly (readonly [Flaw, PromiseName])[] = [
   ['gives up what it had begun', 'restart'],
   ['forgets who it is', 'identity'],
   ['forgets a machine', 'inventory'],
+  ['reports the capacity of another failure domain', 'capacity'],
   ['lists once', 'inventory-again'],
   ['fails without a code', 'failure'],
   ['ends with its server', 'outage'],
@@ -110,8 +111,8 @@ describe('an agent that', () => {
     found = new Map(await Promise.all(flaws));
   });
 
-  it('has no power operations skips their checks', () => {
-    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(6);
+  it('has no power operations and no capacity skips their checks', () => {
+    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(7);
   });
 
   it.each(BREAKS)('has the flaw %s fails only the check: %s', (flaw, promise) => {

@@ -3,6 +3,7 @@
  * removes the machines. Each requirement gets one verdict, and a failure does not affect later ones.
  */
 import { randomUUID } from 'node:crypto';
+import type { Machine } from '../../generated/proto/quorate/provider/v1/provider';
 import { finishesInstallation, joinsAgain } from './check-installation';
 import * as machines from './check-machines';
 import * as power from './check-power';
@@ -10,6 +11,7 @@ import { simulateOutage, removeAbsent, removeAll } from './check-removal';
 import type { CheckStage } from './check-stage';
 import { beatTwice, join, listAgain, renewCertificate, speakNewer } from './check-standing';
 import { BrokenPromise, PROMISE_NAMES, type PromiseName, type Verdict } from './promises';
+import { describeCapacity } from './check-capacity';
 
 export class ProviderCheck {
   private readonly verdicts = new Map<PromiseName, Verdict>();
@@ -63,6 +65,7 @@ export class ProviderCheck {
     await this.runCheck('restart', () => machines.killHalfWay(stage, randomUUID()));
     await this.runCheck('identity', async () => machines.countRegistrations(stage, registrations));
     await this.evaluateInventory('inventory', () => machines.findMissing(stage));
+    await this.evaluateCapacity(machine);
     await this.runCheck('one-machine', async () => machines.findSurplus(stage, first, machine));
     await this.evaluatePower('power-state', () => power.reportsRunning(stage, first));
     await this.evaluatePower('power-cycle', () => power.survivesCycle(stage, first));
@@ -73,6 +76,13 @@ export class ProviderCheck {
     await this.runCheck('deprovision', () => removeAll(stage));
     await this.runCheck('absent', () => removeAbsent(stage, [first, randomUUID()]));
     await this.evaluatePower('power-absent', () => power.reportsAbsent(stage, first));
+  }
+
+  private async evaluateCapacity(machine: Machine): Promise<boolean> {
+    const { capacity } = this.stage.service;
+    return capacity === undefined
+      ? this.record({ promise: 'capacity', is: 'skipped', seen: 'no heartbeat has had a capacity' })
+      : this.runCheck('capacity', async () => describeCapacity(capacity, machine));
   }
 
   private async evaluatePower(promise: PromiseName, probe: () => Promise<string>): Promise<boolean> {

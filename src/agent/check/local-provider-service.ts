@@ -5,6 +5,7 @@
 import { Server, ServerCredentials, status, type handleUnaryCall, type ServerUnaryCall } from '@grpc/grpc-js';
 import {
   Action,
+  type Capacity,
   type Lease,
   type Machine,
   type MachineRequest,
@@ -53,6 +54,8 @@ export class LocalProviderService {
   /** From the latest heartbeat. */
   lacksInventory = false;
   problem: string | undefined;
+  /** From the latest heartbeat that had one. */
+  capacity: Capacity | undefined;
   leaseSeconds = 30;
   certificateTtlMs = 3_600_000;
   registrations = 0;
@@ -330,13 +333,16 @@ export class LocalProviderService {
         this.renewals += 1;
         return { ...signed, caPem: this.caPem };
       }),
-      heartbeat: this.answer(({ inFlight, supportsPower = false, lacksInventory = false, problem }) => {
-        this.lacksInventory = lacksInventory;
-        this.problem = problem;
-        this.power.isSupported = supportsPower;
-        this.heartbeats.push(inFlight);
-        return { serverTime: new Date(), nextHeartbeatSeconds: 1 };
-      }),
+      heartbeat: this.answer(
+        ({ inFlight, supportsPower = false, lacksInventory = false, problem, capacity }) => {
+          this.capacity = capacity ?? this.capacity;
+          this.lacksInventory = lacksInventory;
+          this.problem = problem;
+          this.power.isSupported = supportsPower;
+          this.heartbeats.push(inFlight);
+          return { serverTime: new Date(), nextHeartbeatSeconds: 1 };
+        },
+      ),
       pollMachineRequests: this.answer(async ({ waitSeconds, maxRequests }, call) => {
         this.polls += 1;
         return { work: await this.offer(waitSeconds, maxRequests, call) };

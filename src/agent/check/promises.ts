@@ -28,6 +28,10 @@ export const PROMISES = {
   },
   identity: { expected: 'keeps its certificate across restarts', source: 'Register' },
   inventory: { expected: 'lists all provisioned machines at startup', source: 'ReportInventory' },
+  capacity: {
+    expected: "reports valid capacity that covers its machines' failure domains",
+    source: 'Capacity',
+  },
   'one-machine': {
     expected: 'creates only one machine for a repeated request',
     source: 'MachineRequest.machine_ref',

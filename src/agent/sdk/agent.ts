@@ -2,6 +2,7 @@
 import { status } from '@grpc/grpc-js';
 import {
   ProviderServiceService,
+  type Capacity,
   type MachineRequest,
   type PendingWork,
 } from '../../generated/proto/quorate/provider/v1/provider';
@@ -18,6 +19,7 @@ import { isTransient, statusOf, messageOf, type CallLimits } from './provider-co
 import { reportInventory } from './report-inventory';
 import { runWork, toMachine } from './run-work';
 import { isAborted, limitTime, pause, unlessAborted } from './wait';
+import { toCapacity } from './to-capacity';
 
 const CALL_MS = 10_000;
 const POLL_SECONDS = 20;
@@ -31,6 +33,7 @@ const WORK_LIMIT_MS = 2 * 3_600_000;
 const LIST_LIMIT_MS = 10 * 60_000;
 /** How long the removal of install media may delay the next inventory. */
 const FINISH_LIMIT_MS = 2 * 60_000;
+const CAPACITY_LIMIT_MS = 2 * 60_000;
 const ABORT_GRACE_MS = 1_000;
 /** How often an agent without the lease on its provider's state asks for it. */
 const STANDBY_MS = 2_000;
@@ -110,6 +113,7 @@ export class Agent {
       this.repeat(ending, { firstMs: 1_000, maxMs: 5_000 }, () => this.sendHeartbeat()),
       this.session.keepCertificate(),
       this.repeat(stopping, { firstMs: 2_000, maxMs: 30_000 }, () => this.removeExpiredDisks()),
+      this.repeat(stopping, { firstMs: 2_000, maxMs: 30_000 }, () => this.sendCapacity()),
     ];
     const { power } = this;
     if (power !== undefined) {
@@ -258,7 +262,7 @@ export class Agent {
     this.inFlight.set(requestId, running);
   }
 
-  private async sendHeartbeat(): Promise<number> {
+  private async sendHeartbeat(capacity?: Capacity): Promise<number> {
     const { provider } = this.options;
     const request = {
       softwareVersion: this.options.softwareVersion,
@@ -269,10 +273,36 @@ export class Agent {
       lacksInventory: provider.list === undefined,
       problem: provider.problem,
       providerType: this.options.kind,
+      capacity,
     };
     const answer = await this.session.call(ProviderServiceService.heartbeat, request, this.limits());
+    if (answer.capacityWarning !== undefined) {
+      this.log.warn('the server ignored the capacity', { reason: answer.capacityWarning });
+    }
     const seconds = answer.nextHeartbeatSeconds > 0 ? answer.nextHeartbeatSeconds : HEARTBEAT_SECONDS;
     return seconds * 1000;
+  }
+
+  /** A heartbeat of its own carries each measurement, so that a slow one delays no other heartbeat. */
+  private async sendCapacity(): Promise<number> {
+    const { provider, inventoryMs = INVENTORY_MS } = this.options;
+    if (provider.capacity === undefined) {
+      return Infinity;
+    }
+    const { signal, end } = limitTime(CAPACITY_LIMIT_MS, [this.stopping.signal], new Error('timed out'));
+    let capacity: Capacity;
+    try {
+      capacity = toCapacity(await unlessAborted(provider.capacity(signal), signal));
+    } catch (error) {
+      if (!this.stopping.signal.aborted) {
+        this.log.warn('the provider cannot measure its capacity', { reason: messageOf(error) });
+      }
+      return inventoryMs;
+    } finally {
+      end();
+    }
+    await this.sendHeartbeat(capacity);
+    return inventoryMs;
   }
 
   private async sendInventory(): Promise<number | 'back-off'> {

@@ -5,6 +5,7 @@ export type { AgentSettings } from './agent-settings';
 export { PROVIDER_ERROR_CODES, ProviderError } from './infra-provider';
 export type {
   BaseProvider,
+  DomainCapacity,
   InfraProvider,
   InstallationControl,
   InventoryMachine,
@@ -19,6 +20,7 @@ export type {
   ProviderErrorCode,
   ProviderState,
   ProvisionedMachine,
+  ResourceCapacity,
   RetryAdvice,
   Work,
   WorkRequest,

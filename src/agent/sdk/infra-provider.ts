@@ -130,6 +130,34 @@ export interface InstallationControl {
   finish?(machine: PowerTarget, signal: AbortSignal): Promise<void>;
 }
 
+/** Amounts of memory and storage are in bytes. Negative ones count as 0. */
+export interface ResourceCapacity {
+  /** Resources of one kind with the same ID are counted once, also across providers. Omit it if nothing shares this one. */
+  readonly id?: string;
+  readonly total: number;
+  /** What all users of the infrastructure have been given, whether they use it or not. */
+  readonly promised: number;
+  /** What new machines may still take together. Omit it if your placement does not limit the sum. */
+  readonly available?: number;
+  /** The most that one machine may take. */
+  readonly machineLimit?: number;
+  /** `available` does not limit a request with `isRepair`. */
+  readonly exemptsRepairs?: boolean;
+}
+
+/** Omit a resource that you do not know. It then limits nothing. */
+export interface DomainCapacity {
+  /** As in `InventoryMachine.failureDomain`. Omit it if the provider has only one. */
+  readonly name?: string;
+  /** Why it takes no machine now, such as `is offline`. It must contain no secrets. */
+  readonly problem?: string;
+  readonly memory?: ResourceCapacity;
+  readonly cpus?: ResourceCapacity;
+  readonly storage?: ResourceCapacity;
+  /** Each machine takes one. */
+  readonly addresses?: ResourceCapacity;
+}
+
 /** Lets a provider sign join tokens itself; see JoinSigning in provider.proto. */
 export interface JoinSigning {
   readonly linkUrl: string;
@@ -176,6 +204,8 @@ export interface BaseProvider {
   readonly isolatesClusters?: boolean;
   /** A firewall separates clusters, but may let crafted frames pass. Offered classes get replacements, but cannot grow. */
   readonly partlyIsolatesClusters?: boolean;
+  /** The room in each failure domain, by the rules that `provision` applies. Called about once a minute. */
+  capacity?(signal: AbortSignal): Promise<readonly DomainCapacity[]>;
   /** Deletes disks whose `keepDiskSeconds` have passed. Called at start and every ten minutes. */
   removeExpiredDisks?(signal: AbortSignal): Promise<void>;
 }

@@ -20,7 +20,7 @@ export function versionText(cluster: api.Cluster, part: 'talos' | 'kubernetes'):
 export const clusterShape = (now: number): ListShape<api.Cluster> => ({
   noun: 'cluster',
   name: (c) => c.name,
-  none: 'No clusters. Create one: quorate cluster create NAME --wait',
+  none: 'No clusters. Create one: quorate cluster create NAME --recommended --wait',
   columns: [
     { title: 'NAME', cell: (c) => c.name },
     { title: 'HEALTH', cell: (c) => `${healthCell(c)}${holdOf(c)}` },
@@ -188,13 +188,22 @@ export const machineClassShape = (now: number): Shape<api.MachineClass> => ({
   ],
 });
 
+/** A server of an older release sends no state. */
+export function providerStateText({
+  state,
+  health,
+}: Pick<api.Provider, 'health'> & Partial<api.Provider>): string {
+  return state === 'Waiting' ? 'Waiting for an agent' : (state ?? health);
+}
+
 export const providerShape = (now: number): Shape<api.Provider> => ({
   noun: 'provider',
   name: (p) => p.name,
 
   columns: [
     { title: 'NAME', cell: (p) => p.name },
-    { title: 'HEALTH', cell: (p) => p.health },
+    { title: 'STATE', cell: providerStateText },
+    { title: 'HEALTH', cell: (p) => p.health, wide: true },
     { title: 'LAST HEARTBEAT', cell: (p) => relativeAge(p.lastHeartbeatAt, now) },
     { title: 'AGE', cell: (p) => relativeAge(p.createdAt, now) },
   ],

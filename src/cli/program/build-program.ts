@@ -3,7 +3,7 @@ import { declareAuditCommands } from './audit-commands';
 import { declareBackupCommands } from './backup-commands';
 import { declareClusterCommands } from './cluster-commands';
 import { declareContextCommands, declareOwnCommands } from './context-commands';
-import { declareCredentialPlugins } from './credential-commands';
+import { declareCredentialPlugins, declareKubeconfigCommand } from './credential-commands';
 import { examplesText, Program, type ProgramContext } from './declare-leaf';
 import { declareFleetCommands } from './fleet-commands';
 import { declareMachineCommands } from './machine-commands';
@@ -22,7 +22,7 @@ import { declareOfferedClassCommands } from './offered-class-commands';
 import { declareWebhookCommands } from './webhook-commands';
 
 const EXAMPLES = [
-  'quorate cluster create demo-xs --workers 2 --wait',
+  'quorate cluster create demo-xs --recommended --wait',
   'quorate template init > cluster.yaml',
   'quorate template sync -f cluster.yaml --wait',
   'quorate cluster list --watch',
@@ -113,5 +113,6 @@ export function buildProgram(context: ProgramContext): Command {
   program.commandsGroup(OWN);
   declareOwnCommands(program);
   declareCredentialPlugins(program);
+  declareKubeconfigCommand(program, true);
   return program;
 }

@@ -5,11 +5,14 @@ import { group, leaf, option, required } from './declare-leaf';
 
 const FILE = () => option('--file <path>', 'write to this file, readable only by you, instead of printing');
 
-export function declareCredentialCommands(cluster: Command): void {
-  const load = (): typeof actions => require('../commands/clusters/credential-actions') as typeof actions;
-  leaf(cluster, {
+const load = (): typeof actions => require('../commands/clusters/credential-actions') as typeof actions;
+
+/** @param isAlias declares `quorate kubeconfig`, which help does not list. */
+export function declareKubeconfigCommand(parent: Command, isAlias = false): void {
+  leaf(parent, {
     usage: 'kubeconfig <name>',
-    about: 'Issue a short-lived kubeconfig',
+    about: isAlias ? 'Another name of quorate cluster kubeconfig' : 'Issue a short-lived kubeconfig',
+    ...(isAlias && { isHidden: true }),
     examples: [
       'quorate cluster kubeconfig shop --merge',
       'quorate cluster kubeconfig shop --file shop.kubeconfig',
@@ -25,6 +28,10 @@ export function declareCredentialCommands(cluster: Command): void {
     ],
     run: () => load().kubeconfig,
   });
+}
+
+export function declareCredentialCommands(cluster: Command): void {
+  declareKubeconfigCommand(cluster);
   leaf(cluster, {
     usage: 'talosconfig <name>',
     about: 'Issue a short-lived talosconfig for your own machines in a cluster',

@@ -1,5 +1,6 @@
 import type { Command, Option } from 'commander';
 import type * as planeActions from '../commands/clusters/control-plane-actions';
+import type * as capacity from '../commands/capacity/capacity-actions';
 import type * as actions from '../commands/fleet/fleet-actions';
 import type * as upgrades from '../commands/fleet-upgrades/fleet-upgrade-actions';
 import type * as moveAction from '../commands/moves/move-action';
@@ -35,6 +36,7 @@ export function declareFleetCommands(program: Command): void {
     about: 'List clusters of all tenants, longest waiting first',
     examples: [
       'quorate fleet clusters --signal quorum-lost',
+      'quorate fleet clusters --provider rack-1 --failure-domain pve2',
       'quorate fleet clusters --state Degraded,Provisioning --order -createdAt',
     ],
     options: [
@@ -50,6 +52,8 @@ export function declareFleetCommands(program: Command): void {
       ),
       option('--waits-for <reason>', 'wait reason, as shown by fleet status'),
       option('--search <text>', 'substring of TENANT/CLUSTER'),
+      option('--provider <name>', 'only clusters with a machine on this provider of the platform'),
+      option('--failure-domain <name>', 'only clusters with such a machine on this host, or in this zone'),
       option(
         '--order <field>',
         'name, waitsSince, passedAt or createdAt; prefix with - to reverse',
@@ -98,6 +102,14 @@ export function declareFleetCommands(program: Command): void {
     examples: ['quorate fleet agents'],
     asOperator: true,
     run: () => load().agents,
+  });
+  leaf(fleet, {
+    usage: 'capacity',
+    about: "Show how many more control planes fit, and how full the platform's providers are",
+    summary: 'Show how many more control planes fit',
+    examples: ['quorate fleet capacity'],
+    asOperator: true,
+    run: () => (require('../commands/capacity/capacity-actions') as typeof capacity).capacity,
   });
   declareMoveCommand(fleet);
   declareFleetMetricsCommand(fleet);
@@ -197,7 +209,7 @@ export function declareRetirementCommands(provider: Command): void {
       required('--to <provider>', 'a provider of the platform without offered classes'),
       ...ROLLOUT(),
       option('--override-windows', 'do not wait for maintenance windows'),
-      option('--dry-run', 'only show which clusters would move, and in which order'),
+      option('--dry-run', 'only show what would happen to each cluster, and whether the target has room'),
     ],
     asOperator: true,
     run: () => load().drain,
@@ -212,6 +224,7 @@ export function declareRetirementCommands(provider: Command): void {
       required('--reason <text>', 'recorded in the audit log of the platform'),
       option('--machines-are-off', 'confirm that its machines are off, or cut off from workers and clients'),
       option('--confirm <name>', "the provider's name, instead of typing it"),
+      option('--dry-run', 'only show which clusters would be restored, and what each would lose'),
     ],
     asOperator: true,
     run: () => load().declareLost,
@@ -220,6 +233,7 @@ export function declareRetirementCommands(provider: Command): void {
     usage: 'withdraw-loss <name>',
     about: 'Operators only: use a provider again that was declared lost',
     examples: ['quorate provider withdraw-loss rack-1'],
+    options: [option('--dry-run', 'only show what would happen to each cluster')],
     asOperator: true,
     run: () => load().withdrawLoss,
   });

@@ -89,6 +89,7 @@ function declareProviders(program: Command): void {
     usage: 'alias <alias> <name>',
     about: 'Operators only: make an alias name this provider, for new control planes',
     examples: ['quorate provider alias default rack-2'],
+    options: [option('--dry-run', 'only show the clusters that stay, and the room for new ones')],
     asOperator: true,
     run: () => load().pointAlias,
   });
@@ -97,6 +98,7 @@ function declareProviders(program: Command): void {
     usage: 'delete <name>',
     about: "Delete an unused provider and revoke its agents; an operator deletes one of the platform's",
     examples: ['quorate provider delete rack-1'],
+    options: [option('--dry-run', 'operators only: check that nothing uses it, and delete nothing')],
     asOperator: ({ tenant }: { readonly tenant?: string }) => tenant === undefined,
     run: () => load().deleteProvider,
   });

@@ -65,11 +65,12 @@ export function declareUsageCommand(parent: Command, scope: 'tenant' | 'fleet'):
   leaf(parent, {
     usage: 'usage',
     about: 'Report control-plane hours by cluster and size',
-    examples: [command, `${command} --from 2026-03-01 --to 2026-04-01 --csv`],
+    examples: [command, `${command} --from 2026-03-01 --to 2026-04-01 --totals --csv`],
     options: [
       option('--from <date>', 'start of the period, in UTC (default: start of the month)'),
       option('--to <date>', 'end of the period, exclusive (default: now)'),
       option('--workers', 'machine hours of offered classes instead of control-plane hours'),
+      option('--totals', "each tenant's hours of each size and offered class").conflicts('workers'),
       option('--csv', 'print CSV').conflicts('output'),
     ],
     asOperator: () => scope === 'fleet',

@@ -24,12 +24,16 @@ export function declareScaleCommands(cluster: Command): void {
     about: 'Create a cluster with a managed control plane, without a template file',
     summary: 'Create a cluster without a template file',
     examples: [
-      'quorate cluster create shop --workers 2 --wait',
+      'quorate cluster create shop --recommended --workers 2 --wait',
       'quorate cluster create shop --size m --workers 3 --class small',
     ],
     options: [
+      option(
+        '--recommended',
+        "use the console's defaults: follow patch releases, run metrics-server, and add two workers",
+      ),
       option('--size <size>', 'size of the control plane; see quorate options', 'xs'),
-      ...withAliases(option('--workers <count>', 'number of workers; pods need at least one', '0')),
+      ...withAliases(option('--workers <count>', 'number of workers; pods need at least one (default: 0)')),
       option('--class <name>', "the workers' machine class (default: the smallest that the platform offers)"),
       option('--talos <version>', "Talos version (default: the starter templates')"),
       option('--kubernetes <version>', "Kubernetes version (default: the installation's)"),
@@ -68,6 +72,7 @@ export function declareScaleCommands(cluster: Command): void {
   leaf(pool, {
     usage: 'add <cluster> <pool>',
     formerly: ['add-pool'],
+    aliases: ['create'],
     about: 'Add a worker pool; equivalent to syncing the template with another Workers document',
     examples: [
       'quorate cluster pool add shop general --class small --workers 2 --wait',

@@ -1,7 +1,21 @@
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
+import type * as quotas from '../commands/quota/quota-actions';
 import type * as actions from '../commands/tenancy/tenant-actions';
 import { group, leaf, option, required } from './declare-leaf';
 import { METHOD } from './invitation-commands';
+
+const loadQuotas = (): typeof quotas => require('../commands/quota/quota-actions') as typeof quotas;
+
+const LIMITS = (): Option[] => [
+  option('--clusters <number>', 'maximum number of clusters'),
+  option('--machines <number>', 'maximum number of machines in templates, excluding managed control planes'),
+  option('--tokens <number>', 'maximum number of valid tokens'),
+  option('--size <limits>', 'maximum control planes of each size, such as xs=2,s=unlimited,m=default'),
+  option(
+    '--other-sizes <limit>',
+    'the same for each size without a limit of its own: a number, unlimited or default',
+  ),
+];
 
 export function declareTenantCommands(program: Command): void {
   const load = (): typeof actions => require('../commands/tenancy/tenant-actions') as typeof actions;
@@ -62,18 +76,31 @@ export function declareTenantCommands(program: Command): void {
   leaf(tenant, {
     usage: 'quota',
     about: "Show a tenant's quota and usage, or set limits with flags",
-    examples: ['quorate tenant quota --tenant acme', 'quorate tenant quota --tenant acme --clusters 20'],
+    examples: [
+      'quorate tenant quota --tenant acme',
+      'quorate tenant quota --tenant acme --clusters 20',
+      'quorate tenant quota --tenant trial --size xs=2 --other-sizes 0',
+    ],
     options: [
-      option('--clusters <number>', 'maximum number of clusters'),
-      option(
-        '--machines <number>',
-        'maximum number of machines in templates, excluding managed control planes',
-      ),
-      option('--tokens <number>', 'maximum number of valid tokens'),
+      ...LIMITS(),
       option('--class <limits>', 'maximum machines of offered classes, such as small=5,large=default'),
     ],
-    asOperator: (flags) => ['clusters', 'machines', 'tokens', 'class'].some((limit) => limit in flags),
-    run: () => load().quota,
+    asOperator: (flags) =>
+      ['clusters', 'machines', 'tokens', 'size', 'otherSizes', 'class'].some((limit) => limit in flags),
+    run: () => loadQuotas().quota,
+  });
+  leaf(tenant, {
+    usage: 'quota-defaults',
+    about:
+      "Show the quota that new tenants get, or set it with flags. A size's limit applies to every tenant without its own",
+    summary: 'Show or set the quota that new tenants get',
+    examples: [
+      'quorate tenant quota-defaults',
+      'quorate tenant quota-defaults --clusters 5 --size xs=3,m=1 --other-sizes 0',
+    ],
+    options: LIMITS(),
+    asOperator: true,
+    run: () => loadQuotas().quotaDefaults,
   });
 }
 

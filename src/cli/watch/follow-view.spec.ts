@@ -46,7 +46,7 @@ test('--watch into a pipe prints all rows, then only rows that changed other tha
   lists([a, b], [a, b], [a, broken], [a]);
   expect(await terminal.run('provider', 'list', '--watch')).toBe(3);
   expect(terminal.stdout.replace(/ +\d+[smh]/g, '')).toBe(
-    'NAME   HEALTH    LAST HEARTBEAT   AGE\na      Healthy\nb      Healthy\nb      Offline\n',
+    'NAME   STATE     LAST HEARTBEAT   AGE\na      Healthy\nb      Healthy\nb      Offline\n',
   );
   expect(terminal.stderr).toMatch(/^provider\/b deleted\nError: The token is not valid/);
 });
@@ -76,7 +76,7 @@ test('on a terminal, the table is redrawn in place and cropped to the screen', a
   Object.assign(terminal, { stdoutIsTty: true, columns: 20, rows: 5 });
   await terminal.run('provider', 'list', '--watch');
   const [first = '', ...later] = terminal.stdout.split('\u001b[3A\u001b[J');
-  expect(first).toBe('NAME   HEALTH    LA…\na      Healthy   60…\nb      Healthy   60…\n');
+  expect(first).toBe('NAME   STATE     LA…\na      Healthy   60…\nb      Healthy   60…\n');
   expect(later.join('')).toContain('b      Offline   6');
   expect(later.at(-1)).toMatch(/b      Healthy   \d.…\n… 2 more lines\n$/);
 });

@@ -41,7 +41,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'move', c.move, 'isRestoring', c.restore IS NOT NULL, 'isRotating', c.ca_rotation IS NOT NULL,
     'providers', CASE WHEN m.state IN ('Waiting', 'Upgrading') THEN ${PROVIDERS} ELSE '{}' END,
     'isDown', coalesce(c.verdict ->> 'status' = 'unavailable', false),
-    'newestBackupId', c.backup #> '{newest,id}',
+    'newestBackupId', c.backup #> '{newest,id}', 'lastRestore', c.backup -> 'lastRestore',
     'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,
     'failsHealthCheck', coalesce(c.explain @> '{"refused": [{"reason": "HealthCheckNotPassed"}]}'
       AND c.health_checks @> '{"results": [{"state": "failed"}]}', false),

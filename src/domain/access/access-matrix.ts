@@ -49,6 +49,8 @@ export const ACCESS_MATRIX = [
 
   { resource: 'quota', verb: 'get', reach: { ...everyone, ...platformRoles } },
   { resource: 'quota', verb: 'write', reach: { 'platform-admin': 'any' } },
+  { resource: 'quota-defaults', verb: 'get', reach: operatorsOwn },
+  { resource: 'quota-defaults', verb: 'write', reach: { 'platform-admin': 'own' } },
 
   { resource: 'token', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
   // Platform admins create only admin tokens in another tenant: see admit-token.ts.

@@ -14,6 +14,12 @@ export interface AskedVersions {
   readonly kubernetesVersion?: string;
 }
 
+/** The period whose writes a restore has discarded, in ISO 8601. It begins with the backup. */
+export interface LostWrites {
+  readonly from: string;
+  readonly until: string;
+}
+
 export interface FleetMember {
   readonly clusterId: string;
   /** The cluster's name, as `TENANT/CLUSTER`. */
@@ -51,6 +57,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly isRestoring?: boolean;
   /** The newest verified backup. */
   readonly newestBackupId?: string | null;
+  /** Its latest restore that has ended. */
+  readonly lastRestore?: (LostWrites & { readonly endedAt: string }) | null;
   readonly isRotating?: boolean;
   /** The cluster got the target versions in another way than from this fleet upgrade. */
   readonly isStartedByTenant?: boolean;
@@ -84,6 +92,8 @@ export interface MemberChange {
   readonly state: MemberState;
   readonly message: string;
   readonly isTenantFailure?: boolean | undefined;
+  /** Set if a cluster of a lost site has been restored. */
+  readonly lostWrites?: LostWrites | undefined;
 }
 
 export type Outcome = Omit<MemberChange, 'clusterId'>;

@@ -22,6 +22,16 @@ export function whyChangeWaits(
   return !overridesWindow && isReconfiguring(cluster, now) ? ANOTHER_CHANGE : undefined;
 }
 
+export function whyMoveWaits(
+  overridesWindow: boolean,
+  cluster: MemberCluster,
+  now: Date,
+): string | undefined {
+  return cluster.held === undefined && cluster.state !== 'Ready'
+    ? `a drain moves only Ready clusters, and this one is ${cluster.state}`
+    : whyChangeWaits(overridesWindow, cluster, now);
+}
+
 /** A patch release also waits for the cluster's other upgrades. */
 export function whyPatchWaits(cluster: MemberCluster, now: Date): string | undefined {
   const isBusy = !cluster.isObserved || unfinishedUpgrades(cluster).some(({ reason }) => reason !== 'Locked');

@@ -373,7 +373,13 @@ describe('the rollout of a lost site', () => {
       'Upgrading',
       'restoring',
     ],
-    ['was restored at the new site', { ...down, move, providers: ['new'] }, HOUR, 'Done', ''],
+    [
+      'has moved to the new site',
+      { ...down, move, providers: ['new'] },
+      HOUR,
+      'Done',
+      'no restore was needed: it left the provider with all its data',
+    ],
   ])('starts nothing for a cluster that %s', (_title, cluster, ageMs, state, message) => {
     expect(plan(cluster, ageMs)).toMatchObject({ begin: [], changes: [{ state, message }] });
   });

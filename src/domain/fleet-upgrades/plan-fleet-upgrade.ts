@@ -5,6 +5,7 @@
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import { compareVersions } from '../version/parse-version';
+import { NO_RESTORE_NEEDED } from '../moves/evaluate-lost-member';
 import {
   countTenants,
   degraded,
@@ -75,7 +76,7 @@ const FAILED_TENANTS = 2;
 
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const rules = rulesOf(run.rollout);
-  const members = run.members.map((member): FleetMember => {
+  const members = run.members.map((member): FleetMember & Outcome => {
     const outcome = evaluateMember(run, rules, member, now);
     return {
       ...member,
@@ -89,11 +90,12 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
       const before = run.members[index];
       return state !== before?.state || message !== before.message;
     })
-    .map(({ clusterId, state, message, isTenantFailure }) => ({
+    .map(({ clusterId, state, message, isTenantFailure, lostWrites }) => ({
       clusterId,
       state,
       message,
       isTenantFailure,
+      lostWrites,
     }));
   const of = (state: MemberState): readonly FleetMember[] => members.filter((m) => m.state === state);
   const waiting = of('Waiting');
@@ -126,6 +128,8 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   const room = Math.max(0, Math.min(run.atOnce, limit - members.filter(hasEnded).length) - active.length);
   const isLastStage = limit === begun + waiting.length;
   const stalled = active.find((member) => run.isFrozen !== true && hasStalled(member, now));
+  // A lost site's clusters are all restored at once.
+  const stage = run.rollout.kind === 'lost-site' ? '' : `stage ${number} of ${run.stages.length + 1}: `;
   const notes = [
     ...(parked === 0 ? [] : [counted(parked, 'cluster is parked', 'clusters are parked')]),
     ...(until === undefined ? [] : [`the next stage starts at ${formatTime(until)}`]),
@@ -134,7 +138,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   return {
     ...stands,
     isStalled: stalled !== undefined,
-    message: [`stage ${number} of ${run.stages.length + 1}: ${progress}`, ...notes].join('; '),
+    message: [`${stage}${progress}`, ...notes].join('; '),
     begin: waiting
       .filter(
         ({ message, cluster }) =>
@@ -150,9 +154,10 @@ function describeProgress(
   { doneWord, countsSkipped }: RolloutRules,
   members: readonly FleetMember[],
 ): string {
-  const done = members.filter(({ state }) => state === 'Done').length;
+  const spared = members.filter(({ message }) => message === NO_RESTORE_NEEDED).length;
+  const done = members.filter(({ state }) => state === 'Done').length - spared;
   const total = members.filter(({ state }) => countsSkipped || state !== 'Skipped').length;
-  return `${done} of ${counted(total, 'cluster')} ${doneWord}`;
+  return `${done} of ${counted(total, 'cluster')} ${doneWord}${spared > 0 ? `, ${spared} needed no restore` : ''}`;
 }
 
 /** Counts the failures since the last resume. Those of tenants count once for each tenant, and never for one alone. */

@@ -146,7 +146,12 @@ test.each<[string, Situation, Expected<string>]>([
   [
     'is degraded',
     { cluster: DEGRADED },
-    { others: 'Waiting: it is Degraded', config: 'begins', lostSite: 'begins' },
+    {
+      others: 'Waiting: it is Degraded',
+      drain: 'Waiting: a drain moves only Ready clusters, and this one is Degraded',
+      config: 'begins',
+      lostSite: 'begins',
+    },
   ],
   [
     'has a spec that is not yet observed',
@@ -209,7 +214,15 @@ test.each<[string, Situation, Expected<string>]>([
       lostSite: 'Skipped: not restored: the rollout was paused, frozen or aborted',
     },
   ],
-  ['got there by itself', { progress: 'finished' }, { others: 'Done', config: 'begins' }],
+  [
+    'got there by itself',
+    { progress: 'finished' },
+    {
+      others: 'Done',
+      config: 'begins',
+      lostSite: 'Done: no restore was needed: it left the provider with all its data',
+    },
+  ],
   [
     'began by itself after it was found degraded',
     { progress: 'begun', member: { message: 'it is Degraded' } },
@@ -263,7 +276,7 @@ const UNHEALTHY = 'Failed: unhealthy since the upgrade: QuorumLost';
 
 test.each<[string, Situation, Expected<string>]>([
   ['is in progress', { progress: 'begun' }, IN_PROGRESS],
-  ['has finished', { progress: 'finished' }, { others: 'Done' }],
+  ['has finished', { progress: 'finished' }, { others: 'Done', lostSite: 'Done: restored' }],
   [
     'is paused',
     { progress: 'begun', cluster: { held: 'paused by ann' } },
@@ -387,7 +400,8 @@ test('the progress has the verb of each kind, and counts skipped clusters only f
     inFull({
       others: 'stage 1 of 1: 1 of 2 clusters upgraded',
       drain: 'stage 1 of 1: 1 of 2 clusters moved',
-      lostSite: 'stage 1 of 1: 1 of 3 clusters restored',
+      config: 'stage 1 of 1: 1 of 2 clusters reconfigured',
+      lostSite: '1 of 3 clusters restored',
     }),
   );
 });

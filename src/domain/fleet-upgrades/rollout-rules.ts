@@ -6,10 +6,11 @@ import {
   earliestStart,
   type UpgradeTiming,
 } from '../maintenance/upgrade-start';
-import { evaluateLostMember } from '../moves/evaluate-lost-member';
+import { evaluateLostMember, NO_RESTORE_NEEDED, NOT_RESTORED } from '../moves/evaluate-lost-member';
 import { evaluateMoveMember, isMoveParked } from '../moves/evaluate-move-member';
 import type { DomainError, ErrorKind } from '../shared/errors';
 import { DAY_MS } from '../shared/units';
+import { PLANNED_MAINTENANCE } from '../notifications/notification-table';
 import {
   evaluateConfigMember,
   isConfigParked,
@@ -18,8 +19,15 @@ import {
   whyConfigWaits,
 } from './evaluate-config-member';
 import { evaluateVersionMember, hasVersions } from './evaluate-version-member';
-import type { AskedVersions, FleetMember, MemberCheck, MemberCluster, Outcome } from './fleet-member';
-import { whyChangeWaits, whyPatchWaits } from './member-waits';
+import type {
+  AskedVersions,
+  FleetMember,
+  MemberCheck,
+  MemberCluster,
+  MemberState,
+  Outcome,
+} from './fleet-member';
+import { whyChangeWaits, whyMoveWaits, whyPatchWaits } from './member-waits';
 import { hasHadItsTurn, isUpgradeParked } from './park-member';
 import type { Rollout, RolloutKind } from './rollout';
 
@@ -60,6 +68,8 @@ export interface RolloutRules {
   readonly restsWhenIdle: boolean;
   /** Completes "2 of 5 clusters …". */
   readonly doneWord: string;
+  /** What people read in place of a cluster's state. */
+  readonly labelOf: (member: Pick<FleetMember, 'state' | 'message'>) => string;
   /** Whether that total includes skipped clusters. */
   readonly countsSkipped: boolean;
   /** Undefined if the rollout itself tells tenants nothing. */
@@ -84,6 +94,23 @@ const startUpgrade = (
 ): ClusterStart =>
   hasVersions(upgrade.versions, cluster) ? { type: 'override-window' } : { type: 'upgrade', ...upgrade };
 
+const labelled =
+  (labels: Partial<Record<MemberState, string>>): RolloutRules['labelOf'] =>
+  ({ state }) =>
+    labels[state] ?? state;
+
+/** Earlier releases stored no message for a cluster that was done, whether or not it had been restored. */
+function labelLostMember(member: Pick<FleetMember, 'state' | 'message'>): string {
+  if (member.message === NO_RESTORE_NEEDED) {
+    return 'No restore needed';
+  }
+  return labelled({
+    Upgrading: 'Restoring',
+    Done: member.message === '' ? 'Done' : 'Restored',
+    Skipped: member.message === '' || member.message.startsWith(NOT_RESTORED) ? 'Not restored' : 'Skipped',
+  })(member);
+}
+
 type RolloutOfKind = { readonly [K in RolloutKind]: Extract<Rollout, { kind: K }> };
 
 const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => RolloutRules } = {
@@ -98,6 +125,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     isBlamed: (cluster) => hasVersions(versions, cluster),
     restsWhenIdle: false,
     doneWord: 'upgraded',
+    labelOf: labelled({}),
     countsSkipped: false,
     notices: upgradeNotices(versions),
   }),
@@ -114,6 +142,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     isBlamed: (cluster, doneMs) => hasVersions(versions, cluster) && doneMs < BLAMED_FOR_MS,
     restsWhenIdle: true,
     doneWord: 'upgraded',
+    labelOf: labelled({}),
     countsSkipped: false,
     notices: upgradeNotices(versions),
   }),
@@ -129,7 +158,8 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     isParked: isConfigParked,
     isBlamed: (cluster, doneMs) => mayBlameConfig(cluster) && doneMs < BLAMED_FOR_MS,
     restsWhenIdle: true,
-    doneWord: 'upgraded',
+    doneWord: 'reconfigured',
+    labelOf: labelled({ Upgrading: 'Reconfiguring' }),
     countsSkipped: false,
     // Tenants do not see the platform's config.
     notices: undefined,
@@ -137,7 +167,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
 
   drain: ({ drain, overridesWindow }) => ({
     evaluate: (check) => evaluateMoveMember(drain, check),
-    whyWaits: (cluster, now) => whyChangeWaits(overridesWindow, cluster, now),
+    whyWaits: (cluster, now) => whyMoveWaits(overridesWindow, cluster, now),
     earliestStart: (timing, now) => (overridesWindow ? now : earliestStart(timing, now)),
     beginsEarly: () => false,
     start: () => ({ type: 'move', to: drain.to, overridesWindow }),
@@ -146,11 +176,12 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     isBlamed: () => true,
     restsWhenIdle: false,
     doneWord: 'moved',
+    labelOf: labelled({ Upgrading: 'Moving', Done: 'Moved' }),
     countsSkipped: false,
     // Tenants must not learn of providers, and the refusal of a move can name one.
     notices: {
       planned: (start, now) =>
-        `planned maintenance: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}`,
+        `${PLANNED_MAINTENANCE}: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}`,
       skipped: () => 'the planned maintenance does not take place',
     },
   }),
@@ -173,6 +204,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     isBlamed: () => false,
     restsWhenIdle: false,
     doneWord: 'restored',
+    labelOf: labelLostMember,
     // A skipped cluster may still be down.
     countsSkipped: true,
     notices: undefined,

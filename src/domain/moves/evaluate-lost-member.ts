@@ -1,23 +1,41 @@
 /** Evaluates a cluster's progress after its provider was declared lost. It is done when it has no machine left there. */
 import { MINUTE_MS } from '../shared/units';
 import type { MemberCheck, MemberCluster, Outcome } from '../fleet-upgrades/fleet-member';
+import { formatTime } from '../shared/format-time';
 import { describeLeftRunning } from './lost-site';
 import type { ProviderDrain } from './provider-drain';
 
 /** Long enough to confirm an outage. After it, the declaration must not restore a cluster at some later outage. */
-const CONSENT_MS = 15 * MINUTE_MS;
+export const CONSENT_MS = 15 * MINUTE_MS;
 
-const NOT_RESTORED = 'not restored';
+export const NOT_RESTORED = 'not restored';
+
+/** This text is compared with stored messages: do not reword it. */
+export const NO_RESTORE_NEEDED = 'no restore was needed: it left the provider with all its data';
 
 /** Undefined if the restore is to be tried, also after a refusal. */
-export function evaluateLostMember(
-  drain: ProviderDrain,
-  { state, message, cluster, isAborted, startedAt, now }: MemberCheck,
-): Outcome | undefined {
-  const progress = progressOf(drain, cluster);
-  if (progress !== undefined) {
-    return progress;
+export function evaluateLostMember(drain: ProviderDrain, check: MemberCheck): Outcome | undefined {
+  const outcome = progressOf(drain, check.cluster) ?? whyGiveUp(check);
+  const { lastRestore } = check.cluster;
+  if (outcome === undefined || outcome.state === 'Upgrading') {
+    return outcome;
   }
+  if (lastRestore === undefined || lastRestore === null || new Date(lastRestore.endedAt) < check.startedAt) {
+    // A worker of an earlier release records no restore, but the cluster was seen restoring.
+    const message = check.state === 'Upgrading' ? 'restored' : NO_RESTORE_NEEDED;
+    return outcome.state === 'Done' ? { ...outcome, message } : outcome;
+  }
+  const { from, until } = lastRestore;
+  const restored = `restored; writes from ${formatTime(new Date(from))} until ${formatTime(new Date(until))} are lost`;
+  const rest = outcome.message.replace(NOT_RESTORED, 'not restored again');
+  return {
+    ...outcome,
+    message: rest === '' ? restored : `${restored}; ${rest}`,
+    lostWrites: { from, until },
+  };
+}
+
+function whyGiveUp({ state, message, cluster, isAborted, startedAt, now }: MemberCheck): Outcome | undefined {
   if (typeof cluster.newestBackupId !== 'string') {
     return { state: 'Skipped', message: `${NOT_RESTORED}: the cluster has no verified backup` };
   }

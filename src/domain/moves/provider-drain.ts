@@ -36,3 +36,6 @@ export function admitLoss(source: ProviderUse, target: ProviderUse): void {
   admitControlPlanes({ ...source, isLost: false });
   admitDrain(source, target);
 }
+
+export const nothingToMove = (provider: string): DomainError =>
+  new DomainError('refused', 'FLEET_UPGRADE_EMPTY', `provider ${provider} has no control plane to move`);

@@ -1,6 +1,7 @@
 /** Which events become notifications. Every other event notifies nobody. */
 import type { NotificationType } from './notification';
 import { VERDICT_EVENTS, WORKER_EVENTS } from '../planner/status/verdict/record-verdict';
+import { PROVIDER_EVENTS } from '../providers/provider-alerts';
 
 /** A support session is no cluster event, so its outbox entry is given this reason. */
 export const SUPPORT_SESSION_OPENED = 'SupportSessionOpened';
@@ -10,6 +11,8 @@ export const CLUSTER_EXPORTED = 'ClusterExported';
 
 export interface NotificationRow {
   readonly reason: string;
+  /** What the event's message must start with. The first row that matches applies. */
+  readonly prefix?: string;
   /** What the event must be about. */
   readonly subject: 'cluster' | 'tenant' | 'platform';
   readonly type: NotificationType;
@@ -18,6 +21,26 @@ export interface NotificationRow {
 }
 
 const HALTED = { subject: 'cluster', type: 'upgrade.halted', summary: 'has halted its upgrade' } as const;
+
+/** How the events of each kind of rollout begin, which `describe_rollout` in the database decides. */
+const ROLLOUTS = [
+  { prefix: 'drain ', name: "A provider's drain" },
+  { prefix: 'recovery ', name: 'The recovery of a lost site' },
+  { prefix: 'config rollout ', name: 'A config rollout' },
+  { prefix: '', name: 'A fleet upgrade' },
+];
+
+const ofRollouts = (reason: string, type: NotificationType, outcome: string): NotificationRow[] =>
+  ROLLOUTS.map(({ prefix, name }) => ({
+    reason,
+    prefix,
+    subject: 'platform',
+    type,
+    summary: `${name} ${outcome}`,
+  }));
+
+/** Starts the message of an `UpgradePlanned` event that announces a move. */
+export const PLANNED_MAINTENANCE = 'planned maintenance';
 
 // prettier-ignore
 export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
@@ -32,6 +55,7 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: WORKER_EVENTS.lost, subject: 'cluster', type: 'workers.lost', summary: 'has lost workers' },
   { reason: WORKER_EVENTS.recovered, subject: 'cluster', type: 'workers.recovered', summary: 'has its workers again' },
   { reason: 'BackupMissed', subject: 'cluster', type: 'backup.overdue', summary: 'is overdue for a backup' },
+  { reason: 'UpgradePlanned', prefix: PLANNED_MAINTENANCE, subject: 'cluster', type: 'upgrade.planned', summary: 'has maintenance planned' },
   { reason: 'UpgradePlanned', subject: 'cluster', type: 'upgrade.planned', summary: 'has an upgrade planned' },
   { reason: 'TalosUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Talos upgrade' },
   { reason: 'KubernetesUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Kubernetes upgrade' },
@@ -44,7 +68,11 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'VersionSupportEnding', subject: 'cluster', type: 'version.support_ending', summary: 'runs a version whose support is ending' },
   { reason: 'MaintenanceWindowOverridden', subject: 'cluster', type: 'maintenance_window.overridden', summary: 'had its maintenance window overridden' },
   { reason: SUPPORT_SESSION_OPENED, subject: 'tenant', type: 'support_session.opened', summary: 'has a new support session' },
-  { reason: 'FleetUpgradeSucceeded', subject: 'platform', type: 'fleet_upgrade.finished', summary: 'A fleet upgrade finished' },
-  { reason: 'FleetUpgradeHalted', subject: 'platform', type: 'fleet_upgrade.halted', summary: 'A fleet upgrade halted' },
-  { reason: 'FleetUpgradeStalled', subject: 'platform', type: 'fleet_upgrade.stalled', summary: 'A fleet upgrade makes no progress' },
+  ...ofRollouts('FleetUpgradeSucceeded', 'fleet_upgrade.finished', 'finished'),
+  ...ofRollouts('FleetUpgradeHalted', 'fleet_upgrade.halted', 'halted'),
+  ...ofRollouts('FleetUpgradeStalled', 'fleet_upgrade.stalled', 'makes no progress'),
+  { reason: PROVIDER_EVENTS.offline, subject: 'platform', type: 'provider.offline', summary: 'A provider is offline' },
+  { reason: PROVIDER_EVENTS.lacksCapacity, subject: 'platform', type: 'provider.lacks_capacity', summary: 'A provider lacks capacity' },
+  { reason: PROVIDER_EVENTS.online, subject: 'platform', type: 'provider.recovered', summary: 'A provider is online again' },
+  { reason: PROVIDER_EVENTS.hasCapacity, subject: 'platform', type: 'provider.recovered', summary: 'A provider has enough capacity again' },
 ];

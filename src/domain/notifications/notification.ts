@@ -24,6 +24,9 @@ export const PLATFORM_NOTIFICATION_TYPES = [
   'fleet_upgrade.finished',
   'fleet_upgrade.halted',
   'fleet_upgrade.stalled',
+  'provider.offline',
+  'provider.lacks_capacity',
+  'provider.recovered',
 ] as const;
 
 /** The types that a webhook can subscribe to. */

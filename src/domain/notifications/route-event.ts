@@ -33,7 +33,8 @@ const MAX_DETAIL = 500;
 
 export function routeEvent(event: PublishedEvent, subscribers: readonly Subscriber[]): RoutedNotification[] {
   const row = NOTIFICATION_TABLE.find(
-    ({ reason, subject }) => reason === event.reason && subject === subjectOf(event),
+    ({ reason, subject, prefix = '' }) =>
+      reason === event.reason && subject === subjectOf(event) && event.message.startsWith(prefix),
   );
   if (row === undefined) {
     return [];

@@ -11,6 +11,7 @@ const LABELS = new Map(
     HeldBack: 'Blocked',
     LookAtAffiliates: 'List discovery affiliates',
     MarkStrays: 'Mark orphaned etcd members',
+    NeverSeen: 'No heartbeat yet',
     NoAnswer: 'Machine unreachable',
     NotHeld: 'Upgrades are not paused',
     NotSeenYet: 'Not probed yet',

@@ -7,13 +7,15 @@ export interface Starter {
   readonly provider: string;
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
+  readonly metricsServer?: boolean;
   readonly pool?: (Pool & { readonly size: number }) | undefined;
 }
 
 /** A JSON string is a YAML string, so no value can add a field. */
 const quote = (text: string): string => JSON.stringify(text);
 
-export function starterTemplate({ name, size, provider, pool, ...versions }: Starter): string {
+export function starterTemplate({ name, size, provider, pool, metricsServer, ...versions }: Starter): string {
+  const features = metricsServer === true ? 'features:\n  metricsServer: true\n' : '';
   const version = (text: string): string => quote(`v${text.replace(/^v/, '')}`);
   const cluster = `kind: Cluster
 name: ${quote(name)}
@@ -21,7 +23,7 @@ kubernetes:
   version: ${version(versions.kubernetesVersion)}
 talos:
   version: ${version(versions.talosVersion)}
----
+${features}---
 kind: ControlPlane
 managed:
   enabled: true

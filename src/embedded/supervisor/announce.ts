@@ -37,8 +37,8 @@ function linkHint(quorate: string, { machineNetwork }: Network): string {
 /** Only the operator may offer VMs that share a network, so real machines need one more step. */
 const createHint = (quorate: string, { machineNetwork }: Network): string =>
   machineNetwork === undefined
-    ? `${quorate} cluster create demo-xs --workers 2 --wait`
-    : `${quorate} offered-class create small --provider workers --accept-shared-network   # see docs/how-to/libvirt.md\n  ${quorate} cluster create demo-xs --workers 1 --wait`;
+    ? `${quorate} cluster create demo-xs --recommended --wait`
+    : `${quorate} offered-class create small --provider workers --accept-shared-network   # see docs/how-to/libvirt.md\n  ${quorate} cluster create demo-xs --recommended --workers 1 --wait`;
 
 /** Writes quickstart.json for the CLI and prints the next steps. Real machines have no `binaries`. */
 export async function announce(

@@ -37,6 +37,7 @@ import {
   readWords,
 } from './read-fields';
 import type { JoinConfiguration } from '../../domain/link/join-configuration';
+import { readCapacity } from './read-capacity';
 
 const MAX_WAIT_SECONDS = 50;
 const MAX_WORK = 100;
@@ -136,18 +137,22 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       const pem = readGivenLines('certificate_request_pem', q.certificateRequestPem, MAX_PEM);
       return { ...(await registration.renewCertificate(agent, pem)), caPem: await caPem() };
     }),
-    heartbeat: known('Heartbeat', async (q, agent) => {
+    heartbeat: known('Heartbeat', async (q, caller) => {
+      const { providerId, ofPlatform } = caller.agent;
+      const { capacity, capacityWarning } = readCapacity(q.capacity, providerId, new Date());
       await registration.heartbeat(
-        { ...agent, supportsPower: q.supportsPower },
+        { ...caller, supportsPower: q.supportsPower },
         readText('software_version', q.softwareVersion, 100),
         {
           ...judgeIsolationClaim(q, readWords(q.problem ?? '', MAX_MESSAGE) || null),
           lacksInventory: q.lacksInventory === true,
           // It becomes part of a shell command.
           providerType: /^[a-z\d-]{1,40}$/.exec(q.providerType ?? '')?.[0] ?? null,
+          // A tenant's agent could otherwise distort the figures of a host that it claims to share.
+          capacity: ofPlatform ? capacity : undefined,
         },
       );
-      return { serverTime: new Date(), nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS };
+      return { serverTime: new Date(), nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS, capacityWarning };
     }),
     pollMachineRequests: known('PollMachineRequests', async (q, agent, call) => {
       const caller = { ...agent, supportsPower: q.supportsPower, supportsRejoin: q.supportsRejoin };

@@ -33,7 +33,7 @@ const fault = (path: string, reason: string, remedy: string): Violation => ({
   remedy,
 });
 
-function refuse(path: string, reason: string, remedy: string): never {
+export function refuse(path: string, reason: string, remedy: string): never {
   throw new DomainError('invalid', 'REQUEST_INVALID', 'the request is not valid', {
     violations: [fault(path, reason, remedy)],
   });

@@ -28,6 +28,7 @@ export class JobIntervals {
   standbys = 10_000;
   auditDelivery = 15_000;
   auditCleanup = 60_000;
+  providerAlerts = 15_000;
   notifications = 2_000;
   notificationCleanup = 60_000;
   /** How often each worker checks that the schedulers still exist. */

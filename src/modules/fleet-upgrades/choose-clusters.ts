@@ -4,7 +4,7 @@ import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { hasVersions } from '../../domain/fleet-upgrades/evaluate-version-member';
 import { isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import type { VersionsRollout } from '../../domain/fleet-upgrades/rollout';
-import { admitDrain, type ProviderDrain } from '../../domain/moves/provider-drain';
+import { admitDrain, nothingToMove, type ProviderDrain } from '../../domain/moves/provider-drain';
 import { DomainError } from '../../domain/shared/errors';
 import { PlacementRepository } from '../providers/placement.repository';
 import { PlanUpgrade } from '../upgrades/plan-upgrade.query';
@@ -47,11 +47,7 @@ export class ClusterChoice {
     admitDrain(source, target);
     const chosen = await this.repository.placedAt(source.id);
     if (chosen.length === 0) {
-      throw new DomainError(
-        'refused',
-        'FLEET_UPGRADE_EMPTY',
-        `provider ${from} has no control plane to move`,
-      );
+      throw nothingToMove(from);
     }
     return chosen;
   }

@@ -33,7 +33,7 @@ export interface ClaimedFleetUpgrade extends FleetUpgradeView {
   readonly unannounced: readonly string[];
 }
 
-interface ClusterRow extends Omit<MemberCluster, 'held'> {
+export interface MemberClusterRow extends Omit<MemberCluster, 'held'> {
   readonly pause: unknown;
   readonly upgradeHold: unknown;
   readonly isRecovering: boolean;
@@ -43,11 +43,16 @@ interface MemberRow extends Omit<FleetMember, 'cluster' | 'endedAt' | 'progresse
   readonly progressedAt: Date | null;
   readonly endedAt: Date | null;
   readonly announced: boolean;
-  readonly cluster: ClusterRow | null;
+  readonly cluster: MemberClusterRow | null;
 }
 
 /** A fleet upgrade treats a cluster that is on hold after a platform restore as paused. */
-function memberCluster({ pause, upgradeHold, isRecovering, ...cluster }: ClusterRow): MemberCluster {
+export function memberCluster({
+  pause,
+  upgradeHold,
+  isRecovering,
+  ...cluster
+}: MemberClusterRow): MemberCluster {
   const holds = [
     ...(pause === null ? [] : [{ kind: 'paused', ...holdFrom(pause) } as const]),
     ...(upgradeHold === null ? [] : [upgradeHoldFrom(upgradeHold)]),
@@ -172,11 +177,11 @@ export class FleetUpgradeRunRepository {
       this.prisma.$executeRaw`
         UPDATE fleet_upgrade_clusters m
         SET state = given.state, message = given.message, progressed_at = ${now},
-            tenant_failure = given."isTenantFailure",
+            tenant_failure = given."isTenantFailure", lost_writes = given."lostWrites",
             ended_at = CASE WHEN given.state = m.state THEN m.ended_at
                             WHEN given.state IN ('Done', 'Failed', 'Skipped') THEN ${now}::timestamptz END
         FROM jsonb_to_recordset(${JSON.stringify(changes)}::jsonb)
-          AS given ("clusterId" uuid, state text, message text, "isTenantFailure" boolean)
+          AS given ("clusterId" uuid, state text, message text, "isTenantFailure" boolean, "lostWrites" jsonb)
         WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = given."clusterId"`,
       ...(rollout.kind === 'config'
         ? [this.prisma.$executeRaw(moveClusters(id, rollout.platformConfigId, now))]

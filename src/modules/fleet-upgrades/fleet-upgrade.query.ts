@@ -6,12 +6,14 @@ import { counted } from '../../domain/shared/counted';
 import { firstFew } from '../../domain/shared/first-few';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { ClusterChoice } from './choose-clusters';
 import {
   FleetUpgradeRepository,
   type FleetUpgradeClusterRow,
   type FleetUpgradeRequest,
   type FleetUpgradeRow,
+  type RolloutGroup,
 } from './fleet-upgrade.repository';
 
 export class PreviewFleetUpgrade extends Query<Consequence[]> {
@@ -67,6 +69,7 @@ export class ListFleetUpgrades extends Query<Page<FleetUpgradeRow>> {
   constructor(
     readonly tenantId: string,
     readonly page: PageRequest,
+    readonly of: RolloutGroup | undefined,
   ) {
     super();
   }
@@ -79,12 +82,16 @@ export class ListFleetUpgradesHandler implements IQueryHandler<ListFleetUpgrades
     private readonly upgrades: FleetUpgradeRepository,
   ) {}
 
-  execute({ tenantId, page }: ListFleetUpgrades): Promise<Page<FleetUpgradeRow>> {
-    return this.work.run(tenantId, (tx) => this.upgrades.list(tx, page));
+  execute({ tenantId, page, of }: ListFleetUpgrades): Promise<Page<FleetUpgradeRow>> {
+    return this.work.run(tenantId, (tx) => this.upgrades.list(tx, page, of));
   }
 }
 
-export class ListFleetUpgradeClusters extends Query<Page<FleetUpgradeClusterRow>> {
+export interface LabelledCluster extends FleetUpgradeClusterRow {
+  readonly label: string;
+}
+
+export class ListFleetUpgradeClusters extends Query<Page<LabelledCluster>> {
   constructor(
     readonly tenantId: string,
     readonly id: string,
@@ -102,10 +109,11 @@ export class ListFleetUpgradeClustersHandler implements IQueryHandler<ListFleetU
     private readonly upgrades: FleetUpgradeRepository,
   ) {}
 
-  execute({ tenantId, id, page, state }: ListFleetUpgradeClusters): Promise<Page<FleetUpgradeClusterRow>> {
+  execute({ tenantId, id, page, state }: ListFleetUpgradeClusters): Promise<Page<LabelledCluster>> {
     return this.work.run(tenantId, async (tx) => {
-      await this.upgrades.get(tx, id);
-      return this.upgrades.clusters(tx, id, page, state);
+      const { labelOf } = rulesOf((await this.upgrades.get(tx, id)).rollout);
+      const found = await this.upgrades.clusters(tx, id, page, state);
+      return { ...found, items: found.items.map((row) => ({ ...row, label: labelOf(row) })) };
     });
   }
 }

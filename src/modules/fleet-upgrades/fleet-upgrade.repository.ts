@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { countTenants, type MemberState } from '../../domain/fleet-upgrades/fleet-member';
+import { countTenants, type LostWrites, type MemberState } from '../../domain/fleet-upgrades/fleet-member';
 import type { FleetUpgradeState } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import {
   describeConflict,
@@ -9,7 +9,7 @@ import {
   type VersionsRollout,
 } from '../../domain/fleet-upgrades/rollout';
 import { DomainError } from '../../domain/shared/errors';
-import type { FleetUpgrade } from '../../generated/prisma/client';
+import { Prisma, type FleetUpgrade } from '../../generated/prisma/client';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
 import { rolloutColumns, rolloutFrom } from '../../database/statements/rollout-row';
@@ -55,7 +55,11 @@ export interface FleetUpgradeClusterRow {
   readonly state: MemberState;
   readonly message: string;
   readonly endedAt: Date | null;
+  readonly lostWrites: LostWrites | null;
 }
+
+/** `providers` stands for drains and lost sites, and `upgrades` for all other kinds. */
+export type RolloutGroup = 'upgrades' | 'providers';
 
 export interface NewMember {
   readonly clusterId: string;
@@ -65,8 +69,12 @@ export interface NewMember {
 @Injectable()
 export class FleetUpgradeRepository {
   /** Lists fleet upgrades, newest first. */
-  async list(tx: TenantTx, { size, after }: PageRequest): Promise<Page<FleetUpgradeRow>> {
+  async list(tx: TenantTx, { size, after }: PageRequest, of?: RolloutGroup): Promise<Page<FleetUpgradeRow>> {
     const rows = await clientOf(tx).fleetUpgrade.findMany({
+      where:
+        of === undefined
+          ? {}
+          : { drain: of === 'providers' ? { not: Prisma.AnyNull } : { equals: Prisma.AnyNull } },
       orderBy: [{ startedAt: 'desc' }, { id: 'desc' }],
       take: size + 1,
       ...(after?.[0] === undefined ? {} : { cursor: { id: after[0] }, skip: 1 }),
@@ -92,7 +100,7 @@ export class FleetUpgradeRepository {
     state: MemberState | undefined,
   ): Promise<Page<FleetUpgradeClusterRow>> {
     const rows = await clientOf(tx).fleetUpgradeCluster.findMany({
-      select: { position: true, name: true, state: true, message: true, endedAt: true },
+      select: { position: true, name: true, state: true, message: true, endedAt: true, lostWrites: true },
       where: {
         fleetUpgradeId,
         ...(state && { state }),
@@ -104,7 +112,7 @@ export class FleetUpgradeRepository {
     const page = cutPage(rows, size, ({ position }) => [String(position)]);
     return {
       ...page,
-      items: page.items.map(({ position: _, ...row }) => row as FleetUpgradeClusterRow),
+      items: page.items.map(({ position: _, ...row }) => row as unknown as FleetUpgradeClusterRow),
     };
   }
 

@@ -31,8 +31,8 @@ export class FleetUpgradesController {
 
   @Route(listFleetUpgrades)
   async list(@Checked() call: Call<typeof listFleetUpgrades>): Promise<ResponseOf<typeof listFleetUpgrades>> {
-    const scope = ['fleet-upgrades'];
-    const query = new ListFleetUpgrades(call.tenant.id, this.pages.read(scope, call.query));
+    const scope = ['fleet-upgrades', call.query.of];
+    const query = new ListFleetUpgrades(call.tenant.id, this.pages.read(scope, call.query), call.query.of);
     const page = await this.queries.execute(query);
     return this.pages.write(scope, { ...page, items: page.items.map(presentFleetUpgrade) });
   }

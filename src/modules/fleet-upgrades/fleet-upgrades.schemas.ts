@@ -6,13 +6,11 @@ import { ROLLOUT_KINDS, storedRollout } from '../../domain/fleet-upgrades/rollou
 import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
+import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { DryRun, DryRunView } from '../clusters/dry-run.schemas';
-import type {
-  FleetUpgradeClusterRow,
-  FleetUpgradeRow,
-  FleetUpgradeRequest,
-} from './fleet-upgrade.repository';
+import type { FleetUpgradeRequest, FleetUpgradeRow } from './fleet-upgrade.repository';
 import { VersionText } from '../releases/version-text';
+import type { LabelledCluster } from './fleet-upgrade.query';
 
 const tag = 'Platform';
 const Version = z
@@ -116,7 +114,7 @@ export const FleetUpgradeModel = z
     message: z.string(),
     startedAt: Time,
     endedAt: Time.nullable(),
-    clusters: z.array(z.strictObject({ state: z.enum(MEMBER_STATES), count: Count })),
+    clusters: z.array(z.strictObject({ state: z.enum(MEMBER_STATES), label: z.string(), count: Count })),
   })
   .meta({ id: 'FleetUpgrade' });
 
@@ -134,7 +132,7 @@ export function presentFleetUpgrade(upgrade: FleetUpgradeRow): z.output<typeof F
     endedAt: optionalTimeOf(endedAt),
     clusters: MEMBER_STATES.flatMap((state) => {
       const count = clusters[state] ?? 0;
-      return count === 0 ? [] : [{ state, count }];
+      return count === 0 ? [] : [{ state, label: rulesOf(rollout).labelOf({ state, message: '' }), count }];
     }),
   };
 }
@@ -147,7 +145,12 @@ export const FleetUpgradeClusterModel = z
       .describe(
         'Skipped: the upgrade was rejected, the cluster was deleted, or its tenant requested other versions.',
       ),
+    label: z.string().describe("Its state in the words of the rollout's kind, such as Moving or Restored."),
     message: z.string(),
+    lostWrites: z
+      .strictObject({ from: Time, until: Time })
+      .nullable()
+      .describe("Set if a lost site's cluster was restored: the period from its backup until the restore."),
     endedAt: Time.nullable(),
   })
   .meta({ id: 'FleetUpgradeCluster' });
@@ -155,7 +158,7 @@ export const FleetUpgradeClusterModel = z
 export const presentFleetUpgradeCluster = ({
   endedAt,
   ...row
-}: FleetUpgradeClusterRow): z.output<typeof FleetUpgradeClusterModel> => ({
+}: LabelledCluster): z.output<typeof FleetUpgradeClusterModel> => ({
   ...row,
   endedAt: optionalTimeOf(endedAt),
 });
@@ -170,7 +173,13 @@ export const listFleetUpgrades = declareRoute({
   tag,
   summary: 'Lists fleet upgrades, newest first',
   access: read,
-  query: z.strictObject(PageQuery),
+  query: z.strictObject({
+    ...PageQuery,
+    of: z
+      .enum(['upgrades', 'providers'])
+      .optional()
+      .describe('providers: only drains and lost sites. upgrades: only the other kinds.'),
+  }),
   status: 200,
   response: pageOf(FleetUpgradeModel),
 });

@@ -69,6 +69,15 @@ export interface FleetCluster {
   /** When each of the cluster's attention signals, such as `stuck`, began. */
   readonly signals: Readonly<Partial<Record<FleetSignal, string>>>;
   readonly createdAt: Date;
+  /** Its machines on the platform's providers. */
+  readonly placements: readonly ClusterPlacement[];
+}
+
+export interface ClusterPlacement {
+  readonly provider: string;
+  readonly failureDomain: string | null;
+  readonly role: 'control-plane' | 'worker';
+  readonly machines: number;
 }
 
 const ORDERS = ['name', 'waitsSince', 'passedAt', 'createdAt'] as const;
@@ -86,6 +95,9 @@ export interface FleetFilter {
   readonly needsAttention?: 'true' | undefined;
   readonly talosVersion?: string | undefined;
   readonly kubernetesVersion?: string | undefined;
+  /** The name of a platform provider. */
+  readonly provider?: string | undefined;
+  readonly failureDomain?: string | undefined;
 }
 
 export interface FleetOperation {
@@ -164,6 +176,13 @@ const FLEET = Prisma.sql`
   ) bad
   CROSS JOIN LATERAL (SELECT ${failing('@.type == "Ready"')} AS unready) ready`;
 
+/** Selects each machine that a cluster has, or is about to get, on a platform provider. */
+const PLACED_MACHINES = Prisma.sql`
+  SELECT r.cluster_id, p.name AS provider, m.failure_domain AS "failureDomain",
+         CASE WHEN r.offered_class IS NULL THEN 'control-plane' ELSE 'worker' END AS role
+  FROM machine_requests r JOIN providers p ON p.id = r.provider_id AND p.hidden LEFT JOIN machines m ON m.request_id = r.id
+  WHERE r.phase <> 'Deprovisioned' AND r.abandoned_at IS NULL`;
+
 const NEEDS_ATTENTION = Prisma.sql`(
   (state <> 'Deleting' AND verdict ->> 'alarm' IS NOT NULL) OR (state = 'Degraded' AND verdict ->> 'planned' IS NULL)
   OR signals - '{unpublished,due,in-pass}'::text[] <> '{}')`;
@@ -214,7 +233,11 @@ export class FleetRepository {
     const isDown = input.order.startsWith('-');
     const key = KEYS[input.order.replace('-', '')] ?? Prisma.sql`"createdAt"`;
     const rows = await this.prisma.$queryRaw<Keyed<FleetCluster>[]>`
-      SELECT *, (${key})::text AS key FROM (${FLEET}) fleet
+      SELECT *, (${key})::text AS key,
+        (SELECT coalesce(jsonb_agg(placement), '[]') FROM (
+          SELECT provider, "failureDomain", role, count(*) AS machines FROM (${PLACED_MACHINES}) placed
+          WHERE cluster_id = fleet.id GROUP BY 1, 2, 3 ORDER BY 3, 1, 2) placement) AS placements
+      FROM (${FLEET}) fleet
       WHERE ${wanted(input)} AND ${beyond(key, isDown, after)}
       ORDER BY ${key} ${direction(isDown)}, id ${direction(isDown)} LIMIT ${size + 1}`;
     return cutPage(rows, size, (row) => [row.key, row.id]);
@@ -275,11 +298,20 @@ function beyond(
     : Prisma.sql`(${key}, ${id}) ${isDown ? Prisma.sql`<` : Prisma.sql`>`} (${last}, ${lastId}::uuid)`;
 }
 
+function placedAt({ provider, failureDomain }: FleetFilter): Prisma.Sql {
+  return provider === undefined && failureDomain === undefined
+    ? Prisma.sql`true`
+    : Prisma.sql`id IN (
+        SELECT cluster_id FROM (${PLACED_MACHINES}) placed
+        WHERE (${provider ?? null}::text IS NULL OR provider = ${provider ?? null})
+          AND (${failureDomain ?? null}::text IS NULL OR "failureDomain" = ${failureDomain ?? null}))`;
+}
+
 function wanted(input: FleetFilter): Prisma.Sql {
   const { search, states, verdicts, waitsFor, signal, talosVersion, kubernetesVersion } = input;
   return Prisma.join(
     [
-      Prisma.sql`true`,
+      placedAt(input),
       ...(search === undefined
         ? []
         : [Prisma.sql`position(lower(${search}) IN lower(tenant || '/' || name)) > 0`]),

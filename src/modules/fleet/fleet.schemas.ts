@@ -85,6 +85,16 @@ export const FleetClusterView = z
     message: z.string(),
     passedAt: Time.nullable().describe('Time of the last reconcile.'),
     signals: z.array(Signal),
+    placements: z
+      .array(
+        z.strictObject({
+          provider: z.string(),
+          failureDomain: z.string().nullable(),
+          role: z.enum(['control-plane', 'worker']),
+          machines: Count,
+        }),
+      )
+      .describe("Its machines on the platform's providers."),
     createdAt: Time,
   })
   .meta({ id: 'FleetCluster' });
@@ -104,6 +114,7 @@ export const presentFleetCluster = (row: FleetCluster): z.output<typeof FleetClu
   message: row.message,
   passedAt: optionalTimeOf(row.passedAt),
   signals: FLEET_SIGNALS.filter((signal) => row.signals[signal] !== undefined),
+  placements: [...row.placements],
   createdAt: timeOf(row.createdAt),
 });
 
@@ -187,6 +198,16 @@ export const listFleetClusters = declareRoute({
       ),
     talosVersion: z.string().max(128).optional(),
     kubernetesVersion: z.string().max(128).optional(),
+    provider: z
+      .string()
+      .max(63)
+      .optional()
+      .describe('Only clusters with a machine on this platform provider.'),
+    failureDomain: z
+      .string()
+      .max(63)
+      .optional()
+      .describe('Only clusters with such a machine in this failure domain.'),
   }),
   status: 200,
   response: pageOf(FleetClusterView),

@@ -15,6 +15,8 @@ import {
   toDrainRequest,
   withdrawProviderLoss,
 } from './moves.schemas';
+import { PreviewProviderAction } from './provider-preview.query';
+import { previewProviderAction, type ProviderPreview } from './provider-preview.schemas';
 
 @Controller()
 export class MovesController {
@@ -33,6 +35,11 @@ export class MovesController {
       request,
     );
     return presentDryRun(await this.commands.execute(command));
+  }
+
+  @Route(previewProviderAction)
+  preview(@Checked() call: Call<typeof previewProviderAction>): Promise<ProviderPreview> {
+    return this.queries.execute(new PreviewProviderAction(call.tenant.id, call.params.name, call.query));
   }
 
   @Route(drainProvider)

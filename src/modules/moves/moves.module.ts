@@ -4,10 +4,14 @@ import { FleetUpgradeRunRepository } from '../fleet-upgrades/fleet-upgrade-run.r
 import { FleetUpgradeRepository } from '../fleet-upgrades/fleet-upgrade.repository';
 import { MachineNetworkRepository } from '../providers/machine-network.repository';
 import { PlacementRepository } from '../providers/placement.repository';
+import { CapacityRepository } from '../capacity/capacity.repository';
+import { SizeRepository } from '../sizes/size.repository';
 import { DeclareProviderLostHandler, WithdrawProviderLossHandler } from './lost-site.command';
 import { MoveTargets } from './move-targets';
 import { MoveControlPlaneHandler } from './move.command';
 import { MovesController } from './moves.controller';
+import { PlacedClusterRepository } from './placed-cluster.repository';
+import { PreviewProviderActionHandler } from './provider-preview.query';
 
 /** Moves control planes between providers: one at a time, by a drain, or by restores from a lost site. */
 @Module({
@@ -18,6 +22,10 @@ import { MovesController } from './moves.controller';
     FleetUpgradeRunRepository,
     MachineNetworkRepository,
     PlacementRepository,
+    PlacedClusterRepository,
+    CapacityRepository,
+    SizeRepository,
+    PreviewProviderActionHandler,
     MoveTargets,
     MoveControlPlaneHandler,
     DeclareProviderLostHandler,

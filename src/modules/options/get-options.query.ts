@@ -6,9 +6,11 @@ import { compareVersions } from '../../domain/version/parse-version';
 import type { VersionPolicy } from '../../domain/version/version-policy';
 import { Config } from '../../platform/config/config';
 import type { ResponseOf } from '../../platform/http/route';
+import { limitOfSize, type SizeTerms } from '../../domain/quota/size-quotas';
 import { VersionRules } from '../releases/version-rules';
 import { SizeRepository } from '../sizes/size.repository';
 import { ManagedCatalogue } from '../templates/managed-catalogue.repository';
+import { SizeQuotaRepository } from '../quota/size-quota.repository';
 import type { getOptions } from './options.schemas';
 
 type Options = ResponseOf<typeof getOptions>;
@@ -26,10 +28,13 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
     private readonly catalogue: ManagedCatalogue,
     private readonly sizes: SizeRepository,
     private readonly rules: VersionRules,
+    private readonly quotas: SizeQuotaRepository,
   ) {}
 
   async execute({ tenantId }: GetOptions): Promise<Options> {
     const { MANAGED_CONTROL_PLANES: isOffered, AUTOSCALING_NOTICE: autoscalingNotice } = this.config.values;
+    const { METRICS_SERVER_NOTICE: metricsServerNotice } = this.config.values;
+    const terms = await this.quotas.terms(tenantId);
     const own = await this.rules.contextFor({ tenantId, managed: false });
     const managed = isOffered ? listOffers(undefined, { ...own, managed: true }) : [];
     return {
@@ -37,9 +42,10 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
       machineJoining: this.config.values.LINK_URL !== undefined,
       tenantProviders: this.config.values.TENANT_PROVIDERS,
       ...(autoscalingNotice !== undefined && { autoscalingNotice }),
+      ...(metricsServerNotice !== undefined && { metricsServerNotice }),
       providers: isOffered ? [...(await this.catalogue.aliases())] : [],
       sizes: await Promise.all(
-        offeredTiers(await this.sizes.list()).map((tier) => this.sizeOf(tenantId, tier)),
+        offeredTiers(await this.sizes.list()).map((tier) => this.sizeOf(tenantId, tier, terms)),
       ),
       talosVersions: versionsOf(listOffers(undefined, own), managed),
       defaultVersions: chooseStarterVersions({}, { ...own, managed: isOffered }),
@@ -50,12 +56,14 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
   private async sizeOf(
     tenantId: string,
     { name, machines, shape, etcdQuotaBytes, description }: SizeTier,
+    terms: SizeTerms,
   ): Promise<Options['sizes'][number]> {
     const offers = this.config.values.MANAGED_CONTROL_PLANES
       ? listOffers(undefined, await this.rules.contextFor({ tenantId, tier: name, managed: true }))
       : [];
     const talosVersions = offers.map(({ version }) => version).reverse();
-    return { name, machines, ...shape, etcdQuotaBytes, description, talosVersions };
+    const { limit: quota } = limitOfSize(terms, name);
+    return { name, machines, ...shape, etcdQuotaBytes, description, talosVersions, quota };
   }
 }
 

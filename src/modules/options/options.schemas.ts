@@ -12,6 +12,7 @@ const Size = z.strictObject({
   talosVersions: z
     .array(z.string())
     .describe('Versions available for a new managed control plane of this size.'),
+  quota: z.int().min(0).nullable().describe('How many of them the tenant may have; null is no limit.'),
 });
 
 const Range = z.strictObject({ min: z.string(), max: z.string() });
@@ -30,6 +31,10 @@ export const getOptions = declareRoute({
       machineJoining: z.boolean().describe('Tenants can join their own machines with a token.'),
       tenantProviders: z.boolean().describe('Tenants can create providers.'),
       autoscalingNotice: z.string().optional().describe('What to tell a user who turns on autoscaling.'),
+      metricsServerNotice: z
+        .string()
+        .optional()
+        .describe('What to tell a user who turns on metrics-server. If set, no default turns it on.'),
       providers: z.array(z.string()).describe('Aliases for ControlPlane.managed.provider.'),
       sizes: z.array(Size),
       talosVersions: z

@@ -5,6 +5,7 @@ import { aliasesOf } from '../../domain/providers/placement';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
+import { PROVIDER_STATES, providerState, takesControlPlanes } from '../../domain/providers/provider-state';
 import type { AgentRow, JoinTokenRow, ProviderRow } from './tenant-provider.repository';
 
 export const ProviderView = z
@@ -16,7 +17,18 @@ export const ProviderView = z
       .describe('The name tenants use to select this provider; platform providers only.'),
     aliases: z.array(z.string()).describe('All such names, of which `alias` is the first.'),
     hidden: z.boolean(),
-    health: z.enum(PROVIDER_HEALTH),
+    state: z
+      .enum(PROVIDER_STATES)
+      .describe('Lost and Draining come before its health. Waiting: no agent has sent a heartbeat yet.'),
+    health: z.enum(PROVIDER_HEALTH).describe('By its last heartbeat alone.'),
+    machineClasses: z
+      .array(z.string())
+      .describe("The classes that it supplies. The platform's are offered to tenants."),
+    takesControlPlanes: z.boolean().describe('It can be the target of a move, a drain or a loss now.'),
+    rollout: z
+      .strictObject({ id: z.string(), to: z.string(), message: z.string() })
+      .nullable()
+      .describe('The fleet upgrade that drains it, or that restores its clusters after its loss.'),
     loss: z
       .strictObject({ to: z.string(), by: z.string(), reason: z.string(), at: Time })
       .nullable()
@@ -30,12 +42,22 @@ export function presentProvider(row: ProviderRow): z.output<typeof ProviderView>
   const { name, alias, hidden, lastHeartbeatAt, createdAt } = row;
   const health = evaluateHeartbeat(lastHeartbeatAt, new Date());
   const loss = row.loss as SiteLoss | null;
+  const { rollout, machineClasses } = row;
+  const isDraining = rollout?.isOpen === true;
+  const state = providerState({ health, isLost: loss !== null, isDraining });
   return {
     name,
     alias,
     aliases: aliasesOf(row),
     hidden,
+    state,
     health,
+    machineClasses: [...machineClasses],
+    takesControlPlanes: hidden && takesControlPlanes(state, machineClasses),
+    rollout:
+      rollout !== undefined && (isDraining || loss !== null)
+        ? { id: rollout.id, to: rollout.drain.to, message: rollout.message }
+        : null,
     loss: loss && { to: loss.to, by: loss.by, reason: loss.reason, at: loss.at },
     lastHeartbeatAt: optionalTimeOf(lastHeartbeatAt),
     createdAt: timeOf(createdAt),

@@ -3,11 +3,12 @@ import type { TenantProviderUse } from '../../domain/providers/placement';
 import { DomainError } from '../../domain/shared/errors';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
-import { Prisma } from '../../generated/prisma/client';
+import { Prisma, type Provider } from '../../generated/prisma/client';
 import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
+import type { StoredDrain } from '../../domain/fleet-upgrades/rollout';
 
 export interface ProviderRow {
   readonly id: string;
@@ -19,6 +20,16 @@ export interface ProviderRow {
   readonly lastHeartbeatAt: Date | null;
   /** A `SiteLoss`, or null. */
   readonly loss: unknown;
+  readonly machineClasses: readonly string[];
+  /** Its latest drain, or the recovery from its loss. */
+  readonly rollout: ProviderRollout | undefined;
+}
+
+export interface ProviderRollout {
+  readonly id: string;
+  readonly drain: StoredDrain;
+  readonly message: string;
+  readonly isOpen: boolean;
 }
 
 export interface AgentRow {
@@ -64,24 +75,25 @@ export class TenantProviderRepository {
       orderBy: { name: 'asc' },
       take: size + 1,
     });
-    return cutPage(rows, size, (row) => [row.name]);
+    return cutPage(await withUses(tx, rows), size, (row) => [row.name]);
   }
 
   async find(tx: TenantTx, name: string): Promise<ProviderRow | undefined> {
-    return (await clientOf(tx).provider.findFirst({ where: { name } })) ?? undefined;
+    return (await withUses(tx, await clientOf(tx).provider.findMany({ where: { name } })))[0];
   }
 
   async findById(tx: TenantTx, id: string): Promise<ProviderRow | undefined> {
-    return (await clientOf(tx).provider.findUnique({ where: { id } })) ?? undefined;
+    return (await withUses(tx, await clientOf(tx).provider.findMany({ where: { id } })))[0];
   }
 
   /** Throws PROVIDER_NAME_TAKEN. */
   async create(tx: TenantTx, provider: NewProvider): Promise<ProviderRow> {
     const write = clientOf(tx).provider.create({ data: { id: newId(), tenantId: tx.tenantId, ...provider } });
-    return translateUnique(write, {
+    const row = await translateUnique(write, {
       providers_tenant_id_name_key: () =>
         new DomainError('already-exists', 'PROVIDER_NAME_TAKEN', `provider ${provider.name} already exists`),
     });
+    return { ...row, machineClasses: [], rollout: undefined };
   }
 
   async workOf(tx: TenantTx, providerId: string): Promise<ProviderWork> {
@@ -187,4 +199,21 @@ export class TenantProviderRepository {
     const { count } = await tokens.updateMany({ where: { id, revokedAt: null }, data: { revokedAt } });
     return { changed: count > 0 };
   }
+}
+
+async function withUses(tx: TenantTx, rows: readonly Provider[]): Promise<ProviderRow[]> {
+  if (rows.length === 0) {
+    return [];
+  }
+  const uses = await clientOf(tx).$queryRaw<
+    { id: string; classes: string[]; rollout: ProviderRollout | null }[]
+  >`
+    SELECT p.id::text, ARRAY(SELECT name FROM machine_classes WHERE provider_id = p.id ORDER BY name) AS classes,
+      (SELECT jsonb_build_object('id', u.id, 'drain', u.drain, 'message', u.message, 'isOpen', u.ended_at IS NULL)
+       FROM fleet_upgrades u WHERE u.drain ->> 'from' = p.name ORDER BY u.started_at DESC LIMIT 1) AS rollout
+    FROM providers p WHERE p.id = ANY (${rows.map(({ id }) => id)}::uuid[])`;
+  return rows.map((row) => {
+    const use = uses.find(({ id }) => id === row.id);
+    return { ...row, machineClasses: use?.classes ?? [], rollout: use?.rollout ?? undefined };
+  });
 }

@@ -2,9 +2,9 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
-import { getQuota, putQuota } from './quota.schemas';
-import { ReadQuota } from './read-quota.query';
-import { WriteQuota } from './write-quota.command';
+import { getQuota, getQuotaDefaults, putQuota, putQuotaDefaults } from './quota.schemas';
+import { ReadQuota, ReadQuotaDefaults } from './read-quota.query';
+import { WriteQuota, WriteQuotaDefaults } from './write-quota.command';
 
 @Controller()
 export class QuotaController {
@@ -24,13 +24,29 @@ export class QuotaController {
     return this.read(call.tenant.id);
   }
 
+  @Route(getQuotaDefaults)
+  async getDefaults(): Promise<ResponseOf<typeof getQuotaDefaults>> {
+    const { classes, sizes, ...defaults } = await this.queries.execute(new ReadQuotaDefaults());
+    return { ...defaults, classes: [...classes], sizes: [...sizes] };
+  }
+
+  @Route(putQuotaDefaults)
+  async putDefaults(
+    @Checked() call: Call<typeof putQuotaDefaults>,
+  ): Promise<ResponseOf<typeof putQuotaDefaults>> {
+    await this.commands.execute(new WriteQuotaDefaults(invocationOf(call), call.body));
+    return this.getDefaults();
+  }
+
   private async read(tenantId: string): Promise<ResponseOf<typeof getQuota>> {
-    const { limits, used, classes } = await this.queries.execute(new ReadQuota(tenantId));
+    const { limits, used, classes, sizes, sizeLimits } = await this.queries.execute(new ReadQuota(tenantId));
     return {
       clusters: { limit: limits.clusters, used: used.clusters },
       machines: { limit: limits.machines, used: used.machines },
       tokens: { limit: limits.tokens, used: used.tokens },
       classes: [...classes],
+      sizes: [...sizes],
+      sizeLimits,
     };
   }
 }

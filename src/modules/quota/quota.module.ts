@@ -1,14 +1,28 @@
 import { Module } from '@nestjs/common';
 import { OfferedClassesModule } from '../offered-classes/offered-classes.module';
+import { SizeRepository } from '../sizes/size.repository';
 import { QuotaController } from './quota.controller';
 import { QuotaRepository } from './quota.repository';
-import { ReadQuotaHandler } from './read-quota.query';
-import { WriteQuotaHandler } from './write-quota.command';
+import { ReadQuotaDefaultsHandler, ReadQuotaHandler } from './read-quota.query';
+import { WriteQuotaDefaultsHandler, WriteQuotaHandler } from './write-quota.command';
+import { QuotaDefaultsRepository } from './quota-defaults.repository';
+import { SizeQuotaRepository } from './size-quota.repository';
+import { SizeAdmission } from './size-admission';
 
 @Module({
   imports: [OfferedClassesModule],
   controllers: [QuotaController],
-  providers: [QuotaRepository, ReadQuotaHandler, WriteQuotaHandler],
-  exports: [QuotaRepository],
+  providers: [
+    SizeRepository,
+    QuotaRepository,
+    QuotaDefaultsRepository,
+    SizeQuotaRepository,
+    SizeAdmission,
+    ReadQuotaHandler,
+    ReadQuotaDefaultsHandler,
+    WriteQuotaHandler,
+    WriteQuotaDefaultsHandler,
+  ],
+  exports: [QuotaRepository, SizeAdmission, SizeQuotaRepository],
 })
 export class QuotaModule {}

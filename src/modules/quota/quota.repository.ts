@@ -3,16 +3,20 @@ import {
   DEFAULT_QUOTA,
   refuseBeyondQuota,
   type Amounts,
+  type QuotaDefaults,
   type QuotaKind,
 } from '../../domain/quota/check-quota';
 import { DomainError } from '../../domain/shared/errors';
 import { acrossTenant, clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { Prisma } from '../../generated/prisma/client';
+import type { SizeLimits } from '../../domain/quota/size-quotas';
 
 export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>>> & {
   /** Replaces the limits for offered classes; absent keeps them. */
   readonly classes?: Readonly<Record<string, number>> | undefined;
+  /** Likewise for control-plane sizes. */
+  readonly sizes?: SizeLimits | undefined;
 };
 
 @Injectable()
@@ -26,9 +30,10 @@ export class QuotaRepository {
   }
 
   /** Omitted limits are reset to their defaults. */
-  async write(tx: TenantTx, limits: QuotaLimits): Promise<void> {
-    const { clusters = null, machines = null, tokens = null } = limits;
-    const data = { clusters, machines, tokens, ...(limits.classes && { classes: limits.classes }) };
+  async write(tx: TenantTx, limits: QuotaLimits, defaults: QuotaDefaults): Promise<void> {
+    const { clusters = defaults.clusters, machines = defaults.machines, tokens = defaults.tokens } = limits;
+    const { classes, sizes } = limits;
+    const data = { clusters, machines, tokens, ...(classes && { classes }), ...(sizes && { sizes }) };
     const { tenantId } = tx;
     await clientOf(tx).tenantQuota.upsert({
       where: { tenantId },
@@ -54,7 +59,7 @@ export class QuotaRepository {
 
 type StoredLimits = Readonly<Record<QuotaKind, number | null>> | null;
 
-const limitsOf = (row: StoredLimits): Amounts => ({
+export const limitsOf = (row: StoredLimits): Amounts => ({
   clusters: row?.clusters ?? DEFAULT_QUOTA.clusters,
   machines: row?.machines ?? DEFAULT_QUOTA.machines,
   tokens: row?.tokens ?? DEFAULT_QUOTA.tokens,

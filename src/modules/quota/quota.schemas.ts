@@ -3,6 +3,10 @@ import { Count, Name, TenantParams } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 
 const Use = z.strictObject({ limit: Count, used: Count });
+const SizeLimit = Count.nullable().describe('Null is no limit.');
+const SizeLimits = z.record(z.string().min(1).max(63), SizeLimit);
+const AMOUNTS = { clusters: Count.optional(), machines: Count.optional(), tokens: Count.optional() };
+
 export const QuotaView = z
   .strictObject({
     clusters: Use,
@@ -16,6 +20,17 @@ export const QuotaView = z
         }),
       )
       .describe('Machines of each class that the platform offers to the tenant.'),
+    sizes: z
+      .array(
+        z.strictObject({
+          name: z.string(),
+          limit: SizeLimit,
+          used: Count,
+          isDefault: z.boolean().describe("The limit is the size's default quota."),
+        }),
+      )
+      .describe('Managed control planes of each size. One counts until its machines are gone.'),
+    sizeLimits: SizeLimits.describe("The tenant's own limits, as they were written to `sizes`."),
   })
   .meta({ id: 'Quota' });
 
@@ -40,16 +55,60 @@ export const putQuota = declareRoute({
   access: { resource: 'quota', verb: 'write' },
   params: TenantParams,
   body: z.strictObject({
-    clusters: Count.optional(),
-    machines: Count.optional(),
-    tokens: Count.optional(),
+    ...AMOUNTS,
     classes: z
       .record(Name, Count)
       .optional()
       .describe(
         'Limits for offered classes; a class that it does not name gets its default. If omitted, they all stay.',
       ),
+    sizes: SizeLimits.optional().describe(
+      'Control planes by size. `*` stands for the sizes that it does not name, which otherwise get their defaults. If omitted, they all stay.',
+    ),
   }),
   status: 200,
   response: QuotaView,
+});
+
+const QuotaDefaultsView = z
+  .strictObject({
+    clusters: Count,
+    machines: Count,
+    tokens: Count,
+    classes: z
+      .array(z.strictObject({ name: z.string(), limit: Count }))
+      .describe("Each offered class's default quota, which is set on the class."),
+    sizes: z.array(z.strictObject({ name: z.string(), limit: SizeLimit })),
+    sizeLimits: SizeLimits.describe('The limits as they were written to `sizes`.'),
+  })
+  .meta({ id: 'QuotaDefaults' });
+
+export const getQuotaDefaults = declareRoute({
+  id: 'getQuotaDefaults',
+  method: 'GET',
+  path: 'fleet/quota-defaults',
+  tag: 'Tenancy',
+  summary: 'Operators only: reads the quota that a new tenant gets',
+  access: { resource: 'quota-defaults', verb: 'get' },
+  status: 200,
+  response: QuotaDefaultsView,
+});
+
+export const putQuotaDefaults = declareRoute({
+  id: 'putQuotaDefaults',
+  method: 'PUT',
+  path: 'fleet/quota-defaults',
+  tag: 'Tenancy',
+  summary: 'Operators only: sets the default quota; omitted amounts are reset to the built-in ones',
+  description:
+    'Clusters, machines and tokens are copied to each new tenant. The limit of a size applies to every tenant without one of its own.',
+  access: { resource: 'quota-defaults', verb: 'write' },
+  body: z.strictObject({
+    ...AMOUNTS,
+    sizes: SizeLimits.optional().describe(
+      'Control planes by size. `*` stands for the sizes that it does not name, which otherwise have no limit. If omitted, they all stay.',
+    ),
+  }),
+  status: 200,
+  response: QuotaDefaultsView,
 });

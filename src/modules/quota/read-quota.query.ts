@@ -4,7 +4,17 @@ import { countMachines } from '../../domain/quota/offered-machines';
 import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
 import { visibleOffers } from '../offered-classes/visible-offers';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { QuotaRepository } from './quota.repository';
+import {
+  countControlPlanes,
+  limitOfSize,
+  type SizeLimit,
+  type SizeLimits,
+} from '../../domain/quota/size-quotas';
+import { offeredTiers } from '../../domain/sizes/size-tiers';
+import { SizeRepository } from '../sizes/size.repository';
+import { limitsOf, QuotaRepository } from './quota.repository';
+import { QuotaDefaultsRepository } from './quota-defaults.repository';
+import { SizeQuotaRepository } from './size-quota.repository';
 
 export interface QuotaUse {
   readonly limits: Amounts;
@@ -15,6 +25,8 @@ export interface QuotaUse {
     readonly used: number;
     readonly isDefault: boolean;
   }[];
+  readonly sizes: readonly (SizeLimit & { readonly name: string; readonly used: number })[];
+  readonly sizeLimits: SizeLimits;
 }
 
 export class ReadQuota extends Query<QuotaUse> {
@@ -29,6 +41,8 @@ export class ReadQuotaHandler implements IQueryHandler<ReadQuota> {
     private readonly work: TenantUnitOfWork,
     private readonly quotas: QuotaRepository,
     private readonly offered: OfferedClassRepository,
+    private readonly sizes: SizeRepository,
+    private readonly sizeQuotas: SizeQuotaRepository,
   ) {}
 
   async execute({ tenantId }: ReadQuota): Promise<QuotaUse> {
@@ -43,10 +57,48 @@ export class ReadQuotaHandler implements IQueryHandler<ReadQuota> {
         isDefault,
         used: countMachines(offers.holdings, name),
       }));
+    const terms = await this.sizeQuotas.terms(tenantId);
+    const holdings = await this.sizeQuotas.holdings(tenantId);
+    const sizes = (await this.sizes.list()).flatMap(({ name, retired }) => {
+      const used = countControlPlanes(holdings, name);
+      return retired && used === 0 ? [] : [{ name, used, ...limitOfSize(terms, name) }];
+    });
     return this.work.run(tenantId, async (tx) => ({
       limits: await this.quotas.limits(tx),
       used: await this.quotas.used(tx),
       classes,
+      sizes,
+      sizeLimits: terms.own,
     }));
+  }
+}
+
+export interface NewTenantQuota extends Amounts {
+  readonly classes: readonly { readonly name: string; readonly limit: number }[];
+  readonly sizes: readonly { readonly name: string; readonly limit: number | null }[];
+  readonly sizeLimits: SizeLimits;
+}
+
+/** Reads the quota that a new tenant would get. */
+export class ReadQuotaDefaults extends Query<NewTenantQuota> {}
+
+@QueryHandler(ReadQuotaDefaults)
+export class ReadQuotaDefaultsHandler implements IQueryHandler<ReadQuotaDefaults> {
+  constructor(
+    private readonly defaults: QuotaDefaultsRepository,
+    private readonly offered: OfferedClassRepository,
+    private readonly sizes: SizeRepository,
+  ) {}
+
+  async execute(): Promise<NewTenantQuota> {
+    const stored = await this.defaults.read();
+    const terms = { own: {}, defaults: stored.sizes };
+    const tiers = offeredTiers(await this.sizes.list());
+    return {
+      ...limitsOf(stored),
+      classes: (await this.offered.list()).map(({ name, defaultQuota: limit }) => ({ name, limit })),
+      sizes: tiers.map(({ name }) => ({ name, limit: limitOfSize(terms, name).limit })),
+      sizeLimits: stored.sizes,
+    };
   }
 }

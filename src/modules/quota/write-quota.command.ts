@@ -4,7 +4,10 @@ import { OfferedClassRepository } from '../offered-classes/offered-class.reposit
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { OTHER_SIZES, type SizeLimits } from '../../domain/quota/size-quotas';
+import { SizeRepository, type SizeRow } from '../sizes/size.repository';
 import { QuotaRepository, type QuotaLimits } from './quota.repository';
+import { QuotaDefaultsRepository } from './quota-defaults.repository';
 
 export class WriteQuota extends Command<void> {
   constructor(
@@ -22,6 +25,8 @@ export class WriteQuotaHandler implements ICommandHandler<WriteQuota> {
     private readonly quotas: QuotaRepository,
     private readonly audit: AuditLog,
     private readonly offered: OfferedClassRepository,
+    private readonly sizes: SizeRepository,
+    private readonly defaults: QuotaDefaultsRepository,
   ) {}
 
   async execute({ invocation, limits }: WriteQuota): Promise<void> {
@@ -32,9 +37,51 @@ export class WriteQuotaHandler implements ICommandHandler<WriteQuota> {
         help: 'quorate offered-class list shows them.',
       });
     }
+    refuseUnknownSizes(limits.sizes, await this.sizes.list());
+    const defaults = await this.defaults.read();
     return this.work.run(invocation.tenantId, async (tx) => {
-      await this.quotas.write(tx, limits);
+      await this.quotas.write(tx, limits, defaults);
       await this.audit.allowed(tx, invocation, 'quota.write', 'quota', { ...limits });
+    });
+  }
+}
+
+/** Sets the amounts for new tenants, and the limit of each size for the tenants that have none of their own. */
+export class WriteQuotaDefaults extends Command<void> {
+  constructor(
+    readonly invocation: Invocation,
+    readonly limits: Omit<QuotaLimits, 'classes'>,
+  ) {
+    super();
+  }
+}
+
+@CommandHandler(WriteQuotaDefaults)
+export class WriteQuotaDefaultsHandler implements ICommandHandler<WriteQuotaDefaults> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly defaults: QuotaDefaultsRepository,
+    private readonly sizes: SizeRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, limits }: WriteQuotaDefaults): Promise<void> {
+    refuseUnknownSizes(limits.sizes, await this.sizes.list());
+    const { clusters = null, machines = null, tokens = null } = limits;
+    const sizes = limits.sizes ?? (await this.defaults.read()).sizes;
+    return this.work.run(invocation.tenantId, async (tx) => {
+      await this.defaults.write(tx, { clusters, machines, tokens, sizes });
+      await this.audit.allowed(tx, invocation, 'quota-defaults.write', 'quota-defaults', { ...limits });
+    });
+  }
+}
+
+function refuseUnknownSizes(limits: SizeLimits | undefined, sizes: readonly SizeRow[]): void {
+  const names = sizes.map(({ name }) => name);
+  const unknown = Object.keys(limits ?? {}).find((name) => name !== OTHER_SIZES && !names.includes(name));
+  if (unknown !== undefined) {
+    throw new DomainError('not-found', 'TIER_NOT_FOUND', `there is no size ${unknown}`, {
+      help: `The sizes are ${names.join(', ')}.`,
     });
   }
 }

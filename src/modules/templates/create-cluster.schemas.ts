@@ -18,7 +18,12 @@ export const createCluster = declareRoute({
   body: z.strictObject({
     name: Name,
     size: z.string().min(1).max(40).default('xs').describe('Size tier of the control plane.'),
-    workers: z.int().min(0).max(1000).default(0).describe('Machines of the pool named workers.'),
+    workers: z
+      .int()
+      .min(0)
+      .max(1000)
+      .optional()
+      .describe('Machines of the pool named workers. Defaults to 0, unless `recommended` is set.'),
     machineClass: z
       .string()
       .min(1)
@@ -33,6 +38,12 @@ export const createCluster = declareRoute({
     kubernetesVersion: Version.describe(
       'Defaults to `defaultVersions` of the options, if the Talos version runs it.',
     ),
+    recommended: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Uses the console's defaults: it follows the patch releases of each version that is not given, runs metrics-server, and has two workers of an offered class if the quota has room.",
+      ),
   }),
   status: 202,
   response: SyncedView,

@@ -25,6 +25,7 @@ import { checkSource } from '../clusters/restore-source';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
+import { SizeAdmission } from '../quota/size-admission';
 import { namedMachines, warnOfAwaited } from './awaited-machines';
 import { checkWriters } from './check-writers';
 import { ClassAdmission } from './class-admission';
@@ -78,6 +79,7 @@ export class SyncPlanner {
     private readonly backups: BackupRepository,
     private readonly quotas: QuotaRepository,
     private readonly classes: ClassAdmission,
+    private readonly sizes: SizeAdmission,
     private readonly ports: GatewayPortCheck,
     private readonly subnets: SubnetCheck,
   ) {}
@@ -157,6 +159,7 @@ export class SyncPlanner {
       await this.quotas.check(tx, growth);
     }
     if (action !== 'none') {
+      await this.sizes.check(tx.tenantId, { spec, existing });
       await this.ports.admit(tx.tenantId, compiled, existing);
     }
     const networks = [existing?.spec, spec].map((one) => one?.features.authorizedNetworks);
@@ -297,10 +300,11 @@ export class SyncPlanner {
   }
 
   /** Repeats the checks that depend on the tenant's other syncs, which then wait. Call it once the plan is written. */
-  async admit(tx: TenantTx, compiled: CompiledTemplate, { spec, growth }: SyncPlan): Promise<void> {
+  async admit(tx: TenantTx, compiled: CompiledTemplate, { spec, existing, growth }: SyncPlan): Promise<void> {
     const classes = await this.classes.check(tx, spec, true);
     refuse(placed(compiled, classes.violations), templateInvalid);
     classes.admit();
+    await this.sizes.admit(tx, { spec, existing });
     const kinds = Object.keys(growth) as QuotaKind[];
     if (kinds.length > 0) {
       await this.quotas.admit(tx, ...kinds);
@@ -342,7 +346,7 @@ const changeRefused = (violations: readonly Violation[]): DomainError =>
 
 /** What a sync adds to the tenant's usage. A tenant that is over its quota may still scale down. */
 function growthOf(spec: ClusterSpec, targets: SetTargets | undefined): Partial<Amounts> {
-  // A managed control plane does not count, and a cluster cannot become managed or stop being so.
+  // A managed control plane's machines do not count, and a cluster cannot become managed or stop being so.
   const counts = (name: string): boolean => !isManaged(spec) || name !== spec.controlPlane.name;
   const total = (sets: readonly (readonly [string, number])[]): number =>
     sets.reduce((sum, [name, replicas]) => sum + (counts(name) ? replicas : 0), 0);

@@ -2,6 +2,7 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { InstallationProfile } from '../../domain/clusters/installation-profile';
 import { GIB } from '../../domain/shared/units';
 import { FIRST_PRODUCTION_POLICY } from '../../domain/version/version-policy';
+import { FIRST_PRODUCTION_QUOTA } from '../../domain/quota/check-quota';
 import { hashToken } from '../access/api-token';
 import { InstallationRepository } from './installation.repository';
 
@@ -47,7 +48,9 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
         kind: 'platform',
         ...(seed.profile && { profile: seed.profile }),
       },
-      seed.profile === 'production' ? FIRST_PRODUCTION_POLICY : undefined,
+      seed.profile === 'production'
+        ? { policy: FIRST_PRODUCTION_POLICY, quota: FIRST_PRODUCTION_QUOTA }
+        : undefined,
     );
     const active = {
       OPERATOR_TOKEN: await this.store.ensureToken(platform, {

@@ -8,12 +8,20 @@ import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf, inTenant } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { newId } from '../../platform/ids';
+import type { QuotaDefaults } from '../../domain/quota/check-quota';
+import { createFirstQuota } from '../quota/quota-defaults.repository';
 
 export interface TenantSeed {
   readonly name: string;
   readonly displayName: string;
   readonly kind: 'tenant' | 'platform';
   readonly profile?: InstallationProfile;
+}
+
+/** The version policy and the default quota that a new installation starts with. */
+export interface FirstSettings {
+  readonly policy: PolicyPart;
+  readonly quota: QuotaDefaults;
 }
 
 export interface TokenSeed {
@@ -40,8 +48,8 @@ export interface ClassSeed {
 export class InstallationRepository {
   constructor(private readonly prisma: SystemPrisma) {}
 
-  /** `policy` becomes the installation's version policy only if the tenant is new. */
-  ensureTenant(tenant: TenantSeed, policy?: PolicyPart): Promise<string> {
+  /** `first` is stored only if the tenant is new. */
+  ensureTenant(tenant: TenantSeed, first?: FirstSettings): Promise<string> {
     const { name } = tenant;
     const id = newId();
     return this.prisma.$transaction(async (tx) => {
@@ -51,7 +59,12 @@ export class InstallationRepository {
         update: {},
         select: { id: true },
       });
-      if (row.id === id && policy !== undefined) {
+      if (row.id === id && tenant.kind === 'tenant') {
+        await createFirstQuota(tx, id);
+      }
+      if (row.id === id && first !== undefined) {
+        const { policy, quota } = first;
+        await tx.quotaDefaults.create({ data: { tenantId: id, ...quota } });
         const key = { id: newId(), tenantId: id, scope: 'installation', subject: '' };
         await tx.versionPolicy.create({ data: { ...key, policy, updatedBy: 'seed', updatedAt: new Date() } });
       }

@@ -13,6 +13,7 @@ import { cutPage, type Page, type PageRequest } from '../../platform/http/paging
 import { newId } from '../../platform/ids';
 import { lockQuota } from '../quota/quota.repository';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { createFirstQuota } from '../quota/quota-defaults.repository';
 
 export interface TenantRow {
   readonly id: string;
@@ -77,7 +78,11 @@ export class TenantRepository {
     readonly name: string;
     readonly displayName: string;
   }): Promise<TenantRow> {
-    const write = this.prisma.tenant.create({ data: { id: newId(), name, displayName } });
+    const write = this.prisma.$transaction(async (tx) => {
+      const tenant = await tx.tenant.create({ data: { id: newId(), name, displayName } });
+      await createFirstQuota(tx, tenant.id);
+      return tenant;
+    });
     const taken = () =>
       new DomainError(
         'already-exists',

@@ -25,11 +25,25 @@ export class GetUsageHandler implements IQueryHandler<GetUsage> {
     const { items, workers } = await (scope === 'fleet'
       ? this.usage.ofFleet(period)
       : this.work.run(scope.id, (tx) => this.usage.ofTenant(tx, period)));
-    const totals = new Map<string, UsageReport['totals'][number]>();
-    for (const { tenant, tier, hours } of items) {
-      const key = `${tenant} ${tier}`;
-      totals.set(key, { tenant, tier, hours: Number((hours + (totals.get(key)?.hours ?? 0)).toFixed(4)) });
-    }
-    return { from: timeOf(period.from), to: timeOf(period.to), items, totals: [...totals.values()], workers };
+    return {
+      from: timeOf(period.from),
+      to: timeOf(period.to),
+      items,
+      totals: addUp(items.map(({ tenant, tier, hours }) => ({ tenant, tier, hours }))),
+      workers,
+      workerTotals: addUp(
+        workers.map(({ tenant, machineClass, hours }) => ({ tenant, machineClass, hours })),
+      ),
+    };
   }
+}
+
+/** Merges the rows that differ only in their hours. */
+function addUp<T extends { readonly hours: number }>(rows: readonly T[]): T[] {
+  const totals = new Map<string, T>();
+  for (const row of rows) {
+    const key = JSON.stringify({ ...row, hours: 0 });
+    totals.set(key, { ...row, hours: Number((row.hours + (totals.get(key)?.hours ?? 0)).toFixed(4)) });
+  }
+  return [...totals.values()];
 }

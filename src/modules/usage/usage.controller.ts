@@ -9,16 +9,23 @@ import {
   getFleetUsage,
   getUsage,
   periodOf,
+  totalsCsv,
   usageCsv,
   workerUsageCsv,
   type UsageReport,
 } from './usage.schemas';
 
-const asCsv = (report: UsageReport, of: 'control-planes' | 'workers'): HttpResponse<string> =>
-  new HttpResponse(of === 'workers' ? workerUsageCsv(report) : usageCsv(report), {
+const EXPORTS = {
+  'control-planes': { name: 'usage', toCsv: usageCsv },
+  workers: { name: 'worker-usage', toCsv: workerUsageCsv },
+  totals: { name: 'usage-totals', toCsv: totalsCsv },
+} as const;
+
+const asCsv = (report: UsageReport, of: keyof typeof EXPORTS): HttpResponse<string> =>
+  new HttpResponse(EXPORTS[of].toCsv(report), {
     headers: {
       'content-type': 'text/csv',
-      'content-disposition': `attachment; filename="${of === 'workers' ? 'worker-' : ''}usage-${report.from.slice(0, 10)}.csv"`,
+      'content-disposition': `attachment; filename="${EXPORTS[of].name}-${report.from.slice(0, 10)}.csv"`,
     },
   });
 

@@ -53,6 +53,9 @@ const UsageView = z
         }),
       )
       .describe('Machine hours of the classes that the platform offers.'),
+    workerTotals: z.array(
+      z.strictObject({ tenant: z.string(), machineClass: z.string(), hours: z.number() }),
+    ),
   })
   .meta({ id: 'Usage' });
 export type UsageReport = z.output<typeof UsageView>;
@@ -85,13 +88,33 @@ export const workerUsageCsv = ({ from, to, workers }: UsageReport): string =>
     '',
   ].join('\n');
 
+/** One row for each tenant and control-plane size or offered class. */
+export function totalsCsv({ from, to, totals, workerTotals }: UsageReport): string {
+  const rows = [
+    ...totals.map(({ tenant, tier, hours }) => ({ tenant, kind: 'control-plane', name: tier, hours })),
+    ...workerTotals.map(({ tenant, machineClass: name, hours }) => ({ tenant, kind: 'worker', name, hours })),
+  ].sort((a, b) => a.tenant.localeCompare(b.tenant));
+  return [
+    'tenant,kind,name,hours,from,to',
+    ...rows.map(({ tenant, kind, name, hours }) =>
+      [tenant, kind, name, hours, from, to].map(cellOf).join(','),
+    ),
+    '',
+  ].join('\n');
+}
+
 const common = { method: 'GET', tag: 'Usage', query: PeriodQuery, status: 200 } as const;
 const ofTenant = { ...common, access: { resource: 'usage', verb: 'get' }, params: TenantParams } as const;
 const ofFleet = { ...common, access: { resource: 'fleet', verb: 'get' } } as const;
 const csv = {
   contentType: 'text/csv',
   response: z.string(),
-  query: PeriodQuery.safeExtend({ of: z.enum(['control-planes', 'workers']).default('control-planes') }),
+  query: PeriodQuery.safeExtend({
+    of: z
+      .enum(['control-planes', 'workers', 'totals'])
+      .default('control-planes')
+      .describe("totals: each tenant's hours of each size and offered class. The others list clusters."),
+  }),
 } as const;
 
 export const getUsage = declareRoute({
@@ -107,7 +130,7 @@ export const exportUsage = declareRoute({
   ...csv,
   id: 'exportUsage',
   path: 'tenants/{tenant}/usage:export',
-  summary: 'Exports control-plane or worker hours as CSV',
+  summary: 'Exports control-plane hours, worker hours or the totals of both as CSV',
 });
 
 export const getFleetUsage = declareRoute({
@@ -123,5 +146,5 @@ export const exportFleetUsage = declareRoute({
   ...csv,
   id: 'exportFleetUsage',
   path: 'fleet/usage:export',
-  summary: 'Operators only: exports the control-plane or worker hours of all tenants as CSV',
+  summary: 'Operators only: exports the hours of all tenants as CSV',
 });

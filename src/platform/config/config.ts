@@ -95,6 +95,7 @@ export const ConfigSchema = z.object({
   AUTOSCALING_NOTICE: text.describe(
     'A sentence that the console shows wherever a user can turn on autoscaling, such as a limit of this installation.',
   ),
+  METRICS_SERVER_NOTICE: text.describe('Says why metrics-server cannot run here. No default then uses it.'),
   CLUSTER_EXPORT: flag
     .default(false)
     .describe(

@@ -38,6 +38,7 @@ const SHOWN: Shown = {
   PUBLIC_URL: address,
   SIGN_IN_LINKS: plain,
   AUTOSCALING_NOTICE: plain,
+  METRICS_SERVER_NOTICE: plain,
   CLUSTER_EXPORT: plain,
   KUBE_GATEWAY_ADDRESS: plain,
   TALOS_PROXY_ADDRESS: plain,

@@ -121,6 +121,8 @@ export interface RemediationStart {
 
 export type KnownBackup = NonNullable<BackupView['newest']>;
 
+export type EndedRestore = Readonly<Record<'from' | 'until' | 'endedAt', Date>>;
+
 export interface RestoreRefusal {
   readonly broken: string;
   /** The error message for the user who requested the restore. */
@@ -242,7 +244,8 @@ export abstract class ClusterStateRepository {
     at: Date,
     keptRequestIds: readonly string[],
   ): Promise<void>;
-  abstract endRestore(lease: Lease, cluster: ClusterRow): Promise<void>;
+  /** Also records the period whose writes the restore has discarded. */
+  abstract endRestore(lease: Lease, cluster: ClusterRow, ended: EndedRestore): Promise<void>;
   /** Drops a restore that restored nothing: keeps the running etcd, and fails the operation. */
   abstract abandonRestore(lease: Lease, cluster: ClusterRow, message: string, at: Date): Promise<void>;
   /** Rejects a restore that has not begun: marks the backup broken and fails the operation. */

@@ -208,7 +208,14 @@ describe('control planes in the console', () => {
         const [machine = ''] = await threeMachines();
         const { token, operatorToken } = installation.quickstart;
         const { ownMachine, upgrade } = await (added ??= addExamples());
-        const examples = { tenant: 'demo', account: 'demo', cluster: 'older', machine, upgrade };
+        const examples = {
+          tenant: 'demo',
+          account: 'demo',
+          cluster: 'older',
+          machine,
+          upgrade,
+          provider: 'embedded',
+        };
         // A tenant's own machines go by ID.
         const patterns = routePatterns()
           .filter((pattern) => pattern.startsWith('/platform') === isPlatform)

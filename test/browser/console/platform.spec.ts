@@ -67,8 +67,13 @@ describe('the platform in the console', () => {
     const page = await enter(installation.quickstart.operatorToken);
     await page.getByRole('heading', { name: 'Fleet' }).waitFor();
     await page.getByRole('region', { name: 'Agents' }).getByText('Healthy').first().waitFor();
-    await page.getByRole('link', { name: 'Creation' }).click(LONG);
-    await page.getByRole('heading', { name: 'Creation' }).waitFor();
+    await page
+      .getByRole('region', { name: 'Capacity' })
+      .getByText(/^\d+ more$/)
+      .first()
+      .waitFor();
+    await page.getByRole('link', { name: 'Slowest operations' }).click();
+    await page.getByRole('row').filter({ hasText: 'counted' }).waitFor(LONG);
     expect(await barriers(page)).toEqual([]);
     await page.getByRole('link', { name: 'Fleet' }).first().click();
     await page.getByRole('link', { name: 'Kubernetes 1.36.3' }).click();

@@ -54,7 +54,10 @@ export async function untilShopIsRestored(rollout: string): Promise<void> {
       installation.quickstart.operatorToken,
     );
     const { items } = body as { items: object[] };
-    expect(items).toContainEqual(expect.objectContaining({ name: 'demo/shop', state: 'Done' }));
+    const lostWrites = { from: expect.any(String), until: expect.any(String) };
+    expect(items).toContainEqual(
+      expect.objectContaining({ name: 'demo/shop', state: 'Done', label: 'Restored', lostWrites }),
+    );
     return true;
   });
 }

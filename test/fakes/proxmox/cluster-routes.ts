@@ -18,6 +18,7 @@ function vmResource(cluster: FakeCluster, { vmid, host, pool, config, isRunning,
   const statistics = {
     status: isRunning ? (halt ?? 'running') : 'stopped',
     maxmem: Number(config['memory'] ?? 512) * 2 ** 20,
+    maxcpu: Number(config['cores'] ?? 1) * Number(config['sockets'] ?? 1),
   };
   return {
     id: `qemu/${vmid}`,
@@ -138,7 +139,7 @@ export const CLUSTER_ROUTES: Routes = {
         storage,
         content,
         ...(inactiveStorages.has(storage) ? { active: 0, avail: 0, total: 0 } : { active: 1, avail, total }),
-        shared: 0,
+        shared: Number(call.cluster.sharedStorages.has(storage)),
         type: content === 'iso' ? 'dir' : 'lvmthin',
       }));
   },

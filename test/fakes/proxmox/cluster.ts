@@ -1,5 +1,5 @@
 /** The state of a fake Proxmox VE cluster of three hosts, and what its administrator can do to it. */
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 
 export const GIB = 2 ** 30;
@@ -60,7 +60,7 @@ export interface FakeHost {
   /** The IDs of the volumes for disks and cloud-init images. */
   readonly volumes: Set<string>;
   bridges: string[];
-  /** By volume ID. No storage is shared. */
+  /** By volume ID. No storage for ISOs is shared. */
   readonly isos: Map<string, Iso>;
 }
 
@@ -127,6 +127,13 @@ export class FakeCluster {
   readonly vms = new Map<number, FakeVm>();
   readonly pools = new Set(['quorate']);
   /** The content type of each storage. */
+  /** The storages for disks that all hosts have in common. Each host still reports the sizes. */
+  readonly sharedStorages = new Set<string>();
+  /** The SHA-256 fingerprint of the cluster's CA. */
+  readonly caFingerprint = randomBytes(32)
+    .toString('hex')
+    .toUpperCase()
+    .replaceAll(/..(?!$)/g, '$&:');
   readonly storages = new Map([
     ['local-lvm', 'images'],
     ['quorate-iso', 'iso'],

@@ -29,6 +29,10 @@ function markersOf({ cluster }: Call, { name, guard }: FakeHost): string[] {
 
 export const HOST_ROUTES: Routes = {
   'GET /nodes/{node}/version': ({ cluster: { release } }) => ({ release, version: `${release}.1` }),
+  // Every user may read this.
+  'GET /nodes/{node}/certificates/info': ({ cluster }) => [
+    { filename: '/etc/pve/pve-root-ca.pem', fingerprint: cluster.caFingerprint },
+  ],
   'GET /nodes/{node}/status': (call) => ({ cpuinfo: { flags: auditHost(call).cpuFlags } }),
   'GET /nodes/{node}/capabilities/qemu/cpu': () => CPU_TYPES.map((name) => ({ name, custom: 0 })),
   'GET /nodes/{node}/firewall/options': (call) => (auditHost(call).usesNftables ? { nftables: 1 } : {}),

@@ -26,7 +26,12 @@ export function CheckButton({ context }: { context: ClusterContext }) {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <ActionButton look="plain" refused={refusalOf(context.found, 'check')} onClick={() => setOpen(true)}>
+      <ActionButton
+        look="plain"
+        refused={refusalOf(context.found, 'check')}
+        aria-haspopup="dialog"
+        onClick={() => setOpen(true)}
+      >
         Check cluster
       </ActionButton>
       {isOpen && <CheckDialog context={context} onClose={() => setOpen(false)} />}

@@ -85,7 +85,7 @@ export function ClustersPage() {
       }
     >
       {summary?.total === 0 ? (
-        <Empty title="No clusters yet" command="quorate cluster create NAME --wait">
+        <Empty title="No clusters yet" command="quorate cluster create NAME --recommended --wait">
           Create a cluster from a template to get started.
         </Empty>
       ) : (

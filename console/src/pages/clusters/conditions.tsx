@@ -16,13 +16,19 @@ const isEarly = ({ reason }: Condition): boolean => reason === 'NotSeenYet';
 export const isFailing = (condition: Condition): boolean =>
   condition.status !== 'True' && !isEarly(condition);
 
+/** While a cluster is being created, these only repeat the steps of the creation. */
+export const repeatsStep = ({ status, reason }: Condition): boolean =>
+  status !== 'True' && /^(WaitingFor|Bootstrapping$|NotBootstrapped$)/.test(reason);
+
 /** Shows failing conditions and collapses the rest. */
 export function Conditions({
   conditions,
   isExpanded = false,
   isChanging = false,
   isFolded = false,
+  isCreating = false,
 }: {
+  isCreating?: boolean;
   /** Also hides the failing conditions, because the verdict sums them up. */
   isFolded?: boolean;
   /** The cluster is being created or changed on request, so that workers are expected to be missing. */
@@ -32,8 +38,8 @@ export function Conditions({
 }) {
   const [isOpen, setOpen] = useState(isExpanded);
   const held = conditions.filter(({ status }) => status === 'True');
-  const early = conditions.filter(isEarly);
-  const troubled = conditions.filter(isFailing);
+  const early = conditions.filter((one) => isEarly(one) || (isCreating && repeatsStep(one)));
+  const troubled = conditions.filter((one) => isFailing(one) && !early.includes(one));
   const isExpected = (condition: Condition): boolean =>
     isFirstBackupDue(condition) || (isChanging && condition.reason === 'WaitingForWorkers');
   const shown = isOpen ? [...troubled, ...early, ...held] : isFolded ? [] : troubled;

@@ -7,7 +7,7 @@ import { rowsOf } from '../../api/paging';
 import { isIncident } from '../../api/verdict';
 import { isFirstBackupDue } from '../backups/last-backup';
 import { useCluster } from './cluster-context';
-import { Conditions, isFailing } from './conditions';
+import { Conditions, isFailing, repeatsStep } from './conditions';
 import { Explanation } from './explanation';
 
 /** The verdict sums these up, and ignores a failure of theirs that lasts only seconds. */
@@ -24,9 +24,14 @@ export function Diagnostics({ isChanging }: { isChanging: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const isShown = isOpen || !found.managed;
   const isFolded = isIncident(found.verdict) && !isOpen;
+  const isCreating = found.verdict.reason === 'Creating';
   // The verdict does not cover every problem, such as a rejected manifest.
   const problems = found.conditions.filter(
-    (one) => isFailing(one) && !isFirstBackupDue(one) && !JUDGED.includes(one.type),
+    (one) =>
+      isFailing(one) &&
+      !isFirstBackupDue(one) &&
+      !JUDGED.includes(one.type) &&
+      !(isCreating && repeatsStep(one)),
   );
   return (
     <>
@@ -34,6 +39,7 @@ export function Diagnostics({ isChanging }: { isChanging: boolean }) {
         <Conditions
           conditions={isShown ? found.conditions : problems}
           isFolded={isFolded}
+          isCreating={isCreating}
           isChanging={isChanging}
         />
       )}

@@ -31,7 +31,12 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
   });
   return (
     <>
-      <ActionButton look="plain" refused={refusalOf(found, 'kubeconfig')} onClick={() => setOpen(true)}>
+      <ActionButton
+        look="plain"
+        refused={refusalOf(found, 'kubeconfig')}
+        aria-haspopup="dialog"
+        onClick={() => setOpen(true)}
+      >
         Kubeconfig
       </ActionButton>
       <Modal

@@ -29,7 +29,12 @@ export function ExportButton(source: Source) {
   const isFresh = source.backup === undefined;
   return (
     <>
-      <ActionButton look={isFresh ? 'section' : 'row'} refused={refused} onClick={() => setOpen(true)}>
+      <ActionButton
+        look={isFresh ? 'section' : 'row'}
+        refused={refused}
+        aria-haspopup="dialog"
+        onClick={() => setOpen(true)}
+      >
         {isFresh ? 'Export cluster…' : 'Export…'}
       </ActionButton>
       {isOpen && <ExportDialog {...source} close={() => setOpen(false)} />}

@@ -16,24 +16,44 @@ import { HealthBar } from '../../ui/health-bar';
 import { DataTable, type Column } from '../../ui/lists/data-table';
 import { Empty, Loading, Page, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { State } from '../../ui/state';
+import { State, toneOf, type Tone } from '../../ui/state';
 import { Age, Moment, formatDuration } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { rolloutTitle } from './rollout-title';
+import { TwoLines } from '../../ui/lists/two-lines';
+import { rolloutPath, rolloutTitle } from './rollout-title';
 
 type Cluster = Schemas['FleetUpgradeCluster'];
+
+type Kind = FleetUpgrade['kind'];
+
+/** What a kind of rollout is called, and what it does to a cluster. */
+const NOUNS: Readonly<Record<Kind, readonly [rollout: string, changes: string]>> = {
+  versions: ['upgrade', 'cluster upgrades'],
+  patch: ['upgrade', 'cluster upgrades'],
+  config: ['config rollout', 'config changes'],
+  drain: ['drain', 'moves'],
+  'lost-site': ['recovery', 'restores'],
+};
+
+/** A restore discards data, and a cluster that was not restored may still be down. */
+const toneOfMember = ({ state, label, lostWrites }: Cluster): Tone =>
+  state !== 'Failed' && (lostWrites !== null || label === 'Not restored') ? 'warn' : toneOf(state);
 
 const columns: readonly Column<Cluster>[] = [
   {
     title: 'Cluster',
-    width: '32%',
+    width: '24%',
     cell: ({ name }) => {
       const [tenant = '', cluster = ''] = name.split('/');
       return <ClusterLink tenant={tenant} cluster={cluster} />;
     },
   },
-  { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
-  { title: 'Message', cell: ({ message }) => message },
+  {
+    title: 'State',
+    width: '180px',
+    cell: (member) => <State state={member.label} tone={toneOfMember(member)} />,
+  },
+  { title: 'Message', cell: ({ message }) => <TwoLines text={message} /> },
   {
     title: 'Ended',
     width: '110px',
@@ -43,17 +63,31 @@ const columns: readonly Column<Cluster>[] = [
 ];
 
 export function FleetUpgradePage() {
-  const { upgrade: id = '' } = useParams();
+  const { upgrade: id = '', provider } = useParams();
   const { data: upgrade, error, refetch } = useQuery(fleetUpgradeQuery(id));
-  const back = <Link to="/platform/upgrades">Upgrades</Link>;
+  const source = upgrade === undefined ? provider : upgrade.drain?.from;
+  const back =
+    source === undefined ? (
+      <Link to="/platform/upgrades">Upgrades</Link>
+    ) : (
+      <Link to="/platform/providers">Providers</Link>
+    );
   if (upgrade === undefined) {
     return (
-      <Page title="Upgrade" back={back}>
+      <Page title="Rollout" back={back}>
         {error === null ? <Loading /> : <ProblemNotice error={error} retry={refetch} />}
       </Page>
     );
   }
-  const { clusters, tenants, stages, endedAt } = upgrade;
+  const { kind, clusters, tenants, stages, endedAt } = upgrade;
+  // A lost site's clusters are all restored at once, whatever fails.
+  const terms = kind !== 'lost-site' && {
+    Tenants: kind === 'drain' ? null : tenants.join(', ') || 'all',
+    Stages: [...stages, 'all'].join(', '),
+    'Soak time': formatDuration(upgrade.soakSeconds * 1000),
+    Concurrency: upgrade.atOnce,
+    'Halts after': `${upgrade.stopAfter} failed`,
+  };
   return (
     <Page
       title={rolloutTitle(upgrade)}
@@ -62,9 +96,9 @@ export function FleetUpgradePage() {
       actions={<Actions upgrade={upgrade} />}
     >
       <HealthBar
-        to={`/platform/upgrades/${id}`}
+        to={rolloutPath(upgrade)}
         by="state"
-        shares={clusters.map(({ state, count }) => ({ value: state, count }))}
+        shares={clusters.map(({ state, label, count }) => ({ value: state, label, count }))}
       />
       <Section title="Details">
         <Facts
@@ -74,29 +108,29 @@ export function FleetUpgradePage() {
             'Started by': upgrade.by,
             Started: <Moment at={upgrade.startedAt} />,
             Ended: endedAt && <Moment at={endedAt} />,
-            Tenants: tenants.length === 0 ? 'all' : tenants.join(', '),
-            Stages: [...stages, 'all'].join(', '),
-            'Soak time': formatDuration(upgrade.soakSeconds * 1000),
-            Concurrency: upgrade.atOnce,
-            'Halts after': `${upgrade.stopAfter} failed`,
+            ...terms,
           }}
         />
       </Section>
-      <Clusters id={id} />
+      <Clusters upgrade={upgrade} />
     </Page>
   );
 }
 
-function Clusters({ id }: { id: string }) {
+function Clusters({ upgrade }: { upgrade: FleetUpgrade }) {
   const [{ state }] = useUrlState(['state']);
-  const found = useInfiniteQuery(fleetUpgradeClustersQuery(id, state as Cluster['state'] | undefined));
+  const found = useInfiniteQuery(
+    fleetUpgradeClustersQuery(upgrade.id, state as Cluster['state'] | undefined),
+  );
+  const label = upgrade.clusters.find((one) => one.state === state)?.label ?? state;
+  const all = upgrade.kind === 'lost-site' ? 'Clusters' : 'Clusters in rollout order';
   return (
     <Section
-      title={state === undefined ? 'Clusters in upgrade order' : `Clusters: ${state}`}
-      aside={state !== undefined && <Link to={`/platform/upgrades/${id}`}>Show all</Link>}
+      title={label === undefined ? all : `Clusters: ${label}`}
+      aside={state !== undefined && <Link to={rolloutPath(upgrade)}>Show all</Link>}
     >
       <DataTable
-        caption="Clusters in this upgrade"
+        caption={`Clusters in this ${NOUNS[upgrade.kind][0]}`}
         columns={columns}
         query={found}
         empty={<Empty title="No clusters match the filters" />}
@@ -106,11 +140,11 @@ function Clusters({ id }: { id: string }) {
   );
 }
 
-const WORDS: Readonly<Record<FleetUpgradeAction, readonly [string, string]>> = {
-  pause: ['Pause', 'Running cluster upgrades finish. The others wait until you resume.'],
+const wordsOf = (changes: string): Readonly<Record<FleetUpgradeAction, readonly [string, string]>> => ({
+  pause: ['Pause', `Running ${changes} finish. The others wait until you resume.`],
   resume: ['Resume', 'Earlier failures no longer count toward the failure limit.'],
-  abort: ['Abort', 'Running cluster upgrades finish. The remaining clusters are not upgraded.'],
-};
+  abort: ['Abort', `Running ${changes} finish. The remaining clusters stay as they are.`],
+});
 
 const ACTIONS: Readonly<Partial<Record<FleetUpgrade['state'], readonly FleetUpgradeAction[]>>> = {
   Running: ['pause', 'abort'],
@@ -118,19 +152,21 @@ const ACTIONS: Readonly<Partial<Record<FleetUpgrade['state'], readonly FleetUpgr
   Halted: ['resume', 'abort'],
 };
 
-function Actions({ upgrade: { id, state } }: { upgrade: FleetUpgrade }) {
+function Actions({ upgrade: { id, state, kind } }: { upgrade: FleetUpgrade }) {
+  const [noun, changes] = NOUNS[kind];
+  const words = wordsOf(changes);
   const refused = useRefusals(PLATFORM);
   return ACTIONS[state]?.map((verb) => (
     <ConfirmButton
       key={verb}
       look={verb === 'resume' ? 'primary' : 'plain'}
       refused={refused('fleet-upgrade', verb)}
-      title={`${WORDS[verb][0]} upgrade`}
-      label={WORDS[verb][0]}
+      title={`${words[verb][0]} ${noun}`}
+      label={words[verb][0]}
       isDanger={verb === 'abort'}
       act={() => api.POST(`/api/v1/fleet/upgrades/{upgrade}:${verb}`, { params: { path: { upgrade: id } } })}
     >
-      <p>{WORDS[verb][1]}</p>
+      <p>{words[verb][1]}</p>
     </ConfirmButton>
   ));
 }

@@ -9,7 +9,7 @@ test.each([
     'Talos 1.13.9, Kubernetes 1.36.4',
   ],
   [{ kind: 'patch', kubernetesVersion: '1.36.4' }, 'Kubernetes 1.36.4'],
-  [{ kind: 'config' }, 'Platform config'],
+  [{ kind: 'config' }, 'Config rollout'],
   [{ kind: 'drain', drain }, 'Drain of old to new'],
   [{ kind: 'lost-site', drain }, 'Loss of old, restoring at new'],
   [{ drain }, 'Fleet upgrade'],

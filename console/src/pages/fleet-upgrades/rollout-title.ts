@@ -12,7 +12,7 @@ export function rolloutTitle({ kind, talosVersion, kubernetesVersion, drain }: T
         .filter(Boolean)
         .join(', ');
     case 'config':
-      return 'Platform config';
+      return 'Config rollout';
     case 'drain':
       return `Drain of ${drain?.from} to ${drain?.to}`;
     case 'lost-site':
@@ -22,3 +22,10 @@ export function rolloutTitle({ kind, talosVersion, kubernetesVersion, drain }: T
       return 'Fleet upgrade';
   }
 }
+
+export const providerRolloutPath = (provider: string, id: string): string =>
+  `/platform/providers/${provider}/rollouts/${id}`;
+
+/** Drains and losses belong to their provider, and the other kinds to Upgrades. */
+export const rolloutPath = ({ id, drain }: Pick<FleetUpgrade, 'id' | 'drain'>): string =>
+  drain === null ? `/platform/upgrades/${id}` : providerRolloutPath(drain.from, id);

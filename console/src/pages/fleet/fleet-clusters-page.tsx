@@ -2,7 +2,13 @@ import { Button, Checkbox, NativeSelect } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Fragment } from 'react';
 import { Link } from 'react-router';
-import { fleetClustersQuery, fleetQuery, type FleetCluster, type FleetListParams } from '../../api/fleet';
+import {
+  capacityQuery,
+  fleetClustersQuery,
+  fleetQuery,
+  type FleetCluster,
+  type FleetListParams,
+} from '../../api/fleet';
 import { ClusterLink } from '../../ui/cluster-link';
 import { displayLabel } from '../../ui/format';
 import { DataTable, type Column } from '../../ui/lists/data-table';
@@ -26,6 +32,8 @@ const FILTERS = [
   'signal',
   'talosVersion',
   'kubernetesVersion',
+  'provider',
+  'failureDomain',
 ] as const;
 
 const columns: readonly Column<FleetCluster>[] = [
@@ -63,12 +71,20 @@ function Cause({ cluster }: { cluster: FleetCluster }) {
   );
 }
 
+const named = (names: readonly string[]) =>
+  [...new Set(names)].sort().map((value) => ({ value, label: value }));
+
 /** Lists the clusters that a count on the fleet page links to. */
 export function FleetClustersPage() {
   const [url, setUrl] = useUrlState([...FILTERS, 'order'] as const);
   const request = { order: 'waitsSince', ...url } as FleetListParams;
   const found = useInfiniteQuery(fleetClustersQuery(request));
   const { data: fleet } = useQuery(fleetQuery);
+
+  const providers = useQuery(capacityQuery).data?.providers ?? [];
+  const domains = providers
+    .filter(({ name }) => name === (url.provider ?? name))
+    .flatMap(({ failureDomains }) => failureDomains.flatMap(({ name }) => name ?? []));
 
   const showAll = (): void => setUrl(Object.fromEntries(FILTERS.map((name) => [name, undefined])));
   const choice = (
@@ -115,6 +131,9 @@ export function FleetClustersPage() {
         )}
         {choice('Talos', 'talosVersion', shares(fleet?.clusters.talosVersions))}
         {choice('Kubernetes', 'kubernetesVersion', shares(fleet?.clusters.kubernetesVersions))}
+        {choice('Provider', 'provider', named(providers.map(({ name }) => name)))}
+        {(domains.length > 0 || url.failureDomain !== undefined) &&
+          choice('Failure domain', 'failureDomain', named(domains))}
         <Checkbox
           label="Needs attention"
           checked={url.needsAttention === 'true'}

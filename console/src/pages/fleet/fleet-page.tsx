@@ -3,18 +3,23 @@ import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { fleetAgentsQuery, fleetQuery } from '../../api/fleet';
-import { counted, grouped, nameOfOperation } from '../../ui/format';
+import { counted } from '../../ui/format';
 import { HealthBar } from '../../ui/health-bar';
 import { ListTable } from '../../ui/lists/listing';
-import { Note, PlainTable } from '../../ui/lists/plain-table';
+import { Note } from '../../ui/lists/plain-table';
 import { Empty, Loading, Page, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Glyph, ProviderHealth } from '../../ui/state';
-import { Age, LastTime, formatDuration } from '../../ui/time';
+import { Age, LastTime } from '../../ui/time';
 import { BreakersSection } from '../remediation/breakers-section';
 import { AttentionSection } from './attention-section';
 import { PROBLEMS, SIGNAL_NAMES, SIGNALS } from './signals';
 import list from '../../ui/lists/list.module.css';
+import { useAllRows } from '../../api/paging';
+import { PLATFORM } from '../../api/platform';
+import { providersQuery } from '../../api/tenant';
+import { Notice } from '../../ui/notice';
+import { CapacityWarnings, FleetCapacity } from '../capacity/capacity';
 
 type Fleet = Schemas['Fleet'];
 
@@ -30,13 +35,18 @@ export function FleetPage() {
       lead="Health across all tenants"
       actions={
         fleet !== undefined && (
-          <span className="q-dim">
-            Updated <Age at={fleet.at} ago />
-          </span>
+          <>
+            <Link to="/platform/operations">Slowest operations</Link>
+            <span className="q-dim">
+              Updated <Age at={fleet.at} ago />
+            </span>
+          </>
         )
       }
     >
       <BreakersSection />
+      <OfflineProviders />
+      <CapacityWarnings />
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {fleet === undefined && error === null && <Loading rows={8} />}
       {fleet !== undefined && (
@@ -44,7 +54,7 @@ export function FleetPage() {
           <HealthBar to={CLUSTERS} by="verdict" shares={fleet.clusters.verdicts} />
           <AttentionSection />
           <Signals fleet={fleet} />
-          <Syncs syncs={fleet.syncs} />
+          <FleetCapacity />
           <Agents />
           <Versions fleet={fleet} />
         </>
@@ -82,30 +92,18 @@ function Signals({ fleet: { signals, at } }: { fleet: Fleet }) {
   );
 }
 
-const took = (seconds: number | null): string => (seconds === null ? '–' : formatDuration(seconds * 1000));
-
-function Syncs({ syncs }: Pick<Fleet, 'syncs'>) {
-  return (
-    <Section title="Operation duration" aside={<span className="q-dim">Last 24 hours</span>}>
-      {syncs.length === 0 ? (
-        <Empty title="No operations finished in the last 24 hours" />
-      ) : (
-        <PlainTable
-          rows={syncs}
-          idOf={({ kind }) => kind}
-          cells={{
-            Operation: ({ kind }) => (
-              <Link to={`/platform/operations?kind=${kind}`}>{nameOfOperation(kind)}</Link>
-            ),
-            p50: ({ p50Seconds }) => took(p50Seconds),
-            p95: ({ p95Seconds }) => took(p95Seconds),
-            Succeeded: ({ succeeded }) => grouped(succeeded),
-            Failed: ({ failed }) => grouped(failed),
-          }}
-        />
-      )}
-    </Section>
-  );
+function OfflineProviders() {
+  const providers = useAllRows(useInfiniteQuery({ ...providersQuery(PLATFORM), refetchInterval: 10_000 }));
+  return providers
+    .filter(({ state, health }) => state !== 'Lost' && health === 'Offline')
+    .map(({ name }) => (
+      <Notice key={name} tone="bad">
+        <p>
+          The provider <Link to={`/platform/providers/${name}`}>{name}</Link> is offline, so it creates and
+          repairs no machine.
+        </p>
+      </Notice>
+    ));
 }
 
 function Agents() {

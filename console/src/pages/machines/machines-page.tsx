@@ -12,6 +12,7 @@ import { Empty, Page, Section } from '../../ui/page';
 import { ProviderHealth } from '../../ui/state';
 import { LastTime } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
+import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { labelsText } from './labels';
 import { useClassHint } from './machine-classes';
 import { MACHINE_FILTERS, MachineFilter } from './machine-filter';
@@ -105,6 +106,7 @@ function Classes({ tenant }: { tenant: string }) {
 }
 
 function Providers({ tenant }: { tenant: string }) {
+  const refused = useRefusals(tenant)('provider', 'delete');
   return (
     <Section title="Providers">
       <ListTable
@@ -117,9 +119,31 @@ function Providers({ tenant }: { tenant: string }) {
         idOf={({ name }) => name}
         cells={{
           Provider: ({ name }) => name,
-          Health: ({ health }) => <ProviderHealth health={health} />,
+          State: ({ state }) => <ProviderHealth health={state} />,
           'Last heartbeat': ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
         }}
+        actions={({ name, machineClasses }) => (
+          <ConfirmButton
+            look="row"
+            isDanger
+            refused={refused}
+            title={`Delete the provider ${name}`}
+            label="Delete"
+            instead={
+              machineClasses.length === 0
+                ? undefined
+                : `Delete its machine classes first: ${machineClasses.join(', ')}.`
+            }
+            act={() =>
+              api.DELETE('/api/v1/tenants/{tenant}/providers/{name}', { params: { path: { tenant, name } } })
+            }
+          >
+            <p>
+              Its agents and join tokens are revoked. Its free machines are forgotten, but not destroyed. No
+              cluster may have one of its machines.
+            </p>
+          </ConfirmButton>
+        )}
       />
     </Section>
   );

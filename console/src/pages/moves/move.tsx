@@ -19,6 +19,12 @@ export const MoveNotice = ({ move }: Pick<ControlPlane, 'move'>) =>
     </Notice>
   );
 
+/** Undefined while a move is open or the machines are spread, because a move back to the source then undoes that. */
+function homeOf({ machines, move }: ControlPlane): string | undefined {
+  const providers = new Set(machines.map(({ provider }) => provider));
+  return providers.size === 1 && (move === null || move.state === 'done') ? [...providers][0] : undefined;
+}
+
 export function MoveButton({ plane }: { plane: ControlPlane }) {
   const path = { tenant: plane.tenant, cluster: plane.cluster.name };
   return (
@@ -27,22 +33,24 @@ export function MoveButton({ plane }: { plane: ControlPlane }) {
       refused={useRefusals(PLATFORM)('placement', 'update')}
       title={`Move: ${plane.cluster.name}`}
       label="Move"
-      needsReason
+      needsReason="private"
+      isBlocked={({ to }) => to === ''}
       initial={{ to: '', overrideWindow: false }}
       act={({ reason, values }) => api.POST(ROUTE, { params: { path }, body: { ...values, reason } })}
     >
-      {({ field, values }) => (
+      {({ field, values: { to, overrideWindow } }) => (
         <>
-          <ProviderSelect {...field('to')} />
+          <ProviderSelect source={homeOf(plane)} {...field('to')} />
           <Checkbox label="Do not wait for the maintenance window" {...field('overrideWindow')} />
-          {values.to !== '' && (
+          {to !== '' && (
             <DryRun
-              key={JSON.stringify(values)}
+              key={`${to} ${overrideWindow}`}
+              isRequired
               run={() =>
                 unwrap(
                   api.POST(ROUTE, {
                     params: { path, query: DRY_RUN.query },
-                    body: { ...DRY_RUN.body, ...values },
+                    body: { ...DRY_RUN.body, to, overrideWindow },
                   }),
                 )
               }

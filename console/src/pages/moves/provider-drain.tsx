@@ -1,33 +1,62 @@
 /** Moves all control planes of a provider to another, in stages. */
-import { api } from '../../api/client';
+import { Link } from 'react-router';
+import { api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { Notice } from '../../ui/notice';
+import { TimedText } from '../../ui/time';
+import { providerRolloutPath } from '../fleet-upgrades/rollout-title';
+import { AliasNotice, ProviderPreview } from './provider-preview';
 import { ProviderSelect } from './provider-select';
 
-export function DrainProvider({ provider }: { provider: string }) {
-  const refused = useRefusals(PLATFORM);
+type Provider = Schemas['Provider'];
+
+export function DrainProvider({ provider: { name, aliases, state } }: { provider: Provider }) {
+  const refused = useRefusals(PLATFORM)('placement', 'update');
   return (
     <ConfirmButton
       look="section"
-      refused={refused('placement', 'update')}
-      title={`Drain the provider ${provider}`}
+      refused={refused ?? (state === 'Draining' ? 'It is already being drained' : undefined)}
+      title={`Drain the provider ${name}`}
       label="Drain"
-      needsReason
+      isWide
+      needsReason="private"
       initial={{ to: '' }}
+      isBlocked={({ to }) => to === ''}
       act={({ reason, values }) =>
         api.POST('/api/v1/fleet/providers/{name}:drain', {
-          params: { path: { name: provider } },
+          params: { path: { name } },
           body: { ...values, reason },
         })
       }
     >
-      {({ field }) => (
-        <ProviderSelect
-          description="One control plane moves first, then a tenth, then the rest, each in its maintenance window. Follow the drain under Upgrades."
-          {...field('to')}
-        />
+      {({ field, values: { to } }) => (
+        <>
+          <ProviderSelect
+            source={name}
+            description="One control plane moves first, then a tenth, then the rest, each in its maintenance window. The drain waits one hour between these stages."
+            {...field('to')}
+          />
+          {to === '' ? (
+            <AliasNotice aliases={aliases} />
+          ) : (
+            <ProviderPreview provider={name} action={{ action: 'drain', to }} />
+          )}
+        </>
       )}
     </ConfirmButton>
   );
 }
+
+export const DrainNotice = ({ provider: { name, state, rollout } }: { provider: Provider }) =>
+  state === 'Draining' &&
+  rollout !== null && (
+    <Notice tone="busy">
+      <p>
+        Its control planes are moving to {rollout.to}
+        {rollout.message !== '' && <TimedText text={` (${rollout.message})`} />}.{' '}
+        <Link to={providerRolloutPath(name, rollout.id)}>Follow the drain</Link>
+      </p>
+    </Notice>
+  );

@@ -7,11 +7,13 @@ import { PLATFORM } from '../../api/platform';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Notice } from '../../ui/notice';
 import { Moment } from '../../ui/time';
+import { providerRolloutPath } from '../fleet-upgrades/rollout-title';
 import { ProviderSelect } from './provider-select';
+import { AliasNotice, ProviderPreview } from './provider-preview';
 
-type Loss = NonNullable<Schemas['Provider']['loss']>;
+type Provider = Schemas['Provider'];
 
-export function DeclareLost({ provider }: { provider: string }) {
+export function DeclareLost({ provider: { name: provider, aliases } }: { provider: Provider }) {
   return (
     <ConfirmButton
       look="section"
@@ -19,7 +21,9 @@ export function DeclareLost({ provider }: { provider: string }) {
       refused={useRefusals(PLATFORM)('placement', 'update')}
       title={`Declare the provider ${provider} lost`}
       label="Declare lost"
-      needsReason
+      isWide
+      needsReason="private"
+      isBlocked={({ to }) => to === ''}
       name={provider}
       initial={{ to: '' }}
       act={({ reason, values: { to } }) =>
@@ -29,12 +33,18 @@ export function DeclareLost({ provider }: { provider: string }) {
         })
       }
     >
-      {({ field }) => (
+      {({ field, values: { to } }) => (
         <>
           <ProviderSelect
+            source={provider}
             description="Each cluster that is down is restored there, and loses all changes since its newest backup."
             {...field('to')}
           />
+          {to === '' ? (
+            <AliasNotice aliases={aliases} />
+          ) : (
+            <ProviderPreview provider={provider} action={{ action: 'declare-lost', to }} />
+          )}
           <Checkbox required label="Its machines are off, or cut off from workers and clients" />
         </>
       )}
@@ -42,14 +52,16 @@ export function DeclareLost({ provider }: { provider: string }) {
   );
 }
 
-export function LossNotice({ provider, loss }: { provider: string; loss: Loss }) {
-  return (
+export function LossNotice({ provider: { name: provider, loss, rollout } }: { provider: Provider }) {
+  const refused = useRefusals(PLATFORM)('placement', 'update');
+  return loss === null ? null : (
     <Notice
       tone="bad"
       action={
         <ConfirmButton
           look="section"
-          refused={useRefusals(PLATFORM)('placement', 'update')}
+          refused={refused}
+          isWide
           title={`Use the provider ${provider} again`}
           label="Withdraw"
           act={() =>
@@ -57,13 +69,19 @@ export function LossNotice({ provider, loss }: { provider: string; loss: Loss })
           }
         >
           <p>No further cluster is restored, and repairs may power its machines on again.</p>
+          <ProviderPreview provider={provider} action={{ action: 'withdraw-loss' }} />
         </ConfirmButton>
       }
     >
       <p>
-        {loss.by} declared this provider lost at <Moment at={loss.at} />: {loss.reason}. Follow the restores
-        at {loss.to} under <Link to="/platform/upgrades">Upgrades</Link>.
+        {loss.by} declared this provider lost at <Moment at={loss.at} />: {loss.reason}
       </p>
+      {rollout !== null && (
+        <p>
+          <Link to={providerRolloutPath(provider, rollout.id)}>Recovery at {rollout.to}</Link>
+          {rollout.message !== '' && `: ${rollout.message}`}
+        </p>
+      )}
     </Notice>
   );
 }

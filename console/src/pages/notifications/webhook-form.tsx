@@ -29,9 +29,12 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'version.support_ending': 'Support for a version is ending',
   'maintenance_window.overridden': 'Maintenance window was overridden',
   'support_session.opened': 'Support session was opened',
-  'fleet_upgrade.finished': 'Fleet upgrade finished',
-  'fleet_upgrade.halted': 'Fleet upgrade halted',
-  'fleet_upgrade.stalled': 'Fleet upgrade makes no progress',
+  'fleet_upgrade.finished': 'Fleet upgrade, drain, recovery or config rollout finished',
+  'fleet_upgrade.halted': 'Fleet upgrade, drain or config rollout halted',
+  'fleet_upgrade.stalled': 'Fleet upgrade, drain, recovery or config rollout makes no progress',
+  'provider.offline': 'Provider is offline',
+  'provider.lacks_capacity': 'Provider lacks capacity',
+  'provider.recovered': 'Provider has recovered',
 };
 
 const FORMATS = [

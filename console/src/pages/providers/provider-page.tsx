@@ -1,7 +1,7 @@
 /** One provider of the platform. */
 import { useQuery } from '@tanstack/react-query';
 import { Link, useParams } from 'react-router';
-import { api, unwrap } from '../../api/client';
+import { api, unwrap, type Schemas } from '../../api/client';
 import { useAction } from '../../api/mutation';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, providerQuery } from '../../api/platform';
@@ -17,6 +17,11 @@ import { JoinTokens } from './join-tokens';
 import { PlacementButtons } from './placement-buttons';
 import { ProviderAgents } from './provider-agents';
 import { LossNotice } from '../moves/provider-loss';
+import { DrainNotice } from '../moves/provider-drain';
+import { CapacityWarnings, ProviderCapacity } from '../capacity/capacity';
+import { ProviderClusters } from './provider-clusters';
+
+type Provider = Schemas['ProviderDetails'];
 
 export function ProviderPage() {
   const { provider: name = '' } = useParams();
@@ -26,40 +31,54 @@ export function ProviderPage() {
     <Page
       title={name}
       back={<Link to="/platform/providers">Providers</Link>}
-      actions={data && <PlacementButtons provider={name} />}
+      lead={data && <ProviderHealth health={data.state} />}
+      actions={data && <PlacementButtons provider={data} />}
     >
       {error !== null && <ProblemNotice error={error} />}
       {error === null && data === undefined && <Loading />}
       {error === null && data !== undefined && (
         <>
-          {data.loss !== null && <LossNotice provider={name} loss={data.loss} />}
-          <Section title="Overview">
-            <Facts
-              facts={{
-                Health: <ProviderHealth health={data.health} />,
-                Type: data.type ?? 'Not reported',
-                Abilities: data.abilities.join(', ') || 'None reported',
-                Machines:
-                  data.failureDomains
-                    .map((one) => `${one.machines}${one.name === null ? '' : ` in ${one.name}`}`)
-                    .join(', ') || '0',
-                'Open requests': data.openRequests,
-                'Last error':
-                  data.lastError === null ? 'None' : `${data.lastError.source}: ${data.lastError.message}`,
-              }}
-            />
-          </Section>
-          <Section title="Add an agent" framed={false} aside={<NewJoinToken provider={name} />}>
-            <p>Run this where the agent can reach the infrastructure, with the settings of its type.</p>
-            <Command>{data.agentCommand}</Command>
-          </Section>
+          <LossNotice provider={data} />
+          <DrainNotice provider={data} />
+          <CapacityWarnings provider={name} />
+          <Overview provider={data} />
+          {data.health === 'NeverSeen' && <AddAgent provider={data} />}
+          <ProviderCapacity provider={name} />
+          <ProviderClusters provider={name} />
           <ProviderAgents provider={name} />
           {refused('join-token', 'list') === undefined && <JoinTokens provider={name} />}
+          {data.health !== 'NeverSeen' && <AddAgent provider={data} />}
         </>
       )}
     </Page>
   );
 }
+
+const Overview = ({ provider }: { provider: Provider }) => (
+  <Section title="Overview">
+    <Facts
+      facts={{
+        Aliases:
+          provider.machineClasses.length > 0
+            ? null
+            : provider.aliases.join(', ') || 'None, so it gets no new cluster',
+        'Offered classes': provider.machineClasses.join(', ') || null,
+        'Agent health': <ProviderHealth health={provider.health} />,
+        Type: provider.type ?? 'Not reported',
+        Abilities: provider.abilities.join(', ') || 'None reported',
+        'Open requests': provider.openRequests,
+        'Last error': provider.lastError && `${provider.lastError.source}: ${provider.lastError.message}`,
+      }}
+    />
+  </Section>
+);
+
+const AddAgent = ({ provider: { name, agentCommand } }: { provider: Provider }) => (
+  <Section title="Add an agent" framed={false} aside={<NewJoinToken provider={name} />}>
+    <p>Run this where the agent can reach the infrastructure, with the settings of its type.</p>
+    <Command>{agentCommand}</Command>
+  </Section>
+);
 
 function NewJoinToken({ provider }: { provider: string }) {
   const join = useAction((name: string) =>

@@ -1,7 +1,7 @@
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { TextInput } from '@mantine/core';
-import { api } from '../../api/client';
+import { api, type Schemas } from '../../api/client';
 import { rowsOf } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
@@ -11,11 +11,16 @@ import { ListTable } from '../../ui/lists/listing';
 import { Empty, Page, Section } from '../../ui/page';
 import { ProviderHealth, Tag } from '../../ui/state';
 import { LastTime } from '../../ui/time';
+import { capacityQuery } from '../../api/fleet';
+import { fleetUpgradesQuery } from '../../api/fleet-upgrades';
 import { OfferedClasses } from '../offered-classes/offered-classes';
+import { RolloutTable } from '../fleet-upgrades/rollout-table';
 
 export function ProvidersPage() {
   const providers = useInfiniteQuery({ ...providersQuery(PLATFORM), refetchInterval: 10_000 });
-  const all = rowsOf(providers.data);
+  const rollouts = useInfiniteQuery(fleetUpgradesQuery('providers'));
+  const { data: capacity } = useQuery(capacityQuery);
+  const forWorkers = rowsOf(providers.data).filter(({ alias, loss }) => alias === null && loss === null);
   return (
     <Page
       title="Providers"
@@ -29,24 +34,37 @@ export function ProvidersPage() {
           idOf={({ name }) => name}
           cells={{
             Name: ({ name }) => <Link to={`/platform/providers/${name}`}>{name}</Link>,
-            Health: ({ health }) => <ProviderHealth health={health} />,
+            State: ({ state }) => <ProviderHealth health={state} />,
+            Runs: (provider) => <Use provider={provider} />,
+            Machines: ({ name }) => capacity?.providers.find((one) => one.name === name)?.placed.machines,
             'Last heartbeat': ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
-            Runs: ({ aliases }) =>
-              aliases.length === 0 ? (
-                'Workers, or moved control planes'
-              ) : (
-                <>
-                  Control planes, as{' '}
-                  {aliases.map((alias) => (
-                    <Tag key={alias}>{alias}</Tag>
-                  ))}
-                </>
-              ),
           }}
         />
       </Section>
-      <OfferedClasses providers={all.filter(({ alias }) => alias === null).map(({ name }) => name)} />
+      {rowsOf(rollouts.data).length > 0 && (
+        <Section title="Drains and losses">
+          <RolloutTable query={rollouts} empty={null} />
+        </Section>
+      )}
+      <OfferedClasses providers={forWorkers.map(({ name }) => name)} />
     </Page>
+  );
+}
+
+function Use({ provider: { aliases, machineClasses, loss } }: { provider: Schemas['Provider'] }) {
+  if (loss !== null) {
+    return `Nothing new: ${loss.to} takes its clusters`;
+  }
+  const names = [...aliases, ...machineClasses];
+  return names.length === 0 ? (
+    'Nothing new: it has no alias or offered class'
+  ) : (
+    <>
+      {aliases.length > 0 ? 'Control planes' : 'Workers'}, as{' '}
+      {names.map((name) => (
+        <Tag key={name}>{name}</Tag>
+      ))}
+    </>
   );
 }
 

@@ -11,8 +11,10 @@ import { Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { State } from '../../ui/state';
 import classes from '../../ui/forms/inline-form.module.css';
+import { quotaDefaultsQuery } from '../../api/fleet';
+import { SizeLimitFields } from './size-limit-fields';
 
-const LIMITS = { clusters: 'Clusters', machines: 'Machines', tokens: 'Tokens' } as const;
+export const LIMITS = { clusters: 'Clusters', machines: 'Machines', tokens: 'Tokens' } as const;
 
 const limitsOf = ({ clusters, machines, tokens }: Schemas['Quota']) => ({
   clusters: clusters.limit,
@@ -36,7 +38,7 @@ export function QuotaSection({ tenant }: { tenant: string }) {
       {/* Keyed by limits only, so a usage change does not reset the form. */}
       {data !== undefined && (
         <QuotaForm
-          key={JSON.stringify([limitsOf(data), classLimitsOf(data)])}
+          key={JSON.stringify([limitsOf(data), classLimitsOf(data), data.sizeLimits])}
           tenant={tenant}
           quota={data}
           setSaved={setSaved}
@@ -57,7 +59,8 @@ function QuotaForm({
 }) {
   const refused = useRefusals(tenant)('quota', 'write');
   const { data: offered } = useQuery(offeredClassesQuery);
-  const initial = { ...limitsOf(quota), classes: classLimitsOf(quota) };
+  const { data: defaults } = useQuery(quotaDefaultsQuery);
+  const initial = { ...limitsOf(quota), classes: classLimitsOf(quota), sizes: quota.sizeLimits };
   const { field, values, set, submit, isPending, error } = useRequestForm(initial, (body) =>
     api
       .PUT('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, body })
@@ -91,6 +94,15 @@ function QuotaForm({
           onChange={(value) => setClassLimit(name, value)}
         />
       ))}
+      <fieldset className={classes.group}>
+        <legend>Control planes</legend>
+        <SizeLimitFields
+          sizes={quota.sizes}
+          defaults={defaults?.sizes ?? []}
+          limits={values.sizes}
+          setLimits={(sizes) => set('sizes', sizes)}
+        />
+      </fieldset>
       <ActionButton type="submit" look="plain" refused={refused} loading={isPending}>
         Save
       </ActionButton>

@@ -1,6 +1,6 @@
 import { UnstyledButton } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { Link, useNavigate, useParams } from 'react-router';
 import { ORIGIN, type Origin } from '../../api/backups';
 import type { Schemas } from '../../api/client';
@@ -21,11 +21,11 @@ import { Outcome } from './effects';
 import { Fold } from './fold';
 import { Missing } from './missing';
 import { STARTERS } from './starters';
-import { SyncButton, useSync } from './sync-button';
+import { SyncButton, useSync, type Sync } from './sync-button';
 import { TemplateEditor } from './template-editor';
 import { TemplateForm } from './template-form';
 import { writeField, writeValue, readField, addWorkers, minorName } from './template-text';
-import { usePreview } from './use-preview';
+import { usePreview, type Validation } from './use-preview';
 import { Workbench } from './workbench';
 import classes from './template.module.css';
 
@@ -50,8 +50,13 @@ const withVersions = (text: string, versions: Versions | undefined): string =>
         minorName(versions.kubernetesVersion),
       );
 
-const withDefaults = (text: string, versions: Versions | undefined): string =>
-  withVersions(readField(text, MANAGED) === 'true' ? writeValue(text, METRICS_SERVER, true) : text, versions);
+/** Names the cluster after its tenant, and turns metrics-server on where it can run. */
+function withDefaults(text: string, tenant: string, options: Schemas['Options'] | undefined): string {
+  const name = (readField(text, NAME) ?? '').replace(/^demo(?=-|$)/, tenant.slice(0, 30).replace(/-+$/, ''));
+  const named = writeField(text, NAME, name);
+  const hasMetrics = readField(text, MANAGED) === 'true' && options?.metricsServerNotice === undefined;
+  return withVersions(hasMetrics ? writeValue(named, METRICS_SERVER, true) : named, options?.defaultVersions);
+}
 
 /** Increments a name's suffix: demo, demo-2, demo-3. */
 const nextName = (name: string): string =>
@@ -104,7 +109,7 @@ function CreateWithDefaults({ tenant }: { tenant: string }) {
   return isFetched && machineClasses.isFetchedAfterMount ? (
     <CreateCluster
       tenant={tenant}
-      versions={options?.defaultVersions}
+      options={options}
       workerClass={defaultClassOf(rowsOf(machineClasses.data))}
     />
   ) : (
@@ -116,11 +121,36 @@ function CreateWithDefaults({ tenant }: { tenant: string }) {
 
 interface CreateProps {
   readonly tenant: string;
-  readonly versions: Versions | undefined;
+  readonly options: Schemas['Options'] | undefined;
   readonly workerClass: Schemas['MachineClass'] | undefined;
 }
 
-function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
+const MetricsNotice = ({ text, options }: { text: string; options: Schemas['Options'] | undefined }) =>
+  options?.metricsServerNotice !== undefined &&
+  readField(text, METRICS_SERVER) === 'true' && <Notice tone="warn">{options.metricsServerNotice}</Notice>;
+
+/** Enter can be pressed before the preview has loaded. It then counts only if the draft stays the same, and is valid. */
+function useCreateOnEnter(
+  draft: Draft,
+  { preview, violations, isPending }: Validation,
+  create: Sync,
+): () => void {
+  const [entered, setEntered] = useState<{ draft: Draft }>();
+  const handled = useRef(entered);
+  const { mutate, isPending: isSent } = create;
+  const token = violations.length === 0 ? preview?.token : undefined;
+  useEffect(() => {
+    if (entered?.draft === draft && handled.current !== entered && !isPending) {
+      handled.current = entered;
+      if (typeof token === 'string' && !isSent) {
+        mutate(token);
+      }
+    }
+  }, [entered, draft, isPending, token, isSent, mutate]);
+  return () => setEntered({ draft });
+}
+
+function CreateCluster({ tenant, options, workerClass }: CreateProps) {
   const navigate = useNavigate();
   const [{ template: chosen, ...url }, choose] = useUrlState(['template', ...ORIGIN]);
   const starter = STARTERS.find(({ name }) => name === chosen) ?? STARTERS[0];
@@ -128,7 +158,7 @@ function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
     template: isOrigin(url)
       ? beginFrom(starter?.text ?? '', url)
       : withWorkers(
-          withDefaults(starter?.text ?? '', versions),
+          withDefaults(starter?.text ?? '', tenant, options),
           chosen === undefined ? workerClass : undefined,
         ),
     files: {},
@@ -152,6 +182,7 @@ function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
   // Report a name conflict instead of previewing changes to the existing cluster.
   const validation = exists ? { ...answered, preview: undefined, violations: [taken(name)] } : answered;
   const { violations } = validation;
+  const createSoon = useCreateOnEnter(draft, validation, create);
 
   return (
     <Page title="New cluster" back={<Back tenant={tenant} />}>
@@ -167,6 +198,7 @@ function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
               talos={readField(draft.template, TALOS) ?? ''}
               kubernetes={readField(draft.template, KUBERNETES) ?? ''}
             />
+            <MetricsNotice text={draft.template} options={options} />
             {quota !== undefined && (
               <p className="q-dim q-number">
                 Quota used: {quota.clusters.used} of {quota.clusters.limit} clusters, {quota.machines.used} of{' '}
@@ -182,6 +214,7 @@ function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
           text={draft.template}
           setText={(template) => write({ ...draft, template })}
           violations={violations}
+          onEnter={createSoon}
         />
         <Fold title="Start from an example" note={chosen}>
           <div className={classes.starters} role="group" aria-label="Starter templates">
@@ -195,7 +228,7 @@ function CreateCluster({ tenant, versions, workerClass }: CreateProps) {
                     ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])),
                     template: one.name,
                   });
-                  begin(withDefaults(one.text, versions));
+                  begin(withDefaults(one.text, tenant, options));
                   scrollTo({ top: 0 });
                 }}
               >

@@ -25,4 +25,6 @@ export const STARTERS: readonly Starter[] = Object.entries(files)
     // The opening comment describes the file, and would stay in the cluster's template.
     text: text.replace(/^(#.*\n)+/, ''),
   }))
+  // The reference documents every field, and is no cluster to start from.
+  .filter(({ name }) => name !== 'reference')
   .sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));

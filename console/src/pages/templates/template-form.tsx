@@ -37,7 +37,7 @@ const choiceOf = (value: string): { value: string; label: string } => ({
   label: isMinor(value) ? `${value}, with automatic patches` : value,
 });
 
-export function TemplateForm(props: FormProps) {
+export function TemplateForm({ onEnter, ...props }: FormProps & { onEnter: () => void }) {
   const { tenant, text, setText, violations } = props;
   const fault = faultIn(violations);
   return (
@@ -46,6 +46,7 @@ export function TemplateForm(props: FormProps) {
         label="Name"
         value={readField(text, NAME) ?? ''}
         onChange={(event) => setText(writeField(text, NAME, event.currentTarget.value))}
+        onKeyDown={({ key, nativeEvent }) => key === 'Enter' && !nativeEvent.isComposing && onEnter()}
         error={fault('Cluster.name')}
         required
       />
@@ -179,13 +180,14 @@ function Sizes({
   return (
     <Radio.Group label="Managed control plane size" value={value} onChange={choose} error={error}>
       <div className={classes.sizes}>
-        {sizes.map(({ name, machines, cpus, memoryBytes, description }) => (
+        {sizes.map(({ name, machines, cpus, memoryBytes, description, quota }) => (
           <Radio.Card key={name} value={name} className={classes.size}>
             <strong>{name}</strong>
             <span>
               {description !== '' && `${description}: `}
               {counted(machines, 'machine')} with {cpus} CPU and {bytes(memoryBytes)}
             </span>
+            {quota === 0 && <span className="q-dim">Not in your quota</span>}
             {name === value && <span className="q-dim">{toleranceOf(machines)}</span>}
           </Radio.Card>
         ))}

@@ -31,8 +31,8 @@ export function TenantPage() {
       }
     >
       {tenant !== undefined && <TenantStatus tenant={tenant} />}
-      {!isDeleted && maySeeFleet && <TenantClusters tenant={account} />}
       {!isDeleted && refused('quota', 'get') === undefined && <QuotaSection tenant={account} />}
+      {!isDeleted && maySeeFleet && <TenantClusters tenant={account} />}
       {!isDeleted && tenant !== undefined && <ExportPolicy tenant={tenant} />}
       {!isDeleted && <OpenSession tenant={account} />}
       <StaffSessions tenant={account} />

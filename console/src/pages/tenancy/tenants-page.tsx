@@ -11,13 +11,22 @@ import { Page, Empty } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { InvitationLink } from '../invitations/invitations';
+import { EditQuotaDefaults, NewTenantQuota } from '../quota/quota-defaults';
 
 const TONES = { Active: 'ok', Suspended: 'warn', Deleted: 'idle' } as const;
 
 export function TenantsPage() {
   const [isDeleted, setDeleted] = useState(false);
   return (
-    <Page title="Tenants" actions={<NewTenant />}>
+    <Page
+      title="Tenants"
+      actions={
+        <>
+          <EditQuotaDefaults />
+          <NewTenant />
+        </>
+      }
+    >
       <Checkbox
         label="Show deleted tenants instead"
         checked={isDeleted}
@@ -81,6 +90,7 @@ function NewTenant() {
               {...field('name')}
             />
             <TextInput label="Display name" {...field('displayName')} />
+            <NewTenantQuota />
             <p className="q-dim">You get an invitation link for the tenant’s first admin.</p>
           </>
         )}

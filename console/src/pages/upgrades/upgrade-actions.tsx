@@ -63,6 +63,7 @@ export function UpgradeActions({ isPaused, ask }: { isPaused: boolean; ask: (ver
             <ActionButton
               look="plain"
               refused={refusalOf(found, 'pause-upgrade')}
+              aria-haspopup="dialog"
               onClick={() => ask('pause')}
             >
               Pause…
@@ -71,6 +72,7 @@ export function UpgradeActions({ isPaused, ask }: { isPaused: boolean; ask: (ver
           <ActionButton
             look="danger"
             refused={refusalOf(found, 'abort-upgrade')}
+            aria-haspopup="dialog"
             onClick={() => ask('abort')}
           >
             Abort…

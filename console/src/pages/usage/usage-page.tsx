@@ -18,7 +18,10 @@ export function UsagePage() {
   const months = Array.from({ length: 13 }, (_, count) => monthsAgo(count));
   const { value: from, to } = months.find(({ value }) => value === state.from) ?? monthsAgo(0);
   const query = useQuery(usageQuery(tenant, { from, to }));
-  const totals = query.data?.totals ?? [];
+  const totals = [
+    ...(query.data?.totals ?? []).map((row) => ({ ...row, resource: `Control plane ${row.tier}` })),
+    ...(query.data?.workerTotals ?? []).map((row) => ({ ...row, resource: `Worker ${row.machineClass}` })),
+  ].sort((a, b) => a.tenant.localeCompare(b.tenant));
   const workers = query.data?.workers ?? [];
   const csv = `/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?from=${from}&to=${to}`;
   const ofTenant = isFleet && { Tenant: (row: { tenant: string }) => row.tenant };
@@ -34,22 +37,33 @@ export function UsagePage() {
             value={from}
             onChange={({ target }) => setState({ from: target.value })}
           />
-          <Button component="a" variant="default" download href={csv}>
+          <Button component="a" variant="default" download href={`${csv}&of=totals`}>
             Download CSV
           </Button>
         </>
       }
     >
       {totals.length > 0 && (
-        <Section title="By size">
+        <Section title="Totals">
           <PlainTable
             rows={totals}
-            idOf={(row) => `${row.tenant} ${row.tier}`}
-            cells={{ ...ofTenant, Size: ({ tier }) => tier, Hours: ({ hours }) => hours.toFixed(2) }}
+            idOf={(row) => `${row.tenant} ${row.resource}`}
+            cells={{
+              ...ofTenant,
+              Resource: ({ resource }) => resource,
+              Hours: ({ hours }) => hours.toFixed(2),
+            }}
           />
         </Section>
       )}
-      <Section title="By cluster">
+      <Section
+        title="By cluster"
+        aside={
+          <a download href={csv}>
+            Control-plane hours as CSV
+          </a>
+        }
+      >
         <ListTable
           query={query}
           empty={<Empty title="No control plane ran in this month" />}

@@ -40,6 +40,7 @@ export interface ButtonChoices {
 interface ActionButtonProps extends Pick<ButtonProps, 'loading' | 'leftSection'>, ButtonChoices {
   readonly onClick?: () => void;
   readonly type?: 'submit';
+  readonly 'aria-haspopup'?: 'dialog';
   readonly children: ReactNode;
 }
 

@@ -4,18 +4,20 @@ import { Button, TextInput } from '@mantine/core';
 import { Notice } from '../notice';
 import { ProblemNotice } from '../problem-notice';
 import { type ButtonChoices, ActionButton } from './action-button';
-import { Dialog } from './dialog';
+import { Dialog, type DialogMark } from './dialog';
 import { type Fields, useRequestForm } from './use-request-form';
 import classes from './confirm-dialog.module.css';
+import { SetBlocked } from './use-blocking';
 
-export interface ConfirmProps<V> {
+export interface ConfirmProps<V> extends DialogMark {
   readonly title: string;
   readonly label: string;
   readonly isDanger?: boolean | ((values: V) => boolean);
-  readonly needsReason?: boolean;
+  /** `private` says that no tenant reads the reason. */
+  readonly needsReason?: boolean | 'private';
   readonly isWide?: boolean;
   /** The action cannot be confirmed yet, for a reason that the dialog's content shows. */
-  readonly isBlocked?: boolean;
+  readonly isBlocked?: boolean | ((values: V) => boolean);
   /** The name the user must type to confirm. */
   readonly name?: string | undefined;
   /** The first values of the dialog's own fields. */
@@ -30,7 +32,12 @@ type DialogProps<V> = ConfirmProps<V> & { readonly close: () => void };
 export function ConfirmDialog<V extends object>(props: DialogProps<V>) {
   const { title, close, instead } = props;
   return (
-    <Dialog onClose={close} title={title} size={props.isWide === true ? 'xl' : 'md'}>
+    <Dialog
+      data-dialog={props['data-dialog']}
+      onClose={close}
+      title={title}
+      size={props.isWide === true ? 'xl' : 'md'}
+    >
       {instead === undefined ? (
         <Question {...props} />
       ) : (
@@ -47,21 +54,28 @@ export function ConfirmDialog<V extends object>(props: DialogProps<V>) {
   );
 }
 
+const PUBLIC_REASON = 'Visible to other users and recorded in the audit log.';
+const PRIVATE_REASON = 'Recorded in the platform’s audit log. Tenants do not see it.';
+
 function Question<V extends object>(props: DialogProps<V>) {
   const { children, label, isDanger, needsReason = false, name, initial, act, close } = props;
   const [typed, setTyped] = useState('');
+  const [isContentBlocked, setContentBlocked] = useState(false);
   const form = useRequestForm({ ...(initial as V), reason: '' }, async ({ reason, ...values }) => {
     await act({ values: values as V, reason: reason.trim() });
     close();
   });
+  const isBlocked = typeof props.isBlocked === 'function' ? props.isBlocked(form.values) : props.isBlocked;
   return (
     <form className={classes.form} autoComplete="off" onSubmit={form.submit}>
-      {typeof children === 'function' ? children(form) : children}
-      {needsReason && (
+      <SetBlocked value={setContentBlocked}>
+        {typeof children === 'function' ? children(form) : children}
+      </SetBlocked>
+      {needsReason !== false && (
         <TextInput
           data-autofocus
           label="Reason"
-          description="Visible to other users and recorded in the audit log."
+          description={needsReason === 'private' ? PRIVATE_REASON : PUBLIC_REASON}
           maxLength={300}
           required
           {...form.field('reason')}
@@ -69,7 +83,7 @@ function Question<V extends object>(props: DialogProps<V>) {
       )}
       {name !== undefined && (
         <TextInput
-          data-autofocus={!needsReason}
+          data-autofocus={needsReason === false}
           label={`Type ${name} to confirm`}
           value={typed}
           onChange={(event) => setTyped(event.currentTarget.value)}
@@ -85,7 +99,7 @@ function Question<V extends object>(props: DialogProps<V>) {
           type="submit"
           color={(typeof isDanger === 'function' ? isDanger(form.values) : isDanger) ? 'red' : undefined}
           loading={form.isPending}
-          disabled={props.isBlocked === true || (name !== undefined && typed !== name)}
+          disabled={isBlocked === true || isContentBlocked || (name !== undefined && typed !== name)}
         >
           {label}
         </Button>
@@ -104,7 +118,7 @@ export function ConfirmButton<V extends object>({
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <ActionButton look={look} refused={refused} onClick={() => setOpen(true)}>
+      <ActionButton look={look} refused={refused} aria-haspopup="dialog" onClick={() => setOpen(true)}>
         {text ?? `${dialog.label}…`}
       </ActionButton>
       {isOpen && <ConfirmDialog {...dialog} close={() => setOpen(false)} />}

@@ -2,6 +2,11 @@
 import { Modal, type ModalProps } from '@mantine/core';
 import { useLayoutEffect } from 'react';
 
+export interface DialogMark {
+  /** The build sets it; see vite.config.mts. */
+  readonly 'data-dialog'?: string;
+}
+
 export function Dialog(props: Omit<ModalProps, 'opened'>) {
   useReturnedFocus();
   return <Modal opened {...props} />;

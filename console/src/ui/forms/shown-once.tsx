@@ -1,11 +1,11 @@
 import { Button } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { Command } from '../copy';
-import { Dialog } from './dialog';
+import { Dialog, type DialogMark } from './dialog';
 import { Notice } from '../notice';
 import classes from './confirm-dialog.module.css';
 
-interface ShownOnceProps {
+interface ShownOnceProps extends DialogMark {
   readonly title: string;
   readonly secret: string;
   /** Instructions for using the secret. */
@@ -14,9 +14,10 @@ interface ShownOnceProps {
 }
 
 /** Shows a new secret. Only the Done button closes the dialog. */
-export function ShownOnce({ title, secret, children, close }: ShownOnceProps) {
+export function ShownOnce({ title, secret, children, close, ...mark }: ShownOnceProps) {
   return (
     <Dialog
+      {...mark}
       onClose={close}
       title={title}
       size="lg"

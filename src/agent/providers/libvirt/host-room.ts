@@ -11,7 +11,7 @@ export interface HostRoom {
 }
 
 /** The remaining memory is for the host and QEMU overhead. */
-const SHARE_FOR_MACHINES = 0.9;
+export const SHARE_FOR_MACHINES = 0.9;
 
 /** @throws ProviderError CAPACITY_DEPLETED if the host is full; INVALID_CONFIG if the machine can never fit. */
 export function requireRoom({ cpus, memoryBytes, diskBytes }: MachineShape, host: HostRoom): void {

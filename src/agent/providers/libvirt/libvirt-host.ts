@@ -39,6 +39,25 @@ export class LibvirtHost {
     };
   }
 
+  /** The processors of all domains, including stopped ones. */
+  async promisedCpus(signal: AbortSignal): Promise<number> {
+    const stats = await this.run(signal, 'domstats', '--vcpu');
+    return [...stats.matchAll(/vcpu\.current=(\d+)/g)].reduce((sum, [, digits]) => sum + Number(digits), 0);
+  }
+
+  /** The first and last address of each IPv4 range. */
+  async dhcpRanges(signal: AbortSignal): Promise<[string, string][]> {
+    const xml = await this.run(signal, 'net-dumpxml', this.network);
+    const ranges = [...xml.matchAll(/<range start='([\d.]+)' end='([\d.]+)'/g)];
+    return ranges.map(([, first = '', last = '']) => [first, last]);
+  }
+
+  /** Firmware UUIDs repeat between boards and host names between sites, so the ID has both. */
+  async hostId(signal: AbortSignal): Promise<string> {
+    const uuid = /<uuid>([^<]+)</.exec(await this.run(signal, 'capabilities'))?.[1] ?? '';
+    return `libvirt/${uuid}/${(await this.run(signal, 'hostname')).trim().slice(0, 100)}`;
+  }
+
   /** The newest DHCP lease of each machine. */
   async leases(signal: AbortSignal): Promise<Addresses> {
     const lines = (await this.run(signal, 'net-dhcp-leases', this.network)).split('\n').sort();

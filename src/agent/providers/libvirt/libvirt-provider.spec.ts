@@ -355,3 +355,19 @@ describe('a linked machine without an installed Talos', () => {
     expect(machine.received.map(({ method }) => method)).toEqual(['applyConfiguration']);
   });
 });
+
+it('reports the memory, processors and addresses that its machines have taken, and refuses one that does not fit them', async () => {
+  await agent().provision(workOf());
+  const [host] = await agent().capacity(new AbortController().signal);
+  expect(host).toMatchObject({
+    memory: { total: 8 * GIB, promised: 4 * GIB, available: 8 * GIB * 0.9 - 4 * GIB },
+    cpus: { total: 4, promised: 2, machineLimit: 4 },
+    addresses: { total: 10, promised: 1, available: 9 },
+  });
+  expect(host?.storage?.available).toBeGreaterThan(0);
+  await expect(agent().provision(workOf({ id: OTHER_ID, name: 'slow-fox' }))).rejects.toMatchObject({
+    code: 'CAPACITY_DEPLETED',
+  });
+  const [shared] = await agent({ site: 'workers' }).capacity(new AbortController().signal);
+  expect([shared?.memory?.id, shared?.storage?.id]).toEqual([host?.memory?.id, host?.storage?.id]);
+});

@@ -5,6 +5,7 @@
 import { connect } from 'node:net';
 import {
   ProviderError,
+  type DomainCapacity,
   type InfraProvider,
   type InstallationControl,
   type InventoryMachine,
@@ -24,6 +25,7 @@ import type { TalosImages } from './talos-images';
 import type { Virsh } from './virsh';
 import { requireJoin } from '../../sdk/require-join';
 import { lacksJoin, sendJoin } from './send-join';
+import { measureCapacity } from './measure-capacity';
 
 const STEPS = 3;
 const POLL_MS = 1_000;
@@ -121,6 +123,10 @@ export class LibvirtProvider implements InfraProvider {
       .filter(([, name]) => name.startsWith(`${this.options.site}.`))
       .map(([id, name]) => this.toMachine(name, id, addresses.get(macOf(id))));
     return Promise.all(machines.map((machine) => this.withLostJoin(machine)));
+  }
+
+  async capacity(signal: AbortSignal): Promise<readonly DomainCapacity[]> {
+    return [await measureCapacity(this.host, this.files, await this.addresses(signal), signal)];
   }
 
   removeExpiredDisks(): Promise<void> {

@@ -14,8 +14,8 @@ export class MachineFiles {
     return path.join(this.directory, `quorate-${encodeURIComponent(id)}.raw`);
   }
 
-  /** Free space, minus the possible growth of other machines' disks. */
-  async freeBytes(id: string): Promise<number> {
+  /** Free space, minus the possible growth of the disks, except that of the machine `id`. */
+  async freeBytes(id = ''): Promise<number> {
     return this.mapErrors(async () => {
       const { bavail, bsize } = await statfs(this.directory);
       const own = path.basename(this.diskOf(id));
@@ -27,6 +27,14 @@ export class MachineFiles {
         (disk) => statSync(path.join(this.directory, disk), { throwIfNoEntry: false }) ?? [],
       );
       return stats.reduce((free, { size, blocks }) => free - (size - blocks * BLOCK_BYTES), bavail * bsize);
+    });
+  }
+
+  /** The size of the directory's file system, and a number that tells it from the host's others. */
+  async fileSystem(): Promise<{ device: number; totalBytes: number }> {
+    return this.mapErrors(async () => {
+      const { blocks, bsize } = await statfs(this.directory);
+      return { device: statSync(this.directory).dev, totalBytes: blocks * bsize };
     });
   }
 

@@ -1,7 +1,7 @@
 /** Places machines. Hosts are the failure domains. */
 import { ProviderError, type MachineShape, type WorkRequest } from '../../sdk/infra-provider';
 import { leastUsedDomain } from '../../sdk/least-used-domain';
-import { readPromisedBytes } from './promised-disks';
+import { promisedOn, readPromisedBytes } from './promised-disks';
 import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
 import { findStorage, readBridges, readStorages, type Storage } from './read-host';
@@ -11,7 +11,7 @@ import type { Survey } from './vm-finder';
 /** The remaining memory is for the host and QEMU overhead. */
 const SHARE_FOR_GUESTS = 0.9;
 
-interface HostSize {
+export interface HostSize {
   readonly node: string;
   readonly status?: string;
   readonly maxcpu?: number;
@@ -24,6 +24,9 @@ interface Obstacle {
 }
 
 const gib = (bytes: number): string => `${(Math.max(0, bytes) / GIB).toFixed(1)} GiB`;
+
+export const readHostSizes = (api: ProxmoxApi): Promise<HostSize[]> =>
+  api.get('/cluster/resources', { type: 'node' });
 
 /** Of the hosts with room, returns the one with the fewest machines of the request's cluster and role. */
 export async function chooseHost(
@@ -61,7 +64,7 @@ export async function findRoom(
   request: Pick<WorkRequest, 'shape' | 'isRepair'>,
   options: SiteOptions,
 ): Promise<{ name: string; obstacle: Obstacle | undefined }[]> {
-  const sizes = await api.get<HostSize[]>('/cluster/resources', { type: 'node' });
+  const sizes = await readHostSizes(api);
   const promised =
     request.isRepair === true ? undefined : await readPromisedBytes(api, survey, options.storage);
   return inBatches(survey.hosts, async ({ name, isOnline }) => {
@@ -76,12 +79,11 @@ export async function findRoom(
 }
 
 /** Counts the memory of running guests and of all machines, used or not, because overcommit kills machines later. */
-function computeObstacle(host: HostSize, survey: Survey, shape: MachineShape): Obstacle | undefined {
-  const { node, maxcpu = 0, maxmem = 0 } = host;
-  if (shape.cpus > maxcpu) {
-    return { isCapacity: true, reason: `has ${maxcpu} of ${shape.cpus} CPUs` };
-  }
-  const allocated = survey.guests
+export function measureMemory(
+  { node, maxmem = 0 }: HostSize,
+  survey: Survey,
+): { promised: number; free: number } {
+  const promised = survey.guests
     .filter((guest) => guest.node === node)
     .map(({ vmid, status, maxmem: bytes = 0 }) => {
       const vm = survey.vms.find((one) => one.vmid === vmid);
@@ -89,11 +91,42 @@ function computeObstacle(host: HostSize, survey: Survey, shape: MachineShape): O
         return Number(vm.config.memory) * MIB || bytes;
       }
       return status === 'stopped' || status === 'unknown' ? 0 : bytes;
-    });
-  const free = allocated.reduce((left, bytes) => left - bytes, maxmem * SHARE_FOR_GUESTS);
+    })
+    .reduce((sum, bytes) => sum + bytes, 0);
+  return { promised, free: maxmem * SHARE_FOR_GUESTS - promised };
+}
+
+function computeObstacle(host: HostSize, survey: Survey, shape: MachineShape): Obstacle | undefined {
+  const { maxcpu = 0 } = host;
+  if (shape.cpus > maxcpu) {
+    return { isCapacity: true, reason: `has ${maxcpu} of ${shape.cpus} CPUs` };
+  }
+  const { free } = measureMemory(host, survey);
   return shape.memoryBytes > free
     ? { isCapacity: true, reason: `has ${gib(free)} of ${gib(shape.memoryBytes)} of memory` }
     : undefined;
+}
+
+/** Returns the host's storage for disks, or the reason why the host can take no machine. */
+export async function readDiskStorage(
+  api: ProxmoxApi,
+  host: string,
+  { storage, isoStorage, bridge }: SiteOptions,
+): Promise<Storage | string> {
+  try {
+    const storages = await readStorages(api, host);
+    const disks = findStorage(storages, storage, 'images');
+    if (disks === undefined || findStorage(storages, isoStorage, 'iso') === undefined) {
+      return `has no usable storage ${disks ? isoStorage : storage}`;
+    }
+    const hasBridge = (await readBridges(api, host)).some(({ iface }) => iface === bridge);
+    return hasBridge ? disks : `has no usable bridge ${bridge}`;
+  } catch (error) {
+    if (error instanceof ProxmoxError) {
+      return `cannot be read (${error.message})`;
+    }
+    throw error;
+  }
 }
 
 /** @param promised is undefined for a repair, which only needs the free space. */
@@ -102,40 +135,28 @@ async function setupObstacle(
   host: string,
   shape: MachineShape,
   promised: ReadonlyMap<string, number> | undefined,
-  { storage, isoStorage, bridge, diskOvercommit }: SiteOptions,
+  options: SiteOptions,
 ): Promise<Obstacle | undefined> {
-  try {
-    const storages = await readStorages(api, host);
-    const disks = findStorage(storages, storage, 'images');
-    if (disks === undefined || findStorage(storages, isoStorage, 'iso') === undefined) {
-      return { isCapacity: false, reason: `has no usable storage ${disks ? isoStorage : storage}` };
-    }
-    if ((await readBridges(api, host)).every(({ iface }) => iface !== bridge)) {
-      return { isCapacity: false, reason: `has no usable bridge ${bridge}` };
-    }
-    const { avail = 0 } = disks;
-    if (shape.diskBytes > avail) {
-      return { isCapacity: true, reason: `has ${gib(avail)} of ${gib(shape.diskBytes)} on ${storage}` };
-    }
-    return promised && overcommitObstacle(host, disks, shape, promised, diskOvercommit);
-  } catch (error) {
-    if (error instanceof ProxmoxError) {
-      return { isCapacity: false, reason: `cannot be read (${error.message})` };
-    }
-    throw error;
+  const disks = await readDiskStorage(api, host, options);
+  if (typeof disks === 'string') {
+    return { isCapacity: false, reason: disks };
   }
+  const { avail = 0 } = disks;
+  if (shape.diskBytes > avail) {
+    return { isCapacity: true, reason: `has ${gib(avail)} of ${gib(shape.diskBytes)} on ${disks.storage}` };
+  }
+  return promised && overcommitObstacle(host, disks, shape, promised, options.diskOvercommit);
 }
 
 function overcommitObstacle(
   host: string,
-  { storage, shared, total = 0 }: Storage,
+  disks: Storage,
   shape: MachineShape,
   promisedByHost: ReadonlyMap<string, number>,
   ratio: number,
 ): Obstacle | undefined {
-  const promised = [...promisedByHost]
-    .filter(([name]) => shared === 1 || name === host)
-    .reduce((sum, [, bytes]) => sum + bytes, 0);
+  const { storage, total = 0 } = disks;
+  const promised = promisedOn(disks, host, promisedByHost);
   const reason = `has promised ${gib(promised)} of the ${gib(total)} on ${storage}, and ${gib(shape.diskBytes)} more would exceed PROXMOX_DISK_OVERCOMMIT=${ratio}`;
   return promised + shape.diskBytes > total * ratio ? { isCapacity: true, reason } : undefined;
 }

@@ -17,6 +17,7 @@ export interface Guest {
   /** For a running VM, this is QEMU's state, such as `running`, `paused` or `io-error`. */
   readonly status?: string;
   readonly maxmem?: number;
+  readonly maxcpu?: number;
 }
 
 export interface ClusterView {

@@ -91,7 +91,7 @@ async function createAt(
 }
 
 /** The IDs with leftover volumes come last. They are used when no other is free, and their volumes stay untouched. */
-async function freeSlots(
+export async function freeSlots(
   api: ProxmoxApi,
   survey: Survey,
   { range, firstVmId, pool }: SiteOptions,

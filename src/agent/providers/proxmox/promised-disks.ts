@@ -3,6 +3,7 @@ import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
 import type { VmConfig } from './vm-config';
 import type { Survey } from './vm-finder';
 import { volumesOf } from './volumes';
+import type { Storage } from './read-host';
 
 /** The summed sizes of all guests' volumes on the storage, including kept disks, by host. Offline hosts have none. */
 export async function readPromisedBytes(
@@ -24,6 +25,10 @@ export async function readPromisedBytes(
   });
   return promised;
 }
+
+/** A shared storage holds the volumes of all hosts. */
+export const promisedOn = ({ shared }: Storage, host: string, byHost: ReadonlyMap<string, number>): number =>
+  [...byHost].filter(([name]) => shared === 1 || name === host).reduce((sum, [, bytes]) => sum + bytes, 0);
 
 /** A guest may have been deleted or migrated since it was listed. */
 async function readIfThere(api: ProxmoxApi, path: string): Promise<VmConfig | undefined> {

@@ -3,6 +3,7 @@ import { isIPv4 } from 'node:net';
 import {
   ProviderError,
   type BaseProvider,
+  type DomainCapacity,
   type InstallationControl,
   type InventoryMachine,
   type LeasedWork,
@@ -34,6 +35,7 @@ import { destroyVm, removeVm } from './remove-vm';
 import { addressOf, type VmConfig } from './vm-config';
 import { VmFinder, type Machine, type Survey } from './vm-finder';
 import { attachCloudInit } from './volumes';
+import { measureCapacity } from './measure-capacity';
 
 const STEPS = 3;
 
@@ -136,6 +138,11 @@ export class ProxmoxProvider implements BaseProvider {
         error instanceof ProviderError ? error.message : 'the inventory failed; see the agent log';
       throw error;
     }
+  }
+
+  async capacity(signal: AbortSignal): Promise<readonly DomainCapacity[]> {
+    const api = this.apiFor(signal);
+    return measureCapacity(api, await this.finder.survey(api), this.options);
   }
 
   /** Also removes the join ISOs that no machine needs, such as one on a host that was offline, and expired ones. */

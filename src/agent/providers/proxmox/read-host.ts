@@ -4,6 +4,8 @@ import type { ProxmoxApi } from './proxmox-api';
 export interface Storage {
   readonly storage: string;
   readonly content: string;
+  /** Such as `lvmthin`, `lvm` or `rbd`. */
+  readonly type?: string;
   readonly active?: number;
   readonly shared?: number;
   readonly avail?: number;

@@ -157,3 +157,21 @@ test('a simulator that shares its host refuses a SideroLink machine', async () =
   await expect(linked.provision(workOf())).rejects.toThrow('LINK_URL');
   expect(cloud.list()).toEqual([]);
 });
+
+it('with 6 GiB of memory, reports the 2 GiB that one machine leaves, adopts that machine and refuses another', async () => {
+  const small = new SimulatedProvider({
+    url: cloud.url,
+    token: 'token',
+    site: 'lab',
+    pollMs: 10,
+    memoryGib: 6,
+  });
+  await small.provision(workOf());
+  expect(await small.capacity(new AbortController().signal)).toMatchObject([
+    { memory: { promised: 4 * 2 ** 30, available: 2 * 2 ** 30 }, cpus: { promised: 2 } },
+  ]);
+  await small.provision(workOf());
+  await expect(small.provision(workOf({ id: 'request-2', name: 'slow-fox' }))).rejects.toMatchObject({
+    code: 'CAPACITY_DEPLETED',
+  });
+});

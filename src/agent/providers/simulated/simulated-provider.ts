@@ -6,13 +6,16 @@ import type {
 } from '../../../simulator/control-api/control-api-types';
 import {
   ProviderError,
+  type DomainCapacity,
   type InfraProvider,
   type InstallationControl,
   type InventoryMachine,
+  type MachineShape,
   type PowerControl,
   type PowerState,
   type PowerTarget,
   type ProvisionedMachine,
+  type ResourceCapacity,
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
@@ -23,6 +26,9 @@ import { requireJoin } from '../../sdk/require-join';
 const STEPS = 2;
 const POLL_MS = 250;
 const BOOT_LIMIT_MS = 300_000;
+const GIB = 2 ** 30;
+/** The simulated host. Simulated machines take next to nothing of the real one. */
+const HOST = { memoryGib: 1024, cpus: 256, diskBytes: 16_384 * GIB, addresses: 1024 };
 
 export interface SimulatedProviderOptions {
   readonly url: string;
@@ -31,6 +37,8 @@ export interface SimulatedProviderOptions {
   readonly site: string;
   /** New machines connect by SideroLink. */
   readonly link?: boolean;
+  /** The memory of the site's one host. If it is set, machines that do not fit are refused. */
+  readonly memoryGib?: number;
   readonly pollMs?: number;
   readonly bootLimitMs?: number;
 }
@@ -53,6 +61,7 @@ export class SimulatedProvider implements InfraProvider {
   async provision({ request, signal, progress }: Work): Promise<ProvisionedMachine> {
     // The reference is deterministic, so any retry finds the same machine.
     const ref = refOf(request);
+    await this.requireRoom(request, signal);
     await progress('create-machine', 1, STEPS, 'Creating the machine', ref);
     throwIfAborted(signal);
     const made = await this.api.expect<MachineView>('PUT', path(ref), signal, this.bodyOf(request));
@@ -82,9 +91,41 @@ export class SimulatedProvider implements InfraProvider {
   }
 
   async list(signal: AbortSignal): Promise<readonly InventoryMachine[]> {
+    return (await this.machines(signal)).map(toInventory);
+  }
+
+  async capacity(signal: AbortSignal): Promise<readonly DomainCapacity[]> {
+    const machines = await this.machines(signal);
+    const measure = (total: number, promised: number): ResourceCapacity => ({ total, promised });
+    const memory = measure((this.options.memoryGib ?? HOST.memoryGib) * GIB, addUp(machines, 'memoryBytes'));
+    return [
+      {
+        memory: { ...memory, available: memory.total - memory.promised },
+        cpus: measure(HOST.cpus, addUp(machines, 'cpus')),
+        storage: measure(HOST.diskBytes, addUp(machines, 'diskBytes')),
+        addresses: measure(HOST.addresses, machines.length),
+      },
+    ];
+  }
+
+  private async machines(signal: AbortSignal): Promise<readonly MachineView[]> {
     const query = new URLSearchParams({ site: this.options.site });
-    const { machines } = await this.api.expect<MachineList>('GET', `/machines?${query.toString()}`, signal);
-    return machines.map(toInventory);
+    return (await this.api.expect<MachineList>('GET', `/machines?${query.toString()}`, signal)).machines;
+  }
+
+  private async requireRoom(request: WorkRequest, signal: AbortSignal): Promise<void> {
+    const { memoryGib } = this.options;
+    if (memoryGib === undefined) {
+      return;
+    }
+    const machines = await this.machines(signal);
+    const isNew = machines.every(({ ref }) => ref !== refOf(request));
+    if (isNew && addUp(machines, 'memoryBytes') + request.shape.memoryBytes > memoryGib * GIB) {
+      throw new ProviderError(
+        'CAPACITY_DEPLETED',
+        `the simulated host's ${memoryGib} GiB of memory are used up`,
+      );
+    }
   }
 
   private async powerState({ requestId, machineRef }: PowerTarget, signal: AbortSignal): Promise<PowerState> {
@@ -151,6 +192,9 @@ export class SimulatedProvider implements InfraProvider {
     };
   }
 }
+
+const addUp = (machines: readonly MachineView[], part: keyof MachineShape): number =>
+  machines.reduce((sum, machine) => sum + machine[part], 0);
 
 function refOf({ machineRef, name }: WorkRequest): string {
   return machineRef ?? name;

@@ -55,7 +55,8 @@ const clusterShape = (now: number): ListShape<FleetUpgradeCluster> => ({
   none: 'No matching clusters.',
   columns: [
     { title: 'CLUSTER', cell: ({ name }) => name },
-    { title: 'STATE', cell: ({ state }) => state },
+    // A server of an older release sends no label.
+    { title: 'STATE', cell: ({ state, label = state }: Partial<FleetUpgradeCluster>) => label },
     { title: 'ENDED', cell: ({ endedAt }) => relativeAge(endedAt, now) },
     { title: 'MESSAGE', cell: ({ message }) => message },
   ],

@@ -43,6 +43,14 @@ export async function status(session: Session): Promise<void> {
   await printOne(session, await session.api.get('/fleet'), shape, (fleet) => fleetText(fleet, session.now));
 }
 
+/** A server of an older release sends no placements. */
+const placementCell = ({ placements = [] }: Partial<FleetCluster>): string =>
+  [
+    ...new Set(
+      placements.map(({ provider, failureDomain }) => [provider, failureDomain ?? []].flat().join('/')),
+    ),
+  ].join(', ');
+
 const clusterShape = (now: number): ListShape<FleetCluster> => ({
   noun: 'cluster',
   name: (c) => `${c.tenant}/${c.name}`,
@@ -56,6 +64,7 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
     { title: 'LAST RECONCILE', cell: (c) => relativeAge(c.passedAt, now), wide: true },
     { title: 'SIGNALS', cell: (c) => c.signals.map(nameOfSignal).join(', ') },
     { title: 'WORKERS', cell: workersCell },
+    { title: 'PLACEMENT', cell: placementCell, wide: true },
     { title: 'MESSAGE', cell: (c) => incidentOf(c)?.message ?? c.message },
   ],
 });
@@ -67,11 +76,13 @@ interface ClusterFlags {
   readonly health?: string;
   readonly waitsFor?: string;
   readonly search?: string;
+  readonly provider?: string;
+  readonly failureDomain?: string;
   readonly order: string;
 }
 
 export async function clusters(session: Session, flags: ClusterFlags): Promise<void> {
-  const { state, waitsFor, search, order } = flags;
+  const { state, waitsFor, search, provider, failureDomain, order } = flags;
   const signal = [...SIGNAL_NAMES].find(([, name]) => name === flags.signal)?.[0] ?? flags.signal;
   const found = await session.api.list('/fleet/clusters', {
     query: {
@@ -80,6 +91,8 @@ export async function clusters(session: Session, flags: ClusterFlags): Promise<v
       verdict: flags.health,
       waitsFor,
       search,
+      provider,
+      failureDomain,
       order,
       needsAttention: flags.needsAttention === true ? 'true' : undefined,
     },
@@ -119,7 +132,7 @@ const agentShape = (now: number): ListShape<FleetAgent> => ({
   columns: [
     { title: 'PROVIDER', cell: (a) => a.provider },
     { title: 'AGENT', cell: (a) => a.name },
-    { title: 'HEALTH', cell: (a) => a.health },
+    { title: 'HEALTH', cell: (a) => displayLabel(a.health) },
     { title: 'LAST HEARTBEAT', cell: (a) => relativeAge(a.lastHeartbeatAt, now) },
     { title: 'VERSION', cell: (a) => a.softwareVersion },
     { title: 'LEASES', cell: (a) => a.leases },

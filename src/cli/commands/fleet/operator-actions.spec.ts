@@ -26,6 +26,81 @@ test('tenant quota sets one limit and leaves the others as they are', async () =
   expect(server.asked.at(-1)?.body).toEqual({ clusters: 20, machines: 50, tokens: 10 });
 });
 
+test('tenant quota changes the limits of the sizes that it names, and keeps the others', async () => {
+  const body = {
+    ...quota(5),
+    sizeLimits: { s: 1, m: 1, '*': null },
+    sizes: [{ name: 'l', used: 1, limit: null }],
+  };
+  server.on('GET tenants/acme/quota', { body }).on('PUT tenants/acme/quota', { body });
+  expect(
+    await terminal.run('tenant', 'quota', '--size', 'xs=2,m=default,l=unlimited', '--other-sizes', '0'),
+  ).toBe(0);
+  expect(server.asked.at(-1)?.body).toEqual({
+    clusters: 5,
+    machines: 50,
+    tokens: 10,
+    sizes: { xs: 2, s: 1, l: null, '*': 0 },
+  });
+  expect(terminal.stdout).toMatch(/size l +1 +unlimited/);
+});
+
+test('tenant create names the quota of the new tenant', async () => {
+  const defaults = {
+    clusters: 10,
+    machines: 50,
+    tokens: 100,
+    classes: [],
+    sizes: [{ name: 'xs', limit: 3 }],
+  };
+  server.on('POST tenants', { body: { name: 'new' } }).on('GET fleet/quota-defaults', { body: defaults });
+  expect(await terminal.run('tenant', 'create', 'new', '-o', 'name')).toBe(0);
+  expect(terminal.stderr).toContain('Its quota: clusters: 10, machines: 50, tokens: 100, size xs: 3\n');
+});
+
+describe('provider declare-lost', () => {
+  const DECLARE = ['provider', 'declare-lost', 'old', '--to', 'new', '--reason', 'fire'];
+  const cluster = {
+    name: 'acme/shop',
+    size: 'm',
+    verdict: 'unavailable',
+    newestBackupAt: null,
+    message: 'not restored',
+  };
+  const preview = {
+    refusal: null,
+    summary: 'None is restored.',
+    warnings: ['It answers.'],
+    room: null,
+    clusters: [cluster],
+  };
+
+  test('--dry-run lists the clusters, needs no confirmation and declares nothing', async () => {
+    server.on('GET fleet/providers/old/preview', { body: preview });
+    expect(await terminal.run(...DECLARE, '--dry-run')).toBe(0);
+    expect(terminal.stdout).toMatch(
+      /acme\/shop +m +Unavailable .*not restored\nNone is restored.\nWarning: It answers.\n$/,
+    );
+    expect(server.asked.map(({ method }) => method)).toEqual(['GET']);
+  });
+
+  test('shows the preview before it asks for the name', async () => {
+    server.on('GET fleet/providers/old/preview', { body: preview });
+    expect(await terminal.run(...DECLARE, '--machines-are-off')).toBe(2);
+    expect(terminal.stderr).toMatch(/acme\/shop[^]*requires confirmation/);
+  });
+
+  test('--dry-run fails if the declaration would be refused', async () => {
+    server.on('GET fleet/providers/old/preview', {
+      body: { ...preview, refusal: { message: 'an alias is left', help: null } },
+    });
+    expect([await terminal.run(...DECLARE, '--dry-run'), terminal.stderr]).toEqual([
+      1,
+      'Error: an alias is left\n',
+    ]);
+  });
+});
+
 test('tenant quota rejects an invalid number without calling the server', async () => {
   expect(await terminal.run('tenant', 'quota', '--tokens', 'many')).toBe(2);
   expect(server.asked).toEqual([]);

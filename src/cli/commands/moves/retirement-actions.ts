@@ -1,11 +1,13 @@
 /** `quorate provider drain`, `declare-lost` and `withdraw-loss`. */
 import { usageError } from '../../cli-error';
-import { printOne } from '../../output/print-result';
+import { isTable, printOne } from '../../output/print-result';
 import { confirmName } from '../../terminal/confirm';
+import { unlessMissing } from '../../api/unless-missing';
 import { termsOf, type RolloutFlags } from '../fleet-upgrades/rollout-flags';
 import { rolloutShape } from '../fleet-upgrades/rollout-shape';
 import type { Session } from '../session';
-import { printForeseen } from '../templates/run-change';
+import { printForeseen, type DryRunFlags } from '../templates/run-change';
+import { announcePreview, printPreview, providerPreviewText, readPreview } from './provider-preview';
 
 export async function drain(
   session: Session,
@@ -13,9 +15,20 @@ export async function drain(
   flags: RolloutFlags & { readonly to: string },
 ): Promise<void> {
   const input = { name, body: { to: flags.to, ...termsOf(flags) } };
+  const action = {
+    action: 'drain',
+    to: flags.to,
+    overridesWindow: String(input.body.overridesWindow === true),
+  } as const;
   if (flags.dryRun === true) {
-    return printForeseen(session, await session.api.dryRun('/fleet/providers/{name}:drain', input));
+    const stages = await session.api.dryRun('/fleet/providers/{name}:drain', input);
+    const preview = await unlessMissing(readPreview(session, name, action));
+    if (preview !== undefined && isTable(session.format)) {
+      session.terminal.out(providerPreviewText(preview, session.now));
+    }
+    return printForeseen(session, { ...stages, ...preview });
   }
+  await announcePreview(session, name, action);
   await printOne(
     session,
     await session.api.post('/fleet/providers/{name}:drain', input),
@@ -23,7 +36,7 @@ export async function drain(
   );
 }
 
-interface LossFlags {
+interface LossFlags extends DryRunFlags {
   readonly to: string;
   readonly reason: string;
   readonly machinesAreOff?: boolean;
@@ -32,12 +45,16 @@ interface LossFlags {
 
 export async function declareLost(session: Session, name: string, flags: LossFlags): Promise<void> {
   const { to, reason, machinesAreOff } = flags;
+  if (flags.dryRun === true) {
+    return printPreview(session, name, { action: 'declare-lost', to });
+  }
   if (machinesAreOff !== true) {
     throw usageError(
       `the machines of ${name} must be off, or cut off from workers and clients`,
       'make sure of that, and add --machines-are-off',
     );
   }
+  await announcePreview(session, name, { action: 'declare-lost', to });
   await confirmName(session.terminal, name, flags, {
     doing: 'declaring the loss of',
     noun: 'provider',
@@ -49,7 +66,11 @@ export async function declareLost(session: Session, name: string, flags: LossFla
   session.terminal.err(`Next: quorate fleet upgrade clusters ${rollout.id}\n`);
 }
 
-export async function withdrawLoss({ api, terminal }: Session, name: string): Promise<void> {
+export async function withdrawLoss(session: Session, name: string, flags: DryRunFlags): Promise<void> {
+  if (flags.dryRun === true) {
+    return printPreview(session, name, { action: 'withdraw-loss' });
+  }
+  const { api, terminal } = session;
   await api.post('/fleet/providers/{name}:withdraw-loss', { name });
   terminal.err(`The provider ${name} can be used again. Restored clusters stay at their new provider.\n`);
 }

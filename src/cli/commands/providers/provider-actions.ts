@@ -1,11 +1,15 @@
 import { type Session, secondsFlag } from '../session';
 import { type WatchFlags, showList } from '../../watch/show';
 import { noProviders, featuresOf } from '../machines/machine-hints';
-import { providerShape, providerAgentShape } from '../../output/shapes';
+import { providerAgentShape, providerShape, providerStateText } from '../../output/shapes';
 import { printOne, printList, type ListShape } from '../../output/print-result';
 import type { JoinToken } from '../../api/api-types';
 import { relativeAge } from '../../output/relative-age';
 import { usageError } from '../../cli-error';
+import { unlessMissing } from '../../api/unless-missing';
+import { providerCapacityLines } from '../capacity/capacity-actions';
+import { printPreview } from '../moves/provider-preview';
+import type { DryRunFlags } from '../templates/run-change';
 
 export async function listProviders(session: Session, flags: WatchFlags): Promise<void> {
   const read = () => session.api.list('providers');
@@ -19,23 +23,38 @@ export async function listProviders(session: Session, flags: WatchFlags): Promis
 
 export async function getProvider(session: Session, name: string): Promise<void> {
   const provider = await session.api.get('providers/{name}', { name });
-  const { health, loss, type, aliases, abilities, failureDomains, openRequests, lastError, agentCommand } =
-    provider;
+  const { loss, type, aliases, abilities, failureDomains, openRequests, lastError, agentCommand } = provider;
+  // A server of an older release sends none of these.
+  const { rollout = null, machineClasses = [] } = provider as Partial<typeof provider>;
+  const fleet = provider.hidden ? await unlessMissing(session.api.get('/fleet/capacity')) : undefined;
+  const capacity = fleet?.providers.find((one) => one.name === name);
   const machines = failureDomains.map(
     (one) => `${one.machines}${one.name === null ? '' : ` in ${one.name}`}`,
   );
   const lines = [
-    `${name}: ${health}`,
+    `${name}: ${providerStateText(provider)}`,
     ...(loss === null ? [] : [`Declared lost by ${loss.by}, and succeeded by ${loss.to}: ${loss.reason}`]),
-    `Type: ${type ?? 'not reported'}`,
+    ...(rollout === null
+      ? []
+      : [`Progress: ${rollout.message || 'starting'}; see quorate fleet upgrade clusters ${rollout.id}`]),
     ...(aliases.length === 0 ? [] : [`Aliases: ${aliases.join(', ')}`]),
+    ...(machineClasses.length === 0 ? [] : [`Machine classes: ${machineClasses.join(', ')}`]),
+    ...(capacity === undefined
+      ? []
+      : [...providerCapacityLines(capacity), `Clusters: quorate fleet clusters --provider ${name}`]),
+    `Type: ${type ?? 'not reported'}`,
     `Abilities: ${abilities.join(', ') || 'none reported'}`,
     `Machines: ${machines.join(', ') || '0'}`,
     `Open requests: ${openRequests}`,
     `Last error: ${lastError === null ? 'none' : `${lastError.source}: ${lastError.message}`}`,
     `Add an agent, with the settings of its type:\n  ${agentCommand}`,
   ];
-  await printOne(session, provider, providerShape(session.now), () => `${lines.join('\n')}\n`);
+  await printOne(
+    session,
+    { ...provider, capacity },
+    providerShape(session.now),
+    () => `${lines.join('\n')}\n`,
+  );
 }
 
 export async function createProvider(
@@ -49,14 +68,27 @@ export async function createProvider(
   session.terminal.err(`Next: quorate provider token ${name}\n`);
 }
 
-export async function pointAlias({ terminal, api }: Session, alias: string, provider: string): Promise<void> {
+export async function pointAlias(
+  session: Session,
+  alias: string,
+  provider: string,
+  flags: DryRunFlags,
+): Promise<void> {
+  if (flags.dryRun === true) {
+    return printPreview(session, provider, { action: 'alias', alias });
+  }
+  const { terminal, api } = session;
   await api.put('/fleet/provider-aliases/{name}', { name: alias, body: { provider } });
   terminal.err(
     `New control planes with the alias ${alias} now go to ${provider}. Existing ones stay until they are moved.\n`,
   );
 }
 
-export async function deleteProvider({ terminal, api }: Session, name: string): Promise<void> {
+export async function deleteProvider(session: Session, name: string, flags: DryRunFlags): Promise<void> {
+  if (flags.dryRun === true) {
+    return printPreview(session, name, { action: 'delete' });
+  }
+  const { terminal, api } = session;
   const isOperator = (await api.get('/whoami')).role.startsWith('platform-');
   await api.delete(isOperator ? '/fleet/providers/{name}' : 'providers/{name}', { name });
   terminal.err(`Deleted the provider ${name}\n`);

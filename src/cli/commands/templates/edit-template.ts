@@ -45,7 +45,7 @@ export async function editTemplate(
     return printOne(session, preview, PREVIEW, () => previewText(preview, terminal));
   }
   if (preview.action !== 'none') {
-    terminal.err(previewText(preview, terminal, terminal.stderrIsTty));
+    terminal.err(previewText(preview, terminal, 'applied'));
     if (shouldAsk(terminal, flags)) {
       await confirmYes(terminal);
     }

@@ -12,8 +12,10 @@ const SIGNS = { added: '+', removed: '-', changed: '~' } as const;
 export function previewText(
   preview: SyncPreview,
   terminal: Terminal,
-  isTty = terminal.stdoutIsTty,
+  /** A change that is applied next is shown on stderr. */
+  use: 'shown' | 'applied' = 'shown',
 ): Verbatim {
+  const isTty = use === 'shown' ? terminal.stdoutIsTty : terminal.stderrIsTty;
   const colors = createColors(wantsColor(terminal, isTty));
   const cluster = plain(preview.cluster);
   const { managed, action, changes, groups, consequences } = preview;
@@ -23,13 +25,9 @@ export function previewText(
   }
   const fields = (preview.fields ?? changes).map((change) => `  ${fieldLine(change, colors)}`);
   const steps = consequenceLines(consequences, colors);
+  const heading = use === 'shown' ? `would ${action} ${kind} ${cluster}` : `changes to ${cluster}:`;
   const blocks = [
-    [
-      action === 'refused'
-        ? `a sync of ${kind} ${cluster} would be refused`
-        : `would ${action} ${kind} ${cluster}`,
-      ...fields,
-    ],
+    [action === 'refused' ? `a sync of ${kind} ${cluster} would be refused` : heading, ...fields],
     ...groups.filter(({ diff }) => diff !== '').map((group) => groupLines(group, colors)),
     steps.length === 0 ? [] : ['impact:', ...steps],
   ];

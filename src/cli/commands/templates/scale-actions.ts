@@ -1,7 +1,7 @@
 import { usageError } from '../../cli-error';
 import { addPoolCommand, type ChangeFlags, runChange } from './run-change';
 import { countFlag, namesFlag, type Session } from '../session';
-import { printList } from '../../output/print-result';
+import { isTable, printList } from '../../output/print-result';
 import { poolSizeText } from '../clusters/cluster-texts';
 
 export async function scale(
@@ -134,17 +134,24 @@ export function removePool(
 
 export interface CreateFlags extends ChangeFlags {
   readonly size: string;
-  readonly workers: string;
+  readonly recommended?: true;
+  readonly workers?: string;
   readonly class?: string;
   readonly talos?: string;
   readonly kubernetes?: string;
 }
 
 export async function create(session: Session, name: string, flags: CreateFlags): Promise<void> {
-  const workers = countFlag('--workers', flags.workers);
+  const { recommended } = flags;
+  const workers = flags.workers === undefined ? undefined : countFlag('--workers', flags.workers);
   const versions = { talosVersion: flags.talos, kubernetesVersion: flags.kubernetes };
-  const body = { name, size: flags.size, workers, machineClass: flags.class, ...versions };
-  return runChange(session, 'clusters', { body }, flags);
+  const body = { name, size: flags.size, workers, machineClass: flags.class, recommended, ...versions };
+  await runChange(session, 'clusters', { body }, flags);
+  if (recommended === undefined && isTable(session.format)) {
+    session.terminal.err(
+      `The versions of ${name} are pinned, so it gets no patch release by itself. With --recommended, a new cluster follows them.\n`,
+    );
+  }
 }
 
 function readCount(text: string): [string, number] {

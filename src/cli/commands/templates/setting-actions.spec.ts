@@ -124,7 +124,7 @@ test('window set keeps the fields that have no flag', async () => {
 
 test('a setting shows its preview, and syncs with the token of that preview', async () => {
   await run(WINDOW);
-  expect(terminal.stderr).toContain('would update');
+  expect(terminal.stderr).toContain('changes to shop:');
   expect(syncs().map(({ path }) => path)).toEqual(['tenants/acme/templates:sync?previewToken=seen']);
 });
 

@@ -1,12 +1,12 @@
-import type { Quota, Token, CreatedTenant } from '../../api/api-types';
-import { usageError } from '../../cli-error';
+import type { CreatedTenant, Token } from '../../api/api-types';
 import { readQuickstart, updateQuickstart } from '../../config/quickstart';
 import { endpointOf } from '../../config/resolve-target';
 import { printForPrograms, printList, printOne } from '../../output/print-result';
-import { renderTable } from '../../output/render-table';
 import { tenantShape, tokenShape } from '../../output/shapes';
-import { countFlag, namesFlag, secondsFlag, type Session } from '../session';
+import { namesFlag, secondsFlag, type Session } from '../session';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
+import { unlessMissing } from '../../api/unless-missing';
+import { quotaLine } from '../quota/quota-actions';
 
 export async function list(session: Session, flags: { readonly deleted?: boolean }): Promise<void> {
   const query = flags.deleted === true ? { deleted: 'true' } : {};
@@ -28,6 +28,12 @@ export async function create(
     },
   });
   await printOne(session, created, tenantShape(session.now));
+  const defaults = await unlessMissing(session.api.get('/fleet/quota-defaults'));
+  if (defaults !== undefined) {
+    session.terminal.err(
+      `Its quota: ${quotaLine(defaults)}\nTo change it: quorate tenant quota --tenant ${name} --help\n`,
+    );
+  }
   // A server of an older release does not send it.
   const { invitation } = created as Partial<CreatedTenant>;
   session.terminal.err(
@@ -73,75 +79,6 @@ export async function remove({ terminal, api }: Session, name: string, flags: Co
   await api.delete('/tenants/{tenant}', { tenant: name });
   terminal.err(`Deleted the tenant ${name}. Its audit log and usage records stay.\n`);
 }
-
-export interface QuotaFlags {
-  readonly clusters?: string;
-  readonly machines?: string;
-  readonly tokens?: string;
-  readonly class?: string;
-}
-const COUNTED = ['clusters', 'machines', 'tokens'] as const;
-
-/** The API replaces all of a tenant's quota limits at once, so limits without a flag are sent unchanged. */
-export async function quota(session: Session, flags: QuotaFlags): Promise<void> {
-  const wanted = COUNTED.flatMap((what) => {
-    const text = flags[what];
-    return text === undefined ? [] : [[what, countFlag(`--${what}`, text)] as const];
-  });
-  const classes = namesFlag(flags.class ?? '').map(readClassLimit);
-
-  let found = await session.api.get('quota');
-  if (wanted.length + classes.length > 0) {
-    const kept = COUNTED.map((what) => [what, found[what].limit] as const);
-    found = await session.api.put('quota', {
-      body: {
-        ...Object.fromEntries([...kept, ...wanted]),
-        ...(classes.length > 0 && { classes: withClassLimits(found, classes) }),
-      },
-    });
-  }
-  const { tenant } = await session.api.target();
-  const shape = { noun: 'quota', name: () => tenant, columns: [] };
-  await printOne(session, found, shape, quotaText);
-}
-
-/** An undefined limit stands for the class's default. */
-type ClassLimit = readonly [name: string, limit: number | undefined];
-
-function readClassLimit(text: string): ClassLimit {
-  const [, name, limit] = /^([^=]+)=(\d+|default)$/.exec(text) ?? [];
-  if (name === undefined) {
-    throw usageError(
-      `--class ${text} is not in CLASS=COUNT format`,
-      'use a value such as small=5 or small=default',
-    );
-  }
-  return [name, limit === 'default' ? undefined : Number(limit)];
-}
-
-const withClassLimits = ({ classes }: Quota, wanted: readonly ClassLimit[]): Record<string, number> => {
-  const limits = new Map([
-    ...classes.filter(({ isDefault }) => !isDefault).map(({ name, limit }): ClassLimit => [name, limit]),
-    ...wanted,
-  ]);
-  return Object.fromEntries(
-    [...limits].flatMap(([name, limit]) => (limit === undefined ? [] : [[name, limit]])),
-  );
-};
-
-/** A server of an older release reports no classes. */
-const quotaText = ({ classes = [], ...found }: Omit<Quota, 'classes'> & Partial<Quota>): string =>
-  renderTable(
-    [
-      ...COUNTED.map((name) => ({ name, ...found[name] })),
-      ...classes.map((one) => ({ ...one, name: `class ${one.name}` })),
-    ],
-    [
-      { title: 'RESOURCE', cell: ({ name }) => name },
-      { title: 'USED', cell: ({ used }) => String(used) },
-      { title: 'LIMIT', cell: ({ limit }) => String(limit) },
-    ],
-  );
 
 export async function listTokens(session: Session): Promise<void> {
   await printList(session, await session.api.list('tokens'), tokenShape(session.now));

@@ -7,6 +7,7 @@ export interface UsageFlags {
   readonly to?: string;
   readonly csv?: boolean;
   readonly workers?: boolean;
+  readonly totals?: boolean;
 }
 
 const ROW: ListShape<Usage['items'][number]> = {
@@ -35,13 +36,36 @@ const WORKER_ROW: ListShape<Usage['workers'][number]> = {
   ],
 };
 
+interface Total {
+  readonly tenant: string;
+  readonly resource: string;
+  readonly hours: number;
+}
+
+const TOTAL_ROW: ListShape<Total> = {
+  noun: 'tenant',
+  name: (row) => row.tenant,
+  none: 'No control plane or worker ran in this period.',
+  columns: [
+    { title: 'TENANT', cell: (row) => row.tenant },
+    { title: 'RESOURCE', cell: (row) => row.resource },
+    { title: 'HOURS', cell: (row) => row.hours.toFixed(2) },
+  ],
+};
+
+const totalsOf = ({ totals, workerTotals }: Usage): Total[] =>
+  [
+    ...totals.map((total) => ({ ...total, resource: `control plane ${total.tier}` })),
+    ...workerTotals.map((total) => ({ ...total, resource: `worker ${total.machineClass}` })),
+  ].sort((a, b) => a.tenant.localeCompare(b.tenant));
+
 export const report =
   (route: 'usage' | '/fleet/usage') =>
   async (session: Session, flags: UsageFlags): Promise<void> => {
     const { terminal, api, format } = session;
     const query = { from: flags.from, to: flags.to };
     if (flags.csv === true) {
-      const of = flags.workers === true ? 'workers' : undefined;
+      const of = (['workers', 'totals'] as const).find((part) => flags[part] === true);
       for await (const text of api.stream(`${route}:export`, { query: { ...query, of } })) {
         terminal.out(text);
       }
@@ -50,6 +74,11 @@ export const report =
     const usage = await api.get(route, { query });
     if (format === 'json' || format === 'yaml') {
       return printForPrograms(session, usage);
+    }
+    if (flags.totals === true) {
+      await printList(session, totalsOf(usage), TOTAL_ROW);
+      terminal.err(`From ${usage.from} to ${usage.to}\n`);
+      return;
     }
     await (flags.workers === true
       ? printList(session, usage.workers, WORKER_ROW)

@@ -13,6 +13,10 @@ import { unwipedMachines } from '../observe/etcd/observe-restore';
 import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 import { mayEtcdBeHealthy } from './await-undo-backup';
 
+/** Whether the cluster would be restored if an operator declared its site lost. */
+export const isConfirmedDown = (snapshot: ClusterSnapshot): boolean =>
+  !mayServe(snapshot) && !mayEtcdBeHealthy(snapshot);
+
 /** Explains why an operator must not restore this backup now; undefined if they may. */
 export function refuseOperatorRestore(
   snapshot: ClusterSnapshot,

@@ -317,3 +317,10 @@ describe('remediation', () => {
     });
   });
 });
+
+test.each([
+  ['one of three', living(3, 'ab').machine('c', 'down', silent(60_000, 'c')).members(also('c')), true],
+  ['one of two', living(2, 'a').machine('b', 'down', silent(60_000, 'b')).members(also('b')), false],
+])('a silent member, %s, is said to be replaced only if quorum allows that', (_, given, isPromised) => {
+  expect(JSON.stringify(planCluster(given.build())).includes('will be replaced unless')).toBe(isPromised);
+});

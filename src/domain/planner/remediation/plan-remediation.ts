@@ -71,16 +71,20 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
       (a.machine.id < b.machine.id ? -1 : 1),
   );
   const overdue = problems.filter((a) => a.overdue);
+  const unhealthy = countUnhealthy(set, membership, problems);
+  const willBeReplaced = (a: HealthProblem): boolean =>
+    isReplaceable(set, a) &&
+    !lacksDiscovery(snapshot, a.machine) &&
+    !hasPlannedWork(snapshot) &&
+    refuseReplacement(snapshot, set, membership, a, unhealthy) === undefined;
   const notOverdue = problems
     .filter((a) => !a.overdue && a.machine.history.healthyAt !== undefined)
     .map((a) => ({
       on: a.machine.hostname,
-      message:
-        isReplaceable(set, a) && !lacksDiscovery(snapshot, a.machine) && !hasPlannedWork(snapshot)
-          ? `${a.message}; the machine will be replaced unless it recovers`
-          : a.message,
+      message: willBeReplaced(a)
+        ? `${a.message}; the machine will be replaced unless it recovers`
+        : a.message,
     }));
-  const unhealthy = countUnhealthy(set, membership, problems);
   const checked = overdue.map((a) => {
     const no = refuseReplacement(snapshot, set, membership, a, unhealthy);
     return { ...a, no, repair: planRepair(snapshot, a, no?.refusal.reason) };

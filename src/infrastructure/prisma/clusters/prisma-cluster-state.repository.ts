@@ -27,13 +27,14 @@ import type {
   ManifestRecord,
 } from '../../../reconcile/cluster/cluster-rows';
 import type {
-  ClusterStateRepository,
-  ConfigState,
-  GatewayPortRequest,
   Abandonment,
   ClusterEvent,
-  KubernetesChange,
+  ClusterStateRepository,
+  ConfigState,
+  EndedRestore,
+  GatewayPortRequest,
   KnownBackup,
+  KubernetesChange,
   Reissue,
   RemediationStart,
   RequestEnd,
@@ -79,6 +80,7 @@ import {
   restoreOlder,
 } from '../../../database/statements/write-restore';
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
+import { mergeBackupStatus } from '../../../database/statements/backup-status';
 import {
   cancelRebuild,
   recordRepair,
@@ -209,8 +211,11 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.write(lease, (tx) => beginRestore(tx, rows, at, keptRequestIds));
   }
 
-  endRestore(lease: Lease, cluster: ClusterRow): Promise<void> {
-    return this.write(lease, (tx) => replaceRestore(tx, cluster, undefined));
+  endRestore(lease: Lease, cluster: ClusterRow, lastRestore: EndedRestore): Promise<void> {
+    return this.write(lease, async (tx) => {
+      await replaceRestore(tx, cluster, undefined);
+      await mergeBackupStatus(tx, cluster.id, { lastRestore });
+    });
   }
 
   abandonRestore(lease: Lease, cluster: ClusterRow, message: string, bootstrappedAt: Date): Promise<void> {

@@ -3,6 +3,8 @@ import { POWER_SUPPORT_TTL_MS } from '../../../domain/providers/power';
 import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
 import { newId } from '../../../platform/ids';
 import type { TenantTx } from '../../../database/tenant-unit-of-work';
+import type { CapacityReport } from '../../../domain/capacity/capacity-report';
+import { Prisma } from '../../../generated/prisma/client';
 
 export interface NewAgent {
   readonly providerId: string;
@@ -18,6 +20,8 @@ export interface AgentReport {
   readonly lacksInventory: boolean;
   readonly problem: string | null;
   readonly providerType: string | null;
+  /** Undefined keeps the agent's last one. */
+  readonly capacity: CapacityReport | undefined;
 }
 
 @Injectable()
@@ -30,7 +34,7 @@ export class ProviderAgentRepository {
     await clientOf(tx).providerAgent.upsert({
       where: { tenantId_providerId_name: { tenantId, providerId, name } },
       create: { ...fresh, tenantId, providerId, name },
-      update: fresh,
+      update: { ...fresh, capacity: Prisma.DbNull },
     });
     return id;
   }
@@ -50,6 +54,7 @@ export class ProviderAgentRepository {
   ): Promise<Date | null> {
     const { supportsPower, isolatesClusters, partlyIsolatesClusters, lacksInventory, problem, providerType } =
       report;
+    const capacity = report.capacity === undefined ? null : JSON.stringify(report.capacity);
     const now = new Date();
     const recently = new Date(now.getTime() - POWER_SUPPORT_TTL_MS);
     // This returns the previous heartbeat, because subqueries see the rows as they were before the statement.
@@ -58,7 +63,8 @@ export class ProviderAgentRepository {
         UPDATE provider_agents SET last_heartbeat_at = ${now}, software_version = ${softwareVersion},
           supports_power = ${supportsPower}, isolates_clusters = ${isolatesClusters},
           partly_isolates_clusters = ${partlyIsolatesClusters},
-          lacks_inventory = ${lacksInventory}, problem = ${problem}, provider_type = ${providerType}
+          lacks_inventory = ${lacksInventory}, problem = ${problem}, provider_type = ${providerType},
+          capacity = coalesce(${capacity}::jsonb, capacity)
         WHERE id = ${agentId}::uuid RETURNING id, supports_power)
       UPDATE providers p SET last_heartbeat_at = ${now}, supports_power = agent.supports_power OR EXISTS (
         SELECT FROM provider_agents other

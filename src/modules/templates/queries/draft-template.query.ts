@@ -1,11 +1,12 @@
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../../domain/shared/errors';
-import { starterTemplate } from '../../../domain/templates/starter-template';
+import { starterTemplate, type Starter } from '../../../domain/templates/starter-template';
 import { chooseStarterVersions } from '../../../domain/version/choose-starter-versions';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { ListMachineClasses } from '../../machines/machines.query';
 import { VersionRules } from '../../releases/version-rules';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { Config } from '../../../platform/config/config';
 import { ClassAdmission } from '../class-admission';
 import type { ClusterOrder } from '../create-cluster.schemas';
 import { ManagedCatalogue } from '../managed-catalogue.repository';
@@ -13,6 +14,9 @@ import type { TemplateSource } from '../ports/template-compiler';
 import { usualClass } from '../usual-class';
 
 const DEFAULT_PROVIDER = 'default';
+const RECOMMENDED_WORKERS = 2;
+
+type Versions = Pick<Starter, 'talosVersion' | 'kubernetesVersion'>;
 
 /** Writes the template of a new cluster, with this installation's defaults. Throws CLUSTER_NAME_TAKEN. */
 export class DraftTemplate extends Query<TemplateSource> {
@@ -27,6 +31,7 @@ export class DraftTemplate extends Query<TemplateSource> {
 @QueryHandler(DraftTemplate)
 export class DraftTemplateHandler implements IQueryHandler<DraftTemplate> {
   constructor(
+    private readonly config: Config,
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly catalogue: ManagedCatalogue,
@@ -36,7 +41,7 @@ export class DraftTemplateHandler implements IQueryHandler<DraftTemplate> {
   ) {}
 
   async execute({ tenantId, order }: DraftTemplate): Promise<TemplateSource> {
-    const { name, size, workers } = order;
+    const { name, size } = order;
     if ((await this.work.run(tenantId, (tx) => this.clusters.find(tx, name))) !== undefined) {
       throw new DomainError('already-exists', 'CLUSTER_NAME_TAKEN', `cluster ${name} already exists`);
     }
@@ -46,19 +51,43 @@ export class DraftTemplateHandler implements IQueryHandler<DraftTemplate> {
       order,
       await this.rules.contextFor({ tenantId, tier: size, managed: true }),
     );
+    const workers = order.workers ?? (order.recommended ? await this.recommendedWorkers(tenantId, order) : 0);
     const machineClass = order.machineClass ?? (workers > 0 ? await this.defaultClass(tenantId) : undefined);
     const pool = machineClass === undefined ? undefined : { name: 'workers', machineClass, size: workers };
+    const extras = order.recommended ? this.recommended(order, versions) : {};
     return {
-      template: starterTemplate({ name, size, provider, pool, ...versions }),
+      template: starterTemplate({ name, size, provider, pool, ...versions, ...extras }),
       files: {},
       fileName: `template of ${name}`,
     };
   }
 
+  /** A template that names only a minor version follows its patch releases. */
+  private recommended(order: ClusterOrder, versions: Versions): Versions & Pick<Starter, 'metricsServer'> {
+    const follow = (part: keyof Versions): string =>
+      order[part] === undefined ? versions[part].split('.', 2).join('.') : versions[part];
+    return {
+      talosVersion: follow('talosVersion'),
+      kubernetesVersion: follow('kubernetesVersion'),
+      metricsServer: this.config.values.METRICS_SERVER_NOTICE === undefined,
+    };
+  }
+
+  /** Only an offered class gets workers that nobody has asked for. */
+  private async recommendedWorkers(tenantId: string, { machineClass }: ClusterOrder): Promise<number> {
+    const items = await this.listClasses(tenantId);
+    const chosen = machineClass ?? usualClass(items);
+    const quota = items.find(({ name }) => name === chosen)?.quota;
+    return quota ? Math.max(0, Math.min(RECOMMENDED_WORKERS, quota.limit - quota.used)) : 0;
+  }
+
+  private async listClasses(tenantId: string) {
+    const query = new ListMachineClasses(tenantId, { size: 20, after: undefined });
+    return (await this.queries.execute(query)).items;
+  }
+
   private async defaultClass(tenantId: string): Promise<string> {
-    const { items } = await this.queries.execute(
-      new ListMachineClasses(tenantId, { size: 20, after: undefined }),
-    );
+    const items = await this.listClasses(tenantId);
     const chosen = usualClass(items);
     if (chosen === undefined) {
       const help =

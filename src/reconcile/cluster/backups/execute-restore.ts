@@ -220,7 +220,8 @@ export async function endRestore(
     await store.askForBackup(lease, cluster, 'schedule', now());
   }
   const message = `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(lostUntil)} are lost${others}${oldCa}`;
-  await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster);
+  const ended = { from: takenAt, until: lostUntil, endedAt: now() };
+  await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster, ended);
 }
 
 /** Ends a restore that did not happen, and backs up the data that the cluster has kept. */

@@ -50,7 +50,11 @@ export function PlaneOverviewPage() {
       {operations.length > 0 && <Requests operations={operations} />}
       <Etcd plane={plane} />
       <Explanation explain={explain} />
-      <Conditions conditions={explain.conditions} isFolded={isIncident(explain.verdict)} />
+      <Conditions
+        conditions={explain.conditions}
+        isFolded={isIncident(explain.verdict)}
+        isCreating={explain.verdict.reason === 'Creating'}
+      />
     </>
   );
 }

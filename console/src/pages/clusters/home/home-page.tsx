@@ -26,7 +26,7 @@ export function HomePage() {
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {summary === undefined && error === null && <Loading />}
       {summary?.total === 0 && (
-        <Empty title="No clusters yet" command="quorate cluster create NAME --wait">
+        <Empty title="No clusters yet" command="quorate cluster create NAME --recommended --wait">
           Select New cluster, then choose a name, a size and the number of workers.
         </Empty>
       )}

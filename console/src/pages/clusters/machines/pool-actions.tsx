@@ -30,7 +30,12 @@ export function AddPool({ taken }: { taken: readonly string[] }) {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <ActionButton look="section" refused={useScaleRefusal()} onClick={() => setOpen(true)}>
+      <ActionButton
+        look="section"
+        refused={useScaleRefusal()}
+        aria-haspopup="dialog"
+        onClick={() => setOpen(true)}
+      >
         Add workers…
       </ActionButton>
       {isOpen && <AddPoolDialog taken={taken} close={() => setOpen(false)} />}

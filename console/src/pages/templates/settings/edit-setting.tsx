@@ -26,7 +26,12 @@ export function EditSetting({ refused, look = 'plain', ...setting }: EditProps &
   const mayNot = useRefusals(tenant)('template', 'sync');
   return (
     <>
-      <ActionButton look={look} refused={mayNot ?? refused} onClick={() => setGeneration(found.generation)}>
+      <ActionButton
+        look={look}
+        refused={mayNot ?? refused}
+        aria-haspopup="dialog"
+        onClick={() => setGeneration(found.generation)}
+      >
         Edit<span className="q-hidden"> {setting.title.toLowerCase()}</span>…
       </ActionButton>
       {generation !== undefined && (

@@ -1,0 +1,198 @@
+/** The room on the platform's providers, for the fleet and for one provider. */
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { Link } from 'react-router';
+import type { Schemas } from '../../api/client';
+import { capacityQuery } from '../../api/fleet';
+import { useAllRows } from '../../api/paging';
+import { PLATFORM } from '../../api/platform';
+import { providersQuery } from '../../api/tenant';
+import { bytes, grouped } from '../../ui/format';
+import { Note, PlainTable } from '../../ui/lists/plain-table';
+import { Notice } from '../../ui/notice';
+import { Loading, Section } from '../../ui/page';
+import { ProblemNotice } from '../../ui/problem-notice';
+import { ProviderHealth } from '../../ui/state';
+import { TimedText } from '../../ui/time';
+import classes from './capacity.module.css';
+
+type Capacity = Schemas['ProviderCapacity'];
+type Place = Pick<Capacity, 'memory' | 'cpus' | 'storage' | 'addresses' | 'placed'>;
+
+function describeAvailable(
+  { total, promised, available }: Schemas['CapacityResource'],
+  format: (count: number) => string,
+): string {
+  if (available === null) {
+    return 'no limit';
+  }
+  return `${format(available)} ${available > 0 && promised + available > total ? 'with overcommit' : 'available'}`;
+}
+
+/** Without a report, only what Quorate has placed there is known. */
+function amountOf(
+  resource: Capacity['memory'],
+  placed: number,
+  format: (count: number) => string,
+): ReactNode {
+  return resource === null ? (
+    <span className={classes.amount}>
+      {format(placed)}
+      <Note>placed</Note>
+    </span>
+  ) : (
+    <span className={classes.amount}>
+      {format(resource.promised)} of {format(resource.total)}
+      <Note>{describeAvailable(resource, format)}</Note>
+    </span>
+  );
+}
+
+const AMOUNTS = {
+  Machines: ({ placed }: Place) => grouped(placed.machines),
+  Memory: ({ memory, placed }: Place) => amountOf(memory, placed.memoryBytes, bytes),
+  CPUs: ({ cpus, placed }: Place) => amountOf(cpus, placed.cpus, grouped),
+  Storage: ({ storage, placed }: Place) => amountOf(storage, placed.diskBytes, bytes),
+  Addresses: ({ addresses, placed }: Place) => amountOf(addresses, placed.machines, grouped),
+};
+
+interface Fit {
+  readonly name: string;
+  readonly fits: number | null;
+  readonly kind?: 'size' | 'class';
+  readonly spread?: number | null;
+}
+
+const Room = ({ room, hasHosts = false }: { room: readonly Fit[]; hasHosts?: boolean }) =>
+  room.some(({ fits }) => fits !== null) && (
+    <dl className={classes.room} aria-label="Room for more">
+      {room.map(({ name, fits, kind = 'size', spread = null }) => (
+        <div key={name}>
+          <dt>
+            {kind === 'size' ? 'Size' : 'Class'} {name}
+          </dt>
+          <dd>
+            <strong className="q-number">{fits === null ? 'No limit' : `${grouped(fits)} more`}</strong>
+            {hasHosts && spread !== null && spread !== fits && (
+              <Note>{grouped(spread)} on separate hosts</Note>
+            )}
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+
+const providerLink = (name: string): ReactNode => <Link to={`/platform/providers/${name}`}>{name}</Link>;
+
+/** The warnings of one provider, or of all. */
+export function CapacityWarnings({ provider }: { provider?: string }) {
+  const { data } = useQuery(capacityQuery);
+  return data?.providers
+    .filter(({ name, warnings }) => warnings.length > 0 && (provider ?? name) === name)
+    .map(({ name, warnings }) => (
+      <Notice key={name} tone="warn">
+        <p>
+          {provider === undefined ? <>The provider {providerLink(name)}</> : 'It'} lacks capacity.{' '}
+          {warnings.join(' ')}
+        </p>
+      </Notice>
+    ));
+}
+
+function CapacitySection({ children }: { children: (capacity: Schemas['FleetCapacity']) => ReactNode }) {
+  const { data, error, refetch } = useQuery(capacityQuery);
+  return (
+    <Section title="Capacity" aside={<span className="q-dim">Promised to all guests, used or not</span>}>
+      {error !== null && <ProblemNotice error={error} retry={refetch} />}
+      {data === undefined ? error === null && <Loading rows={2} /> : children(data)}
+    </Section>
+  );
+}
+
+export function FleetCapacity() {
+  const states = useAllRows(useInfiniteQuery({ ...providersQuery(PLATFORM), refetchInterval: 10_000 }));
+  const stateOf = ({ name }: Capacity): ReactNode => {
+    const state = states.find((one) => one.name === name)?.state;
+    return state !== undefined && <ProviderHealth health={state} />;
+  };
+  return (
+    <CapacitySection>
+      {({ sizes, unreported, providers, memory, storage }) => (
+        <>
+          <Room room={sizes} />
+          <div className={classes.table} tabIndex={0} role="region" aria-label="Providers">
+            <PlainTable
+              rows={providers}
+              idOf={({ name }) => name}
+              cells={{ Provider: ({ name }) => providerLink(name), State: stateOf, ...AMOUNTS }}
+            />
+          </div>
+          <div className={classes.remarks}>
+            {sizes.some(({ fits }) => fits !== null) && (
+              <p>Each size is counted as if no other were added, on the providers that have an alias.</p>
+            )}
+            {unreported.length > 0 && (
+              <p>The room of {unreported.join(', ')} is not known, so it is not counted.</p>
+            )}
+            {memory !== null &&
+              storage !== null &&
+              providers.some(({ sharesWith }) => sharesWith.length > 0) && (
+                <p>
+                  Some providers share hosts or storage. Counted once, {bytes(memory.promised)} of{' '}
+                  {bytes(memory.total)} of memory and {bytes(storage.promised)} of {bytes(storage.total)} of
+                  storage are promised.
+                </p>
+              )}
+          </div>
+        </>
+      )}
+    </CapacitySection>
+  );
+}
+
+export const ProviderCapacity = ({ provider }: { provider: string }) => (
+  <CapacitySection>
+    {({ providers }) =>
+      providers.filter(({ name }) => name === provider).map((one) => <Hosts key={one.name} {...one} />)
+    }
+  </CapacitySection>
+);
+
+const Hosts = ({ name: provider, room, failureDomains, notes, sharesWith }: Capacity) => (
+  <>
+    <Room room={room} hasHosts={failureDomains.length > 1} />
+    {failureDomains.length > 0 && (
+      <div className={classes.table} tabIndex={0} role="region" aria-label="Failure domains">
+        <PlainTable
+          rows={failureDomains}
+          idOf={({ name }) => name ?? ''}
+          cells={{
+            'Failure domain': ({ name, problem }) => (
+              <>
+                {name === null ? (
+                  'Unnamed'
+                ) : (
+                  <Link
+                    to={`/platform/clusters?${new URLSearchParams({ provider, failureDomain: name }).toString()}`}
+                  >
+                    {name}
+                  </Link>
+                )}
+                {problem !== null && <Note>It {problem}</Note>}
+              </>
+            ),
+            ...AMOUNTS,
+          }}
+        />
+      </div>
+    )}
+    <div className={classes.remarks}>
+      {notes.map((note) => (
+        <p key={note}>
+          <TimedText text={note} />
+        </p>
+      ))}
+      {sharesWith.length > 0 && <p>It shares hosts, storage or addresses with {sharesWith.join(', ')}.</p>}
+    </div>
+  </>
+);

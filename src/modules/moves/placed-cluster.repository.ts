@@ -1,0 +1,32 @@
+import { Injectable } from '@nestjs/common';
+import type { PlacedCluster } from '../../domain/moves/preview-provider-action';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
+import { currentVerdict, VERDICT_STATUS } from '../../database/statements/verdict-status';
+import { memberCluster, type MemberClusterRow } from '../fleet-upgrades/fleet-upgrade-run.repository';
+import type { NewMember } from '../fleet-upgrades/fleet-upgrade.repository';
+
+type Row = Omit<PlacedCluster, 'member'> & { readonly member: MemberClusterRow };
+
+/** Reads cross tenants, because a provider has the control planes of all of them. */
+@Injectable()
+export class PlacedClusterRepository {
+  constructor(private readonly prisma: SystemPrisma) {}
+
+  /** Reads the clusters as a rollout would see them before it has begun, by name. */
+  async read(members: readonly NewMember[]): Promise<PlacedCluster[]> {
+    const rows = await this.prisma.$queryRaw<Row[]>`
+      SELECT c.id::text, t.name || '/' || c.name AS name, c.spec, ${MEMBER_CLUSTER} AS member,
+        (SELECT ${VERDICT_STATUS} FROM (SELECT ${currentVerdict('c')} AS verdict) shown) AS verdict,
+        (c.backup #>> '{newest,takenAt}')::timestamptz AS "newestBackupAt",
+        (SELECT coalesce(jsonb_object_agg(provider, machines), '{}') FROM (
+           SELECT p.name AS provider, count(*) AS machines FROM machines x JOIN providers p ON p.id = x.provider_id
+           JOIN machine_sets s ON s.id = x.machine_set_id AND s.source_kind = 'managed'
+           WHERE x.cluster_id = c.id AND x.gone_at IS NULL GROUP BY 1) placed) AS machines
+      FROM clusters c JOIN tenants t ON t.id = c.tenant_id,
+        (SELECT 'Waiting' AS state, NULL::timestamptz AS begun_at, NULL::int AS begun_generation,
+                NULL::timestamptz AS notice_until) m
+      WHERE c.id = ANY (${members.map(({ clusterId }) => clusterId)}::uuid[]) ORDER BY t.name, c.name`;
+    return rows.map((row) => ({ ...row, member: memberCluster(row.member) }));
+  }
+}
