@@ -174,10 +174,11 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
 
     test('members that leave the list lose their connections, and no agent restarts', async () => {
       await Promise.all([platform().startRole('link'), platform().startRole('kube-gateway')]);
-      await eventually(agentPods);
-      const before = await agentPods();
+      let before = '';
+      await eventually(async () => (before = await agentPods()));
       await controlPlane.sh('nft delete table ip6 spread');
-      await cluster.kubectl('apply --validate=false -f -', membersManifest([controlPlane.address]).content);
+      const { content } = membersManifest([controlPlane.address]);
+      await eventually(() => cluster.kubectl('apply --validate=false -f -', content));
       for (const extra of members.slice(1)) {
         await eventually(() =>
           expect(worker.sh(`ss -Htn state established dst ${extra.address}`)).resolves.toBe(''),
@@ -186,7 +187,7 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
       }
       await worker.shareNat(neighbour);
       await expectDirectAgents();
-      expect(await agentPods()).toBe(before);
+      await eventually(async () => expect(await agentPods()).toBe(before));
     });
   });
 }
