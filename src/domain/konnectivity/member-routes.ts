@@ -43,10 +43,23 @@ local function follow_list()
     end
   end
 end
+`;
 
-core.register_task(function()
+/** An API server without an agent cannot call webhooks, so pods prefer the members that this node's agent has joined. */
+const WEIGH_MEMBERS = `local function weigh_members()
+  for slot in pairs(slots) do
+    local has_agent = core.backends.konnectivity.servers['member' .. slot]:get_stats().scur > 0
+    local server = core.backends.kubernetes.servers['member' .. slot]
+    local weight = has_agent and 100 or 1
+    if server:get_weight() ~= weight then server:set_weight(tostring(weight)) end
+  end
+end
+`;
+
+const EVERY_SECOND = `core.register_task(function()
   while true do
     pcall(follow_list)
+    pcall(weigh_members)
     core.sleep(1)
   end
 end)
@@ -95,4 +108,4 @@ core.register_fetches('agent_route', function()
 end)
 `;
 
-export const MEMBER_ROUTES = `${FOLLOW_LIST}\n${CHOOSE_ROUTE}`;
+export const MEMBER_ROUTES = [FOLLOW_LIST, WEIGH_MEMBERS, EVERY_SECOND, CHOOSE_ROUTE].join('\n');

@@ -87,7 +87,8 @@ const THROUGH_QUORATE = 'check-ssl verify none inter 10s';
 /**
  * One config serves linked and direct nodes. Both listeners use the members while they are reachable. Pods' connections
  * leave KubePrism when a member becomes reachable, because KubePrism may have sent them through Quorate. An HAProxy
- * without Lua knows no members, and uses only the other routes.
+ * without Lua knows no members, and uses only the other routes. Pods' connections go to the members in turn: the one
+ * with the fewest connections has often just restarted, and would get them all.
  */
 export const proxyConfig = ({ agents, serverName, pods }: GatewayRoutes): string => `${GLOBAL}
 .if feature(LUA)
@@ -109,7 +110,7 @@ ${LISTEN_FOR_AGENT}
   ${TUNNEL} backup ${THROUGH_QUORATE}
   ${gatewayAt(agents)} check ${THROUGH_QUORATE}${serverName === undefined ? '' : ` check-sni ${serverName}`}
 ${LISTEN_FOR_PODS}
-  balance leastconn
+  balance roundrobin
   ${membersAt(6443)} on-marked-up shutdown-backup-sessions
   ${KUBE_PRISM} backup
   ${TUNNEL} backup
