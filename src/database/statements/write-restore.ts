@@ -3,7 +3,11 @@ import { DomainError } from '../../domain/shared/errors';
 import { formatTime } from '../../domain/shared/format-time';
 import type { BackupReason } from '../../reconcile/backup/backup-schedule.repository';
 import type { ClusterRow, ClusterRows } from '../../reconcile/cluster/cluster-rows';
-import type { KnownBackup, RestoreRefusal } from '../../reconcile/cluster/cluster-state.repository';
+import type {
+  EndedRestore,
+  KnownBackup,
+  RestoreRefusal,
+} from '../../reconcile/cluster/cluster-state.repository';
 import { abandonHistory, mergeBackupStatus, recountNewest } from './backup-status';
 import { failOperations, recordEvent } from './write-cluster-state';
 import { json, restoreFrom } from './json-columns';
@@ -42,11 +46,7 @@ export async function askForBackup(
 }
 
 /** Updates a cluster's restore record. Throws `stale` if another restore was requested since the step was planned. */
-export async function replaceRestore(
-  tx: Tx,
-  { id, restore }: ClusterRow,
-  next: object | undefined,
-): Promise<void> {
+export async function replaceRestore(tx: Tx, { id, restore }: ClusterRow, next: object | undefined): Promise<void> {
   // This update changes nothing; it locks the cluster's row.
   const row = await tx.cluster.update({
     where: { id },
@@ -137,6 +137,11 @@ async function markBroken(tx: Tx, { restore }: ClusterRow, broken: string): Prom
     await tx.etcdBackup.updateMany({ where: { id: restore.backupId }, data });
     await recountNewest(tx, restore.clusterId);
   }
+}
+
+export async function endRestore(tx: Tx, cluster: ClusterRow, lastRestore: EndedRestore): Promise<void> {
+  await replaceRestore(tx, cluster, undefined);
+  await mergeBackupStatus(tx, cluster.id, { lastRestore });
 }
 
 export async function refuseRestore(

@@ -75,12 +75,11 @@ import {
   abandonRestore,
   askForBackup,
   beginRestore,
+  endRestore,
   refuseRestore,
-  replaceRestore,
   restoreOlder,
 } from '../../../database/statements/write-restore';
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
-import { mergeBackupStatus } from '../../../database/statements/backup-status';
 import {
   cancelRebuild,
   recordRepair,
@@ -212,10 +211,7 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
   }
 
   endRestore(lease: Lease, cluster: ClusterRow, lastRestore: EndedRestore): Promise<void> {
-    return this.write(lease, async (tx) => {
-      await replaceRestore(tx, cluster, undefined);
-      await mergeBackupStatus(tx, cluster.id, { lastRestore });
-    });
+    return this.write(lease, (tx) => endRestore(tx, cluster, lastRestore));
   }
 
   abandonRestore(lease: Lease, cluster: ClusterRow, message: string, bootstrappedAt: Date): Promise<void> {
