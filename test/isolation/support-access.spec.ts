@@ -79,7 +79,7 @@ test('talosctl reads managed machines only, and both audit logs show it', async 
 test("resources are closed where Talos would show the autoscaler's keys", async () => {
   const isClosed = async (): Promise<boolean> =>
     (await world.client(talosconfig).refusal('/cosi.resource.State/List', { node: 'shop-cp-1' })).includes(
-      "autoscaler's keys",
+      'the keys of the autoscaler',
     );
   const run = (talosVersion: string): Promise<unknown> =>
     world.api.sql.query("UPDATE machines SET facts = $1 WHERE hostname = 'shop-cp-1'", [{ talosVersion }]);

@@ -104,7 +104,8 @@ test('a cluster with drift, or with a pending change that a pause hides, differs
 });
 
 describe('an etcd restore from a platform backup', () => {
-  const requested = { ...hold, backupId: 'b', clusterId: 'c', takenAt: T0, formerNodes: [] };
+  const clusterId = aCluster(1).build().cluster.id;
+  const requested = { ...hold, backupId: 'b', clusterId, takenAt: T0, formerNodes: [] };
   const restore = { ...requested, mayHaveEnded: true } as const;
   const begun = { ...restore, begunAt: later(3_600_000) };
   const released = (fields: Partial<ClusterView>): SnapshotBuilder =>
