@@ -36,8 +36,29 @@ const manual: Plugin = {
   },
 };
 
+/**
+ * Marks each dialog with its place in the source, such as `pages/moves/move.tsx:25`. test/browser/console/dialogs.spec.ts
+ * reads the marks from the build, and fails for a dialog that it has not opened.
+ */
+const dialogs: Plugin = {
+  name: 'dialogs',
+  enforce: 'pre',
+  transform: {
+    // The components in ui/forms pass on the mark of their caller.
+    filter: { id: { include: /\/console\/src\/.*\.tsx$/, exclude: /\/ui\/forms\// } },
+    handler(code, id) {
+      const file = id.slice(id.lastIndexOf('/console/src/') + '/console/src/'.length);
+      // Type arguments are part of the tag, and Prettier ends the line after them.
+      const tags =
+        /<(?:ConfirmButton|ConfirmDialog|Dialog|Drawer|Modal|ShownOnce)(?:\.Root|<.*>$)?(?=[\s>])/gm;
+      const lineAt = (offset: number): number => code.slice(0, offset).split('\n').length;
+      return code.replaceAll(tags, (tag, offset: number) => `${tag} data-dialog="${file}:${lineAt(offset)}"`);
+    },
+  },
+};
+
 export default defineConfig({
-  plugins: [manual, compress],
+  plugins: [manual, dialogs, compress],
   build: {
     outDir: '../dist-console',
     // These support `light-dark()`. The fallback for older browsers ignores Mantine's color scheme.

@@ -267,6 +267,7 @@ const SUITES = [
     seconds: 90,
     slow: {
       'test/browser/console/control-planes.spec.ts': 200,
+      'test/browser/console/dialogs.spec.ts': 180,
       'test/browser/console/platform.spec.ts': 160,
       'test/browser/console/clusters.spec.ts': 130,
       'test/browser/console/templates.spec.ts': 90,

@@ -128,8 +128,19 @@ export async function faultsOf(page: Page, path: string): Promise<string[]> {
   return found;
 }
 
-/** The former page stays until the next one has loaded, so wait until no request has been open for a few frames. */
-async function open(page: Page, path: string): Promise<void> {
+/** Opens a page without a reload. The former page stays until the next one has loaded. */
+export async function open(page: Page, path: string): Promise<void> {
+  await settle(page, () =>
+    page.evaluate(
+      `history.pushState(null, '', ${JSON.stringify(path)}); dispatchEvent(new PopStateEvent('popstate'))`,
+    ),
+  );
+  await page.getByRole('heading', { level: 1 }).waitFor();
+  await page.locator('[aria-busy="true"]').first().waitFor({ state: 'detached' });
+}
+
+/** Acts, and waits until no request has been open for a few frames and nothing is loading. */
+export async function settle(page: Page, act: () => Promise<unknown>): Promise<void> {
   const pending = new Set<Request>();
   let changes = 0;
   const begin = (request: Request): void => {
@@ -140,14 +151,11 @@ async function open(page: Page, path: string): Promise<void> {
   };
   const end = (request: Request): unknown => pending.delete(request) && changes++;
   page.on('request', begin).on('requestfinished', end).on('requestfailed', end);
-  await page.evaluate(
-    `history.pushState(null, '', ${JSON.stringify(path)}); dispatchEvent(new PopStateEvent('popstate'))`,
-  );
+  await act();
   for (let seen = -1, round = 0; round < 200 && (seen !== changes || pending.size > 0); round++) {
     seen = changes;
     await page.waitForTimeout(100);
   }
   page.off('request', begin).off('requestfinished', end).off('requestfailed', end);
-  await page.getByRole('heading', { level: 1 }).waitFor();
   await page.locator('[aria-busy="true"]').first().waitFor({ state: 'detached' });
 }

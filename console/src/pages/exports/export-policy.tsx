@@ -4,6 +4,7 @@ import { api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Section } from '../../ui/page';
+import list from '../../ui/lists/list.module.css';
 
 const POLICIES: Readonly<Record<Schemas['Tenant']['exportPolicy'], string>> = {
   default: "As the installation's setting CLUSTER_EXPORT says",
@@ -37,7 +38,7 @@ export function ExportPolicy({ tenant: { name, exportPolicy } }: { tenant: Schem
   );
   return (
     <Section title="Cluster exports" aside={change}>
-      <p>{POLICIES[exportPolicy]}.</p>
+      <p className={list.line}>{POLICIES[exportPolicy]}.</p>
     </Section>
   );
 }

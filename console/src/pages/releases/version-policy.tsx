@@ -27,7 +27,12 @@ export function VersionPolicy() {
     <Section
       title="Version policy"
       aside={
-        <ActionButton look="section" refused={refused} onClick={() => setConfirming(true)}>
+        <ActionButton
+          look="section"
+          refused={refused}
+          aria-haspopup="dialog"
+          onClick={() => setConfirming(true)}
+        >
           Edit…
         </ActionButton>
       }

@@ -1,4 +1,5 @@
 import { Link } from 'react-router';
+import { Group } from '@mantine/core';
 import type { ControlPlane, PlaneMachine } from '../../../api/control-plane';
 import { bytes, displayLabel, nameOfOperation } from '../../../ui/format';
 import { Empty, Section } from '../../../ui/page';
@@ -27,7 +28,7 @@ export function PlaneOverviewPage() {
       <Section
         title="Machines"
         aside={
-          <>
+          <Group gap="md">
             <span className="q-dim">
               {machines.filter(({ ready }) => ready).length} of {machines.length} ready
             </span>
@@ -37,7 +38,7 @@ export function PlaneOverviewPage() {
               Kernel logs
             </Link>
             <MoveButton plane={plane} />
-          </>
+          </Group>
         }
       >
         {machines.length === 0 && (

@@ -1,0 +1,274 @@
+/**
+ * Opens every dialog of the console. The crawl presses each button that announces one, on every page. A dialog that needs
+ * other steps or a rare state must get them here, or the last test fails.
+ */
+import type { Page } from 'playwright-core';
+import { READY_MS, until } from '../../e2e/support/installation';
+import { declaredDialogs, DialogTour } from '../support/dialogs';
+import { fillIn, open, routePatterns } from '../support/pages';
+import { enter, installation, order, startConsole } from './fixture';
+
+startConsole();
+
+const tour = new DialogTour();
+const SHOP = '/t/demo/clusters/shop';
+const NOW = new Date().toISOString();
+let examples: Record<string, string>;
+let ownMachine: string;
+
+/** A response body, of which a test reads or changes a few fields. */
+type Body = Record<string, never>;
+
+async function call<T = Body>(path: string, body?: object, token?: string): Promise<T> {
+  const answer = await installation.api(path, body && { method: 'POST', body: JSON.stringify(body) }, token);
+  expect([path, answer.status < 300 ? 'ok' : answer.body]).toEqual([path, 'ok']);
+  return answer.body as T;
+}
+const asOperator = <T = Body>(path: string, body?: object): Promise<T> =>
+  call<T>(path, body, installation.quickstart.operatorToken);
+
+beforeAll(async () => {
+  const own = { name: 'own', provider: 'simulated', cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
+  await call('/tenants/demo/machine-classes', own);
+  await order('shop', '---\nkind: Workers\nmachineClass: { name: own, size: 1 }\n');
+  await call('/tenants/demo/tokens', { name: 'ci', role: 'viewer' });
+  await call('/tenants/demo/invitations', { name: 'ann', role: 'viewer' });
+  await call('/tenants/demo/webhooks', { name: 'pager', url: 'http://127.0.0.1:9/', enabled: false });
+  await asOperator('/tenants/platform/providers', { name: 'spare' });
+  await asOperator('/tenants/platform/providers', { name: 'flooded' });
+  await asOperator('/tenants/platform/providers', { name: 'racks' });
+  await asOperator('/offered-classes', {
+    ...own,
+    name: 'rack',
+    provider: 'racks',
+    acceptSharedNetwork: true,
+  });
+  const loss = { to: 'spare', reason: 'water in the hall', confirm: 'flooded', machinesAreOff: true };
+  const { id: upgrade } = await asOperator<{ id: string }>('/fleet/providers/flooded:declare-lost', loss);
+  await until('shop is Ready and has a backup', READY_MS, async () => {
+    const { state, backup } = await call<{ state: string; backup: { newestId: string | null } }>(
+      '/tenants/demo/clusters/shop',
+    );
+    return state === 'Ready' && backup.newestId !== null ? true : undefined;
+  });
+  await asOperator('/tenants/demo/support-sessions', { clusters: ['shop'], reason: 'a support ticket' });
+  const first = async (path: string): Promise<{ id: string; name: string }> =>
+    (await call<{ items: [{ id: string; name: string }] }>(path)).items[0];
+  ownMachine = (await first('/tenants/demo/machines')).id;
+  const { name: machine } = await first('/tenants/demo/clusters/shop/machines');
+  examples = { tenant: 'demo', account: 'demo', cluster: 'shop', provider: 'embedded', machine, upgrade };
+}, READY_MS);
+
+/** Shows the page a state that would take minutes, or another system, to reach. */
+async function pretend(page: Page, path: string, change: (body: Body) => object): Promise<void> {
+  await page.route(
+    ({ pathname }) => pathname === `/api/v1${path}`,
+    async (route) => route.fulfill({ json: change((await (await route.fetch()).json()) as Body) }),
+  );
+}
+
+async function crawl(page: Page, isPlatform: boolean): Promise<void> {
+  const paths = routePatterns()
+    .filter((pattern) => pattern.startsWith(isPlatform ? '/platform' : '/t/'))
+    .map((pattern) =>
+      fillIn(pattern.replace(':tenant/machines/:machine', `:tenant/machines/${ownMachine}`), examples),
+    );
+  for (const path of paths) {
+    await open(page, path);
+    await tour.openAll(page);
+  }
+}
+
+const press = (page: Page, name: string | RegExp): Promise<void> =>
+  page.getByRole('button', { name, exact: true }).first().click();
+
+afterEach(async () => {
+  expect(tour.errors.splice(0)).toEqual([]);
+});
+
+test("no dialog of a tenant's pages shows an error before any input", async () => {
+  // The router warns that it cannot block the crawl's way of leaving a page.
+  const page = await enter(undefined, /blocker on a POP navigation/);
+  await crawl(page, false);
+  await open(page, `${SHOP}/upgrades?kubernetes=1.36.8`);
+  await tour.openAll(page);
+  expect(tour.seen.size).toBeGreaterThan(0);
+});
+
+test("no dialog of the platform's pages shows an error before any input", async () => {
+  // The agent of `spare` would keep it a target for moves.
+  await installation.sql(
+    `UPDATE providers SET last_heartbeat_at = now() + interval '4 minutes' WHERE name = 'spare'`,
+  );
+  const page = await enter(installation.quickstart.operatorToken);
+  await crawl(page, true);
+  await open(page, '/platform/providers/flooded');
+  await tour.openAll(page);
+  await tour.open(page, () => press(page, 'New join token'));
+  expect(tour.errors).toEqual([]);
+});
+
+test('Move previews a chosen target once, and is enabled only then', async () => {
+  await installation.sql(`UPDATE providers SET last_heartbeat_at = now() WHERE name = 'spare'`);
+  const page = await enter(installation.quickstart.operatorToken);
+  const dryRuns: string[] = [];
+  page.on('request', (request) => dryRuns.push(...(request.url().includes(':move') ? [request.url()] : [])));
+  await open(page, '/platform/clusters/demo/shop');
+  await press(page, 'Move…');
+  const dialog = page.getByRole('dialog');
+  const move = dialog.getByRole('button', { name: 'Move', exact: true });
+  await dialog.getByRole('option', { name: 'spare' }).waitFor({ state: 'attached' });
+  // Not the source, the provider of workers or the lost one.
+  expect([await dialog.getByRole('option').allTextContents(), await move.isDisabled()]).toEqual([
+    ['', 'spare'],
+    true,
+  ]);
+  await dialog.getByLabel('To the provider').selectOption('spare');
+  await dialog.getByText('new machines of the control plane come from spare').waitFor();
+  await dialog.getByLabel('Reason').pressSequentially('an old rack');
+  expect([dryRuns.length, await move.isDisabled()]).toEqual([1, false]);
+});
+
+test('no dialog that follows a menu, a key, an edit or a creation shows an error', async () => {
+  const page = await enter(undefined, /409/);
+  await open(page, '/t/demo/clusters?search=shop');
+  await tour.open(page, () => page.keyboard.press('Control+k'));
+  await press(page, 'Views');
+  await tour.open(page, () => page.getByRole('menuitem', { name: 'Save this view…' }).click());
+
+  await open(page, `${SHOP}/machines`);
+  await press(page, /^Actions for .*workers/);
+  await tour.open(page, () => page.getByRole('menuitem', { name: 'Lock', exact: true }).click());
+
+  const create = async (
+    path: string,
+    button: string,
+    fields: Record<string, string>,
+    submit: string,
+  ): Promise<void> => {
+    await open(page, path);
+    await press(page, button);
+    for (const [name, value] of Object.entries(fields)) {
+      await page.getByRole('dialog').getByRole('textbox', { name }).first().fill(value);
+    }
+    await tour.open(page, () =>
+      page.getByRole('dialog').getByRole('button', { name: submit, exact: true }).click(),
+    );
+  };
+  await create('/t/demo/access', 'New token', { Name: 'second' }, 'Create');
+  await create('/t/demo/access', 'Invite', { Name: 'bob' }, 'Create link');
+  await create(
+    '/t/demo/notifications',
+    'New webhook',
+    { Name: 'second', URL: 'http://127.0.0.1:9/' },
+    'Create',
+  );
+
+  await open(page, '/t/demo/machines');
+  await tour.open(
+    page,
+    () =>
+      page.getByRole('region', { name: 'Machine classes' }).getByRole('button', { name: 'Delete' }).click(),
+    { showsError: true },
+  );
+
+  await open(page, `${SHOP}/config`);
+  await page.getByText('v1.36.3').first().click();
+  await page.keyboard.press('End');
+  await page.keyboard.press('Backspace');
+  await page.keyboard.type('8');
+  await page.locator('section[aria-label="Preview"] button[aria-haspopup="dialog"]').waitFor();
+  await tour.openAll(page);
+  await tour.open(page, () => page.getByRole('link', { name: 'Overview' }).click());
+  expect(tour.errors).toEqual([]);
+});
+
+test("no dialog of a tenant's rare states shows an error", async () => {
+  const page = await enter();
+  const binding = {
+    id: 'b',
+    issuer: 'corp',
+    group: 'ops',
+    role: 'viewer',
+    clusters: null,
+    createdBy: 'ann',
+    createdAt: NOW,
+  };
+  const bucket = {
+    endpoint: 'https://s3.example.com',
+    region: 'eu',
+    bucket: 'etcd',
+    accessKeyId: 'key',
+    since: NOW,
+  };
+  await pretend(page, '/tenants/demo/role-bindings', (body) => ({ ...body, items: [binding] }));
+  await pretend(page, '/tenants/demo/backup-bucket', () => ({ bucket }));
+  await pretend(page, '/tenants/demo/machines', ({ items = [], ...body }) => ({
+    ...body,
+    items: (items as object[]).map((machine) => ({ ...machine, provider: '', cluster: null })),
+  }));
+  await pretend(page, '/tenants/demo/clusters/shop/maintenance', (body) => ({
+    ...body,
+    waiting: ['a reboot waits for the window'],
+    allowedActions: ['start-upgrade', 'postpone-upgrade'],
+  }));
+  await pretend(page, '/tenants/demo/clusters/shop/upgrade', (body) => ({ ...body, state: 'Running' }));
+  await pretend(page, '/tenants/demo/clusters/shop', ({ allowedActions = [], ...body }) => ({
+    ...body,
+    allowedActions: [...allowedActions, 'pause-upgrade'],
+  }));
+  await page.reload();
+  for (const path of ['/t/demo/access', '/t/demo/backups', '/t/demo/machines', `${SHOP}/upgrades`]) {
+    await open(page, path);
+    await tour.openAll(page);
+  }
+  expect(tour.errors).toEqual([]);
+});
+
+test("no dialog of the platform's rare states shows an error", async () => {
+  const page = await enter(installation.quickstart.operatorToken);
+  const breaker = {
+    id: 'b',
+    scope: 'provider',
+    machines: 3,
+    failingMachines: 3,
+    failingClusters: 1,
+    openedAt: NOW,
+    recoveredAt: null,
+  };
+  const stuck = {
+    tenant: 'demo',
+    cluster: 'shop',
+    managed: true,
+    kind: 'Machine',
+    name: 'old',
+    waitsFor: 'DeletionDecision',
+    since: NOW,
+    message: '',
+    action: '',
+    forceable: true,
+  };
+  await pretend(page, '/remediation-breakers', (body) => ({ ...body, breakers: [breaker] }));
+  await pretend(page, '/stuck', (body) => ({ ...body, items: [stuck] }));
+  await pretend(page, `/fleet/upgrades/${examples['upgrade']}`, (body) => ({ ...body, state: 'Running' }));
+  await pretend(page, '/tenants/demo/clusters/shop/control-plane', ({ machines = [], ...body }) => ({
+    ...body,
+    allowedActions: ['restore'],
+    machines: (machines as object[]).map((machine) => ({ ...machine, mayOverride: true })),
+  }));
+  await page.route(/:(power-cycle|force-end|restore)\?dryRun=true/, (route) =>
+    route.fulfill({ json: { consequences: [] } }),
+  );
+  await page.reload();
+  const rollout = `/platform/providers/flooded/rollouts/${examples['upgrade']}`;
+  const shop = '/platform/clusters/demo/shop';
+  for (const path of ['/platform', '/platform/stuck', rollout, shop, `${shop}/backups`]) {
+    await open(page, path);
+    await tour.openAll(page);
+  }
+  expect(tour.errors).toEqual([]);
+});
+
+test('the tests above have opened every dialog in the source', () => {
+  expect([...tour.seen].sort()).toEqual(declaredDialogs());
+});

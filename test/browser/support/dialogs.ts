@@ -1,0 +1,82 @@
+/** Opens the console's dialogs, and records which ones were seen and what errors they showed by themselves. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Locator, Page } from 'playwright-core';
+import { settle } from './pages';
+
+const BUILD = join(__dirname, '../../../dist-console');
+const OPENER = 'button[aria-haspopup="dialog"]:not([aria-disabled="true"])';
+
+/** The place of each dialog in the console's source. The build marks them; see console/vite.config.mts. */
+export function declaredDialogs(): string[] {
+  const scripts = readdirSync(BUILD, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.js'),
+  );
+  const marks = scripts.flatMap((file) => [
+    ...readFileSync(join(BUILD, file), 'utf8').matchAll(/"data-dialog":\s*["`]([^"`]+\.tsx:\d+)/g),
+  ]);
+  return marks.map(([, place = '']) => place).sort();
+}
+
+export class DialogTour {
+  readonly seen = new Set<string>();
+  /** Each has the dialog's place and the error. */
+  readonly errors: string[] = [];
+  private readonly pressed = new Set<string>();
+
+  /** Opens each dialog that a button of the page offers. Of like buttons in a table, it presses the first. */
+  async openAll(page: Page): Promise<void> {
+    // A button outside a section is in the frame, which several pages share.
+    const keys = await page.evaluate<string[]>(`
+      [...document.querySelectorAll('${OPENER}')].map((button) => {
+        const section = button.closest('section')?.getAttribute('aria-label');
+        const place = section ? location.pathname + section : (button.closest('main')?.querySelector('h1').textContent ?? '');
+        return button.checkVisibility() ? place + button.textContent : '';
+      })`);
+    for (const [index, key] of keys.entries()) {
+      if (key !== '' && !this.pressed.has(key)) {
+        this.pressed.add(key);
+        await this.open(page, () => page.locator(OPENER).nth(index).click());
+      }
+    }
+  }
+
+  /** Also chooses from each list that needs a choice, because a preview may follow that. Closes the dialog again. */
+  async open(page: Page, act: () => Promise<unknown>, { showsError = false } = {}): Promise<void> {
+    const before = new Set(await this.marksOf(page));
+    await settle(page, act);
+    const marked = page.locator(
+      `[data-dialog]${[...before].map((mark) => `:not([data-dialog="${mark}"])`).join('')}`,
+    );
+    const frame = marked.filter({ has: page.getByRole('dialog') });
+    const dialog = frame.getByRole('dialog');
+    const place = (await frame.getAttribute('data-dialog')) ?? '';
+    this.seen.add(place);
+    await settle(page, () => dialog.waitFor());
+    if (!showsError) {
+      await this.check(dialog, place);
+      for (const list of await dialog.locator('select:required:invalid').all()) {
+        await settle(page, () => list.selectOption({ index: 1 }));
+        await this.check(dialog, `${place}, after a choice`);
+      }
+    }
+    await this.close(page, dialog);
+  }
+
+  private marksOf(page: Page): Promise<string[]> {
+    return page.evaluate<string[]>(
+      `[...document.querySelectorAll('[data-dialog]:has([role="dialog"])')].map((frame) => frame.dataset.dialog)`,
+    );
+  }
+
+  private async check(dialog: Locator, place: string): Promise<void> {
+    const alerts = await dialog.locator('[role="alert"], .mantine-InputWrapper-error').allInnerTexts();
+    this.errors.push(...alerts.map((text) => `${place}: ${text}`));
+  }
+
+  private async close(page: Page, dialog: Locator): Promise<void> {
+    const done = dialog.getByRole('button', { name: 'Done', exact: true });
+    await ((await done.count()) > 0 ? done.click() : page.keyboard.press('Escape'));
+    await dialog.waitFor({ state: 'detached' });
+  }
+}
