@@ -46,7 +46,11 @@ export async function askForBackup(
 }
 
 /** Updates a cluster's restore record. Throws `stale` if another restore was requested since the step was planned. */
-export async function replaceRestore(tx: Tx, { id, restore }: ClusterRow, next: object | undefined): Promise<void> {
+export async function replaceRestore(
+  tx: Tx,
+  { id, restore }: ClusterRow,
+  next: object | undefined,
+): Promise<void> {
   // This update changes nothing; it locks the cluster's row.
   const row = await tx.cluster.update({
     where: { id },
