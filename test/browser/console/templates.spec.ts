@@ -7,7 +7,10 @@ import { READY_MS, until } from '../../e2e/support/installation';
 import { barriers } from '../support/browser';
 import { enter, installation, LONG, order, startConsole } from './fixture';
 
-const TEMPLATES = readdirSync(join(__dirname, '../../../templates')).map((file) => file.replace('.yaml', ''));
+/** The reference documents every field, and is no starter. */
+const TEMPLATES = readdirSync(join(__dirname, '../../../templates'))
+  .map((file) => file.replace('.yaml', ''))
+  .filter((name) => name !== 'reference');
 
 startConsole();
 

@@ -43,8 +43,12 @@ export function NewTenantQuota() {
 }
 
 export function EditQuotaDefaults() {
-  const { data } = useQuery(quotaDefaultsQuery);
-  const refused = useRefusals(PLATFORM)('quota-defaults', 'write');
+  const refusals = useRefusals(PLATFORM);
+  const { data } = useQuery({
+    ...quotaDefaultsQuery,
+    enabled: refusals('quota-defaults', 'get') === undefined,
+  });
+  const refused = refusals('quota-defaults', 'write');
   return (
     data !== undefined && (
       <ConfirmButton
