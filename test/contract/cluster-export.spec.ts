@@ -7,6 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { exportInstructions } from '../../src/domain/exports/export-instructions';
 import { exportPatches } from '../../src/domain/exports/export-patches';
 import { konnectivityManifests } from '../../src/domain/konnectivity/agent-manifests';
+import { KONNECTIVITY_MARKER } from '../../src/domain/konnectivity/service-endpoints';
 import { parseConfigDocuments } from '../../src/domain/machine-config/config-document';
 import { parseTemplate } from '../../src/domain/templates/parse-template';
 import { shellBlocks } from '../support/shell-blocks';
@@ -148,7 +149,7 @@ test(
     const dns = { has: false, wants: false, kubernetesVersion: '1.34.3' };
     expect((await renewRestoredObjects(target.objects, target.via, [], dns)).failures).toEqual([]);
     await servesAt(Number(target.server.endpoint.split(':')[1]));
-    expect(await target.get(`${slices}/kubernetes-ipv6`)).toBeUndefined();
+    expect(await target.objects.exists(target.via, KONNECTIVITY_MARKER)).toBe(false);
     expect(await target.get('/apis/apps/v1/namespaces/kube-system/daemonsets', 'items')).toEqual([]);
   },
   START_TIMEOUT_MS,

@@ -6,6 +6,7 @@ import { describeManifestErrors } from './kubernetes/manifest-errors';
 import { describeManifestPreviews } from './kubernetes/manifest-previews';
 import { describeManifests } from './kubernetes/manifests';
 import { describeNodes } from './kubernetes/nodes';
+import { describeServiceEndpoints } from './kubernetes/service-endpoints';
 import { describeServingRequests } from './kubernetes/serving-requests';
 import { describeSystemWorkloads } from './kubernetes/system-workloads';
 import { START_TIMEOUT_MS, TestCluster } from './kubernetes/test-cluster';
@@ -27,3 +28,14 @@ describe('manifest previews', () => describeManifestPreviews(cluster));
 describe('manifest errors', () => describeManifestErrors(cluster));
 describe('system workloads', () => describeSystemWorkloads(cluster));
 describe('serving certificates', () => describeServingRequests(cluster));
+describe('the kubernetes Service', () => describeServiceEndpoints(cluster, 'IPv4'));
+describe('the kubernetes Service with IPv6 first', () => {
+  const other = new TestCluster();
+  const flags = [
+    '--service-cluster-ip-range=fd00:10:96::/112,10.96.0.0/12',
+    '--advertise-address=2001:db8::10',
+  ];
+  beforeAll(() => other.start({ flags }), START_TIMEOUT_MS);
+  afterAll(() => other.stop());
+  describeServiceEndpoints(other, 'IPv6');
+});

@@ -3,6 +3,7 @@ import { AUTOSCALER } from '../autoscaling/autoscaler-pod';
 import { MEMBERS_CONFIG_MAP } from '../konnectivity/agent-manifests';
 import { DNS_DAEMON_SET } from '../konnectivity/node-local-dns';
 import { AGENT } from '../konnectivity/konnectivity';
+import { KONNECTIVITY_MARKER } from '../konnectivity/service-endpoints';
 import { RENEWAL_BINDING } from '../rotation/node-credentials';
 import { formatTime } from '../shared/format-time';
 import { safeName, SECRETS_KEY_FILE, type ExportPatches } from './export-patches';
@@ -108,7 +109,8 @@ kubectl -n kube-system delete configmap extension-apiserver-authentication
 kubectl delete --ignore-not-found clusterrolebinding/quorate:cluster-admins clusterrolebinding/quorate:viewers \\
   clusterrole/quorate:viewer endpointslice/kubernetes-ipv6 endpoints/kubernetes
 kubectl -n ${AGENT.namespace} delete --ignore-not-found daemonset/${AGENT.name} \\
-  daemonset/${AGENT.name}-control-plane serviceaccount/${AGENT.name} configmap/${MEMBERS_CONFIG_MAP.name}
+  daemonset/${AGENT.name}-control-plane serviceaccount/${AGENT.name} configmap/${MEMBERS_CONFIG_MAP.name} \\
+  configmap/${KONNECTIVITY_MARKER.name}
 kubectl -n ${AUTOSCALER.namespace} delete --ignore-not-found deployment/${AUTOSCALER.name}
 kubectl -n ${AUTOSCALER.namespace} delete --ignore-not-found clusterrolebinding,clusterrole,rolebinding,role ${AUTOSCALER.user}
 if kubectl -n kube-system delete --ignore-not-found daemonset/${DNS_DAEMON_SET.name} | grep deleted; then

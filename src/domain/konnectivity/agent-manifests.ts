@@ -7,25 +7,18 @@ import {
   KONNECTIVITY_ALPN,
   KONNECTIVITY_IMAGES as IMAGES,
   KONNECTIVITY_PORTS as PORTS,
+  manifestOf,
   RELOADS_CA,
   securityContext,
   toFlags,
 } from './konnectivity';
 import { MEMBER_ROUTES, MEMBERS_FILE } from './member-routes';
-import {
-  ADD_ROUTES,
-  HAS_IPV6,
-  indirectProxyConfig,
-  NODE_LOCAL_API,
-  proxyConfig,
-  type GatewayRoutes,
-} from './node-proxy';
+import { ADD_ROUTES, HAS_IPV6, indirectProxyConfig, proxyConfig, type GatewayRoutes } from './node-proxy';
+import { endpointsManifest, SERVICE_ENDPOINTS } from './service-endpoints';
 
 export const AGENTS_MANIFEST = 'quorate:konnectivity';
 export const MEMBERS_MANIFEST = 'quorate:konnectivity-members';
-export const ENDPOINTS_MANIFEST = 'quorate:kubernetes-service';
 
-const IN_DEFAULT = { apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', namespace: 'default' };
 const AGENTS = { apiVersion: 'apps/v1', kind: 'DaemonSet', namespace: AGENT.namespace };
 export const MEMBERS_CONFIG_MAP: ObjectRef = {
   ...AGENTS,
@@ -33,11 +26,9 @@ export const MEMBERS_CONFIG_MAP: ObjectRef = {
   kind: 'ConfigMap',
   name: 'konnectivity-members',
 };
-/** Only Quorate creates this object, so it shows that an etcd had konnectivity. */
-export const IPV6_SLICE: ObjectRef = { ...IN_DEFAULT, name: 'kubernetes-ipv6' };
-/** The manifests' other objects. An API server recreates the Endpoints, but does not correct the port of existing ones. */
+/** What must go with konnectivity. An API server recreates the Endpoints, but does not correct the port of existing ones. */
 export const KONNECTIVITY_OBJECTS: readonly ObjectRef[] = [
-  { ...IN_DEFAULT, apiVersion: 'v1', kind: 'Endpoints', name: 'kubernetes' },
+  SERVICE_ENDPOINTS,
   { ...AGENTS, name: AGENT.name },
   { ...AGENTS, name: `${AGENT.name}-control-plane` },
   { ...AGENTS, apiVersion: 'v1', kind: 'ServiceAccount', name: AGENT.name },
@@ -59,8 +50,8 @@ export function konnectivityManifests(
   };
   const roles: Role[] = hiddenNodes ? ['worker'] : ['worker', 'control-plane'];
   return [
-    manifest(AGENTS_MANIFEST, [account, ...roles.map((role) => daemonSet(role, gateway, dialsMembers))]),
-    manifest(ENDPOINTS_MANIFEST, serviceEndpoints()),
+    manifestOf(AGENTS_MANIFEST, [account, ...roles.map((role) => daemonSet(role, gateway, dialsMembers))]),
+    endpointsManifest(),
   ];
 }
 
@@ -68,14 +59,8 @@ export function konnectivityManifests(
 export function membersManifest(addresses: readonly string[]): ManifestSpec {
   const { apiVersion, kind, namespace, name } = MEMBERS_CONFIG_MAP;
   const data = { addresses: [...addresses].sort().join('\n') };
-  return manifest(MEMBERS_MANIFEST, [{ apiVersion, kind, metadata: { name, namespace }, data }]);
+  return manifestOf(MEMBERS_MANIFEST, [{ apiVersion, kind, metadata: { name, namespace }, data }]);
 }
-
-const manifest = (name: string, objects: readonly object[]): ManifestSpec => ({
-  name,
-  mode: 'full',
-  content: objects.map((object) => JSON.stringify(object)).join('\n---\n'),
-});
 
 const CREDENTIALS_MOUNT = { name: 'credentials', mountPath: '/credentials', readOnly: true };
 const CREDENTIALS = {
@@ -229,27 +214,3 @@ const agent = (role: Role, dialsMembers: boolean, serverName: string = '127.0.0.
   securityContext: securityContext(),
   volumeMounts: [CREDENTIALS_MOUNT],
 });
-
-/** One EndpointSlice per IP family. kube-proxy uses the one that matches the Service. */
-function serviceEndpoints(): object[] {
-  const ports = [{ name: 'https', port: PORTS.apiProxy, protocol: 'TCP' }];
-  const slice = (name: string, addressType: keyof typeof NODE_LOCAL_API): object => ({
-    apiVersion: 'discovery.k8s.io/v1',
-    kind: 'EndpointSlice',
-    metadata: { name, namespace: 'default', labels: { 'kubernetes.io/service-name': 'kubernetes' } },
-    addressType,
-    endpoints: [{ addresses: [NODE_LOCAL_API[addressType]], conditions: { ready: true } }],
-    ports,
-  });
-  const endpoints = {
-    apiVersion: 'v1',
-    kind: 'Endpoints',
-    metadata: {
-      name: 'kubernetes',
-      namespace: 'default',
-      labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' },
-    },
-    subsets: [{ addresses: [{ ip: NODE_LOCAL_API.IPv4 }], ports }],
-  };
-  return [endpoints, slice(IPV6_SLICE.name, 'IPv6'), slice('kubernetes', 'IPv4')];
-}

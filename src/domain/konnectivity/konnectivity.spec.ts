@@ -7,7 +7,8 @@ import { planCluster } from '../planner/plan-cluster';
 import { previewConfigs } from '../preview/preview-configs';
 import { parseTemplate } from '../templates/parse-template';
 import { printTemplate } from '../templates/print-template';
-import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST, konnectivityManifests } from './agent-manifests';
+import { AGENTS_MANIFEST, konnectivityManifests } from './agent-manifests';
+import { ENDPOINTS_MANIFEST } from './service-endpoints';
 
 const parse = (
   konnectivity?: boolean,

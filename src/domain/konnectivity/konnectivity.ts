@@ -1,5 +1,5 @@
 /** Constants shared by the konnectivity server, its agents and the gateways. See ADR 31. */
-import type { ClusterSpec } from '../clusters/cluster-spec';
+import type { ClusterSpec, ManifestSpec } from '../clusters/cluster-spec';
 
 /** Changing an image rolls it out to every cluster that uses konnectivity. */
 export const KONNECTIVITY_IMAGES = {
@@ -58,3 +58,9 @@ export const securityContext = (...capabilities: readonly string[]): object => (
 
 export const toFlags = (flags: Readonly<Record<string, string | number | boolean>>): string[] =>
   Object.entries(flags).map(([name, value]) => `--${name}=${String(value)}`);
+
+export const manifestOf = (name: string, objects: readonly object[]): ManifestSpec => ({
+  name,
+  mode: 'full',
+  content: objects.map((object) => JSON.stringify(object)).join('\n---\n'),
+});

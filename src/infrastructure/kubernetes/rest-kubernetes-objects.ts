@@ -1,3 +1,4 @@
+import type { IpFamily } from '../../domain/konnectivity/service-endpoints';
 import type { RestartStage } from '../../domain/kubernetes/restart-stages';
 import { isDeepStrictEqual } from 'node:util';
 import { inApplyOrder } from '../../domain/manifest/apply-order';
@@ -19,6 +20,7 @@ import { applyObjects, serverSideApply } from './apply-objects';
 import { parseJson } from './kubernetes-response';
 import { listMetadata } from './list-metadata';
 import { ObjectApi } from './object-api';
+import { readServiceFamily } from './read-service-family';
 import { restartSystemWorkloads } from './restart-system-workloads';
 import { runJob } from './run-job';
 import { syncNodeCredentials } from './sync-node-credentials';
@@ -82,6 +84,10 @@ export class RestKubernetesObjects extends KubernetesObjects {
     const found =
       paths === undefined ? [] : await listMetadata((call) => api.call(ref, call), paths.collection);
     return [...new Set(found.map(({ name }) => name.slice(name.indexOf('.') + 1)))].sort();
+  }
+
+  async serviceFamily(via: ConfiguredTarget): Promise<IpFamily> {
+    return readServiceFamily(await this.open(via));
   }
 
   async runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState> {

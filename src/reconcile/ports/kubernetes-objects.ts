@@ -1,3 +1,4 @@
+import type { IpFamily } from '../../domain/konnectivity/service-endpoints';
 import type { RestartStage } from '../../domain/kubernetes/restart-stages';
 import type { KubernetesObject, ObjectRef } from '../../domain/manifest/read-manifest';
 import type { Renewals } from '../../domain/rotation/credential-record';
@@ -46,6 +47,9 @@ export abstract class KubernetesObjects {
 
   /** Lists the API groups of the cluster's custom resource definitions. @throws as `apply`. */
   abstract listCustomGroups(via: ConfiguredTarget): Promise<readonly string[]>;
+
+  /** The IP family of the `kubernetes` Service. @throws as `apply`. */
+  abstract serviceFamily(via: ConfiguredTarget): Promise<IpFamily>;
 
   /** Creates the Job once per `run`, replacing that of another run, and returns its state. @throws as `apply`. */
   abstract runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState>;

@@ -106,6 +106,7 @@ export class Server {
       kubernetes: {
         apply: () => Promise.resolve(),
         listCustomGroups: () => Promise.resolve([]),
+        serviceFamily: () => Promise.resolve('IPv4'),
         diff: () => FOR_EVER,
         exists: () => Promise.resolve(false),
         runJob: () => FOR_EVER,

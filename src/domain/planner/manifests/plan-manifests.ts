@@ -10,7 +10,8 @@ import {
   type ManifestView,
 } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST, MEMBERS_MANIFEST } from '../../konnectivity/agent-manifests';
+import { AGENTS_MANIFEST, MEMBERS_MANIFEST } from '../../konnectivity/agent-manifests';
+import { ENDPOINTS_MANIFEST } from '../../konnectivity/service-endpoints';
 import { agentRolloutHold } from './agent-rollout';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 

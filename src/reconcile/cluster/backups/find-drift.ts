@@ -1,6 +1,7 @@
 /** After a platform restore, compares a cluster's live configs and manifests with the restored records. */
 import { ACCESS_MANIFEST } from '../../../domain/access/access-manifest';
 import { MEMBERS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
+import { ENDPOINTS_MANIFEST } from '../../../domain/konnectivity/service-endpoints';
 import { changedFields } from '../../../domain/machine-config/changed-fields';
 import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
 import { installerIn } from '../../../domain/machine-config/render/render-machine-config';
@@ -22,6 +23,9 @@ import { AUTOSCALER_DOCUMENT } from '../../../domain/autoscaling/autoscaler-patc
  * difference, but it must still be sent.
  */
 const WAITS = 'waits';
+
+/** The content of these manifests follows the cluster itself, so it is no evidence of lost records. */
+const FOLLOW_THE_CLUSTER: readonly string[] = [ACCESS_MANIFEST, MEMBERS_MANIFEST, ENDPOINTS_MANIFEST];
 
 /** Adds the differences to the rows. A config that matches is recorded as applied, so that a release does not send it. */
 export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<ClusterRows> {
@@ -62,7 +66,7 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
     }),
   );
   for (const manifest of manifestsOf(rows, tools.settings).filter(
-    ({ mode, name }) => mode === 'full' && name !== ACCESS_MANIFEST && name !== MEMBERS_MANIFEST,
+    ({ mode, name }) => mode === 'full' && !FOLLOW_THE_CLUSTER.includes(name),
   )) {
     await compare(`manifest ${manifest.name}`, objectChanges(tools, rows, manifest));
   }

@@ -1,8 +1,8 @@
 /** Records the versions of Talos's bootstrap manifests at creation, and updates the manifests after upgrades. */
 import { hasAutoscaledPool } from '../../../domain/autoscaling/autoscale-range';
 import { AUTOSCALER_MANIFEST } from '../../../domain/autoscaling/autoscaler-manifest';
-import { ENDPOINTS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
+import { ENDPOINTS_MANIFEST } from '../../../domain/konnectivity/service-endpoints';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { firstFew } from '../../../domain/shared/first-few';
 import type { Renewal } from '../../ports/kubernetes-objects';

@@ -1,6 +1,7 @@
 /** Applies and removes template manifests. API errors are recorded for the planner to act on. */
 import { ACCESS_MANIFEST, accessManifest } from '../../../domain/access/access-manifest';
 import type { ManifestSpec } from '../../../domain/clusters/cluster-spec';
+import { ENDPOINTS_MANIFEST } from '../../../domain/konnectivity/service-endpoints';
 import { ObjectError } from '../../../domain/manifest/object-error';
 import {
   readManifestInParts,
@@ -13,9 +14,11 @@ import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { KubernetesObjects } from '../../ports/kubernetes-objects';
+import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, ManifestRecord } from '../cluster-rows';
 import type { ClusterStateRepository } from '../cluster-state.repository';
+import { applyServiceEndpoints } from './apply-service-endpoints';
 import { hashOf, manifestsOf, yamlVersionOf } from './manifest-records';
 import { findMachine, targetOf } from '../step-target';
 import type { ConfigSettings } from '../config/machine-config-inputs';
@@ -68,13 +71,7 @@ export async function applyManifest(
       throw new DomainError('refused', 'KUBERNETES_REFUSED', message);
     }
     const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-    // The viewers' role names the cluster's custom API groups, so each re-apply picks up new ones.
-    const access = name === ACCESS_MANIFEST && accessManifest(await kubernetes.listCustomGroups(via));
-    await kubernetes.apply(
-      via,
-      access ? (await readWithPauses(access.content, yaml)).objects : objects,
-      mode,
-    );
+    await applyAsSeen(kubernetes, via, manifest, objects);
     await kubernetes.delete(via, dropped, dropped.length === 0 ? [] : await namedBy(wanted));
   });
   await store.recordManifest(
@@ -85,6 +82,24 @@ export async function applyManifest(
       ? { mode, objects: refs, hash, yaml, appliedAt: now() }
       : { ...record, failure: nextFailure(record.failure, failure, hash, now()) },
   );
+}
+
+/** Two of the platform's manifests depend on what the cluster has. Any other is applied as it is. */
+async function applyAsSeen(
+  kubernetes: KubernetesObjects,
+  via: ConfiguredTarget,
+  { name, mode }: ManifestSpec,
+  objects: readonly KubernetesObject[],
+): Promise<void> {
+  if (name === ENDPOINTS_MANIFEST) {
+    await applyServiceEndpoints(kubernetes, via);
+  } else if (name === ACCESS_MANIFEST) {
+    // The viewers' role names the cluster's custom API groups, so each re-apply picks up new ones.
+    const { content } = accessManifest(await kubernetes.listCustomGroups(via));
+    await kubernetes.apply(via, (await readWithPauses(content, '1.1')).objects, mode);
+  } else {
+    await kubernetes.apply(via, objects, mode);
+  }
 }
 
 /** Removes a manifest. In `full` mode its objects are deleted; in `one-time` mode they belong to the tenant and stay. */

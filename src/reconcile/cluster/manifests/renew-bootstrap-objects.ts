@@ -1,7 +1,8 @@
 /** Updates Talos's bootstrap objects in a cluster, and adds or removes what konnectivity needs beside them. */
 import { AUTOSCALER_BINDING, AUTOSCALER_OBJECTS } from '../../../domain/autoscaling/autoscaler-manifest';
-import { IPV6_SLICE, KONNECTIVITY_OBJECTS } from '../../../domain/konnectivity/agent-manifests';
+import { KONNECTIVITY_OBJECTS } from '../../../domain/konnectivity/agent-manifests';
 import { nodeLocalDns } from '../../../domain/konnectivity/node-local-dns';
+import { IPV6_SLICE, KONNECTIVITY_MARKER } from '../../../domain/konnectivity/service-endpoints';
 import type { KubernetesObject } from '../../../domain/manifest/read-manifest';
 import { RENEWAL_BINDING } from '../../../domain/rotation/node-credentials';
 import type { KubernetesObjects, Renewal } from '../../ports/kubernetes-objects';
@@ -50,14 +51,14 @@ export async function renewRestoredObjects(
   rendered: readonly KubernetesObject[],
   dns: NodeLocalDnsState,
 ): Promise<Renewal> {
-  if (!(await kubernetes.exists(via, IPV6_SLICE))) {
+  if (!(await kubernetes.exists(via, KONNECTIVITY_MARKER)) && !(await kubernetes.exists(via, IPV6_SLICE))) {
     return renewBootstrapObjects(kubernetes, via, rendered, dns);
   }
   await kubernetes.delete(via, KONNECTIVITY_OBJECTS, []);
   const renewal = await renewBootstrapObjects(kubernetes, via, rendered, { ...dns, has: true });
-  // The slice goes last, so that a retry finds it.
+  // These go last, so that a retry finds them.
   if (renewal.failures.length === 0) {
-    await kubernetes.delete(via, [IPV6_SLICE], []);
+    await kubernetes.delete(via, [KONNECTIVITY_MARKER, IPV6_SLICE], []);
   }
   return renewal;
 }
