@@ -10,6 +10,7 @@ import { describeServiceEndpoints } from './kubernetes/service-endpoints';
 import { describeServingRequests } from './kubernetes/serving-requests';
 import { describeSystemWorkloads } from './kubernetes/system-workloads';
 import { START_TIMEOUT_MS, TestCluster } from './kubernetes/test-cluster';
+import { describeWebhooks } from './kubernetes/webhooks';
 
 const cluster = new TestCluster();
 // That API version is removed in 1.37.
@@ -28,6 +29,7 @@ describe('manifest previews', () => describeManifestPreviews(cluster));
 describe('manifest errors', () => describeManifestErrors(cluster));
 describe('system workloads', () => describeSystemWorkloads(cluster));
 describe('serving certificates', () => describeServingRequests(cluster));
+describe('webhooks', () => describeWebhooks(cluster));
 describe('the kubernetes Service', () => describeServiceEndpoints(cluster, 'IPv4'));
 describe('the kubernetes Service with IPv6 first', () => {
   const other = new TestCluster();

@@ -2,9 +2,10 @@
 
 /**
  * `system pods`: a konnectivity agent cannot start or renew its token. `drains`: a Node cannot be cordoned or emptied.
- * `certificate requests`: a kubelet without a certificate cannot start, which matters during a CA rotation.
+ * `its own pods`: once they are all gone, none can start. `certificate requests`: a kubelet without a certificate
+ * cannot start, which matters during a CA rotation.
  */
-export type Blocked = 'system pods' | 'leases' | 'drains' | 'certificate requests';
+export type Blocked = 'system pods' | 'leases' | 'drains' | 'its own pods' | 'certificate requests';
 
 /** The fix for a webhook that blocks system pods or leases. */
 export const EXCLUDE_SYSTEM = "exclude kube-system with the webhook's namespaceSelector";
@@ -41,14 +42,12 @@ export interface Webhook {
   readonly matchConditions?: readonly unknown[] | undefined;
 }
 
-type Labels = Readonly<Record<string, string>>;
+export type Labels = Readonly<Record<string, string>>;
 type Request = readonly [operation: string, group: string, resource: string, scope: string];
 
+const CREATE_POD: Request = ['CREATE', '', 'pods', 'Namespaced'];
 const IN_KUBE_SYSTEM: Readonly<Record<'system pods' | 'leases', readonly Request[]>> = {
-  'system pods': [
-    ['CREATE', '', 'pods', 'Namespaced'],
-    ['CREATE', '', 'serviceaccounts/token', 'Namespaced'],
-  ],
+  'system pods': [CREATE_POD, ['CREATE', '', 'serviceaccounts/token', 'Namespaced']],
   leases: [['UPDATE', 'coordination.k8s.io', 'leases', 'Namespaced']],
 };
 const OF_DRAIN: readonly Request[] = [
@@ -62,7 +61,7 @@ const OF_CERTIFICATE: readonly Request[] = [
 ];
 
 /**
- * What a webhook refuses while it cannot be reached. It blocks drains only if its pods are on a single Node, which the
+ * What a webhook refuses while it cannot be reached. It blocks no drains if its pods survive them, which the
  * caller checks. One with match conditions or required labels is taken to be narrowed on purpose, except for certificate
  * requests, where a wrong guess only makes a CA rotation wait for the konnectivity agents.
  */
@@ -84,6 +83,44 @@ export function blockedBy(webhook: Webhook, kubeSystem: Labels): Blocked[] {
     ...(intercepts(OF_DRAIN) ? (['drains'] as const) : []),
     ...certificates,
   ];
+}
+
+/** Whether the webhook can refuse pods at all, so that its own namespace and pods are worth reading. */
+export const guardsPods = ({ failurePolicy, rules = [], matchConditions = [] }: Webhook): boolean =>
+  failurePolicy !== 'Ignore' &&
+  matchConditions.length === 0 &&
+  rules.some((rule) => matches(rule, CREATE_POD));
+
+export const blocksOwnPods = (webhook: Webhook, namespace: Labels, pod: Labels): boolean =>
+  guardsPods(webhook) &&
+  selects(webhook.namespaceSelector, namespace) &&
+  selects(webhook.objectSelector, pod);
+
+export interface Budget {
+  /** A budget without a selector covers no pod. */
+  readonly selector?: Selector | undefined;
+  readonly minAvailable?: number | string | undefined;
+  readonly maxUnavailable?: number | string | undefined;
+}
+
+export interface WebhookPods {
+  /** The Node of each pod. */
+  readonly nodes: readonly string[];
+  /** The labels of one of them. */
+  readonly labels: Labels;
+}
+
+/** Whether a pod of the webhook always stays. Without a budget, the next drain can begin before the last pod is back. */
+export function survivesDrains({ nodes, labels }: WebhookPods, budgets: readonly Budget[]): boolean {
+  // Kubernetes rounds both kinds of percentage up.
+  const podsIn = (amount: number | string): number =>
+    typeof amount === 'number' ? amount : Math.ceil((Number.parseInt(amount, 10) * nodes.length) / 100);
+  const keepsOne = ({ minAvailable = 0, maxUnavailable }: Budget): boolean =>
+    maxUnavailable === undefined ? podsIn(minAvailable) > 0 : podsIn(maxUnavailable) < nodes.length;
+  return (
+    new Set(nodes).size > 1 &&
+    budgets.some((one) => one.selector !== undefined && selects(one.selector, labels) && keepsOne(one))
+  );
 }
 
 /** `*` among the resources means every resource, but none of their subresources. */

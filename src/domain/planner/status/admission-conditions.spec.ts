@@ -7,7 +7,7 @@ import { planCluster } from '../plan-cluster';
 const POLICY = 'validatingwebhookconfiguration/policy';
 const EXPIRED = { expiredLeases: ['kube-scheduler'] };
 const AGENTLESS = { lacksAgents: true, konnectivityAgents: 1 } as const;
-const blocking = (...blocks: ('leases' | 'drains' | 'system pods')[]) => ({
+const blocking = (...blocks: ('leases' | 'drains' | 'system pods' | 'its own pods')[]) => ({
   blockingWebhooks: [{ configuration: POLICY, blocks }],
 });
 
@@ -78,6 +78,7 @@ test.each([
     { ...AGENTLESS, ...blocking('system pods') },
     /policy can block the agents.*exclude kube-system/,
   ],
+  ['WebhooksSafe', blocking('its own pods'), /policy blocks its own pods .*: exclude its own namespace/],
   ['WebhooksSafe', blocking('drains'), /policy blocks drains .*two Nodes/],
   [
     'WebhooksSafe',

@@ -9,6 +9,7 @@ import {
 } from '../observe/health/observe-controllers';
 
 const SPREAD = 'run its pods on two Nodes with a PodDisruptionBudget, or exclude nodes and pods/eviction';
+const EXCLUDE_OWN = "exclude its own namespace with the webhook's namespaceSelector";
 const MOST_NAMED = 3;
 
 /** Each is present only while there is something to say, so that a cluster without webhooks or faults has neither. */
@@ -54,7 +55,8 @@ function webhooksCondition(webhooks: readonly BlockingWebhook[]): ConditionDraft
 
 function describe({ configuration, blocks }: BlockingWebhook): string {
   const fixes = [
-    ...(blocks.some((one) => one !== 'drains') ? [EXCLUDE_SYSTEM] : []),
+    ...(blocks.some((one) => one === 'system pods' || one === 'leases') ? [EXCLUDE_SYSTEM] : []),
+    ...(blocks.includes('its own pods') ? [EXCLUDE_OWN] : []),
     ...(blocks.includes('drains') ? [SPREAD] : []),
   ];
   return `${configuration} blocks ${blocks.join(' and ')} while its pods are away: ${fixes.join(', and ')}`;
