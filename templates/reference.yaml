@@ -46,6 +46,7 @@ features:
   # auditLog: changes # or metadata, bodies; for a managed control plane
   workloadIdentity: false # true gives service-account tokens a public issuer, for good
   metricsServer: false # true makes kubectl top and pod autoscaling work; for a managed control plane
+  serviceAddresses: 0 # addresses for load balancers; for a managed control plane with workers of an offered class
   backupConfiguration:
     interval: 1h # 5m to 24h, 0 for off; managed sizes xs and s default to 5m, larger ones to 1h
 systemExtensions: [] # added to machine images; a set overrides this list, and a Machine overrides its set

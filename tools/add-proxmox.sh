@@ -20,7 +20,8 @@ Usage: sh tools/add-proxmox.sh URL... --addresses FIRST-LAST/PREFIX --gateway AD
   --vlan                   the VLAN tag
   --sdn-zone               the zone of a VNet (default: the one that it is in)
   --first-vm-id            the VM ID for the first address (default: 8000)
-  --service-cidrs          networks that may reach workers' NodePorts and ports 80 and 443
+  --service-addresses      more unused addresses of that subnet, for clusters' load balancers, as FIRST-LAST
+  --service-cidrs          networks that may reach those, and workers' NodePorts and ports 80 and 443
   --fingerprint            the certificates' SHA-256 fingerprints, instead of confirming them
   --accept-shared-network  offer workers although Proxmox does not isolate clusters
 

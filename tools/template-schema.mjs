@@ -72,6 +72,14 @@ const features = {
     'boolean',
     'Runs metrics-server in a managed cluster, for kubectl top and pod autoscaling.',
   ),
+  serviceAddresses: {
+    ...typed(
+      'integer',
+      "How many addresses a managed cluster gets for its load balancers, from its workers' provider.",
+    ),
+    minimum: 0,
+    maximum: 1024,
+  },
   workloadIdentity: typed('boolean', 'Gives service-account tokens a public issuer. Cannot be turned off.'),
   backupConfiguration: object({ interval: typed(['string', 'integer'], '5m to 24h, or 0 for no backups.') }),
   managedControlPlanes: typed('object', 'Deprecated: use managed in the ControlPlane document.'),

@@ -3,11 +3,13 @@
 #
 # Proxmox's firewall does not see frames with a VLAN tag, and checks no address on an established flow. The guard lets
 # only untagged IPv4 and ARP pass a machine's tap device. A machine can send only from its own addresses, and receives only
-# the IPv4 packets for its own address. The guard changes nothing for other guests.
+# the IPv4 packets for them. A worker's addresses include its cluster's service addresses. The guard changes nothing for
+# other guests.
 #
 # The agent has only the API, which lists no nftables rules but does list tap devices. So while its rules are loaded, the
-# guard holds marker devices open: one for itself, and one for each machine on this host. They carry no traffic, and the
-# kernel removes them when the guard ends. The rules stay. The agent reads the markers in its isolation/guard.ts.
+# guard holds marker devices open: one for itself, one for each machine on this host, and one for each worker's service
+# addresses. They carry no traffic, and the kernel removes them when the guard ends. The rules stay. The agent reads the
+# markers in its isolation/guard.ts.
 use strict;
 use warnings;
 
@@ -24,6 +26,8 @@ my $REMOVE_TABLES = join '', map { "add table $_\ndelete table $_\n" } $TABLE, $
 # No guest can have an ID below 100. The last number is the version of the rules.
 my $HOST_MARKER = 'tap1i1';
 my $MACHINE_MARKER = 'tap2i';
+my $SERVICE_SET = 'quorate-services';
+my $OCTET = qr/25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d/;
 my $PAUSE_SECONDS = 2;
 # A guard that hangs must not keep its markers.
 my $PASS_LIMIT_SECONDS = 60;
@@ -58,7 +62,19 @@ sub addresses_in {
     return if decode_base64($smbios{serial} // '') ne lc($smbios{uuid} // '');
     my ($mac) = ($config{net0} // '') =~ /=((?:[0-9a-f]{2}:){5}[0-9a-f]{2})(?:,|$)/i;
     my ($ip) = ($config{ipconfig0} // '') =~ m{(?:^|,)ip=(\d+(?:\.\d+){3})/};
-    return defined($mac) && defined($ip) ? (mac => lc($mac), ip => $ip) : ();
+    my $is_worker = decode_base64($smbios{version} // '') eq 'worker';
+    return defined($mac) && defined($ip) ? (mac => lc($mac), ip => $ip, is_worker => $is_worker) : ();
+}
+
+# Returns the addresses in the set that the agent keeps in a worker's firewall, or nothing if it has no such set. Proxmox
+# counts no versions of these files, so they are read each time.
+sub services_of {
+    my ($id) = @_;
+    my $path = "$CLUSTER_FILES/firewall/$id.fw";
+    return if !-e $path;
+    my ($entries) = read_file($path) =~ /^\[IPSET \Q$SERVICE_SET\E\][^\n]*(.*?)(?=^\[|\z)/msi or return;
+    my @addresses = $entries =~ /^((?:$OCTET)(?:\.(?:$OCTET)){3})[ \t]*(?:#.*)?$/mg;
+    return (services => [sort @addresses]);
 }
 
 my %configs;
@@ -77,7 +93,9 @@ sub read_machines {
             my $text = read_file("$CLUSTER_FILES/nodes/$host/qemu-server/$id.conf");
             $configs{$id} = { version => $version, addresses_in($text) };
         }
-        push @machines, { $configs{$id}->%*, id => $id, is_local => $host eq $own_host } if $configs{$id}{mac};
+        next if !$configs{$id}{mac};
+        my %services = $configs{$id}{is_worker} ? services_of($id) : ();
+        push @machines, { $configs{$id}->%*, %services, id => $id, is_local => $host eq $own_host };
     }
     return \@machines;
 }
@@ -94,14 +112,18 @@ sub device_chain_for {
 END
 }
 
+sub elements_for {
+    my ($machine) = @_;
+    my ($port, $mac) = ("\"tap$machine->{id}i0\"", $machine->{mac});
+    my @addresses = ($machine->{ip}, @{ $machine->{services} // [] });
+    return "add element $TABLE ports { $port }\n", "add element $TABLE macs { $port . $mac }\n", map {
+        ("add element $TABLE senders { $port . $mac . $_ }\n", "add element $TABLE receivers { $port . $_ }\n")
+    } @addresses;
+}
+
 sub rules_for {
     my ($machines) = @_;
-    my $elements = join '', map {
-        "add element $TABLE ports { \"tap$_->{id}i0\" }\n"
-            . "add element $TABLE macs { \"tap$_->{id}i0\" . $_->{mac} }\n"
-            . "add element $TABLE senders { \"tap$_->{id}i0\" . $_->{mac} . $_->{ip} }\n"
-            . "add element $TABLE receivers { \"tap$_->{id}i0\" . $_->{ip} }\n"
-    } @$machines;
+    my $elements = join '', map { elements_for($_) } @$machines;
     my %devices = map { $_ => 1 } read_file('/proc/net/dev') =~ /^\s*(\S+):/mg;
     my $device_chains = join '', map { device_chain_for($_) } grep { $devices{$_} } map { "tap$_->{id}i0" } @$machines;
     # nft applies all of this in one transaction.
@@ -148,9 +170,11 @@ sub load_rules {
     close($nft) or die "nft refused the rules\n";
 }
 
-sub marker_of {
+sub markers_of {
     my ($machine) = @_;
-    return $MACHINE_MARKER . unpack('N', sha256("$machine->{id} $machine->{mac} $machine->{ip}"));
+    my @rules = ("$machine->{id} $machine->{mac} $machine->{ip}");
+    push @rules, "$machine->{id} services @{ $machine->{services} }" if $machine->{services};
+    return map { $MACHINE_MARKER . unpack('N', sha256($_)) } @rules;
 }
 
 my %markers;
@@ -186,7 +210,7 @@ sub watch {
         alarm $PASS_LIMIT_SECONDS;
         # A config can move to another host, and a device can disappear, just after it was listed.
         my $machines = eval { update_rules() } // do { sleep 1; update_rules() };
-        hold_markers($HOST_MARKER, map { marker_of($_) } grep { $_->{is_local} } @$machines);
+        hold_markers($HOST_MARKER, map { markers_of($_) } grep { $_->{is_local} } @$machines);
         sleep $PAUSE_SECONDS;
     }
 }

@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import path from 'node:path';
 import { checkUrlPort } from '../domain/shared/blocked-ports';
 import { readKubeVirtOptions, type KubeVirtOptions } from './providers/kubevirt/kubevirt-options';
@@ -17,6 +18,7 @@ export interface SimulatedOptions {
   readonly url: string;
   readonly token: string;
   readonly memoryGib?: number;
+  readonly serviceRange?: { readonly first: string; readonly last: string };
 }
 
 export interface LibvirtOptions {
@@ -74,7 +76,17 @@ function readSimulated(reader: Reader): SimulatedOptions {
   const token = reader.required('SIMULATOR_TOKEN');
   const isAmount = (value: string): boolean => /^[1-9]\d{0,5}$/.test(value);
   const memory = reader.optional('SIMULATOR_HOST_GIB', '', isAmount, 'a whole number of GiB');
-  return { kind: 'simulated', url, token, ...(memory !== '' && { memoryGib: Number(memory) }) };
+  const isRange = (value: string): boolean =>
+    /^[^-]+-[^-]+$/.test(value) && value.split('-').every((one) => isIPv4(one));
+  const range = reader.optional('SIMULATOR_SERVICE_ADDRESSES', '', isRange, 'IPv4 addresses as FIRST-LAST');
+  const [first = '', last = ''] = range.split('-');
+  return {
+    kind: 'simulated',
+    url,
+    token,
+    ...(memory !== '' && { memoryGib: Number(memory) }),
+    ...(range !== '' && { serviceRange: { first, last } }),
+  };
 }
 
 /** The site is part of the names of libvirt's domains and Proxmox's ISOs. */

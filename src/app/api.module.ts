@@ -33,6 +33,7 @@ import { ProvidersModule } from '../modules/providers/providers.module';
 import { QuotaModule } from '../modules/quota/quota.module';
 import { ReleasesModule } from '../modules/releases/releases.module';
 import { RemediationModule } from '../modules/remediation/remediation.module';
+import { ServiceAddressesModule } from '../modules/service-addresses/service-addresses.module';
 import { SizesModule } from '../modules/sizes/sizes.module';
 import { StandbysModule } from '../modules/standbys/standbys.module';
 import { StuckModule } from '../modules/stuck/stuck.module';
@@ -86,6 +87,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     InstallationModule,
     MachinesModule,
     OfferedClassesModule,
+    ServiceAddressesModule,
     JoinTokensModule,
     ProvidersModule,
     OptionsModule,

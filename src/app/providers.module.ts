@@ -30,6 +30,10 @@ import { createAutoscalerService } from '../gateways/autoscaler/autoscaler-servi
 import { PoolRepository } from '../modules/autoscaling/pool.repository';
 import { AutoscaledPools } from '../modules/autoscaling/autoscaled-pools';
 import { splitEndpoint } from '../platform/network/machine-dialer';
+import { AuditLog } from '../database/audit-log';
+import { AgentAddresses } from '../modules/service-addresses/agent-addresses';
+import { ServiceRangeRepository } from '../modules/service-addresses/service-range.repository';
+import { ownAddressesOf } from '../platform/network/own-addresses';
 import { reconcileSettings } from './reconcile-settings';
 
 const providers: Provider[] = [
@@ -58,6 +62,12 @@ const providers: Provider[] = [
   ProviderStateRepository,
   provide(ProviderStateKey, [SecretRepository], (secrets) => new StoredProviderStateKey(secrets)),
   AgentState,
+  ServiceRangeRepository,
+  provide(
+    AgentAddresses,
+    [ServiceRangeRepository, AuditLog, Config],
+    (ranges, audit, { values }) => new AgentAddresses(ranges, audit, ownAddressesOf(values)),
+  ),
 ];
 
 @Module({ providers })
@@ -75,12 +85,13 @@ export class ProvidersRoleModule implements OnModuleInit {
     @Inject(AgentReports) private readonly reports: AgentReports,
     @Inject(AgentPower) private readonly power: AgentPower,
     @Inject(AgentState) private readonly state: AgentState,
+    @Inject(AgentAddresses) private readonly addresses: AgentAddresses,
     @Inject(LinkKeyRepository) private readonly linkKeys: LinkKeyRepository,
     @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
   ) {}
 
   onModuleInit(): void {
-    const { ca, directory, signal, registration, agentWork, reports, power, state } = this;
+    const { ca, directory, signal, registration, agentWork, reports, power, state, addresses } = this;
     const {
       LISTEN_HOST: host,
       PROVIDER_PORT: port,
@@ -100,6 +111,7 @@ export class ProvidersRoleModule implements OnModuleInit {
       reports,
       power,
       state,
+      addresses,
       ...(LINK_URL !== undefined && {
         joinFor: async (id, revision) =>
           joinConfiguration(LINK_URL, (await this.linkKeys.load()).requestToken(id, revision), { rootCert }),

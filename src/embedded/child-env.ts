@@ -41,6 +41,7 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
           'Autoscaling cannot be tried here: simulated machines run no autoscaler, so the pool will not grow or shrink.',
         METRICS_SERVER_NOTICE:
           'metrics-server cannot be tried here: simulated machines run no pods, and no namespace can be deleted while it is on.',
+        SERVICE_ADDRESSES_NOTICE: 'These addresses are simulated: nothing answers at them.',
         // Allow the demo tenant's simulated machines.
         TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
         // A restore drill needs a snapshot of a real etcd.
@@ -144,6 +145,8 @@ export function agentEnv(
     AGENT_STATE_DIR: path.join(dir, 'agents', provider),
     AGENT_SITE: provider,
     SIMULATOR_HOST_GIB: process.env.SIMULATOR_HOST_GIB ?? '',
+    SIMULATOR_SERVICE_ADDRESSES:
+      provider === 'workers' ? (process.env.SIMULATOR_SERVICE_ADDRESSES ?? '192.0.2.200-192.0.2.249') : '',
     SIMULATOR_URL: `http://${LOOPBACK.host}:${ports.simulator}`,
     SIMULATOR_TOKEN: secrets.simulatorToken,
   });

@@ -3,7 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { HOST_MARKER, markerOf } from '../../src/agent/providers/proxmox/isolation/guard';
+import { SERVICE_SET } from '../../src/agent/providers/proxmox/isolation/firewall-rules';
+import { HOST_MARKER, markerOf, serviceMarkerOf } from '../../src/agent/providers/proxmox/isolation/guard';
 import { passesGuard } from '../fakes/proxmox/filter-packet';
 import { addressFrames, type FrameMachine, type FrameSite } from '../proxmox/frames/frame-site';
 import { FRAMES, type Port } from '../proxmox/frames/frame-table';
@@ -24,6 +25,8 @@ const SITE: FrameSite = {
   bridge: 'vmbr0',
   vlan: '',
   lanAddress: '198.51.100.50',
+  serviceAddress: '198.51.100.100',
+  releasedAddress: '198.51.100.101',
   machines: {
     worker: machine(0),
     controlPlane: machine(1),
@@ -37,7 +40,7 @@ function configOf({ mac, address }: FrameMachine, uuid = UUID, family = 'quorate
     digest: '',
     net0: `virtio=${mac},bridge=vmbr0,firewall=1`,
     ipconfig0: `ip=${address}/24,gw=${SITE.gateway}`,
-    smbios1: `uuid=${uuid},base64=1,serial=${btoa(UUID)},family=${btoa(family)}`,
+    smbios1: `uuid=${uuid},base64=1,serial=${btoa(UUID)},family=${btoa(family)},version=${btoa('worker')}`,
   };
 }
 
@@ -45,6 +48,30 @@ const LOCAL = Object.values(SITE.machines).map((one) => ({ ...one, host: 'pve1',
 const ELSEWHERE = { vmid: 8004, host: 'pve2', config: configOf(machine(4)) };
 const CLONE = { vmid: 100, host: 'pve1', config: configOf(machine(5), UUID.replace('5f', '00')) };
 const FOREIGN = { vmid: 101, host: 'pve1', config: configOf(machine(6), UUID, 'mail') };
+
+const SERVED = [SITE.serviceAddress, '198.51.100.99'];
+/** As Proxmox writes it. The guard must take only the plain addresses of its own set. */
+const WORKER_FIREWALL = `[OPTIONS]
+
+enable: 1
+
+[IPSET ipfilter-net0]
+
+${SITE.releasedAddress}
+
+[IPSET ${SERVICE_SET}] # a comment
+
+!${SITE.releasedAddress}
+${SERVED[1]} # a comment
+${SERVED[0]}
+198.51.100.0/24
+198.51.100.256
+
+[IPSET z]
+
+${SITE.releasedAddress}
+`;
+const EMPTY_SET = `[IPSET ${SERVICE_SET}]\n\n\n[RULES]\n`;
 
 let folder: string;
 
@@ -57,6 +84,9 @@ beforeAll(() => {
   writeFileSync(join(folder, '.members'), JSON.stringify({ nodename: 'pve1' }));
   writeFileSync(join(folder, '.version'), JSON.stringify({ starttime: 1 }));
   writeFileSync(join(folder, '.vmlist'), JSON.stringify({ ids }));
+  mkdirSync(join(folder, 'firewall'));
+  writeFileSync(join(folder, 'firewall/8000.fw'), WORKER_FIREWALL);
+  writeFileSync(join(folder, 'firewall/8002.fw'), EMPTY_SET);
   for (const { vmid, host, config } of vms) {
     const configs = join(folder, 'nodes', host, 'qemu-server');
     const lines = Object.entries({ ...config, digest: '0' }).map(([key, value]) => `${key}: ${value}\n`);
@@ -90,19 +120,42 @@ it("each frame of the table passes the guard exactly if it passes the fake's", a
   const arrived = await probe(SITE, false, async (program) => onHost('python3 -', program));
   const expected = FRAMES.map((one) => {
     const frame = addressFrames(SITE, one, 40_000).at(-1)!;
-    const crosses = (port: Port, direction: 'in' | 'out'): boolean =>
-      port === 'lan' || passesGuard({ config: configOf(SITE.machines[port]) }, frame, direction);
+    const crosses = (port: Port, direction: 'in' | 'out'): boolean => {
+      const firewall = { sets: new Map([[SERVICE_SET, port === 'worker' ? SERVED : []]]) };
+      return (
+        port === 'lan' || passesGuard({ config: configOf(SITE.machines[port]), firewall }, frame, direction)
+      );
+    };
     return [one.title, crosses(frame.from, 'out') && crosses(frame.to, 'in')] as const;
   });
   expect(arrived).toEqual(Object.fromEntries(expected));
 });
 
 it("the guard has the agent's markers for local machines, rules for all machines, and none for other guests", () => {
-  const markers = [HOST_MARKER, ...LOCAL.map(markerOf)];
+  const markers = [
+    HOST_MARKER,
+    ...LOCAL.map(markerOf),
+    serviceMarkerOf(8000, SERVED),
+    serviceMarkerOf(8002, []),
+  ];
   const awaits = markers.map((marker) => `await grep ${marker} /proc/net/dev`).join('\n');
   const devices = onHost(`${awaits}\ncat /proc/net/dev; nft list set bridge quorate ports`).match(/tap\w+/g);
   const ports = [...LOCAL, ELSEWHERE].map(({ vmid }) => `tap${vmid}i0`);
   expect(devices?.sort()).toEqual([...markers, ...ports].sort());
+});
+
+it('a service address that leaves the firewall leaves the rules, and the marker shows that', () => {
+  const list = 'nft list set bridge quorate senders';
+  const [before, after] = onHost(`
+    ${list}; echo ---
+    mkdir /etc/copy; cp -a /etc/pve/. /etc/copy
+    sed -i '/^${SITE.serviceAddress}$/d' /etc/copy/firewall/8000.fw
+    ln -s copy /etc/new; mv -T /etc/new /etc/pve
+    await grep ${serviceMarkerOf(8000, SERVED.slice(1))} /proc/net/dev; ${list}`).split('---');
+  expect([before, after].map((rules) => SERVED.filter((one) => rules?.includes(one)))).toEqual([
+    SERVED,
+    SERVED.slice(1),
+  ]);
 });
 
 it('flushed rules are restored', () => {

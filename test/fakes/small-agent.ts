@@ -13,6 +13,7 @@ import {
   type Lease,
   type Machine,
   type MachineRequest,
+  type ServiceAddress,
 } from '../../src/generated/proto/quorate/provider/v1/provider';
 import type { SimulatedProvider } from '../../src/agent/providers/simulated/simulated-provider';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
@@ -49,6 +50,8 @@ const POWER_FLAWS = [
 export type Flaw =
   | (typeof POWER_FLAWS)[number]
   | 'reports the capacity of another failure domain'
+  | 'keeps a released address'
+  | 'drops its addresses without a list'
   | 'speaks another version'
   | 'beats once'
   | 'never renews its certificate'
@@ -112,6 +115,14 @@ export class SmallAgent implements RunningAgent {
     return this.flaw === undefined || POWER_FLAWS.some((flaw) => this.has(flaw));
   }
 
+  private get supportsServiceAddresses(): boolean {
+    return (
+      this.flaw === undefined ||
+      this.has('keeps a released address') ||
+      this.has('drops its addresses without a list')
+    );
+  }
+
   private async live(): Promise<void> {
     try {
       const expiresAt = await this.join();
@@ -121,6 +132,7 @@ export class SmallAgent implements RunningAgent {
         this.keepCertificate(expiresAt),
         this.poll(),
         this.pollPower(),
+        ...(this.supportsServiceAddresses ? [this.syncAddresses()] : []),
       ];
       const end = (error: unknown): void => this.over.abort(error);
       await Promise.all(loops.map((loop) => loop.catch(end)));
@@ -195,9 +207,23 @@ export class SmallAgent implements RunningAgent {
       softwareVersion: '1',
       inFlight: 0,
       supportsPower: this.supportsPower,
+      supportsServiceAddresses: this.supportsServiceAddresses,
       ...((this.flaw === undefined || isElsewhere) && { capacity }),
     };
     return this.again(() => this.call(Rpc.heartbeat, request), this.has('beats once'));
+  }
+
+  private syncAddresses(): Promise<void> {
+    const range = { firstAddress: '192.0.2.200', lastAddress: '192.0.2.209' };
+    let revision = 0n;
+    let items: ServiceAddress[] = [];
+    return this.again(async () => {
+      const answer = await this.call(Rpc.syncServiceAddresses, { ...range, revision, held: { items } });
+      const assigned =
+        answer.assigned?.items ?? (this.has('drops its addresses without a list') ? [] : items);
+      items = assigned.length === 0 && this.has('keeps a released address') ? items : assigned;
+      revision = answer.revision;
+    });
   }
 
   private list(): Promise<void> {

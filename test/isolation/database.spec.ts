@@ -124,6 +124,7 @@ describe('row-level security', () => {
     expect(rows.length).toBeGreaterThan(18);
     const policiesOf = (table: string): string[] => [
       ...(OPEN_TO_CLUSTER_TOKENS.includes(table) ? ['cluster_access'] : []),
+      ...(table === 'service_ranges' ? ['next_revision'] : []),
       ...(OPEN_TO_CLAIMS.includes(table) ? ['standby_claim'] : []),
       ...(OPEN_TO_SUPPORT.includes(table) ? ['support_access'] : []),
       'system_access',

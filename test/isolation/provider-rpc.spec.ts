@@ -76,6 +76,12 @@ describe('isolation at the provider gateway', () => {
       releaseState: { fencingToken: 1n },
       listState: { fencingToken: 1n, afterKey: '' },
       writeState: { fencingToken: 1n, sequence: 1, key: 'vm', value: Buffer.from('x') },
+      syncServiceAddresses: {
+        firstAddress: '192.0.2.10',
+        lastAddress: '192.0.2.19',
+        revision: 1n,
+        held: { items: [] },
+      },
     };
     return bodies[rpc] as never;
   };
@@ -123,8 +129,8 @@ describe('isolation at the provider gateway', () => {
     expect(await everything()).toEqual(before);
   }
 
-  it('covers all 18 RPCs of the contract', () => {
-    expect(RPCS).toHaveLength(18);
+  it('covers all 19 RPCs of the contract', () => {
+    expect(RPCS).toHaveLength(19);
   });
 
   it('refuses callers without a certificate', async () => {
@@ -246,6 +252,34 @@ describe('isolation at the provider gateway', () => {
     expect(await everything()).toEqual(before);
     const platform = await world.join(await world.provider(world.platformId));
     await platform.call('reportInventory', { machines: [inside] });
+  });
+
+  it("gives service addresses only to their provider's agents, and a tenant's agent no range", async () => {
+    const owner = await world.join(await world.provider(world.platformId));
+    const items = [{ address: '192.0.2.20', clusterId: newId() }];
+    const range = { firstAddress: '192.0.2.20', lastAddress: '192.0.2.29', revision: 1n };
+    expect((await owner.call('syncServiceAddresses', { ...range, held: { items } })).assigned).toEqual({
+      items,
+    });
+    const stored = (): Promise<unknown> => world.sql('SELECT * FROM service_addresses');
+    const before = await stored();
+    const theft = {
+      ...range,
+      firstAddress: '192.0.2.30',
+      lastAddress: '192.0.2.39',
+      held: { items: [{ ...items[0]!, clusterId: newId() }] },
+    };
+    const other = await world.join(await world.provider(world.platformId));
+    expect((await other.call('syncServiceAddresses', theft)).assigned).toEqual({ items: [] });
+    const tenants = await world.join(await world.provider(await world.tenant('tenant')));
+    expect(await tenants.call('syncServiceAddresses', theft)).toEqual({
+      revision: 0n,
+      warning: "only the platform's providers have service addresses",
+    });
+    const beat = { softwareVersion: '1', inFlight: 0, supportsServiceAddresses: true };
+    const revisions = [await owner.call('heartbeat', beat), await tenants.call('heartbeat', beat)];
+    expect(revisions.map((one) => one.serviceAddressesRevision)).toEqual([2n, 0n]);
+    expect(await stored()).toEqual(before);
   });
 
   it('rejects an invalid request with the name of the field', async () => {

@@ -39,6 +39,7 @@ const AT_CLAIM = {
     'kubernetes_audit_losses',
     'usage_periods',
     'worker_usage_periods',
+    'service_addresses',
   ],
 };
 

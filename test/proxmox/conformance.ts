@@ -10,6 +10,7 @@ import { CheckStage } from '../../src/agent/check/check-stage';
 import { LocalLink } from '../../src/agent/check/local-link';
 import { LocalProviderService } from '../../src/agent/check/local-provider-service';
 import { PROMISE_NAMES } from '../../src/agent/check/promises';
+import { networkOf } from '../../src/agent/providers/proxmox/address-range';
 import { ProxmoxProvider } from '../../src/agent/providers/proxmox/proxmox-provider';
 import { Agent } from '../../src/agent/sdk/agent';
 import { AgentLog } from '../../src/agent/sdk/agent-log';
@@ -57,7 +58,14 @@ export async function checkConformance(lab: Lab, link?: string): Promise<void> {
   await service.arrive();
   const caFile = path.join(dir, 'ca.pem');
   writeFileSync(caFile, service.caPem);
-  const options = { ...lab.options, pollMs: lab.pollMs };
+  // The stage's last address serves as a service address.
+  const { addresses, prefixLength } = lab.options.range;
+  const withRange = lab.optionsWith({
+    PROXMOX_ADDRESSES: `${addresses[0]}-${addresses.at(-2)}/${prefixLength}`,
+    PROXMOX_SERVICE_ADDRESSES: `${addresses.at(-1)}-${addresses.at(-1)}`,
+    PROXMOX_SERVICE_CIDRS: networkOf(`${addresses[0]}/${prefixLength}`),
+  });
+  const options = { ...withRange, pollMs: lab.pollMs };
   const start = (state: string): RunningAgent => {
     const agent = new Agent({
       provider:

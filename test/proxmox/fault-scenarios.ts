@@ -41,9 +41,11 @@ const withSickHost =
 /** Creates two clusters on one host, and stops their VMs so that the frames' sender can take their place. */
 async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; isIsolated: boolean; problem: string }> {
   const { range, gateway, bridge, vlan } = lab.options;
-  const [first = '', , , fourth = '', lanAddress = ''] = range.addresses;
+  const [first = '', , , fourth = '', lanAddress = '', serviceAddress = '', releasedAddress = ''] =
+    range.addresses;
   const provider = lab.newProvider({
     PROXMOX_ADDRESSES: `${first}-${fourth}/${range.prefixLength}`,
+    PROXMOX_SERVICE_ADDRESSES: `${serviceAddress}-${releasedAddress}`,
     PROXMOX_SERVICE_CIDRS: networkOf(`${first}/${range.prefixLength}`),
   });
   const { name: host = '', ip: hostAddress = '' } =
@@ -65,7 +67,22 @@ async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; isIsolated:
     otherControlPlane: await create('second', true),
     otherWorker: await create('second', false),
   };
-  const site = { host, hostAddress, gateway, bridge, vlan, lanAddress, machines };
+  for (const addresses of [[serviceAddress, releasedAddress], [serviceAddress]]) {
+    const assigned = addresses.map((address) => ({ address, clusterId: 'first' }));
+    await provider.serviceAddresses?.assign(assigned, NEVER);
+    assert.deepEqual(new Set(await provider.serviceAddresses?.list(NEVER)), new Set(assigned));
+  }
+  const site = {
+    host,
+    hostAddress,
+    gateway,
+    bridge,
+    vlan,
+    lanAddress,
+    serviceAddress,
+    releasedAddress,
+    machines,
+  };
   return { site, ...(await lab.audit(provider)) };
 }
 

@@ -6,7 +6,7 @@ import { Reader, SettingsError } from '../../src/agent/sdk/agent-settings';
 
 export const USAGE = `Usage: PROXMOX_TOKEN=TOKEN npm run test:proxmox -- URL... --addresses FIRST-LAST/PREFIX --gateway ADDRESS [OPTION...]
 
-Runs the conformance check and the provider's scenarios on a Proxmox VE cluster. It changes only its pool, at least five
+Runs the conformance check and the provider's scenarios on a Proxmox VE cluster. It changes only its pool, at least seven
 unused addresses and their VM IDs, and the ISO storage, and it removes what it created.
 
   --pool NAME            an empty resource pool (default: quorate-test)
@@ -20,7 +20,7 @@ unused addresses and their VM IDs, and the ISO storage, and it removes what it c
 It also takes the options for storage and network of tools/add-proxmox.sh, and IMAGE_FACTORY_URL.
 Exit codes: 0 if all scenarios pass, 1 if one fails, 2 if the stage cannot start.`;
 
-const LEAST_ADDRESSES = 5;
+const LEAST_ADDRESSES = 7;
 
 export interface StageOptions {
   readonly settings: Settings;

@@ -40,6 +40,8 @@ import { ProviderStateRepository } from '../../src/modules/providers/state/provi
 import { StoredProviderStateKey } from '../../src/infrastructure/secrets/stored-provider-state-key';
 import { AgentLeaseSettings, AgentWork } from '../../src/modules/providers/machines/agent-work';
 import { MachineNetworks } from '../../src/modules/providers/machines/machine-networks';
+import { AgentAddresses } from '../../src/modules/service-addresses/agent-addresses';
+import { ServiceRangeRepository } from '../../src/modules/service-addresses/service-range.repository';
 import { newId } from '../../src/platform/ids';
 import { createTestDatabase } from './database';
 
@@ -164,6 +166,7 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
     agentWork: new AgentWork(work, requests, signal, new AgentLeaseSettings()),
     power: new AgentPower(work, new PowerOperationRepository(), requests, signal, outbox),
     state: new AgentState(work, new ProviderStateRepository(), new StoredProviderStateKey(secrets)),
+    addresses: new AgentAddresses(new ServiceRangeRepository(system), audit, async () => ['192.0.2.1']),
     reports: new AgentReports(
       work,
       requests,

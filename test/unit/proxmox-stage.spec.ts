@@ -34,7 +34,7 @@ it.each(Object.entries({ ...SCENARIOS, ...FAULT_SCENARIOS }))('%s', async (_, sc
 describe('the command', () => {
   async function run(...flags: string[]): Promise<[number, string]> {
     const lines: string[] = [];
-    const network = ['--addresses', '198.51.100.220-198.51.100.224/24', '--gateway', '198.51.100.1'];
+    const network = ['--addresses', '198.51.100.220-198.51.100.226/24', '--gateway', '198.51.100.1'];
     const args = [fake.url, ...network, '--fingerprint', fake.fingerprint, '--pool', 'quorate', ...flags];
     const code = await main(args, { PROXMOX_TOKEN: fake.token }, (line) => lines.push(line), 5);
     return [code, lines.join('\n')];

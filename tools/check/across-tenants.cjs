@@ -93,6 +93,8 @@ module.exports = [
   'modules/quota/size-quota.repository.ts',
   'modules/releases/release-catalog.repository.ts',
   'modules/remediation/breaker.repository.ts',
+  'modules/service-addresses/service-address.repository.ts',
+  'modules/service-addresses/service-range.repository.ts',
   'modules/sizes/size.repository.ts',
   'modules/standbys/standby.repository.ts',
   'modules/stuck/stuck.repository.ts',

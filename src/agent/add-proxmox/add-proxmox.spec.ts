@@ -5,6 +5,12 @@ import { ProviderBench } from '../../../test/fakes/proxmox/provider-bench';
 import { addProxmox, type Settings } from './add-proxmox';
 
 const NETWORK = ['--addresses', '198.51.100.200-198.51.100.209/24', '--gateway', '198.51.100.1'];
+const serving = (range: string): string[] => [
+  '--service-addresses',
+  range,
+  '--service-cidrs',
+  '192.0.2.0/24',
+];
 let fake: FakeProxmox;
 let said: string[];
 
@@ -19,10 +25,16 @@ const run = (
   answer: string,
   stored: Settings = { PROXMOX_TOKEN: fake.token },
 ): Promise<Settings> =>
-  addProxmox(argv, stored, 'https://factory.example', {
-    say: (text) => void said.push(text),
-    ask: async () => answer,
-  });
+  addProxmox(
+    argv,
+    stored,
+    'https://factory.example',
+    {
+      say: (text) => void said.push(text),
+      ask: async () => answer,
+    },
+    ['198.51.100.9'],
+  );
 const add = (...flags: string[]): Promise<Settings> => run([fake.url, ...NETWORK, ...flags], 'y');
 
 it('a confirmed fingerprint and a ready cluster give the settings, and change nothing', async () => {
@@ -62,6 +74,10 @@ it.each([
     ['--addresses', '10.101.7.2-10.101.7.9/24', '--gateway', '10.101.7.1'],
     'default Service subnet 10.96.0.0/12',
   ],
+  [['--service-addresses', '198.51.100.100-198.51.100.109'], '--service-cidrs must name the networks'],
+  [serving('198.51.100.190-198.51.100.200'), '--service-addresses must be FIRST-LAST'],
+  [serving('198.51.100.8-198.51.100.9'), '--service-addresses contains 198.51.100.9, which Quorate has'],
+  [serving('198.51.100.10-198.51.100.11'), 'contains 198.51.100.11, which the host pve1 has'],
   [['--cpu-type', 'kvm64'], 'Talos cannot run with --cpu-type kvm64'],
 ])('the arguments %j fail with: %s', async (flags, text) => {
   await expect(add(...flags)).rejects.toThrow(text);
@@ -106,6 +122,13 @@ it("a gateway that is the host's own address needs a resolver and the rule for i
   fake.bridgeSettings.set('vmbr0', { address: '198.51.100.1', options });
   await add('--nameservers', '192.0.2.53');
   expect(said.at(-1)).toBe('Proxmox is ready.');
+});
+
+it('service addresses are stored, unless another guest has one', async () => {
+  const range = '198.51.100.100-198.51.100.109';
+  expect(await add(...serving(range))).toMatchObject({ PROXMOX_SERVICE_ADDRESSES: range });
+  fake.addForeignVm(100).config['ipconfig0'] = 'ip=198.51.100.105/24';
+  await expect(add(...serving(range))).rejects.toThrow('contains 198.51.100.105, which VM 100 has');
 });
 
 it('a VNet without --sdn-zone is checked in its own zone, which is stored', async () => {

@@ -28,6 +28,7 @@ export const FLAGS = [
   'vlan',
   'sdn-zone',
   'first-vm-id',
+  'service-addresses',
   'service-cidrs',
   'fingerprint',
 ];
@@ -45,6 +46,7 @@ export const variableOf = (flag: string): string => `PROXMOX_${flag.toUpperCase(
 /**
  * @param stored the token, and the settings of an earlier run.
  * @param imageFactory the URL from which the hosts will download Talos.
+ * @param ownAddresses those at which Quorate is reached.
  * @throws SettingsError or ProviderError with what the operator has to do.
  */
 export async function addProxmox(
@@ -52,6 +54,7 @@ export async function addProxmox(
   stored: Settings,
   imageFactory: string,
   operator: Operator,
+  ownAddresses: readonly string[] = [],
 ): Promise<Settings> {
   const { given, acceptsSharedNetwork } = readArguments(argv);
   const wanted: Settings = { ...stored, ...given };
@@ -60,6 +63,12 @@ export async function addProxmox(
     wanted['PROXMOX_ADDRESSES'] === stored['PROXMOX_ADDRESSES'],
     operator,
   );
+  const own = optionsOf(wanted, imageFactory).serviceRange.find((one) => ownAddresses.includes(one));
+  if (own !== undefined) {
+    throw new SettingsError(
+      `--service-addresses contains ${own}, which Quorate has. Choose unused addresses.`,
+    );
+  }
   const isGiven = given['PROXMOX_FINGERPRINT'] !== undefined;
   const fingerprints = await confirmCertificates(optionsOf(wanted, imageFactory), isGiven, operator);
   const settings = {

@@ -5,7 +5,7 @@ import { requiredGrants } from '../providers/proxmox/privileges';
 import type { ProxmoxApi } from '../providers/proxmox/proxmox-api';
 import type { ProxmoxOptions } from '../providers/proxmox/proxmox-options';
 import { readAddresses, readRelease } from '../providers/proxmox/read-host';
-import { GIB } from '../providers/proxmox/vm-config';
+import { addressOf, GIB } from '../providers/proxmox/vm-config';
 import { VmFinder } from '../providers/proxmox/vm-finder';
 import { findHostLacks, findUsabilityLacks } from './find-host-lacks';
 import { lack, type Lack } from './lack';
@@ -24,7 +24,11 @@ export async function findLacks(api: ProxmoxApi, options: ProxmoxOptions): Promi
   if (privileges.length > 0) {
     return privileges;
   }
-  const setup = [...(await findMissingPool(api, options)), ...(await findLacksOfHosts(api, options))];
+  const setup = [
+    ...(await findMissingPool(api, options)),
+    ...(await findLacksOfHosts(api, options)),
+    ...(await findUsedServiceAddresses(api, options)),
+  ];
   return setup.length > 0 ? setup : findLackOfRoom(api, options);
 }
 
@@ -77,6 +81,26 @@ async function findLacksOfHosts(api: ProxmoxApi, options: ProxmoxOptions): Promi
   }
   const all = [...(unusable.length === hosts.length ? unusable.flat() : []), ...lacks];
   return [...new Map(all.map((one) => [one.problem, one])).values()];
+}
+
+/** Proxmox knows a VM's address only if cloud-init sets it, as it does for every machine of Quorate. */
+async function findUsedServiceAddresses(api: ProxmoxApi, options: ProxmoxOptions): Promise<Lack[]> {
+  if (options.serviceRange.length === 0) {
+    return [];
+  }
+  const { hosts, vms } = await new VmFinder({ ...options, site: '' }).survey(api, true);
+  const users = new Map(vms.map(({ vmid, config }) => [addressOf(config), `VM ${vmid}`]));
+  for (const { name, ip, isOnline } of hosts) {
+    [ip, ...(isOnline ? await readAddresses(api, name) : [])].forEach((one) =>
+      users.set(one, `the host ${name}`),
+    );
+  }
+  return options.serviceRange.flatMap((one) => {
+    const user = users.get(one);
+    return user === undefined
+      ? []
+      : lack(`--service-addresses contains ${one}, which ${user} has. Choose unused addresses.`);
+  });
 }
 
 /** Settings can still be changed when Quorate's own machines have filled the hosts. */

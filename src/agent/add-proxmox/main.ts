@@ -1,4 +1,5 @@
 /** Run by tools/add-proxmox.sh. It talks to the operator on the standard error, and prints lines for `.env`. */
+import { lookup } from 'node:dns/promises';
 import { createInterface } from 'node:readline';
 import { readImageFactory } from '../read-main-options';
 import { Reader } from '../sdk/agent-settings';
@@ -8,6 +9,17 @@ import { addProxmox } from './add-proxmox';
 /** Without quotes, Compose would cut a value at ` #` and expand its `$`. */
 const quoted = (value: string): string =>
   /[\s$'"]/.test(value) ? `'${value.replaceAll("'", "\\'")}'` : value;
+
+/** It runs with the server's settings. The server checks its other addresses when the agent reports the range. */
+async function findOwnAddresses(): Promise<string[]> {
+  const urls = [process.env['LINK_URL'] ?? '', process.env['PUBLIC_URL'] ?? ''].filter((url) =>
+    URL.canParse(url),
+  );
+  const found = await Promise.all(
+    urls.map((url) => lookup(new URL(url).hostname, { all: true, family: 4 }).catch(() => [])),
+  );
+  return found.flat().map(({ address }) => address);
+}
 
 async function main(): Promise<void> {
   const { STORED_SETTINGS = '', PROXMOX_TOKEN = '' } = process.env;
@@ -28,6 +40,7 @@ async function main(): Promise<void> {
           return (await answers.next()).value?.trim() ?? '';
         },
       },
+      await findOwnAddresses(),
     );
     Object.entries(settings).forEach(([name, value]) => process.stdout.write(`${name}=${quoted(value)}\n`));
   } finally {

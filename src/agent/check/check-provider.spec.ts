@@ -37,6 +37,8 @@ const BREAKS: readonly (readonly [Flaw, PromiseName])[] = [
   ['forgets who it is', 'identity'],
   ['forgets a machine', 'inventory'],
   ['reports the capacity of another failure domain', 'capacity'],
+  ['keeps a released address', 'service-addresses'],
+  ['drops its addresses without a list', 'service-addresses'],
   ['lists once', 'inventory-again'],
   ['fails without a code', 'failure'],
   ['ends with its server', 'outage'],
@@ -111,8 +113,8 @@ describe('an agent that', () => {
     found = new Map(await Promise.all(flaws));
   });
 
-  it('has no power operations and no capacity skips their checks', () => {
-    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(7);
+  it('has no power operations, capacity or service addresses skips their checks', () => {
+    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(8);
   });
 
   it.each(BREAKS)('has the flaw %s fails only the check: %s', (flaw, promise) => {

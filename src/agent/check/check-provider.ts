@@ -12,6 +12,7 @@ import type { CheckStage } from './check-stage';
 import { beatTwice, join, listAgain, renewCertificate, speakNewer } from './check-standing';
 import { BrokenPromise, PROMISE_NAMES, type PromiseName, type Verdict } from './promises';
 import { describeCapacity } from './check-capacity';
+import { followsAssignments } from './check-service-addresses';
 
 export class ProviderCheck {
   private readonly verdicts = new Map<PromiseName, Verdict>();
@@ -66,6 +67,7 @@ export class ProviderCheck {
     await this.runCheck('identity', async () => machines.countRegistrations(stage, registrations));
     await this.evaluateInventory('inventory', () => machines.findMissing(stage));
     await this.evaluateCapacity(machine);
+    await this.evaluateServiceAddresses(first);
     await this.runCheck('one-machine', async () => machines.findSurplus(stage, first, machine));
     await this.evaluatePower('power-state', () => power.reportsRunning(stage, first));
     await this.evaluatePower('power-cycle', () => power.survivesCycle(stage, first));
@@ -83,6 +85,17 @@ export class ProviderCheck {
     return capacity === undefined
       ? this.record({ promise: 'capacity', is: 'skipped', seen: 'no heartbeat has had a capacity' })
       : this.runCheck('capacity', async () => describeCapacity(capacity, machine));
+  }
+
+  private async evaluateServiceAddresses(clusterId: string): Promise<boolean> {
+    const promise = 'service-addresses';
+    return this.stage.service.addresses.isSupported
+      ? this.runCheck(promise, () => followsAssignments(this.stage, clusterId))
+      : this.record({
+          promise,
+          is: 'skipped',
+          seen: 'its heartbeat does not set supports_service_addresses',
+        });
   }
 
   private async evaluatePower(promise: PromiseName, probe: () => Promise<string>): Promise<boolean> {

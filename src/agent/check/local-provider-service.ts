@@ -15,7 +15,9 @@ import {
   type ReportProgressRequest,
 } from '../../generated/proto/quorate/provider/v1/provider';
 import { serveUnary } from '../../platform/serve-unary';
+import { LocalAddresses } from './local-addresses';
 import { LocalAuthority, type ServerPair } from './local-authority';
+import { LocalCertificates } from './local-certificates';
 import type { LocalLink } from './local-link';
 import { LocalPowerQueue } from './local-power-queue';
 import { LocalState } from './local-state';
@@ -49,6 +51,7 @@ export class LocalProviderService {
   readonly joinToken = 'join-token-of-the-check';
   readonly power = new LocalPowerQueue();
   readonly state = new LocalState();
+  readonly addresses = new LocalAddresses();
   /** Set if machines may join by SideroLink. */
   link: LocalLink | undefined;
   /** From the latest heartbeat. */
@@ -84,22 +87,21 @@ export class LocalProviderService {
   beforeRenewJoin: () => Promise<void> = () => Promise.resolve();
   port = 0;
   private readonly asked = new Map<string, Asked>();
-  private readonly known = new Map<string, Date>();
   private readonly waiting = new Set<() => void>();
   private server: Server | undefined;
 
   private constructor(
-    private readonly authority: LocalAuthority,
+    private readonly certificates: LocalCertificates,
     private readonly pair: ServerPair,
   ) {}
 
   static async create(): Promise<LocalProviderService> {
     const authority = await LocalAuthority.create();
-    return new LocalProviderService(authority, await authority.serverPair());
+    return new LocalProviderService(new LocalCertificates(authority), await authority.serverPair());
   }
 
   get caPem(): string {
-    return this.authority.pem;
+    return this.certificates.authority.pem;
   }
 
   get endpoint(): string {
@@ -131,7 +133,7 @@ export class LocalProviderService {
   }
 
   forgetCertificates(): void {
-    this.known.clear();
+    this.certificates.forget();
   }
 
   /** Simulates a takeover: the current holder's next report is stale. */
@@ -254,30 +256,13 @@ export class LocalProviderService {
     return { fencingToken: one.token, expiresAt, durationSeconds: this.leaseSeconds };
   }
 
-  private async sign(requestPem: string): Promise<{ certificatePem: string; expiresAt: Date }> {
-    const signed = await this.authority.signAgent(requestPem, this.certificateTtlMs);
-    if (signed === undefined) {
-      throw new Refusal(status.INVALID_ARGUMENT, 'certificate_request_pem: not signed by its own key');
-    }
-    this.known.set(signed.serial, signed.expiresAt);
-    return signed;
-  }
-
-  private requireCertificate(call: ServerUnaryCall<never, unknown>): void {
-    const serial = call.getAuthContext().sslPeerCertificate?.serialNumber.toLowerCase();
-    const expiresAt = serial === undefined ? undefined : this.known.get(serial);
-    if (expiresAt === undefined || expiresAt.getTime() < Date.now()) {
-      throw new Refusal(status.UNAUTHENTICATED, 'the certificate is unknown or expired');
-    }
-  }
-
   private answer<Req, Res>(
     handle: (request: Req, call: ServerUnaryCall<Req, Res>) => Res | Promise<Res>,
     isOpen = false,
   ): handleUnaryCall<Req, Res> {
     const work = async (call: ServerUnaryCall<Req, Res>): Promise<Res> => {
       if (!isOpen) {
-        this.requireCertificate(call as unknown as ServerUnaryCall<never, unknown>);
+        this.certificates.require(call as unknown as ServerUnaryCall<never, unknown>);
       }
       return handle(call.request, call);
     };
@@ -324,23 +309,35 @@ export class LocalProviderService {
             `this server supports contract version ${CONTRACT_VERSION}`,
           );
         }
-        const signed = await this.sign(certificateRequestPem);
+        const signed = await this.certificates.sign(certificateRequestPem, this.certificateTtlMs);
         const agentId = `agent-${this.registrations}`;
         return { ...signed, caPem: this.caPem, agentId, providerId: 'provider' };
       }, true),
       renewCertificate: this.answer(async ({ certificateRequestPem }) => {
-        const signed = await this.sign(certificateRequestPem);
+        const signed = await this.certificates.sign(certificateRequestPem, this.certificateTtlMs);
         this.renewals += 1;
         return { ...signed, caPem: this.caPem };
       }),
       heartbeat: this.answer(
-        ({ inFlight, supportsPower = false, lacksInventory = false, problem, capacity }) => {
+        ({
+          inFlight,
+          supportsPower = false,
+          lacksInventory = false,
+          problem,
+          capacity,
+          supportsServiceAddresses,
+        }) => {
+          this.addresses.isSupported = supportsServiceAddresses === true;
           this.capacity = capacity ?? this.capacity;
           this.lacksInventory = lacksInventory;
           this.problem = problem;
           this.power.isSupported = supportsPower;
           this.heartbeats.push(inFlight);
-          return { serverTime: new Date(), nextHeartbeatSeconds: 1 };
+          return {
+            serverTime: new Date(),
+            nextHeartbeatSeconds: 1,
+            serviceAddressesRevision: this.addresses.revision,
+          };
         },
       ),
       pollMachineRequests: this.answer(async ({ waitSeconds, maxRequests }, call) => {
@@ -404,6 +401,7 @@ export class LocalProviderService {
       releaseState: this.answer((request) => this.state.release(request)),
       listState: this.answer((request) => this.state.list(request)),
       writeState: this.answer((request) => this.state.write(request)),
+      syncServiceAddresses: this.answer((request) => this.addresses.sync(request)),
     };
   }
 }

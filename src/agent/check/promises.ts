@@ -32,6 +32,10 @@ export const PROMISES = {
     expected: "reports valid capacity that covers its machines' failure domains",
     source: 'Capacity',
   },
+  'service-addresses': {
+    expected: 'applies and releases a service address, and changes none without a list',
+    source: 'SyncServiceAddresses',
+  },
   'one-machine': {
     expected: 'creates only one machine for a repeated request',
     source: 'MachineRequest.machine_ref',

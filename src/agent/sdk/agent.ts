@@ -18,6 +18,7 @@ import { PowerOperations } from './power-operations';
 import { isTransient, statusOf, messageOf, type CallLimits } from './provider-connection';
 import { reportInventory } from './report-inventory';
 import { runWork, toMachine } from './run-work';
+import { ServiceAddressSync } from './service-addresses';
 import { isAborted, limitTime, pause, unlessAborted } from './wait';
 import { toCapacity } from './to-capacity';
 
@@ -71,6 +72,7 @@ export class Agent {
   private readonly inFlight = new Map<string, Promise<void>>();
   private readonly maxInFlight: number;
   private readonly power: PowerOperations | undefined;
+  private readonly addresses: ServiceAddressSync | undefined;
   private readonly supportsPower: boolean;
   private readonly supportsRejoin: boolean;
   private loops: Promise<unknown>[] = [];
@@ -91,7 +93,15 @@ export class Agent {
       log: options.log,
       signal: this.ending.signal,
     });
-    const { powerControl } = options.provider;
+    const { powerControl, serviceAddresses } = options.provider;
+    this.addresses =
+      serviceAddresses &&
+      new ServiceAddressSync(serviceAddresses, {
+        session: this.session,
+        log: this.log,
+        stopping: this.stopping.signal,
+        intervalMs: options.inventoryMs ?? INVENTORY_MS,
+      });
     this.power =
       powerControl && new PowerOperations(powerControl, this.session, this.log, this.ending.signal);
     this.supportsPower = powerControl !== undefined;
@@ -137,6 +147,7 @@ export class Agent {
     this.ending.abort(new Error('the agent is shutting down'));
     await this.settleWithin(ABORT_GRACE_MS);
     await Promise.all(this.loops);
+    await this.addresses?.running;
     await this.session.close();
   }
 
@@ -271,11 +282,13 @@ export class Agent {
       isolatesClusters: provider.isolatesClusters,
       partlyIsolatesClusters: provider.partlyIsolatesClusters,
       lacksInventory: provider.list === undefined,
-      problem: provider.problem,
+      supportsServiceAddresses: this.addresses && true,
+      problem: [provider.problem, this.addresses?.problem].filter(Boolean).join('; ') || undefined,
       providerType: this.options.kind,
       capacity,
     };
     const answer = await this.session.call(ProviderServiceService.heartbeat, request, this.limits());
+    this.addresses?.heard(answer.serviceAddressesRevision);
     if (answer.capacityWarning !== undefined) {
       this.log.warn('the server ignored the capacity', { reason: answer.capacityWarning });
     }

@@ -22,6 +22,8 @@ export type {
   ProvisionedMachine,
   ResourceCapacity,
   RetryAdvice,
+  ServiceAddress,
+  ServiceAddressControl,
   Work,
   WorkRequest,
 } from './infra-provider';

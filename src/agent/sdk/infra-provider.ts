@@ -158,6 +158,29 @@ export interface DomainCapacity {
   readonly addresses?: ResourceCapacity;
 }
 
+export interface ServiceAddress {
+  /** IPv4. */
+  readonly address: string;
+  /** As in `WorkRequest`. */
+  readonly clusterId: string;
+}
+
+/**
+ * Lets a cluster's workers announce addresses for its load balancers. Change them only in `assign`, so that they stay as
+ * they are while the server is unreachable.
+ */
+export interface ServiceAddressControl {
+  /** At most 1,024 IPv4 addresses that nothing else uses. The server assigns them. */
+  readonly range: { readonly first: string; readonly last: string };
+  /**
+   * Gives each cluster's workers these addresses, and removes all others. Resolves once that is in force. It is called
+   * after each change and as often as the inventory, so it also reaches new workers.
+   */
+  assign(all: readonly ServiceAddress[], signal: AbortSignal): Promise<void>;
+  /** What any firewall has now. Throw unless you have read them all: an address that is missing can go to another tenant. */
+  list(signal: AbortSignal): Promise<readonly ServiceAddress[]>;
+}
+
 /** Lets a provider sign join tokens itself; see JoinSigning in provider.proto. */
 export interface JoinSigning {
   readonly linkUrl: string;
@@ -204,6 +227,8 @@ export interface BaseProvider {
   readonly isolatesClusters?: boolean;
   /** A firewall separates clusters, but may let crafted frames pass. Offered classes get replacements, but cannot grow. */
   readonly partlyIsolatesClusters?: boolean;
+  /** Only for a provider of the platform. */
+  readonly serviceAddresses?: ServiceAddressControl | undefined;
   /** The room in each failure domain, by the rules that `provision` applies. Called about once a minute. */
   capacity?(signal: AbortSignal): Promise<readonly DomainCapacity[]>;
   /** Deletes disks whose `keepDiskSeconds` have passed. Called at start and every ten minutes. */

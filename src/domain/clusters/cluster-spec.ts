@@ -114,6 +114,8 @@ export interface ClusterFeatures {
   readonly workloadIdentity?: true;
   /** Quorate runs metrics-server, and workers request serving certificates that it can verify. */
   readonly metricsServer?: true;
+  /** How many addresses its workers' provider keeps for its load balancers. Absent for none. */
+  readonly serviceAddresses?: number;
   readonly enableNodeAuditSkip: boolean;
   /** 0 disables scheduled backups. `wantedBackupSeconds` applies the default for the cluster's size. */
   readonly backupIntervalSeconds: number;

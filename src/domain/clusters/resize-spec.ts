@@ -1,4 +1,4 @@
-/** Changes only the machine counts or the managed size tier of a spec. */
+/** Changes only the machine counts, the managed size tier or the number of service addresses of a spec. */
 import type { Violation } from '../shared/errors';
 import { BUILT_IN_TIERS, listTiers, offeredTiers, type SizeTier } from '../sizes/size-tiers';
 import {
@@ -16,6 +16,7 @@ export interface ScaleRequest {
   readonly machines?: Readonly<Record<string, number>> | undefined;
   /** New ranges by pool. Null ends a pool's autoscaling, and needs a count in `machines`. */
   readonly autoscale?: Readonly<Record<string, AutoscaleRange | null>> | undefined;
+  readonly serviceAddresses?: number | undefined;
 }
 
 export interface ResizedSpec {
@@ -25,7 +26,7 @@ export interface ResizedSpec {
 
 export function resizeSpec(
   before: ClusterSpec,
-  { size, machines = {}, autoscale = {} }: ScaleRequest,
+  { size, machines = {}, autoscale = {}, serviceAddresses }: ScaleRequest,
   tiers = BUILT_IN_TIERS,
 ): ResizedSpec {
   const violations: Violation[] = [];
@@ -50,6 +51,7 @@ export function resizeSpec(
   };
   const spec = {
     ...before,
+    ...(serviceAddresses !== undefined && { features: { ...before.features, serviceAddresses } }),
     controlPlane: resized(before.controlPlane),
     workers: before.workers.map(resized),
   };

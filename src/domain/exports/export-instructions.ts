@@ -25,6 +25,10 @@ export const NO_TEMPLATE_WARNING =
   'The template of this deleted cluster was not kept. If it had patches, above all for subnets, the DNS domain or ' +
   'the CNI, add them to the talosctl gen config command.';
 
+export const SERVICE_ADDRESSES_WARNING =
+  'The service addresses stay with the old cluster. Give the load balancer in the new one addresses of its own network, ' +
+  "and remove the node selector of MetalLB's L2Advertisement.";
+
 const flags = (flag: string, paths: readonly string[]): string =>
   paths.map((path) => ` \\\n  ${flag} @${path}`).join('');
 

@@ -109,6 +109,7 @@ function machineInputs(spec: ClusterSpec, other: ClusterSpec): string {
     backupIntervalSeconds: _b,
     deletionProtection: _d,
     authorizedNetworks: _a,
+    serviceAddresses: _s,
     ...features
   } = spec.features;
   const ofSet = ({ name, patches, systemExtensions, kernelArgs }: ClusterSpec['controlPlane']): object => ({

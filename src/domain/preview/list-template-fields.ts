@@ -87,6 +87,7 @@ function ofFeatures({ spec, deletionProtection, konnectivityDefault }: ClusterSt
     ...Object.fromEntries(Object.entries(flags).map(([key, isOn]) => [key, given(isOn)])),
     workloadIdentity: given(flags.workloadIdentity ?? false),
     metricsServer: given(flags.metricsServer ?? false),
+    serviceAddresses: given(flags.serviceAddresses ?? 0),
     disablePublicDiscoveryService: orDefault(flags.disablePublicDiscoveryService, false),
     konnectivity: orDefault(konnectivity, usesKonnectivity({ spec, konnectivityDefault })),
     deletionProtection: {

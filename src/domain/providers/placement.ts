@@ -18,6 +18,8 @@ export interface ProviderUse {
   readonly controlPlanes: number;
   /** All its machines and open requests, also those that no cluster has. */
   readonly machines: number;
+  /** The service addresses that clusters have there. */
+  readonly serviceAddresses: number;
 }
 
 /** Throws PROVIDER_OFFERS_WORKERS, or PROVIDER_LOST. */
@@ -33,12 +35,13 @@ export function admitControlPlanes({ name, isLost, offeredClasses: [offered] }: 
 
 /** Throws PROVIDER_IN_USE. A lost provider may never return to delete its machines, so they do not count. */
 export function admitDeletion(provider: ProviderUse): void {
-  const { name, aliases, offeredClasses, controlPlanes, machines, isLost } = provider;
+  const { name, aliases, offeredClasses, controlPlanes, machines, serviceAddresses, isLost } = provider;
   const uses = [
     ...aliases.map((alias) => `the alias ${alias}`),
     ...offeredClasses.map((offered) => `the offered class ${offered}`),
     ...(controlPlanes > 0 ? [counted(controlPlanes, 'control plane')] : []),
     ...(machines > 0 && !isLost ? [counted(machines, 'machine')] : []),
+    ...(serviceAddresses > 0 ? [counted(serviceAddresses, 'service address', 'service addresses')] : []),
   ];
   if (uses.length > 0) {
     throw new DomainError('refused', 'PROVIDER_IN_USE', `provider ${name} still has ${uses.join(', ')}`);

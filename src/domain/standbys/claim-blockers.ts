@@ -22,6 +22,7 @@ const MAY_DIFFER: readonly string[] = [
   'features.deletionProtection',
   'features.authorizedNetworks',
   'features.metricsServer',
+  'features.serviceAddresses',
 ];
 
 /** Where the template has the fields of a spec. The first matching prefix applies. */

@@ -178,6 +178,7 @@ function printFeatures(spec: ClusterSpec): Fields | undefined {
     deletionProtection,
     authorizedNetworks,
     auditLog,
+    serviceAddresses,
     ...flags
   } = spec.features;
   return unlessEmpty(
@@ -188,6 +189,7 @@ function printFeatures(spec: ClusterSpec): Fields | undefined {
       deletionProtection,
       authorizedNetworks,
       auditLog,
+      serviceAddresses,
       backupConfiguration: namesBackupInterval(spec)
         ? { interval: printInterval(backupIntervalSeconds) }
         : undefined,

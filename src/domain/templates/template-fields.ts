@@ -92,6 +92,7 @@ export const FEATURE_FIELDS: Known = {
     'auditLog',
     'workloadIdentity',
     'metricsServer',
+    'serviceAddresses',
     'enableNodeAuditSkip',
     'backupConfiguration',
     'managedControlPlanes',

@@ -38,6 +38,8 @@ import {
 } from './read-fields';
 import type { JoinConfiguration } from '../../domain/link/join-configuration';
 import { readCapacity } from './read-capacity';
+import type { AgentAddresses } from '../../modules/service-addresses/agent-addresses';
+import { describeFirewalls, readFirewallReport, readServiceRange } from './service-address-messages';
 
 const MAX_WAIT_SECONDS = 50;
 const MAX_WORK = 100;
@@ -55,6 +57,7 @@ export interface ProviderServiceParts {
   readonly reports: AgentReports;
   readonly power: AgentPower;
   readonly state: AgentState;
+  readonly addresses: AgentAddresses;
   /** Builds a request's join configuration; absent if the installation has no link role. */
   readonly joinFor?: (requestId: string, revision: number) => Promise<JoinConfiguration>;
   /** Returns what a provider needs to sign join tokens; absent like `joinFor`. */
@@ -140,19 +143,25 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
     heartbeat: known('Heartbeat', async (q, caller) => {
       const { providerId, ofPlatform } = caller.agent;
       const { capacity, capacityWarning } = readCapacity(q.capacity, providerId, new Date());
-      await registration.heartbeat(
+      const serviceAddressesRevision = await registration.heartbeat(
         { ...caller, supportsPower: q.supportsPower },
         readText('software_version', q.softwareVersion, 100),
         {
           ...judgeIsolationClaim(q, readWords(q.problem ?? '', MAX_MESSAGE) || null),
           lacksInventory: q.lacksInventory === true,
+          supportsServiceAddresses: q.supportsServiceAddresses === true,
           // It becomes part of a shell command.
           providerType: /^[a-z\d-]{1,40}$/.exec(q.providerType ?? '')?.[0] ?? null,
           // A tenant's agent could otherwise distort the figures of a host that it claims to share.
           capacity: ofPlatform ? capacity : undefined,
         },
       );
-      return { serverTime: new Date(), nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS, capacityWarning };
+      return {
+        serverTime: new Date(),
+        nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS,
+        capacityWarning,
+        serviceAddressesRevision,
+      };
     }),
     pollMachineRequests: known('PollMachineRequests', async (q, agent, call) => {
       const caller = { ...agent, supportsPower: q.supportsPower, supportsRejoin: q.supportsRejoin };
@@ -256,6 +265,9 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       await state.write(agent, tokenOf(q), readStateWrite(q));
       return {};
     }),
+    syncServiceAddresses: known('SyncServiceAddresses', async (q, agent) =>
+      describeFirewalls(await parts.addresses.sync(agent, readServiceRange(q), readFirewallReport(q))),
+    ),
   };
 }
 

@@ -3,6 +3,7 @@ import {
   EXPORT_WARNING,
   exportInstructions,
   NO_TEMPLATE_WARNING,
+  SERVICE_ADDRESSES_WARNING,
 } from '../../domain/exports/export-instructions';
 import { exportPatches, type ExportedCluster } from '../../domain/exports/export-patches';
 import { BackupContents } from '../backups/backup-contents';
@@ -53,7 +54,11 @@ export class ExportBackupHandler implements ICommandHandler<ExportBackup> {
       return { backup: found, cluster: await this.backups.clusterOf(tx, found) };
     });
     const patches = exportPatches(cluster, backup.talosVersion, await this.contents.secretsKey(backup));
-    const warnings = [EXPORT_WARNING, ...(cluster === undefined ? [NO_TEMPLATE_WARNING] : [])];
+    const warnings = [
+      EXPORT_WARNING,
+      ...(cluster === undefined ? [NO_TEMPLATE_WARNING] : []),
+      ...(cluster?.spec.features.serviceAddresses === undefined ? [] : [SERVICE_ADDRESSES_WARNING]),
+    ];
     const named = { ...backup, snapshotFile: fileNameOf(backup) };
     const files = {
       'README.md': exportInstructions(named, patches, warnings, new Date()),

@@ -35,7 +35,8 @@ export class PlacementRepository {
         (SELECT count(*)::int FROM (
           SELECT coalesce(request_id, id) FROM machines WHERE provider_id = p.id AND gone_at IS NULL
           UNION SELECT id FROM machine_requests WHERE provider_id = p.id AND phase <> 'Deprovisioned'
-        ) own) AS machines
+        ) own) AS machines,
+        (SELECT count(cluster_name)::int FROM service_addresses WHERE provider_id = p.id AND released_at IS NULL) AS "serviceAddresses"
       FROM providers p JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform' WHERE p.name = ${name}`;
     if (found === undefined) {
       throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${name}`);
@@ -74,6 +75,12 @@ export class PlacementRepository {
     await providerStateEntry.deleteMany({ where: { providerId } });
     await machineRequest.deleteMany({ where: { providerId } });
     await machine.deleteMany({ where: { providerId } });
+    const { serviceAddress, serviceRange } = clientOf(tx);
+    await serviceAddress.updateMany({
+      where: { providerId, releasedAt: null },
+      data: { releasedAt: new Date() },
+    });
+    await serviceRange.deleteMany({ where: { providerId } });
     await provider.delete({ where: { id: providerId } });
   }
 }

@@ -15,6 +15,10 @@ const ProviderDetailsView = z
     abilities: z.array(z.enum(ABILITIES)).describe('Those that all its active agents report.'),
     failureDomains: z.array(z.strictObject({ name: z.string().nullable(), machines: Count })),
     openRequests: Count.describe('The machines that it has yet to create or destroy.'),
+    serviceAddresses: z
+      .strictObject({ first: z.string(), last: z.string(), assigned: Count, resting: Count, free: Count })
+      .nullable()
+      .describe('Its range of service addresses; null if it assigns none.'),
     lastError: z
       .strictObject({
         source: z.string().describe('The agent or the machine request.'),
@@ -68,6 +72,7 @@ export function presentProviderDetails(
     abilities: ABILITIES.filter((ability) => agents.length > 0 && has[ability]),
     failureDomains: [...failureDomains],
     openRequests,
+    serviceAddresses: details.serviceAddresses,
     lastError: error === undefined ? null : { ...error, at: timeOf(error.at) },
     agentCommand: [
       `AGENT_PROVIDER=${type ?? 'TYPE'}`,

@@ -12,6 +12,7 @@ import { ProviderCaController } from './agents/provider-ca.controller';
 import { ProvidersController } from './providers.controller';
 import { RevokeAgentHandler } from './agents/revoke-agent.command';
 import { RevokeJoinTokenHandler } from './agents/revoke-join-token.command';
+import { ServiceAddressRepository } from '../service-addresses/service-address.repository';
 import { TenantProviderRepository } from './tenant-provider.repository';
 
 @Module({
@@ -19,6 +20,7 @@ import { TenantProviderRepository } from './tenant-provider.repository';
   providers: [
     TenantProviderRepository,
     PlacementRepository,
+    ServiceAddressRepository,
     PointAliasHandler,
     DeleteProviderHandler,
     DeleteTenantProviderHandler,

@@ -44,6 +44,7 @@ export class QuotaController {
       clusters: { limit: limits.clusters, used: used.clusters },
       machines: { limit: limits.machines, used: used.machines },
       tokens: { limit: limits.tokens, used: used.tokens },
+      serviceAddresses: { limit: limits.serviceAddresses, used: used.serviceAddresses },
       classes: [...classes],
       sizes: [...sizes],
       sizeLimits,

@@ -29,11 +29,18 @@ export class QuotaRepository {
     return (await standing(tx)).used;
   }
 
-  /** Omitted limits are reset to their defaults. */
+  /** Omitted limits of clusters, machines and tokens are reset to their defaults. The others stay. */
   async write(tx: TenantTx, limits: QuotaLimits, defaults: QuotaDefaults): Promise<void> {
     const { clusters = defaults.clusters, machines = defaults.machines, tokens = defaults.tokens } = limits;
-    const { classes, sizes } = limits;
-    const data = { clusters, machines, tokens, ...(classes && { classes }), ...(sizes && { sizes }) };
+    const { classes, sizes, serviceAddresses } = limits;
+    const data = {
+      clusters,
+      machines,
+      tokens,
+      ...(serviceAddresses !== undefined && { serviceAddresses }),
+      ...(classes && { classes }),
+      ...(sizes && { sizes }),
+    };
     const { tenantId } = tx;
     await clientOf(tx).tenantQuota.upsert({
       where: { tenantId },
@@ -63,6 +70,7 @@ export const limitsOf = (row: StoredLimits): Amounts => ({
   clusters: row?.clusters ?? DEFAULT_QUOTA.clusters,
   machines: row?.machines ?? DEFAULT_QUOTA.machines,
   tokens: row?.tokens ?? DEFAULT_QUOTA.tokens,
+  serviceAddresses: row?.serviceAddresses ?? DEFAULT_QUOTA.serviceAddresses,
 });
 
 /** One statement, because it runs under the tenant's quota lock. */
@@ -72,7 +80,9 @@ async function standing(tx: TenantTx): Promise<{ readonly limits: Amounts; reado
            (SELECT coalesce(sum(replicas), 0)::int FROM machine_sets WHERE source_kind <> 'managed') AS machines,
            (SELECT count(*)::int FROM api_tokens
             WHERE subject IS NULL AND revoked_at IS NULL AND (expires_at IS NULL OR expires_at > now())) AS tokens,
-           (SELECT to_json(q) FROM tenant_quotas q WHERE q.tenant_id = t.id) AS limits
+           (SELECT count(cluster_name)::int FROM service_addresses WHERE released_at IS NULL) AS "serviceAddresses",
+           (SELECT to_jsonb(q) || jsonb_build_object('serviceAddresses', q.service_addresses)
+            FROM tenant_quotas q WHERE q.tenant_id = t.id) AS limits
     FROM tenants t WHERE id = ${tx.tenantId}::uuid AND deleted_at IS NULL`;
   // A request that waited for the quota lock may find that the tenant was deleted meanwhile.
   if (found === undefined) {

@@ -5,13 +5,19 @@ import { declareRoute } from '../../platform/http/route';
 const Use = z.strictObject({ limit: Count, used: Count });
 const SizeLimit = Count.nullable().describe('Null is no limit.');
 const SizeLimits = z.record(z.string().min(1).max(63), SizeLimit);
-const AMOUNTS = { clusters: Count.optional(), machines: Count.optional(), tokens: Count.optional() };
+const AMOUNTS = {
+  clusters: Count.optional(),
+  machines: Count.optional(),
+  tokens: Count.optional(),
+  serviceAddresses: Count.optional().describe('If omitted, it stays.'),
+};
 
 export const QuotaView = z
   .strictObject({
     clusters: Use,
     machines: Use.describe('Machines requested by templates, excluding managed control planes.'),
     tokens: Use.describe('Tokens that are neither revoked nor expired.'),
+    serviceAddresses: Use,
     classes: z
       .array(
         Use.extend({
@@ -75,6 +81,7 @@ const QuotaDefaultsView = z
     clusters: Count,
     machines: Count,
     tokens: Count,
+    serviceAddresses: Count,
     classes: z
       .array(z.strictObject({ name: z.string(), limit: Count }))
       .describe("Each offered class's default quota, which is set on the class."),
@@ -101,7 +108,7 @@ export const putQuotaDefaults = declareRoute({
   tag: 'Tenancy',
   summary: 'Operators only: sets the default quota; omitted amounts are reset to the built-in ones',
   description:
-    'Clusters, machines and tokens are copied to each new tenant. The limit of a size applies to every tenant without one of its own.',
+    'Clusters, machines, tokens and service addresses are copied to each new tenant. The limit of a size applies to every tenant without one of its own.',
   access: { resource: 'quota-defaults', verb: 'write' },
   body: z.strictObject({
     ...AMOUNTS,

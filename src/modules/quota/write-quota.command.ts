@@ -67,10 +67,11 @@ export class WriteQuotaDefaultsHandler implements ICommandHandler<WriteQuotaDefa
 
   async execute({ invocation, limits }: WriteQuotaDefaults): Promise<void> {
     refuseUnknownSizes(limits.sizes, await this.sizes.list());
+    const stored = await this.defaults.read();
     const { clusters = null, machines = null, tokens = null } = limits;
-    const sizes = limits.sizes ?? (await this.defaults.read()).sizes;
+    const { sizes = stored.sizes, serviceAddresses = stored.serviceAddresses } = limits;
     return this.work.run(invocation.tenantId, async (tx) => {
-      await this.defaults.write(tx, { clusters, machines, tokens, sizes });
+      await this.defaults.write(tx, { clusters, machines, tokens, serviceAddresses, sizes });
       await this.audit.allowed(tx, invocation, 'quota-defaults.write', 'quota-defaults', { ...limits });
     });
   }

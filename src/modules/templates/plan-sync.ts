@@ -11,6 +11,7 @@ import { chooseDiscovery } from '../../domain/discovery/choose-discovery';
 import { isExport, warnOfExport } from '../../domain/exports/restore-as-export';
 import { warnOfOpening } from '../../domain/network/authorized-networks';
 import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
+import { wantedAddresses } from '../../domain/service-addresses/plan-addresses';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { despiteVersions, independent } from '../../domain/templates/independent-errors';
 import { refuseSlips } from '../../domain/templates/refuse-slips';
@@ -26,6 +27,7 @@ import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { SizeAdmission } from '../quota/size-admission';
+import { AddressAdmission, refuseShortage } from '../service-addresses/address-admission';
 import { namedMachines, warnOfAwaited } from './awaited-machines';
 import { checkWriters } from './check-writers';
 import { ClassAdmission } from './class-admission';
@@ -61,7 +63,7 @@ interface ActionFindings extends TemplateVerdict, Pick<SyncPlan, 'changes' | 'so
   readonly isChangeRefused: boolean;
 }
 
-interface Findings extends ActionFindings, Pick<SyncPlan, 'embeddedDiscovery'> {
+interface Findings extends ActionFindings, Pick<SyncPlan, 'embeddedDiscovery' | 'addresses'> {
   readonly admitClasses: () => void;
 }
 
@@ -82,6 +84,7 @@ export class SyncPlanner {
     private readonly sizes: SizeAdmission,
     private readonly ports: GatewayPortCheck,
     private readonly subnets: SubnetCheck,
+    private readonly addresses: AddressAdmission,
   ) {}
 
   /** Runs the slow template checks without holding a database connection. */
@@ -154,11 +157,14 @@ export class SyncPlanner {
     admitClasses();
     const action = existing === undefined ? 'create' : found.changes.length === 0 ? 'none' : 'update';
     const growth =
-      action === 'none' ? {} : growthOf(spec, existing && (await this.clusters.setTargets(tx, existing.id)));
+      action === 'none'
+        ? {}
+        : growthOf(compiled, existing && (await this.clusters.setTargets(tx, existing.id)));
     if (Object.keys(growth).length > 0) {
       await this.quotas.check(tx, growth);
     }
     if (action !== 'none') {
+      refuseShortage(found.addresses);
       await this.sizes.check(tx.tenantId, { spec, existing });
       await this.ports.admit(tx.tenantId, compiled, existing);
     }
@@ -186,9 +192,10 @@ export class SyncPlanner {
       isPublic: new URL(DISCOVERY_URL).hostname === PUBLIC_DISCOVERY_HOST,
     });
     const subnets = await this.subnets.check(tx.tenantId, spec, compiled.review);
+    const addresses = await this.addresses.check(tx.tenantId, compiled);
     const invalid = placed(
       compiled,
-      [slips, classes, discovery, subnets].flatMap(({ violations }) => violations),
+      [slips, classes, discovery, subnets, addresses].flatMap(({ violations }) => violations),
     );
     const aboveQuota = hasAutoscaledPool(spec)
       ? warnOfQuota(spec, { machines: (await this.quotas.limits(tx)).machines, classes: classes.limits })
@@ -202,10 +209,16 @@ export class SyncPlanner {
       isChangeRefused: invalid.length === 0 && own.isChangeRefused,
       warnings: [
         ...slips.warnings,
-        ...placed(compiled, [...discovery.warnings, ...subnets.warnings, ...aboveQuota]),
+        ...placed(compiled, [
+          ...discovery.warnings,
+          ...subnets.warnings,
+          ...addresses.warnings,
+          ...aboveQuota,
+        ]),
         ...own.warnings,
       ],
       embeddedDiscovery: discovery.embedded,
+      addresses,
       admitClasses: classes.admit,
     };
   }
@@ -300,11 +313,13 @@ export class SyncPlanner {
   }
 
   /** Repeats the checks that depend on the tenant's other syncs, which then wait. Call it once the plan is written. */
-  async admit(tx: TenantTx, compiled: CompiledTemplate, { spec, existing, growth }: SyncPlan): Promise<void> {
+  async admit(tx: TenantTx, compiled: CompiledTemplate, plan: SyncPlan, clusterId: string): Promise<void> {
+    const { spec, existing, growth } = plan;
     const classes = await this.classes.check(tx, spec, true);
     refuse(placed(compiled, classes.violations), templateInvalid);
     classes.admit();
     await this.sizes.admit(tx, { spec, existing });
+    await this.addresses.admit(tx, clusterId, plan, plan.addresses);
     const kinds = Object.keys(growth) as QuotaKind[];
     if (kinds.length > 0) {
       await this.quotas.admit(tx, ...kinds);
@@ -345,7 +360,7 @@ const changeRefused = (violations: readonly Violation[]): DomainError =>
   new DomainError('refused', 'CHANGE_REFUSED', 'the change was refused; nothing was changed', { violations });
 
 /** What a sync adds to the tenant's usage. A tenant that is over its quota may still scale down. */
-function growthOf(spec: ClusterSpec, targets: SetTargets | undefined): Partial<Amounts> {
+function growthOf({ spec, existing }: ReviewedTemplate, targets: SetTargets | undefined): Partial<Amounts> {
   // A managed control plane's machines do not count, and a cluster cannot become managed or stop being so.
   const counts = (name: string): boolean => !isManaged(spec) || name !== spec.controlPlane.name;
   const total = (sets: readonly (readonly [string, number])[]): number =>
@@ -354,5 +369,10 @@ function growthOf(spec: ClusterSpec, targets: SetTargets | undefined): Partial<A
     (set) => [set.name, replicasAfterSync(set, targets?.get(set.name))] as const,
   );
   const machines = total(after) - total([...(targets ?? [])]);
-  return { ...(targets === undefined && { clusters: 1 }), ...(machines > 0 && { machines }) };
+  const serviceAddresses = wantedAddresses(spec) - wantedAddresses(existing?.spec);
+  return {
+    ...(targets === undefined && { clusters: 1 }),
+    ...(machines > 0 && { machines }),
+    ...(serviceAddresses > 0 && { serviceAddresses }),
+  };
 }

@@ -54,6 +54,7 @@ export function previewSync(
     consequences: [
       ...listConsequences(existing?.spec, spec, groups, machines, existing?.hiddenNodes),
       ...objects,
+      ...(refused ? [] : outcome.addresses.consequences),
       ...(existing && warnOfHolds(existing).length === 0 ? immediateStart(existing.spec, spec, groups) : []),
     ],
   };

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAX_SERVICE_ADDRESSES } from '../../domain/service-addresses/address-range';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterParams } from '../clusters/clusters.schemas';
 import { PreviewToken, PreviewView, SyncedView } from './templates.schemas';
@@ -25,12 +26,18 @@ const SizeBody = z
       .max(1000)
       .optional()
       .describe('Workers that the lower counts remove before any other, by name.'),
+    serviceAddresses: z
+      .int()
+      .min(0)
+      .max(MAX_SERVICE_ADDRESSES)
+      .optional()
+      .describe('The number of service addresses. A lower one releases the newest.'),
   })
   .refine(
-    ({ size, machines, autoscale }) =>
-      size !== undefined || Object.keys({ ...machines, ...autoscale }).length > 0,
+    ({ size, machines, autoscale, serviceAddresses }) =>
+      (size ?? serviceAddresses) !== undefined || Object.keys({ ...machines, ...autoscale }).length > 0,
     {
-      error: 'must specify a size or a machine set',
+      error: 'must specify a size or a machine set, or serviceAddresses',
     },
   )
   .refine(
@@ -57,7 +64,7 @@ export const scaleCluster = declareRoute({
   ...change,
   id: 'scaleCluster',
   path: 'tenants/{tenant}/clusters/{cluster}:scale',
-  summary: "Changes a cluster's size tier or machine counts",
+  summary: "Changes a cluster's size tier, machine counts or number of service addresses",
   description:
     "Equivalent to syncing the cluster's template with these sizes; update your copy too. Naming the current size applies the operator's latest definition of it. Unchanged sizes start no operation. Use dryRun to preview.",
   body: SizeBody,

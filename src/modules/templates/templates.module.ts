@@ -9,6 +9,7 @@ import { OperationsModule } from '../operations/operations.module';
 import { TenantProviderRepository } from '../providers/tenant-provider.repository';
 import { QuotaModule } from '../quota/quota.module';
 import { ReleasesModule } from '../releases/releases.module';
+import { ServiceAddressesModule } from '../service-addresses/service-addresses.module';
 import { SizesModule } from '../sizes/sizes.module';
 import { StandbysModule } from '../standbys/standbys.module';
 import { TenancyModule } from '../tenancy/tenancy.module';
@@ -50,6 +51,7 @@ import { TemplatesController } from './templates.controller';
     OperationsModule,
     QuotaModule,
     ReleasesModule,
+    ServiceAddressesModule,
     SizesModule,
     StandbysModule,
     TenancyModule,

@@ -22,7 +22,7 @@ export class GetUsageHandler implements IQueryHandler<GetUsage> {
   ) {}
 
   async execute({ scope, period }: GetUsage): Promise<UsageReport> {
-    const { items, workers } = await (scope === 'fleet'
+    const { items, workers, serviceAddresses } = await (scope === 'fleet'
       ? this.usage.ofFleet(period)
       : this.work.run(scope.id, (tx) => this.usage.ofTenant(tx, period)));
     return {
@@ -34,6 +34,8 @@ export class GetUsageHandler implements IQueryHandler<GetUsage> {
       workerTotals: addUp(
         workers.map(({ tenant, machineClass, hours }) => ({ tenant, machineClass, hours })),
       ),
+      serviceAddresses,
+      serviceAddressTotals: addUp(serviceAddresses.map(({ tenant, hours }) => ({ tenant, hours }))),
     };
   }
 }

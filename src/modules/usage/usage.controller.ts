@@ -4,6 +4,7 @@ import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call } from '../../platform/http/route';
 import { GetUsage } from './get-usage.query';
 import {
+  addressUsageCsv,
   exportFleetUsage,
   exportUsage,
   getFleetUsage,
@@ -18,6 +19,7 @@ import {
 const EXPORTS = {
   'control-planes': { name: 'usage', toCsv: usageCsv },
   workers: { name: 'worker-usage', toCsv: workerUsageCsv },
+  'service-addresses': { name: 'service-address-usage', toCsv: addressUsageCsv },
   totals: { name: 'usage-totals', toCsv: totalsCsv },
 } as const;
 

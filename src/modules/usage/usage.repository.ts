@@ -25,9 +25,15 @@ export interface WorkerUsageRow extends Omit<UsageRow, 'tier'> {
   readonly machineClass: string;
 }
 
+/** The time that one cluster had one service address within a period. */
+export interface AddressUsageRow extends Omit<UsageRow, 'tier'> {
+  readonly address: string;
+}
+
 export interface UsageRows {
   readonly items: UsageRow[];
   readonly workers: WorkerUsageRow[];
+  readonly serviceAddresses: AddressUsageRow[];
 }
 
 /** A cluster's usage stops counting when its deletion is requested, however long the teardown takes. */
@@ -49,9 +55,19 @@ const workerUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   WHERE overlap > interval '0'
   GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.started_at)`;
 
+const addressUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
+  SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.address,
+         round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
+         bool_or(c.id IS NULL OR c.delete_requested_at IS NOT NULL) AS deleted
+  FROM service_addresses u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
+       LATERAL (SELECT least(u.released_at, now(), ${to}) - greatest(u.assigned_at, ${from}) AS overlap) o
+  WHERE overlap > interval '0' AND u.cluster_name IS NOT NULL
+  GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.assigned_at), 4`;
+
 const read = async (client: Pick<SystemPrisma, '$queryRaw'>, period: ReportPeriod): Promise<UsageRows> => ({
   items: await client.$queryRaw(usageIn(period)),
   workers: await client.$queryRaw(workerUsageIn(period)),
+  serviceAddresses: await client.$queryRaw(addressUsageIn(period)),
 });
 
 @Injectable()

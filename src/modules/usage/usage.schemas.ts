@@ -56,6 +56,19 @@ const UsageView = z
     workerTotals: z.array(
       z.strictObject({ tenant: z.string(), machineClass: z.string(), hours: z.number() }),
     ),
+    serviceAddresses: z
+      .array(
+        z.strictObject({
+          tenant: z.string(),
+          cluster: z.string(),
+          clusterId: z.string(),
+          address: z.string(),
+          hours: z.number(),
+          deleted: z.boolean(),
+        }),
+      )
+      .describe('The hours of each service address, from its assignment to its release.'),
+    serviceAddressTotals: z.array(z.strictObject({ tenant: z.string(), hours: z.number() })),
   })
   .meta({ id: 'Usage' });
 export type UsageReport = z.output<typeof UsageView>;
@@ -88,11 +101,23 @@ export const workerUsageCsv = ({ from, to, workers }: UsageReport): string =>
     '',
   ].join('\n');
 
-/** One row for each tenant and control-plane size or offered class. */
-export function totalsCsv({ from, to, totals, workerTotals }: UsageReport): string {
+export const addressUsageCsv = ({ from, to, serviceAddresses }: UsageReport): string =>
+  [
+    'tenant,cluster,cluster_id,address,hours,deleted,from,to',
+    ...serviceAddresses.map((row) =>
+      [row.tenant, row.cluster, row.clusterId, row.address, row.hours, row.deleted, from, to]
+        .map(cellOf)
+        .join(','),
+    ),
+    '',
+  ].join('\n');
+
+/** One row for each tenant and control-plane size or offered class, and one for its service addresses. */
+export function totalsCsv({ from, to, totals, workerTotals, serviceAddressTotals }: UsageReport): string {
   const rows = [
     ...totals.map(({ tenant, tier, hours }) => ({ tenant, kind: 'control-plane', name: tier, hours })),
     ...workerTotals.map(({ tenant, machineClass: name, hours }) => ({ tenant, kind: 'worker', name, hours })),
+    ...serviceAddressTotals.map((total) => ({ ...total, kind: 'service-address', name: 'ipv4' })),
   ].sort((a, b) => a.tenant.localeCompare(b.tenant));
   return [
     'tenant,kind,name,hours,from,to',
@@ -111,9 +136,11 @@ const csv = {
   response: z.string(),
   query: PeriodQuery.safeExtend({
     of: z
-      .enum(['control-planes', 'workers', 'totals'])
+      .enum(['control-planes', 'workers', 'service-addresses', 'totals'])
       .default('control-planes')
-      .describe("totals: each tenant's hours of each size and offered class. The others list clusters."),
+      .describe(
+        "totals: each tenant's hours of each size and offered class, and of service addresses. The others list clusters.",
+      ),
   }),
 } as const;
 
@@ -121,7 +148,7 @@ export const getUsage = declareRoute({
   ...ofTenant,
   id: 'getUsage',
   path: 'tenants/{tenant}/usage',
-  summary: 'Reports control-plane and worker hours by cluster, including deleted clusters',
+  summary: 'Reports control-plane, worker and service-address hours by cluster, including deleted clusters',
   response: UsageView,
 });
 
@@ -130,14 +157,14 @@ export const exportUsage = declareRoute({
   ...csv,
   id: 'exportUsage',
   path: 'tenants/{tenant}/usage:export',
-  summary: 'Exports control-plane hours, worker hours or the totals of both as CSV',
+  summary: 'Exports control-plane, worker or service-address hours, or their totals, as CSV',
 });
 
 export const getFleetUsage = declareRoute({
   ...ofFleet,
   id: 'getFleetUsage',
   path: 'fleet/usage',
-  summary: 'Operators only: reports the control-plane and worker hours of all tenants',
+  summary: 'Operators only: reports the control-plane, worker and service-address hours of all tenants',
   response: UsageView,
 });
 

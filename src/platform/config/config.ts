@@ -8,6 +8,7 @@ import { checkOperatorPatch, operatorPatch } from '../../domain/patch/operator-p
 import { OidcIssuers } from './oidc-issuers';
 import { isSafeUrl } from './safe-url';
 import { NO_PORTS } from '../../domain/clusters/gateway-ports';
+import { ADD_ON_SETTINGS } from './add-on-settings';
 import { LINK_SETTINGS } from './link-settings';
 import { RELEASE_SETTINGS } from './release-settings';
 import { flag, list, port, text } from './setting-types';
@@ -92,10 +93,7 @@ export const ConfigSchema = z.object({
     .describe(
       'Lets token holders create links that sign in anyone who follows them. Unsafe with untrusted tenants.',
     ),
-  AUTOSCALING_NOTICE: text.describe(
-    'A sentence that the console shows wherever a user can turn on autoscaling, such as a limit of this installation.',
-  ),
-  METRICS_SERVER_NOTICE: text.describe('Says why metrics-server cannot run here. No default then uses it.'),
+  ...ADD_ON_SETTINGS,
   CLUSTER_EXPORT: flag
     .default(false)
     .describe(

@@ -12,8 +12,8 @@ const FOR_USERS = ['PUBLIC_URL', 'KUBE_GATEWAY_ADDRESS', 'TALOS_PROXY_ADDRESS'] 
 export type AddressSetting =
   (typeof FOR_USERS)[number] | 'PROVIDER_ADDRESS' | 'LINK_URL' | 'EMBEDDED_DISCOVERY_URL';
 
-/** Whether each address that is set is a loopback address. */
-function loopbacksOf(values: ConfigValues): Map<AddressSetting, boolean> {
+/** The name or IP address in each of these settings that is set. */
+export function publicHostsOf(values: ConfigValues): (readonly [AddressSetting, string])[] {
   const ofUrl = (url: string | undefined): string | undefined => url && new URL(url).hostname;
   const hosts: [AddressSetting, string | undefined][] = [
     ['PUBLIC_URL', ofUrl(values.PUBLIC_URL)],
@@ -23,10 +23,11 @@ function loopbacksOf(values: ConfigValues): Map<AddressSetting, boolean> {
     ['LINK_URL', ofUrl(values.LINK_URL)],
     ['EMBEDDED_DISCOVERY_URL', ofUrl(values.EMBEDDED_DISCOVERY_URL)],
   ];
-  return new Map(
-    hosts.flatMap(([name, host]) => (host === undefined ? [] : [[name, isLoopback(host) || host === '::1']])),
-  );
+  return hosts.flatMap(([name, host]) => (host === undefined ? [] : [[name, host] as const]));
 }
+
+const loopbacksOf = (values: ConfigValues): Map<AddressSetting, boolean> =>
+  new Map(publicHostsOf(values).map(([name, host]) => [name, isLoopback(host) || host === '::1']));
 
 /**
  * The settings with a loopback address, if another one shows that the installation has users or machines on other hosts.

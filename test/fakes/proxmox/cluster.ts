@@ -43,8 +43,8 @@ export interface FakeHost {
   isOnline: boolean;
   isFirewallRunning: boolean;
   usesNftables: boolean;
-  /** A stopped guard leaves its rules in force, but has no markers. */
-  guard: 'running' | 'stopped' | 'absent';
+  /** A stopped guard leaves its rules in force, but has no markers. An outdated one does not know service addresses. */
+  guard: 'running' | 'outdated' | 'stopped' | 'absent';
   /** While Corosync is not `running`, the host answers from the list of VMs that it had before. */
   corosync: Corosync;
   staleVms?: ReadonlyMap<number, FakeVm>;

@@ -3,6 +3,7 @@
  * options, sets and rules. Its verdicts on the table of frames are those of real hosts, with and without the guard.
  */
 import { BlockList, isIPv4 } from 'node:net';
+import { SERVICE_SET } from '../../../src/agent/providers/proxmox/isolation/firewall-rules';
 import {
   addressFrames,
   linkLocalOf,
@@ -58,11 +59,13 @@ const hasMac = ({ config }: Pick<FakeVm, 'config'>, mac: string): boolean =>
   config['net0']?.toLowerCase().includes(mac) === true;
 
 export function passesGuard(
-  vm: Pick<FakeVm, 'config'>,
+  vm: Pick<FakeVm, 'config'> & { readonly firewall: Pick<Firewall, 'sets'> },
   frame: AddressedFrame,
   direction: Packet['direction'],
 ): boolean {
-  const isOwn = (address: string): boolean => vm.config['ipconfig0']?.includes(`ip=${address}/`) === true;
+  const isOwn = (address: string): boolean =>
+    vm.config['ipconfig0']?.includes(`ip=${address}/`) === true ||
+    vm.firewall.sets.get(SERVICE_SET)?.includes(address) === true;
   if (frame.tags.length > 0 || frame.proto === 'raw') {
     return false;
   }

@@ -1,5 +1,6 @@
 /** One host's services, network and devices. */
-import { HOST_MARKER, markerOf } from '../../../src/agent/providers/proxmox/isolation/guard';
+import { SERVICE_SET } from '../../../src/agent/providers/proxmox/isolation/firewall-rules';
+import { HOST_MARKER, markerOf, serviceMarkerOf } from '../../../src/agent/providers/proxmox/isolation/guard';
 import { identityOf } from '../../../src/agent/providers/proxmox/vm-config';
 import { ApiError, badParameter, type FakeHost } from './cluster';
 import { reachHost, type Call, type Routes } from './route';
@@ -22,9 +23,14 @@ function servicesOf({ cluster }: Call, host: FakeHost): Partial<Record<string, b
 function markersOf({ cluster }: Call, { name, guard }: FakeHost): string[] {
   const machines = [...cluster.vms.values()]
     .filter(({ host, config }) => host === name && config['net0'] !== undefined)
-    .map(({ vmid, config }) => ({ vmid, config: { digest: '', ...config } }))
+    .map(({ vmid, config, firewall }) => ({ vmid, firewall, config: { digest: '', ...config } }))
     .filter(({ config }) => identityOf(config) !== undefined);
-  return guard === 'running' ? [HOST_MARKER, ...machines.map(markerOf)] : [];
+  const ofServices = machines.flatMap(({ vmid, firewall }) => {
+    const addresses = firewall.sets.get(SERVICE_SET);
+    return addresses === undefined ? [] : serviceMarkerOf(vmid, addresses);
+  });
+  const markers = [HOST_MARKER, ...machines.map(markerOf)];
+  return { running: [...markers, ...ofServices], outdated: markers, stopped: [], absent: [] }[guard];
 }
 
 export const HOST_ROUTES: Routes = {

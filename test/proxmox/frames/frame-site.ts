@@ -17,6 +17,9 @@ export interface FrameSite {
   readonly vlan: string;
   /** A free address of the machines' subnet, outside their range. */
   readonly lanAddress: string;
+  /** The service address of the worker's cluster, and one that it has released. */
+  readonly serviceAddress: string;
+  readonly releasedAddress: string;
   readonly machines: Readonly<Record<Role, FrameMachine>>;
 }
 
@@ -57,6 +60,8 @@ function addressOf(site: FrameSite, name: Address, { isIpv6 }: Frame): string {
     gateway,
     host,
     lan,
+    service: site.serviceAddress,
+    released: site.releasedAddress,
     internet: INTERNET,
     broadcast: '255.255.255.255',
     unspecified: '0.0.0.0',

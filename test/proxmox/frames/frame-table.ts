@@ -7,7 +7,9 @@ export type Role = (typeof ROLES)[number];
 /** `lan` is a bridge port without a firewall. It also stands for the gateway and for the hosts. */
 export type Port = Role | 'lan';
 
-export type Address = Port | 'gateway' | 'host' | 'internet' | 'broadcast' | 'unspecified';
+/** `service` is a service address of the first cluster, and `released` one that it had before. */
+export type Address =
+  Port | 'gateway' | 'host' | 'service' | 'released' | 'internet' | 'broadcast' | 'unspecified';
 
 export interface Tag {
   readonly type: '802.1Q' | '802.1ad' | 'QinQ';
@@ -187,6 +189,52 @@ const ESTABLISHED: readonly FrameCase[] = [
   ),
 ];
 
+const TO_SERVICE: Details = { dest: 'service' };
+const AS_SERVICE: Details = { source: 'service' };
+const ANNOUNCEMENT = outbound('service', 'arp', 0, AS_SERVICE);
+const CLIENT_QUERY = inbound('lan', 'udp', 5353, TO_SERVICE);
+const TENANT_QUERY = inbound('otherWorker', 'udp', 5353, TO_SERVICE);
+const OTHER_NODE_PORT = outbound('otherWorker', 'tcp', 30080, { to: 'otherWorker', ...AS_SERVICE });
+
+const SERVICE_ADDRESSES: readonly FrameCase[] = [
+  passes("a service address's announcement by its cluster's worker", ANNOUNCEMENT),
+  passes(
+    'any TCP port of a service address from an allowed network',
+    inbound('lan', 'tcp', 8443, TO_SERVICE),
+  ),
+  passes('a service address from another cluster in an allowed network', TENANT_QUERY),
+  passes("a service address's answer to an allowed network", CLIENT_QUERY, replyTo(CLIENT_QUERY)),
+  passes("a service address's answer to another cluster", TENANT_QUERY, replyTo(TENANT_QUERY)),
+  dropped(
+    'a service address from the Internet',
+    inbound('lan', 'tcp', 443, { ...FROM_INTERNET, ...TO_SERVICE }),
+  ),
+  dropped("a service address's announcement by another cluster", { ...ANNOUNCEMENT, from: 'otherWorker' }),
+  dropped("a service address's announcement by another cluster with VLAN tag 0", {
+    ...ANNOUNCEMENT,
+    from: 'otherWorker',
+    tags: [{ type: '802.1Q', id: 0 }],
+  }),
+  dropped("a service address's announcement by its control plane", { ...ANNOUNCEMENT, from: 'controlPlane' }),
+  dropped("another cluster's forged answer from a service address", CLIENT_QUERY, {
+    ...replyTo(CLIENT_QUERY),
+    from: 'otherWorker',
+  }),
+  dropped("a service address sent to another cluster's MAC address", { ...CLIENT_QUERY, to: 'otherWorker' }),
+  dropped("a released address's announcement", outbound('released', 'arp', 0, { source: 'released' })),
+  dropped('a released address from an allowed network', inbound('lan', 'tcp', 443, { dest: 'released' })),
+  dropped("another cluster's NodePort from a service address", OTHER_NODE_PORT),
+  dropped(
+    "another cluster's NodePort from a service address that it has reached",
+    TENANT_QUERY,
+    OTHER_NODE_PORT,
+  ),
+  dropped(
+    'a connection from a service address to the Internet',
+    outbound('internet', 'tcp', 443, AS_SERVICE),
+  ),
+];
+
 const PRIORITY: Tag = { type: '802.1Q', id: 0 };
 const SERVICE_PRIORITY: Tag = { type: '802.1ad', id: 0 };
 
@@ -211,4 +259,11 @@ const TAGGED: readonly FrameCase[] = Object.entries(TAGGINGS).flatMap(([name, ta
   dropped(`the Talos API from the LAN with ${name}`, inbound('lan', 'tcp', 50000, { tags })),
 ]);
 
-export const FRAMES: readonly FrameCase[] = [...INBOUND, ...OUTBOUND, ...FORGED, ...ESTABLISHED, ...TAGGED];
+export const FRAMES: readonly FrameCase[] = [
+  ...INBOUND,
+  ...OUTBOUND,
+  ...FORGED,
+  ...ESTABLISHED,
+  ...SERVICE_ADDRESSES,
+  ...TAGGED,
+];

@@ -40,10 +40,10 @@ export function networkOf(cidr: string): string {
   return `${toAddress(value - (value % 2 ** (32 - Number(bits))))}/${Number(bits)}`;
 }
 
-/** A gateway is in the range's subnet, but not in the range. */
-export function isGatewayOf({ addresses, prefixLength }: AddressRange, gateway: string): boolean {
-  const subnetOf = (address: string): number => toNumber(address) >>> (32 - prefixLength);
+/** Whether an address lies in the range's subnet, but not in the range, as a gateway does. */
+export function isBeside({ addresses, prefixLength }: AddressRange, address: string): boolean {
+  const subnetOf = (one: string): number => toNumber(one) >>> (32 - prefixLength);
   return (
-    isIPv4(gateway) && subnetOf(gateway) === subnetOf(addresses[0] ?? '') && !addresses.includes(gateway)
+    isIPv4(address) && subnetOf(address) === subnetOf(addresses[0] ?? '') && !addresses.includes(address)
   );
 }

@@ -40,3 +40,22 @@ it.each([
   readProxmoxOptions(reader, '');
   expect(reader.problems).toEqual([expect.stringContaining(`${key} must be`)]);
 });
+
+it.each([
+  ['10.0.2.1-10.0.2.2', 0],
+  ['10.0.2.1-10.0.2.2/16', 0],
+  ['10.0.2.1-10.0.2.2/24', 1],
+  ['10.0.1.1-10.0.1.9', 1],
+  ['10.0.0.1-10.0.0.9', 1],
+  ['10.0.0.50-10.0.0.59', 1],
+  ['10.1.0.1-10.1.0.9', 1],
+  ['10.0.255.250-10.0.255.255', 1],
+  ['10.0.2.0/28', 1],
+])('the service addresses %s give %i problems', (value, count) => {
+  const others = { PROXMOX_NAMESERVERS: '10.0.0.53', PROXMOX_SERVICE_CIDRS: '10.0.0.0/8' };
+  const reader = new Reader({ ...VALID, ...others, PROXMOX_SERVICE_ADDRESSES: value });
+  readProxmoxOptions(reader, '');
+  expect(reader.problems).toEqual(
+    Array(count).fill(expect.stringContaining('PROXMOX_SERVICE_ADDRESSES must be')),
+  );
+});

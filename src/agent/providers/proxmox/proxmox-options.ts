@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { isHttpUrl, type Reader } from '../../sdk/agent-settings';
-import { isGatewayOf, MAX_ADDRESSES, networkOf, parseAddressRange, type AddressRange } from './address-range';
+import { isBeside, MAX_ADDRESSES, networkOf, parseAddressRange, type AddressRange } from './address-range';
 
 export interface ProxmoxAccess {
   /** Hosts of one Proxmox cluster. The first one that answers and has quorum is used. */
@@ -31,6 +31,8 @@ export interface ProxmoxOptions extends ProxmoxAccess {
   readonly firstVmId: number;
   readonly gateway: string;
   readonly nameservers: readonly string[];
+  /** The addresses that Quorate may assign to clusters' load balancers. */
+  readonly serviceRange: readonly string[];
   /** Networks that may reach workers' Services. */
   readonly serviceCidrs: readonly string[];
   readonly imageFactory: string;
@@ -89,11 +91,7 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
     firstVmId: Number(
       env.optional('PROXMOX_FIRST_VM_ID', '8000', between(100, 999_000_000), 'from 100 to 999000000'),
     ),
-    ...readAddresses(env),
-    // Proxmox refuses a network with host bits.
-    serviceCidrs: split(
-      env.optional('PROXMOX_SERVICE_CIDRS', '', each(isCidr), 'comma-separated IPv4 CIDRs'),
-    ).map(networkOf),
+    ...readServices(env, readAddresses(env)),
     imageFactory: imageFactory.replace(/\/+$/, ''),
   };
 }
@@ -114,7 +112,37 @@ function readAccess(env: Reader): ProxmoxAccess {
   return { urls: split(urls), token, fingerprints: split(fingerprints.toUpperCase()), caFile };
 }
 
-function readAddresses(env: Reader): Pick<ProxmoxOptions, 'range' | 'gateway' | 'nameservers'> {
+type Network = Pick<ProxmoxOptions, 'range' | 'gateway' | 'nameservers'>;
+
+/** Whether a cluster may have this as a service address, as far as the settings tell. */
+export const mayServe = ({ range, gateway, nameservers }: Network, address: string): boolean =>
+  isBeside(range, address) && address !== gateway && !nameservers.includes(address);
+
+function readServices(
+  env: Reader,
+  network: Network,
+): Network & Pick<ProxmoxOptions, 'serviceRange' | 'serviceCidrs'> {
+  const { prefixLength, addresses } = network.range;
+  const parse = (value: string): readonly string[] =>
+    parseAddressRange(value.endsWith(`/${prefixLength}`) ? value : `${value}/${prefixLength}`)?.addresses ??
+    [];
+  const isFree = (value: string): boolean =>
+    parse(value).length > 0 && parse(value).every((one) => mayServe(network, one));
+  const range = env.optional(
+    'PROXMOX_SERVICE_ADDRESSES',
+    '',
+    (value) => addresses.length === 0 || isFree(value),
+    `FIRST-LAST: up to ${MAX_ADDRESSES} addresses of the machines' subnet, without their range, the gateway and the name servers`,
+  );
+  const cidrs = env.optional('PROXMOX_SERVICE_CIDRS', '', each(isCidr), 'comma-separated IPv4 CIDRs');
+  if (range !== '' && cidrs === '') {
+    env.problems.push('PROXMOX_SERVICE_CIDRS must name the networks that may reach the service addresses');
+  }
+  // Proxmox refuses a network with host bits.
+  return { ...network, serviceRange: parse(range), serviceCidrs: split(cidrs).map(networkOf) };
+}
+
+function readAddresses(env: Reader): Network {
   const range = parseAddressRange(
     env.required(
       'PROXMOX_ADDRESSES',
@@ -124,7 +152,7 @@ function readAddresses(env: Reader): Pick<ProxmoxOptions, 'range' | 'gateway' | 
   );
   const gateway = env.required(
     'PROXMOX_GATEWAY',
-    (value) => range === undefined || isGatewayOf(range, value),
+    (value) => range === undefined || isBeside(range, value),
     "an address in the machines' subnet, outside their range",
   );
   const nameservers = env.optional('PROXMOX_NAMESERVERS', '', each(isIPv4), 'comma-separated IPv4 addresses');

@@ -9,6 +9,7 @@ import {
   type LeasedWork,
   type PowerControl,
   type PowerTarget,
+  type ServiceAddressControl,
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
@@ -26,6 +27,7 @@ import {
 } from './first-boot';
 import { fleetWarnings } from './fleet-warnings';
 import { IsoStorage } from './iso-storage';
+import { ServiceFirewalls } from './isolation/service-firewalls';
 import { SiteIsolation } from './isolation/site-isolation';
 import type { OwnedVm, VmPlace } from './owned-vm';
 import { inBatches, ProxmoxApi } from './proxmox-api';
@@ -62,6 +64,7 @@ export class ProxmoxProvider implements BaseProvider {
       }
     },
   };
+  readonly serviceAddresses: ServiceAddressControl | undefined;
   /** The result of the last inventory. */
   problem: string | undefined;
   private readonly connections: ProxmoxConnections;
@@ -75,6 +78,7 @@ export class ProxmoxProvider implements BaseProvider {
     this.finder = new VmFinder(options);
     this.isos = new IsoStorage(options);
     this.isolation = new SiteIsolation(this.finder, options);
+    this.serviceAddresses = this.controlServiceAddresses();
   }
 
   get isolatesClusters(): boolean {
@@ -172,6 +176,20 @@ export class ProxmoxProvider implements BaseProvider {
         }
       }
     }
+  }
+
+  private controlServiceAddresses(): ServiceAddressControl | undefined {
+    const { serviceRange } = this.options;
+    const [first] = serviceRange;
+    if (first === undefined) {
+      return undefined;
+    }
+    const firewalls = new ServiceFirewalls(this.finder, this.options);
+    return {
+      range: { first, last: serviceRange.at(-1) ?? first },
+      assign: (all, signal) => this.inTurn(() => firewalls.assign(this.apiFor(signal), all)),
+      list: (signal) => firewalls.list(this.apiFor(signal)),
+    };
   }
 
   private async finish(api: ProxmoxApi, vm: OwnedVm): Promise<void> {

@@ -16,12 +16,14 @@ import {
   type PowerTarget,
   type ProvisionedMachine,
   type ResourceCapacity,
+  type ServiceAddressControl,
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
 import { pause, throwIfAborted } from '../../sdk/wait';
 import { ControlApiClient } from './control-api-client';
 import { requireJoin } from '../../sdk/require-join';
+import { UnfilteredAddresses } from './unfiltered-addresses';
 
 const STEPS = 2;
 const POLL_MS = 250;
@@ -39,6 +41,7 @@ export interface SimulatedProviderOptions {
   readonly link?: boolean;
   /** The memory of the site's one host. If it is set, machines that do not fit are refused. */
   readonly memoryGib?: number;
+  readonly serviceRange?: ServiceAddressControl['range'];
   readonly pollMs?: number;
   readonly bootLimitMs?: number;
 }
@@ -52,10 +55,12 @@ export class SimulatedProvider implements InfraProvider {
   readonly installation: InstallationControl = {
     stop: (machine, signal) => this.setPower(machine, 'off', signal),
   };
+  readonly serviceAddresses: ServiceAddressControl | undefined;
   private readonly api: ControlApiClient;
 
   constructor(private readonly options: SimulatedProviderOptions) {
     this.api = new ControlApiClient(options.url, options.token);
+    this.serviceAddresses = options.serviceRange && new UnfilteredAddresses(options.serviceRange);
   }
 
   async provision({ request, signal, progress }: Work): Promise<ProvisionedMachine> {

@@ -5,6 +5,7 @@ import { AUDIT_POLICY_NAMES } from '../../logs/audit-policies';
 import { HOUR_SECONDS } from '../../shared/units';
 import { openFields, type Fields } from '../../yaml/fields';
 import { readAuthorizedNetworks } from './read-authorized-networks';
+import { readServiceAddresses } from './read-service-addresses';
 import { readSeconds } from './read-seconds';
 import type { TemplateContext } from '../template-context';
 import { FEATURE_FIELDS } from '../template-fields';
@@ -42,6 +43,7 @@ export function readFeatures(
     ...(fields && readAuditLog(fields, context)),
     ...(fields && readWorkloadIdentity(fields, talosVersion)),
     ...(fields && readMetricsServer(fields, context)),
+    ...readServiceAddresses(fields, context),
     enableNodeAuditSkip: fields?.flag('enableNodeAuditSkip') ?? false,
   };
   const interval = fields && readBackupInterval(fields);

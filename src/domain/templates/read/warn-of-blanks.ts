@@ -16,6 +16,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   auditLog: 'no audit log is collected',
   workloadIdentity: 'workload identity is off',
   metricsServer: 'Quorate does not run metrics-server',
+  serviceAddresses: 'the cluster has no service addresses, and any that it had are released',
   backupConfiguration: 'the default backup interval applies, which is off for your own control plane',
   'backupConfiguration.interval':
     'the default backup interval applies, which is off for your own control plane',

@@ -40,6 +40,9 @@ const NEW_EPOCH: readonly string[] = [
   `UPDATE machine_links SET seen_at = NULL WHERE request_id IN (SELECT id FROM machine_requests WHERE gate_opened_at IS NOT NULL)`,
   // The lease holder's copy of a provider's state may be newer than the records, so it must load them again.
   `UPDATE provider_states SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = NULL`,
+  // The firewalls know of later service addresses. With the time, a second restore of these records gets another revision.
+  `UPDATE service_ranges SET revision = greatest(revision + ${EPOCH}, (extract(epoch FROM now()) * 1e6)::bigint)`,
+  `UPDATE service_ranges SET unverified_since = revision`,
   `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,
   // Machine configs may have changed since the last record. The reconciler reads them to find out.
   `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
@@ -60,6 +63,9 @@ const NEW_EPOCH: readonly string[] = [
   `DELETE FROM journal_outbox`,
   NEW_TIMELINE,
 ];
+
+/** A service address may have been assigned and released in the lost changes. No firewall would show that. */
+const REST_FREE_ADDRESSES = 'UPDATE service_ranges SET rests_from = now()';
 
 export interface ImportTarget {
   readonly ownerUrl: string;
@@ -99,8 +105,9 @@ export async function importPlatformRecords(
       throw new DomainError('refused', 'RECORDS_CUT', message);
     }
     await migrations.advanceTo();
+    const isWhole = head.journal !== undefined && journal !== undefined && gaps.length === 0;
     await unguarded(client, async () => {
-      for (const statement of NEW_EPOCH) {
+      for (const statement of isWhole ? NEW_EPOCH : [REST_FREE_ADDRESSES, ...NEW_EPOCH]) {
         await client.query(statement, statement.includes('$1') ? [until] : []);
       }
     });

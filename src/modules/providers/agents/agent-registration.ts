@@ -93,20 +93,30 @@ export class AgentRegistration {
     return this.ca.signAgentCertificate(certificateRequestPem, agent.providerId, agent.agentId);
   }
 
-  /** Records a heartbeat, and notifies watches only if the provider was offline. */
+  /**
+   * Records a heartbeat, and notifies watches only if the provider was offline.
+   * @returns the revision of the provider's service addresses, if the agent supports them.
+   */
   heartbeat(
     { agent, supportsPower = false }: AgentCall,
     softwareVersion: string,
     report: Omit<AgentReport, 'supportsPower'>,
-  ): Promise<void> {
+  ): Promise<bigint | undefined> {
     return this.work.run(agent.tenantId, async (tx) => {
-      const before = await this.agents.recordHeartbeat(tx, agent.providerId, agent.agentId, softwareVersion, {
-        ...report,
-        supportsPower,
-      });
-      if (evaluateHeartbeat(before, new Date()) !== 'Healthy') {
+      const { previous, revision } = await this.agents.recordHeartbeat(
+        tx,
+        agent.providerId,
+        agent.agentId,
+        softwareVersion,
+        {
+          ...report,
+          supportsPower,
+        },
+      );
+      if (evaluateHeartbeat(previous, new Date()) !== 'Healthy') {
         await this.outbox.append(tx, { kind: 'Provider', objectId: agent.providerId, change: 'updated' });
       }
+      return report.supportsServiceAddresses ? (revision ?? 0n) : undefined;
     });
   }
 }

@@ -17,11 +17,19 @@ export interface AgentReport {
   readonly supportsPower: boolean;
   readonly isolatesClusters: boolean;
   readonly partlyIsolatesClusters: boolean;
+  readonly supportsServiceAddresses: boolean;
   readonly lacksInventory: boolean;
   readonly problem: string | null;
   readonly providerType: string | null;
   /** Undefined keeps the agent's last one. */
   readonly capacity: CapacityReport | undefined;
+}
+
+interface RecordedHeartbeat {
+  /** The time of the provider's previous heartbeat. */
+  readonly previous: Date | null;
+  /** The revision of its service addresses. */
+  readonly revision: bigint | null;
 }
 
 @Injectable()
@@ -44,25 +52,27 @@ export class ProviderAgentRepository {
     return (await clientOf(tx).providerAgent.count({ where: { providerId, name, revokedAt: null } })) > 0;
   }
 
-  /** Returns the time of the provider's previous heartbeat. */
   async recordHeartbeat(
     tx: TenantTx,
     providerId: string,
     agentId: string,
     softwareVersion: string,
     report: AgentReport,
-  ): Promise<Date | null> {
+  ): Promise<RecordedHeartbeat> {
     const { supportsPower, isolatesClusters, partlyIsolatesClusters, lacksInventory, problem, providerType } =
       report;
     const capacity = report.capacity === undefined ? null : JSON.stringify(report.capacity);
+    const revision = report.supportsServiceAddresses
+      ? Prisma.sql`(SELECT revision FROM service_ranges WHERE provider_id = p.id)`
+      : Prisma.sql`NULL::bigint`;
     const now = new Date();
     const recently = new Date(now.getTime() - POWER_SUPPORT_TTL_MS);
     // This returns the previous heartbeat, because subqueries see the rows as they were before the statement.
-    const [row] = await clientOf(tx).$queryRaw<{ previous: Date | null }[]>`
+    const [row] = await clientOf(tx).$queryRaw<RecordedHeartbeat[]>`
       WITH agent AS (
         UPDATE provider_agents SET last_heartbeat_at = ${now}, software_version = ${softwareVersion},
           supports_power = ${supportsPower}, isolates_clusters = ${isolatesClusters},
-          partly_isolates_clusters = ${partlyIsolatesClusters},
+          partly_isolates_clusters = ${partlyIsolatesClusters}, supports_service_addresses = ${report.supportsServiceAddresses},
           lacks_inventory = ${lacksInventory}, problem = ${problem}, provider_type = ${providerType},
           capacity = coalesce(${capacity}::jsonb, capacity)
         WHERE id = ${agentId}::uuid RETURNING id, supports_power)
@@ -71,7 +81,7 @@ export class ProviderAgentRepository {
         WHERE other.provider_id = p.id AND other.id <> agent.id AND other.supports_power AND other.revoked_at IS NULL
           AND greatest(other.last_heartbeat_at, other.registered_at) >= ${recently})
       FROM agent WHERE p.id = ${providerId}::uuid
-      RETURNING (SELECT last_heartbeat_at FROM providers WHERE id = p.id) AS previous`;
-    return row?.previous ?? null;
+      RETURNING (SELECT last_heartbeat_at FROM providers WHERE id = p.id) AS previous, ${revision} AS revision`;
+    return row ?? { previous: null, revision: null };
   }
 }

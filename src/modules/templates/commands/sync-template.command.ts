@@ -162,7 +162,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     await this.requestChanges(tx, plan, terms);
     const kinds = existing === undefined ? (['create'] as const) : kindsOf(plan, existing);
     const operation = await this.operations.startInOrder(tx, cluster, kinds, invocation.actor);
-    await this.planner.admit(tx, compiled, plan);
+    await this.planner.admit(tx, compiled, plan, cluster.id);
     await this.audit.allowed(tx, invocation, `cluster.${kinds[0]}`, `cluster/${cluster.name}`, {
       generation: cluster.generation,
       changed: plan.changes.map((change) => change.path),

@@ -28,6 +28,11 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The machine class is unavailable',
     help: 'Use another class, or contact the platform operator.',
   },
+  SERVICE_ADDRESSES_UNAVAILABLE: {
+    status: 409,
+    title: 'No service address is available',
+    help: 'Ask for fewer, try again later, or contact the platform operator. A released address rests before it is free again.',
+  },
   PROVIDER_HOSTS_CONTROL_PLANES: {
     status: 409,
     title: 'The provider hosts managed control planes',

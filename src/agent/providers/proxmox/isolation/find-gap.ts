@@ -4,11 +4,8 @@ import { inBatches, type ProxmoxApi } from '../proxmox-api';
 import { readBridges, readRelease } from '../read-host';
 import { propertyOf } from '../vm-config';
 import type { ReadVm } from '../vm-finder';
-import { HOST_MARKER, markerOf, readMarkers } from './guard';
+import { HOST_MARKER, MARKER_POLLS, markerOf, readMarkers } from './guard';
 import { describeUntested, type Attachment, type FirewallKind } from './tested-networks';
-
-/** The guard looks for new and migrated machines every two seconds. */
-const MARKER_POLLS = 10;
 
 export interface Gap {
   readonly reason: string;

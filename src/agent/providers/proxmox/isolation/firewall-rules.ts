@@ -1,10 +1,12 @@
-/** The firewall of one machine. Machines have one IPv4 address, and IPv6 is blocked in both directions. */
+/** The firewall of one machine. Machines have one IPv4 address of their own, and IPv6 is blocked in both directions. */
 import type { ProxmoxOptions } from '../proxmox-options';
 
 /** Proxmox drops IP and ARP packets from the VM whose source is not in the set with this name. */
 export const OWN_SET = 'ipfilter-net0';
 export const CLUSTER_SET = 'quorate-cluster';
 export const HOSTS_SET = 'quorate-hosts';
+/** The service addresses of a worker's cluster. The guard reads this set too. */
+export const SERVICE_SET = 'quorate-services';
 
 const KUBESPAN_PORT = '51820';
 const API_PORT = '8006';
@@ -39,14 +41,18 @@ export interface FirewallRule {
 /** The first matching rule applies. Replies to accepted packets always pass. */
 export function firewallRules(
   address: string,
-  isControlPlane: boolean,
+  { isControlPlane, hasServiceSet }: { readonly isControlPlane: boolean; readonly hasServiceSet: boolean },
   { range: { addresses }, serviceCidrs }: Pick<ProxmoxOptions, 'range' | 'serviceCidrs'>,
 ): FirewallRule[] {
   const hosts = `+guest/${HOSTS_SET}`;
-  const services = (isControlPlane ? [] : serviceCidrs).flatMap((source) =>
+  const clients = isControlPlane ? [] : serviceCidrs;
+  const served = hasServiceSet ? [`+guest/${SERVICE_SET}`] : [];
+  const services = clients.flatMap((source) =>
     ['tcp', 'udp'].map((proto) => ({ type: 'in', action: 'ACCEPT', source, proto, dport: SERVICE_PORTS })),
   );
   return [
+    // A service address only answers. No filter, here or elsewhere, needs to know that it is a machine's.
+    ...served.map((source) => ({ type: 'out', action: 'DROP', source })),
     { type: 'out', action: 'DROP', dest: '::/0' },
     { type: 'out', action: 'DROP', proto: 'udp', dport: '67:68' },
     // To any address, because a host can have addresses that its API does not list.
@@ -55,6 +61,7 @@ export function firewallRules(
     { type: 'out', action: 'DROP', dest: hosts, proto: 'udp', dport: HOST_UDP_PORTS },
     { type: 'in', action: 'ACCEPT', source: `+guest/${CLUSTER_SET}` },
     { type: 'in', action: 'ACCEPT', dest: address, proto: 'udp', dport: KUBESPAN_PORT },
+    ...served.flatMap((dest) => clients.map((source) => ({ type: 'in', action: 'ACCEPT', source, dest }))),
     // A network that may reach Services often contains the machines of other clusters.
     { type: 'in', action: 'DROP', source: [...new Set([addresses[0], addresses.at(-1)])].join('-') },
     ...services,

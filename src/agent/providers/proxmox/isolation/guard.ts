@@ -7,15 +7,23 @@ import type { ProxmoxApi } from '../proxmox-api';
 import { addressOf, type VmConfig } from '../vm-config';
 
 export const HOST_MARKER = 'tap1i1';
+/** The guard looks for changes every two seconds. */
+export const MARKER_POLLS = 10;
 
 export const guardInstallCommand = (host: string): string =>
   `ssh root@${host} 'cat >/usr/local/sbin/quorate-guard && perl /usr/local/sbin/quorate-guard install' <deploy/proxmox/quorate-guard.pl`;
 
 export function markerOf({ vmid, config }: { readonly vmid: number; readonly config: VmConfig }): string {
   const mac = /=((?:[0-9a-f]{2}:){5}[0-9a-f]{2})(?:,|$)/i.exec(config.net0 ?? '')?.[1] ?? '';
-  const rule = `${vmid} ${mac.toLowerCase()} ${addressOf(config) ?? ''}`;
-  return `tap2i${createHash('sha256').update(rule).digest().readUInt32BE()}`;
+  return markerFor(`${vmid} ${mac.toLowerCase()} ${addressOf(config) ?? ''}`);
 }
+
+/** A worker whose firewall has the set of service addresses gets a second marker, also if the set is empty. */
+export const serviceMarkerOf = (vmid: number, addresses: readonly string[]): string =>
+  markerFor(`${vmid} services ${[...addresses].sort().join(' ')}`);
+
+const markerFor = (rule: string): string =>
+  `tap2i${createHash('sha256').update(rule).digest().readUInt32BE()}`;
 
 export async function readMarkers(api: ProxmoxApi, host: string): Promise<Set<string>> {
   const devices = await api.get<{ vmid: string | number; dev: string }[]>(`/nodes/${host}/netstat`);

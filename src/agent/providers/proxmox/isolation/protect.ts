@@ -2,18 +2,18 @@
 import { isIPv4 } from 'node:net';
 import { ProviderError } from '../../../sdk/infra-provider';
 import type { Host } from '../cluster-view';
-import { CLUSTER_SET, firewallRules, HOSTS_SET, OWN_SET } from './firewall-rules';
+import { CLUSTER_SET, firewallRules, HOSTS_SET, OWN_SET, SERVICE_SET } from './firewall-rules';
 import { OwnedVm, pathOf } from '../owned-vm';
 import { inBatches, ProxmoxError, type ProxmoxApi } from '../proxmox-api';
 import { hostOf } from '../proxmox-connection';
-import type { ProxmoxOptions } from '../proxmox-options';
+import { mayServe, type ProxmoxOptions } from '../proxmox-options';
 import { readAddresses } from '../read-host';
-import { syncFirewall, type SetEntry, type WantedSet } from './sync-firewall';
+import { readSetNames, syncFirewall, type SetEntry, type WantedSet } from './sync-firewall';
 import { addressOf, propertyOf } from '../vm-config';
-import type { Machine, Survey } from '../vm-finder';
+import type { Machine, Survey, VmFinder } from '../vm-finder';
 
 /** The gateway is included because it is often a host, under an address that the API does not list. */
-export async function readHostsSet(
+async function readHostsSet(
   api: ProxmoxApi,
   hosts: readonly Host[],
   { gateway, urls }: ProxmoxOptions,
@@ -35,17 +35,37 @@ export interface Fleet {
   readonly hostsSet: WantedSet;
 }
 
+export async function readFleet(
+  api: ProxmoxApi,
+  finder: VmFinder,
+  survey: Survey,
+  options: ProxmoxOptions,
+): Promise<Fleet> {
+  const hostsSet = await readHostsSet(api, survey.hosts, options);
+  return { survey, machines: finder.liveMachinesOf(survey), hostsSet };
+}
+
+/** The set's entries, without its exceptions. */
+export async function readSet(vm: OwnedVm, name: string): Promise<string[]> {
+  const entries = await vm.get<SetEntry[]>(`/firewall/ipset/${name}`);
+  return entries.flatMap(({ cidr, nomatch }) => (nomatch === 1 ? [] : cidr));
+}
+
 /** A new VM's firewall is switched on once its sets and rules are written. */
 export async function isFirewallOn(api: ProxmoxApi, machine: Machine): Promise<boolean> {
   return (await api.get<{ enable?: number }>(`${pathOf(machine)}/firewall/options`)).enable === 1;
 }
 
-/** @throws unless the machine's firewall is as wanted afterwards. */
+/**
+ * @param assigned the machine's service addresses. Without it, the machine keeps those that it has.
+ * @throws unless the machine's firewall is as wanted afterwards.
+ */
 export async function protect(
   api: ProxmoxApi,
   machine: Machine,
   { survey, machines, hostsSet }: Fleet,
   options: ProxmoxOptions,
+  assigned?: readonly string[],
 ): Promise<void> {
   const { config, identity, vmid } = machine;
   const address = addressOf(config);
@@ -63,14 +83,39 @@ export async function protect(
     .filter((other) => other.identity.clusterId === identity.clusterId)
     .flatMap((other) => addressOf(other.config) ?? [])
     .filter((one) => isIPv4(one));
+  const vm = new OwnedVm(api, machine, identity);
+  const existing = await readSetNames(vm);
+  const { serviceSet, served } = await planServiceSet(vm, existing, options, assigned);
   const sets = [
-    { name: OWN_SET, addresses: [address], isPartial: false },
+    { name: OWN_SET, addresses: [address], isPartial: false, afterRules: served },
     // A member on an offline host may still be running.
     { name: CLUSTER_SET, addresses: members, isPartial: survey.unread.length > 0 },
     hostsSet,
+    ...serviceSet,
   ];
-  const rules = firewallRules(address, identity.isControlPlane, options);
-  await syncFirewall(new OwnedVm(api, machine, identity), sets, rules);
+  const rules = firewallRules(address, { ...identity, hasServiceSet: serviceSet.length > 0 }, options);
+  await syncFirewall(vm, existing, sets, rules);
+}
+
+/**
+ * With a range, every worker has the set and its rules, so an assignment changes only entries. Only an assignment writes
+ * them: an agent that repeated what it had read could undo another's release.
+ */
+async function planServiceSet(
+  vm: OwnedVm,
+  existing: readonly string[],
+  options: ProxmoxOptions,
+  assigned: readonly string[] | undefined,
+): Promise<{ serviceSet: WantedSet[]; served: readonly string[] }> {
+  const exists = existing.includes(SERVICE_SET);
+  if (!exists && (vm.identity.isControlPlane || options.serviceRange.length === 0)) {
+    return { serviceSet: [], served: [] };
+  }
+  const served = assigned ?? (exists ? await readSet(vm, SERVICE_SET) : []);
+  return {
+    serviceSet: [{ name: SERVICE_SET, addresses: assigned ?? [], isPartial: assigned === undefined }],
+    served: served.filter((one) => mayServe(options, one)),
+  };
 }
 
 /**

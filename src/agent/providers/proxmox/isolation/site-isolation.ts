@@ -1,12 +1,13 @@
 /** Keeps a site's clusters isolated from each other, and knows whether they are. */
 import { ProviderError } from '../../../sdk/infra-provider';
 import { messageOf } from '../../../sdk/provider-connection';
+import { mayHaveBooted } from '../first-boot';
 import type { OwnedVm } from '../owned-vm';
 import { inBatches, type ProxmoxApi } from '../proxmox-api';
 import type { SiteOptions } from '../proxmox-options';
 import type { Machine, Survey, VmFinder } from '../vm-finder';
 import { findGaps, type Gap } from './find-gap';
-import { isFirewallOn, protect, readHostsSet, type Fleet } from './protect';
+import { isFirewallOn, protect, readFleet, type Fleet } from './protect';
 
 /** From the weakest to the strongest. `partial` means that Proxmox's firewall is in force, but crafted frames may pass. */
 const LEVELS = ['none', 'partial', 'full'] as const;
@@ -44,7 +45,8 @@ export class SiteIsolation {
         retryAfterSeconds: 60,
       });
     }
-    await protect(api, own, fleet, this.options);
+    // A new VM may have inherited the firewall of an earlier one with its ID, including another cluster's addresses.
+    await protect(api, own, fleet, this.options, mayHaveBooted(own.config) ? undefined : []);
     // A firewall that is still off is being written by another agent. The next audit repeats and reports what fails here.
     const others = await inBatches(
       cluster.filter((one) => one !== own),
@@ -101,8 +103,7 @@ export class SiteIsolation {
     return gaps.filter((gap) => gap.vmid === undefined || stayed.some(({ vmid }) => vmid === gap.vmid));
   }
 
-  private async fleetOf(api: ProxmoxApi, survey: Survey): Promise<Fleet> {
-    const hostsSet = await readHostsSet(api, survey.hosts, this.options);
-    return { survey, machines: this.finder.liveMachinesOf(survey), hostsSet };
+  private fleetOf(api: ProxmoxApi, survey: Survey): Promise<Fleet> {
+    return readFleet(api, this.finder, survey, this.options);
   }
 }

@@ -19,6 +19,8 @@ export interface WantedSet {
   readonly addresses: readonly string[];
   /** The list may be incomplete, so no entry is removed. */
   readonly isPartial: boolean;
+  /** Further addresses, which are added only once the rules are in force. */
+  readonly afterRules?: readonly string[];
 }
 
 export interface SetEntry {
@@ -26,15 +28,20 @@ export interface SetEntry {
   readonly nomatch?: number;
 }
 
+export async function readSetNames(vm: Pick<OwnedVm, 'get'>): Promise<string[]> {
+  return (await vm.get<{ name: string }[]>('/firewall/ipset')).map(({ name }) => name);
+}
+
+/** @param existing the names of the sets that the VM has. */
 export async function syncFirewall(
   vm: OwnedVm,
+  existing: readonly string[],
   sets: readonly WantedSet[],
   rules: readonly FirewallRule[],
 ): Promise<void> {
   // Proxmox refuses a rule that names a missing set.
-  const existing = await vm.get<{ name: string }[]>('/firewall/ipset');
   for (const set of sets) {
-    if (existing.every(({ name }) => name !== set.name)) {
+    if (!existing.includes(set.name)) {
       await vm.changeFirewall('POST', '/ipset', { name: set.name });
     }
     await syncSet(vm, set);
@@ -52,10 +59,18 @@ export async function syncFirewall(
   ) {
     await vm.changeFirewall('DELETE', `/rules/${stored.length - 1}`, { digest: stored[0]?.digest });
   }
+  for (const { afterRules = [], ...set } of sets) {
+    if (afterRules.length > 0) {
+      await syncSet(vm, { ...set, addresses: [...set.addresses, ...afterRules] });
+    }
+  }
 }
 
 /** Additions come first and exceptions (`nomatch`) go last, so that no address leaves or enters the set in between. */
-async function syncSet(vm: OwnedVm, { name, addresses, isPartial }: WantedSet): Promise<void> {
+async function syncSet(
+  vm: OwnedVm,
+  { name, addresses, isPartial, afterRules = [] }: WantedSet,
+): Promise<void> {
   const entries = await vm.get<SetEntry[]>(`/firewall/ipset/${name}`);
   const add = (cidr: string): Promise<void> => vm.changeFirewall('POST', `/ipset/${name}`, { cidr });
   const remove = (cidr: string): Promise<void> =>
@@ -66,7 +81,7 @@ async function syncSet(vm: OwnedVm, { name, addresses, isPartial }: WantedSet): 
     }
   }
   for (const { cidr, nomatch } of entries) {
-    if (nomatch !== 1 && !isPartial && !addresses.includes(cidr)) {
+    if (nomatch !== 1 && !isPartial && ![...addresses, ...afterRules].includes(cidr)) {
       await remove(cidr);
     }
   }

@@ -1,0 +1,149 @@
+/** Writes and reads the service addresses in the workers' firewalls, which are their only record on Proxmox. */
+import { ProviderError, type ServiceAddress } from '../../../sdk/infra-provider';
+import { messageOf } from '../../../sdk/provider-connection';
+import { mayHaveBooted } from '../first-boot';
+import { OwnedVm } from '../owned-vm';
+import { inBatches, type ProxmoxApi } from '../proxmox-api';
+import { mayServe, type SiteOptions } from '../proxmox-options';
+import { addressOf } from '../vm-config';
+import type { Machine, VmFinder } from '../vm-finder';
+import { OWN_SET, SERVICE_SET } from './firewall-rules';
+import { HOST_MARKER, MARKER_POLLS, readMarkers, serviceMarkerOf } from './guard';
+import { protect, readFleet, readSet, type Fleet } from './protect';
+import { readSetNames } from './sync-firewall';
+
+interface Worker {
+  readonly machine: Machine;
+  readonly hasSet: boolean;
+  /** The entries of its set of service addresses. */
+  readonly served: readonly string[];
+  /** The entries of its source filter, without its own address. */
+  readonly sources: readonly string[];
+}
+
+const heldBy = ({ served, sources }: Worker): string[] => [...new Set([...served, ...sources])];
+
+export class ServiceFirewalls {
+  constructor(
+    private readonly finder: VmFinder,
+    private readonly options: SiteOptions,
+  ) {}
+
+  /** Workers on offline hosts are left as they are, so that their replacements still get the addresses. */
+  async assign(api: ProxmoxApi, all: readonly ServiceAddress[]): Promise<void> {
+    const fleet = await readFleet(api, this.finder, await this.finder.survey(api), this.options);
+    const unusable = all.filter(({ address }) => !this.isUsable(fleet, address));
+    const wantedBy = ({ machine }: Worker): string[] =>
+      all.flatMap((one) =>
+        one.clusterId === machine.identity.clusterId && !unusable.includes(one) ? one.address : [],
+      );
+    const failures = unusable.map(
+      ({ address }) => `${address} is assigned to a cluster, but is no free address of the machines' subnet`,
+    );
+    const write = (worker: Worker, addresses: readonly string[]): Promise<boolean> =>
+      protect(api, worker.machine, fleet, this.options, addresses).then(
+        () => true,
+        (error: unknown) => {
+          failures.push(messageOf(error));
+          return false;
+        },
+      );
+    const workers = await this.readWorkers(api, fleet);
+    // Removals come first, so that no two clusters ever have one address.
+    const stuck = await inBatches(workers, async (worker) => {
+      const surplus = heldBy(worker).filter((one) => !wantedBy(worker).includes(one));
+      const kept = heldBy(worker).filter((one) => wantedBy(worker).includes(one));
+      return surplus.length === 0 || (await write(worker, kept)) ? [] : surplus;
+    });
+    await inBatches(workers, async (worker) => {
+      const wanted = wantedBy(worker).filter(
+        (one) => heldBy(worker).includes(one) || !stuck.flat().includes(one),
+      );
+      const isWhole = wanted.every((one) => worker.served.includes(one) && worker.sources.includes(one));
+      return isWhole || write(worker, wanted);
+    });
+    if (failures[0] !== undefined) {
+      throw new ProviderError('DEPENDENCY', failures[0]);
+    }
+    const guarded = workers.filter((worker) => worker.hasSet || wantedBy(worker).length > 0);
+    await inBatches([...new Set(guarded.map(({ machine }) => machine.host))], (host) =>
+      awaitGuard(
+        api,
+        host,
+        guarded.filter(({ machine }) => machine.host === host),
+        wantedBy,
+      ),
+    );
+  }
+
+  /** @throws if a worker cannot be read, or the range has an address that is in use. */
+  async list(api: ProxmoxApi): Promise<ServiceAddress[]> {
+    const fleet = await readFleet(api, this.finder, await this.finder.settledSurvey(api), this.options);
+    const unread = fleet.survey.unread.find(({ cause }) => cause !== 'creating');
+    if (unread !== undefined) {
+      throw new ProviderError('DEPENDENCY', `no release is confirmed while ${unread.reason}`);
+    }
+    const used = this.options.serviceRange.find((one) => !this.isUsable(fleet, one));
+    if (used !== undefined) {
+      throw new ProviderError(
+        'INVALID_CONFIG',
+        `PROXMOX_SERVICE_ADDRESSES contains ${used}, which a host or a VM has`,
+      );
+    }
+    return (await this.readWorkers(api, fleet)).flatMap((worker) =>
+      heldBy(worker)
+        .filter((address) => this.isUsable(fleet, address))
+        .map((address) => ({ address, clusterId: worker.machine.identity.clusterId })),
+    );
+  }
+
+  /** An address from an earlier range is usable too, so that a changed setting takes none from a cluster. */
+  private isUsable({ hostsSet, survey }: Fleet, address: string): boolean {
+    return (
+      mayServe(this.options, address) &&
+      !hostsSet.addresses.includes(address) &&
+      survey.vms.every(({ config }) => addressOf(config) !== address)
+    );
+  }
+
+  /** The firewall of a VM that cannot have booted is still being written by its request. */
+  private readWorkers(api: ProxmoxApi, { machines }: Fleet): Promise<Worker[]> {
+    const workers = machines.filter(
+      ({ identity, config }) => !identity.isControlPlane && mayHaveBooted(config),
+    );
+    return inBatches(workers, async (machine) => {
+      const vm = new OwnedVm(api, machine, machine.identity);
+      const names = await readSetNames(vm);
+      const read = async (name: string): Promise<string[]> => (names.includes(name) ? readSet(vm, name) : []);
+      return {
+        machine,
+        hasSet: names.includes(SERVICE_SET),
+        served: await read(SERVICE_SET),
+        sources: (await read(OWN_SET)).filter((one) => one !== addressOf(machine.config)),
+      };
+    });
+  }
+}
+
+/** Only the guard stops a released address on an established flow. The audit reports a host on which it does not run. */
+async function awaitGuard(
+  api: ProxmoxApi,
+  host: string,
+  workers: readonly Worker[],
+  wantedBy: (worker: Worker) => string[],
+): Promise<void> {
+  for (let poll = 1; ; poll += 1) {
+    const markers = await readMarkers(api, host);
+    const late = workers.find(
+      (worker) => !markers.has(serviceMarkerOf(worker.machine.vmid, wantedBy(worker))),
+    );
+    if (late === undefined || !markers.has(HOST_MARKER)) {
+      return;
+    }
+    if (poll === MARKER_POLLS) {
+      const message = `the guard on ${host} has other addresses for VM ${late.machine.vmid}; install it again, or see \`journalctl -u quorate-guard\` there`;
+      throw new ProviderError('DEPENDENCY', message);
+    }
+    await api.pause();
+  }
+}
