@@ -78,6 +78,23 @@ describe("the guide's example", () => {
     expect(await shop.expectNoChanges()).not.toContain('Changes to cluster');
   });
 
+  test('the apply that asks for a service address also reads it and its MetalLB objects', async () => {
+    shop.edit('cluster.yaml', 'kind: Cluster\n', 'kind: Cluster\nfeatures: { serviceAddresses: 1 }\n');
+    shop.write(
+      'addresses.tf',
+      `data "quorate_service_addresses" "shop" { cluster = quorate_cluster.shop.name }
+       output "addresses" { value = data.quorate_service_addresses.shop }`,
+    );
+    expect(await shop.succeed(APPLY)).toMatch(
+      /Assigns 1 service address.*"192\.0\.2\.200".*- 192\.0\.2\.200\/32/,
+    );
+    shop.remove('addresses.tf');
+    shop.edit('cluster.yaml', 'features: { serviceAddresses: 1 }\n', '');
+    expect(await shop.succeed(APPLY)).toMatch(
+      /Destructive changes to cluster shop .*192\.0\.2\.200 released/,
+    );
+  });
+
   test('a scale-down and a reboot are warnings in the plan, and the apply waits for them', async () => {
     shop.edit('cluster.yaml', 'size: 2', 'size: 1');
     shop.edit('sysctls.yaml', 'machine: {', 'machine: { env: { GREETING: hello },');

@@ -3,6 +3,8 @@ resource "quorate_tenant" "acme" {
   display_name = "Acme Inc."
   max_clusters = 3
   class_quotas = { small = 0 }
+
+  max_service_addresses = 4
 }
 
 resource "quorate_size" "dense" {

@@ -206,7 +206,7 @@ describe("an operator's resources", () => {
     await platform.succeed(APPLY);
     expect(await stored()).toMatchObject([
       { displayName: 'Acme Inc.' },
-      { clusters: { limit: 3 }, classes: [{ name: 'small', limit: 0 }] },
+      { clusters: { limit: 3 }, serviceAddresses: { limit: 4 }, classes: [{ name: 'small', limit: 0 }] },
       { machines: 3, cpus: 4, memoryBytes: 2 ** 34, diskBytes: 2 ** 36, etcdQuotaBytes: 2 ** 32 },
     ]);
   });

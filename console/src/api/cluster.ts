@@ -33,6 +33,16 @@ export const settingsQuery = ({ tenant, cluster }: ClusterRef) =>
       unwrap(api.GET(`${PATH}/settings`, { params: { path: { tenant, cluster } }, signal })),
   });
 
+/** No watch event says that an address has become active, so it polls until then. */
+export const serviceAddressesQuery = ({ tenant, cluster }: ClusterRef) =>
+  queryOptions({
+    queryKey: [tenant, 'OfCluster', cluster, 'service-addresses'],
+    queryFn: ({ signal }) =>
+      unwrap(api.GET(`${PATH}/service-addresses`, { params: { path: { tenant, cluster } }, signal })),
+    refetchInterval: ({ state: { data } }) =>
+      data?.items.some(({ state }) => state === 'Pending') ? 3_000 : false,
+  });
+
 /** Returns the first 500 machines. */
 export const machinesQuery = ({ tenant, cluster }: ClusterRef) =>
   queryOptions({

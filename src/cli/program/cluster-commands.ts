@@ -5,6 +5,7 @@ import { declareTimelineCommand } from './operation-commands';
 import { declareMonitoringCommands } from './monitoring-commands';
 import { declareCredentialCommands } from './credential-commands';
 import { declareExportCommand } from './export-commands';
+import { declareAddressCommands } from './address-commands';
 import { declareScaleCommands } from './scale-commands';
 import { declareMachineControlCommands } from './machine-control-commands';
 import { declareSettingCommands } from './setting-commands';
@@ -20,7 +21,7 @@ export function declareClusterCommands(program: Command): void {
     'cluster',
     'Create, list, explain, scale, upgrade, delete; get a kubeconfig',
   );
-  cluster.commandsGroup('Inspect:');
+  cluster.commandsGroup('Inspect and access:');
   leaf(cluster, {
     usage: 'list',
     about: 'List the clusters',
@@ -54,11 +55,11 @@ export function declareClusterCommands(program: Command): void {
   });
   declareTimelineCommand(cluster);
   declareMonitoringCommands(cluster);
-  cluster.commandsGroup('Access:');
   declareCredentialCommands(cluster);
   declareExportCommand(cluster);
   cluster.commandsGroup('Create and modify:');
   declareScaleCommands(cluster);
+  declareAddressCommands(cluster);
   declareMachineControlCommands(cluster);
   declareSettingCommands(cluster);
   declareClusterControlCommands(cluster);

@@ -70,7 +70,11 @@ export function declareUsageCommand(parent: Command, scope: 'tenant' | 'fleet'):
       option('--from <date>', 'start of the period, in UTC (default: start of the month)'),
       option('--to <date>', 'end of the period, exclusive (default: now)'),
       option('--workers', 'machine hours of offered classes instead of control-plane hours'),
-      option('--totals', "each tenant's hours of each size and offered class").conflicts('workers'),
+      option('--service-addresses', 'hours of service addresses instead').conflicts(['workers', 'totals']),
+      option(
+        '--totals',
+        "each tenant's hours of each size and offered class, and of service addresses",
+      ).conflicts('workers'),
       option('--csv', 'print CSV').conflicts('output'),
     ],
     asOperator: () => scope === 'fleet',

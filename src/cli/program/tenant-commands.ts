@@ -10,6 +10,7 @@ const LIMITS = (): Option[] => [
   option('--clusters <number>', 'maximum number of clusters'),
   option('--machines <number>', 'maximum number of machines in templates, excluding managed control planes'),
   option('--tokens <number>', 'maximum number of valid tokens'),
+  option('--service-addresses <number>', 'maximum number of service addresses'),
   option('--size <limits>', 'maximum control planes of each size, such as xs=2,s=unlimited,m=default'),
   option(
     '--other-sizes <limit>',

@@ -189,3 +189,21 @@ describe('cluster settings in the console', () => {
     }
   });
 });
+
+test('a service address from the settings becomes active, and the overview has its MetalLB objects', async () => {
+  await order('served', '---\nkind: Workers\nmachineClass: { name: small, size: 1 }\n');
+  const page = await enter();
+  await page.goto(`${installation.quickstart.url}/t/demo/clusters/served/settings`);
+  await page.getByRole('button', { name: 'Edit service addresses' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Number of service addresses').fill('1');
+  await dialog.getByText('Assigns 1 service address').waitFor();
+  await dialog.getByRole('button', { name: 'Apply' }).click();
+  await dialog.waitFor({ state: 'detached' });
+  await goTo(page, 'Overview');
+  await page.getByRole('row', { name: /192\.0\.2\.200.*Active/ }).waitFor(LONG);
+  await page.getByText('These addresses are simulated').waitFor();
+  await page.getByText('MetalLB objects').click();
+  await page.getByText('- 192.0.2.200/32').waitFor();
+  expect([...(await barriers(page)), ...(await cutOff(page)), ...(await collisions(page))]).toEqual([]);
+});

@@ -11,6 +11,7 @@ import { Age } from '../../ui/time';
 import { WayOut } from '../backups/way-out';
 import { labelsText } from '../machines/labels';
 import { OperationSteps } from '../operations/operation-steps';
+import { ServiceAddresses } from '../service-addresses/service-addresses';
 import { useCluster } from './cluster-context';
 import { Diagnostics } from './diagnostics';
 import { QuorumRing } from './machines/quorum-ring';
@@ -30,6 +31,7 @@ export function OverviewPage() {
         <VerdictBanner verdict={found.verdict} reader="tenant" action={needsBackup(found) && <WayOut />} />
         {shown !== undefined && <Running operation={shown} />}
         <Workers />
+        <ServiceAddresses />
         <Diagnostics isChanging={last?.finishedAt === null && ['create', 'update'].includes(last.kind)} />
       </div>
       <div className={classes.column}>

@@ -13,6 +13,7 @@ import { Section } from '../../ui/page';
 import { LastBackup } from '../backups/last-backup';
 import { labelsText } from '../machines/labels';
 import { windowText } from '../maintenance/window-text';
+import { useServiceAddresses } from '../service-addresses/use-service-addresses';
 import { EditSetting } from '../templates/settings/edit-setting';
 import {
   type SettingProps,
@@ -22,6 +23,7 @@ import {
   LabelsField,
   NetworksField,
   POLICIES,
+  ServiceAddressesField,
 } from '../templates/settings/setting-fields';
 import { WindowFields } from '../templates/settings/window-fields';
 import { useCluster, type ClusterContext } from './cluster-context';
@@ -121,8 +123,24 @@ function Configuration() {
         ),
         NetworksField,
       )}
+      <AddressesRow />
       {row('Labels', labelsText(labels) || 'None', LabelsField)}
     </Section>
+  );
+}
+
+function AddressesRow() {
+  const { managed } = useCluster().found;
+  const addresses = useServiceAddresses()?.items.map(({ address }) => address);
+  const current = addresses === undefined ? '' : `${addresses.join(', ') || 'None'}. `;
+  return (
+    <Row title="Service addresses" text={`${current}Stable addresses for load balancers such as MetalLB.`}>
+      <EditSetting
+        title="Service addresses"
+        fields={ServiceAddressesField}
+        refused={managed ? undefined : 'Only a cluster with a managed control plane has service addresses'}
+      />
+    </Row>
   );
 }
 

@@ -54,6 +54,15 @@ export function ProviderPage() {
   );
 }
 
+const rangeText = ({
+  first,
+  last,
+  assigned,
+  resting,
+  free,
+}: NonNullable<Provider['serviceAddresses']>): string =>
+  `${first}–${last}: ${assigned} assigned, ${resting} resting, ${free} free`;
+
 const Overview = ({ provider }: { provider: Provider }) => (
   <Section title="Overview">
     <Facts
@@ -66,6 +75,7 @@ const Overview = ({ provider }: { provider: Provider }) => (
         'Agent health': <ProviderHealth health={provider.health} />,
         Type: provider.type ?? 'Not reported',
         Abilities: provider.abilities.join(', ') || 'None reported',
+        'Service addresses': provider.serviceAddresses && rangeText(provider.serviceAddresses),
         'Open requests': provider.openRequests,
         'Last error': provider.lastError && `${provider.lastError.source}: ${provider.lastError.message}`,
       }}

@@ -22,7 +22,7 @@ export function NewTenantQuota() {
   if (data === undefined) {
     return error === null ? <Loading rows={2} /> : <ProblemNotice error={error} retry={refetch} />;
   }
-  const { clusters, machines, tokens, sizes, classes: offered } = data;
+  const { clusters, machines, tokens, serviceAddresses, sizes, classes: offered } = data;
   return (
     <section aria-label="Its quota">
       <Facts
@@ -30,6 +30,7 @@ export function NewTenantQuota() {
           Quota: `${clusters} clusters, ${machines} machines, ${tokens} tokens`,
           'Control planes': listLimits(sizes),
           'Offered workers': listLimits(offered) || null,
+          'Service addresses': String(serviceAddresses),
         }}
       />
       {sizes.some(({ limit }) => limit === null) && (
@@ -62,6 +63,7 @@ export function EditQuotaDefaults() {
           clusters: data.clusters,
           machines: data.machines,
           tokens: data.tokens,
+          serviceAddresses: data.serviceAddresses,
           sizes: data.sizeLimits,
         }}
         act={({ values: body }) => api.PUT('/api/v1/fleet/quota-defaults', { body })}

@@ -14,12 +14,18 @@ import classes from '../../ui/forms/inline-form.module.css';
 import { quotaDefaultsQuery } from '../../api/fleet';
 import { SizeLimitFields } from './size-limit-fields';
 
-export const LIMITS = { clusters: 'Clusters', machines: 'Machines', tokens: 'Tokens' } as const;
+export const LIMITS = {
+  clusters: 'Clusters',
+  machines: 'Machines',
+  tokens: 'Tokens',
+  serviceAddresses: 'Service addresses',
+} as const;
 
-const limitsOf = ({ clusters, machines, tokens }: Schemas['Quota']) => ({
+const limitsOf = ({ clusters, machines, tokens, serviceAddresses }: Schemas['Quota']) => ({
   clusters: clusters.limit,
   machines: machines.limit,
   tokens: tokens.limit,
+  serviceAddresses: serviceAddresses.limit,
 });
 
 /** The limits of offered classes that were set for this tenant. The others follow their class's default. */

@@ -21,6 +21,7 @@ export function UsagePage() {
   const totals = [
     ...(query.data?.totals ?? []).map((row) => ({ ...row, resource: `Control plane ${row.tier}` })),
     ...(query.data?.workerTotals ?? []).map((row) => ({ ...row, resource: `Worker ${row.machineClass}` })),
+    ...(query.data?.serviceAddressTotals ?? []).map((row) => ({ ...row, resource: 'Service addresses' })),
   ].sort((a, b) => a.tenant.localeCompare(b.tenant));
   const workers = query.data?.workers ?? [];
   const csv = `/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?from=${from}&to=${to}`;
@@ -28,7 +29,7 @@ export function UsagePage() {
   return (
     <Page
       title="Usage"
-      lead="Control-plane and worker hours per calendar month (UTC), including deleted clusters"
+      lead="Control-plane, worker and service-address hours per calendar month (UTC), including deleted clusters"
       actions={
         <>
           <NativeSelect

@@ -15,6 +15,7 @@ output-options:
     - syncTemplate
     - exportTemplate
     - getCluster
+    - getServiceAddresses
     - deleteCluster
     - getOperation
     - listOperations

@@ -111,7 +111,10 @@ func (p *quorate) Resources(context.Context) []func() resource.Resource {
 }
 
 func (p *quorate) DataSources(context.Context) []func() datasource.DataSource {
-	return []func() datasource.DataSource{func() datasource.DataSource { return options{&p.session} }}
+	return []func() datasource.DataSource{
+		func() datasource.DataSource { return options{&p.session} },
+		func() datasource.DataSource { return serviceAddresses{&p.session} },
+	}
 }
 
 func (p *quorate) EphemeralResources(context.Context) []func() ephemeral.EphemeralResource {

@@ -17,6 +17,7 @@ type tenantModel struct {
 	MaxClusters   *int           `tfsdk:"max_clusters"`
 	MaxMachines   *int           `tfsdk:"max_machines"`
 	MaxTokens     *int           `tfsdk:"max_tokens"`
+	MaxAddresses  *int           `tfsdk:"max_service_addresses"`
 	ClassQuotas   map[string]int `tfsdk:"class_quotas"`
 	InvitationURL *string        `tfsdk:"invitation_url"`
 }
@@ -33,11 +34,12 @@ func (s *session) tenantWithQuota() resource.Resource {
 			"max_clusters":   limit,
 			"max_machines":   limit,
 			"max_tokens":     limit,
+			"max_service_addresses": limit,
 			"class_quotas":   schema.MapAttribute{Optional: true, Computed: true, ElementType: types.Int64Type, Description: "Machines of each offered class. Other classes get their default quota."},
 			"invitation_url": schema.StringAttribute{Computed: true, Sensitive: true, Description: "The invitation for the tenant's first admin."},
 		},
 		key:            "name",
-		updatable:      []string{"max_clusters", "max_machines", "max_tokens", "class_quotas"},
+		updatable:      []string{"max_clusters", "max_machines", "max_tokens", "max_service_addresses", "class_quotas"},
 		notFound:       []string{"TENANT_NOT_FOUND", "TENANT_DELETED"},
 		keyIsSingleUse: true,
 		create: func(ctx context.Context, m *tenantModel) error {
@@ -79,7 +81,8 @@ func (s *session) tenantWithQuota() resource.Resource {
 
 func (s *session) putQuota(ctx context.Context, m *tenantModel) error {
 	quota, err := s.api.PutQuotaWithResponse(ctx, m.Name, nil, api.PutQuotaJSONRequestBody{
-		Clusters: m.MaxClusters, Machines: m.MaxMachines, Tokens: m.MaxTokens, Classes: mapOrOmit(m.ClassQuotas),
+		Clusters: m.MaxClusters, Machines: m.MaxMachines, Tokens: m.MaxTokens, ServiceAddresses: m.MaxAddresses,
+		Classes: mapOrOmit(m.ClassQuotas),
 	})
 	if err == nil {
 		m.setQuota(quota.JSON200)
@@ -89,6 +92,7 @@ func (s *session) putQuota(ctx context.Context, m *tenantModel) error {
 
 func (m *tenantModel) setQuota(quota *api.Quota) {
 	m.MaxClusters, m.MaxMachines, m.MaxTokens = &quota.Clusters.Limit, &quota.Machines.Limit, &quota.Tokens.Limit
+	m.MaxAddresses = &quota.ServiceAddresses.Limit
 	m.ClassQuotas = map[string]int{}
 	for _, class := range quota.Classes {
 		if !class.IsDefault {

@@ -3,7 +3,7 @@ import { type WatchFlags, showList } from '../../watch/show';
 import { noProviders, featuresOf } from '../machines/machine-hints';
 import { providerAgentShape, providerShape, providerStateText } from '../../output/shapes';
 import { printOne, printList, type ListShape } from '../../output/print-result';
-import type { JoinToken } from '../../api/api-types';
+import type { JoinToken, ProviderDetails } from '../../api/api-types';
 import { relativeAge } from '../../output/relative-age';
 import { usageError } from '../../cli-error';
 import { unlessMissing } from '../../api/unless-missing';
@@ -19,6 +19,17 @@ export async function listProviders(session: Session, flags: WatchFlags): Promis
     { kinds: ['Provider'], read, shape: (now) => ({ ...providerShape(now), none }) },
     flags,
   );
+}
+
+/** A server of an older release sends no range. */
+function rangeLines({
+  serviceAddresses: range,
+}: Partial<Pick<ProviderDetails, 'serviceAddresses'>>): string[] {
+  return range
+    ? [
+        `Service addresses: ${range.first}-${range.last}; ${range.assigned} assigned, ${range.resting} resting, ${range.free} free`,
+      ]
+    : [];
 }
 
 export async function getProvider(session: Session, name: string): Promise<void> {
@@ -45,6 +56,7 @@ export async function getProvider(session: Session, name: string): Promise<void>
     `Type: ${type ?? 'not reported'}`,
     `Abilities: ${abilities.join(', ') || 'none reported'}`,
     `Machines: ${machines.join(', ') || '0'}`,
+    ...rangeLines(provider),
     `Open requests: ${openRequests}`,
     `Last error: ${lastError === null ? 'none' : `${lastError.source}: ${lastError.message}`}`,
     `Add an agent, with the settings of its type:\n  ${agentCommand}`,

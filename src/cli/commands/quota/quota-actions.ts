@@ -9,6 +9,7 @@ export interface QuotaFlags {
   readonly clusters?: string;
   readonly machines?: string;
   readonly tokens?: string;
+  readonly serviceAddresses?: string;
   readonly class?: string;
   readonly size?: string;
   readonly otherSizes?: string;
@@ -59,9 +60,14 @@ export async function quotaDefaults(session: Session, flags: Omit<QuotaFlags, 'c
 const limitsOf = ({
   sizes,
   classes,
+  serviceAddresses,
   ...amounts
-}: QuotaDefaults): { name: string; limit: number | null }[] => [
+}: Omit<QuotaDefaults, 'serviceAddresses'> & Partial<QuotaDefaults>): {
+  name: string;
+  limit: number | null;
+}[] => [
   ...COUNTED.map((name) => ({ name, limit: amounts[name] })),
+  ...(serviceAddresses === undefined ? [] : [{ name: 'service addresses', limit: serviceAddresses }]),
   ...sizes.map(({ name, limit }) => ({ name: `size ${name}`, limit })),
   ...classes.map(({ name, limit }) => ({ name: `class ${name}`, limit })),
 ];
@@ -74,9 +80,10 @@ export const quotaLine = (defaults: QuotaDefaults): string =>
     .join(', ');
 
 const readAmounts = (flags: QuotaFlags): (readonly [string, number])[] =>
-  COUNTED.flatMap((what) => {
+  ([...COUNTED, 'serviceAddresses'] as const).flatMap((what) => {
     const text = flags[what];
-    return text === undefined ? [] : [[what, countFlag(`--${what}`, text)] as const];
+    const flag = what === 'serviceAddresses' ? '--service-addresses' : `--${what}`;
+    return text === undefined ? [] : [[what, countFlag(flag, text)] as const];
   });
 
 /** Null is no limit, and undefined removes the entry. The name `*` stands for all other sizes. */
@@ -135,15 +142,17 @@ const withClassLimits = ({ classes }: Quota, wanted: readonly ClassLimit[]): Rec
   );
 };
 
-/** A server of an older release reports no classes or sizes. */
+/** A server of an older release reports no classes, sizes or service addresses. */
 const quotaText = ({
   classes = [],
   sizes = [],
+  serviceAddresses,
   ...found
-}: Omit<Quota, 'classes' | 'sizes'> & Partial<Quota>): string =>
+}: Omit<Quota, 'classes' | 'sizes' | 'serviceAddresses'> & Partial<Quota>): string =>
   renderTable(
     [
       ...COUNTED.map((name) => ({ name, ...found[name] })),
+      ...(serviceAddresses === undefined ? [] : [{ name: 'service addresses', ...serviceAddresses }]),
       ...sizes.map((one) => ({ ...one, name: `size ${one.name}` })),
       ...classes.map((one) => ({ ...one, name: `class ${one.name}` })),
     ],

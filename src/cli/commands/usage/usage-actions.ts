@@ -7,6 +7,7 @@ export interface UsageFlags {
   readonly to?: string;
   readonly csv?: boolean;
   readonly workers?: boolean;
+  readonly serviceAddresses?: boolean;
   readonly totals?: boolean;
 }
 
@@ -36,6 +37,19 @@ const WORKER_ROW: ListShape<Usage['workers'][number]> = {
   ],
 };
 
+const ADDRESS_ROW: ListShape<Usage['serviceAddresses'][number]> = {
+  noun: 'address',
+  name: (row) => row.address,
+  none: 'No cluster had a service address in this period.',
+  columns: [
+    { title: 'TENANT', cell: (row) => row.tenant },
+    { title: 'CLUSTER', cell: (row) => `${row.cluster}${row.deleted ? ' (deleted)' : ''}` },
+    { title: 'ADDRESS', cell: (row) => row.address },
+    { title: 'HOURS', cell: (row) => row.hours.toFixed(2) },
+    { title: 'ID', wide: true, cell: (row) => row.clusterId },
+  ],
+};
+
 interface Total {
   readonly tenant: string;
   readonly resource: string;
@@ -53,10 +67,14 @@ const TOTAL_ROW: ListShape<Total> = {
   ],
 };
 
-const totalsOf = ({ totals, workerTotals }: Usage): Total[] =>
+/** A server of an older release reports no service addresses. */
+type AnyUsage = Omit<Usage, 'serviceAddresses' | 'serviceAddressTotals'> & Partial<Usage>;
+
+const totalsOf = ({ totals, workerTotals, serviceAddressTotals = [] }: AnyUsage): Total[] =>
   [
     ...totals.map((total) => ({ ...total, resource: `control plane ${total.tier}` })),
     ...workerTotals.map((total) => ({ ...total, resource: `worker ${total.machineClass}` })),
+    ...serviceAddressTotals.map((total) => ({ ...total, resource: 'service addresses' })),
   ].sort((a, b) => a.tenant.localeCompare(b.tenant));
 
 export const report =
@@ -65,13 +83,14 @@ export const report =
     const { terminal, api, format } = session;
     const query = { from: flags.from, to: flags.to };
     if (flags.csv === true) {
-      const of = (['workers', 'totals'] as const).find((part) => flags[part] === true);
+      const part = (['workers', 'totals'] as const).find((one) => flags[one] === true);
+      const of = flags.serviceAddresses === true ? 'service-addresses' : part;
       for await (const text of api.stream(`${route}:export`, { query: { ...query, of } })) {
         terminal.out(text);
       }
       return;
     }
-    const usage = await api.get(route, { query });
+    const usage: AnyUsage = await api.get(route, { query });
     if (format === 'json' || format === 'yaml') {
       return printForPrograms(session, usage);
     }
@@ -80,12 +99,16 @@ export const report =
       terminal.err(`From ${usage.from} to ${usage.to}\n`);
       return;
     }
-    await (flags.workers === true
-      ? printList(session, usage.workers, WORKER_ROW)
-      : printList(session, usage.items, ROW));
-    const hours = (flags.workers === true ? usage.workers : usage.totals).reduce(
-      (sum, total) => sum + total.hours,
-      0,
-    );
-    terminal.err(`${hours.toFixed(2)} hours from ${usage.from} to ${usage.to}\n`);
+    const print = async <T extends { hours: number }>(
+      rows: readonly T[],
+      shape: ListShape<T>,
+    ): Promise<void> => {
+      await printList(session, rows, shape);
+      const hours = rows.reduce((sum, row) => sum + row.hours, 0);
+      terminal.err(`${hours.toFixed(2)} hours from ${usage.from} to ${usage.to}\n`);
+    };
+    if (flags.serviceAddresses === true) {
+      return print(usage.serviceAddresses ?? [], ADDRESS_ROW);
+    }
+    return flags.workers === true ? print(usage.workers, WORKER_ROW) : print(usage.items, ROW);
   };

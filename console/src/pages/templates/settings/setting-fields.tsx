@@ -1,5 +1,6 @@
 /** The forms of a cluster's settings. Each reads and writes its field in the template's text. */
 import { TagsInput, Radio, Stack, Checkbox, NativeSelect } from '@mantine/core';
+import { CountInput } from '../../../ui/forms/fields';
 import { labelsOf, pairsOf } from '../../machines/labels';
 import { type Place, readList, writeList, readField, writeValue, readMap } from '../template-text';
 
@@ -59,6 +60,18 @@ export const WorkloadIdentityField = ({ text, setText, fault }: SettingProps) =>
     checked={readField(text, IDENTITY) === 'true'}
     onChange={({ target }) => setText(writeValue(text, IDENTITY, target.checked || undefined))}
     error={fault('Cluster.features.workloadIdentity')}
+  />
+);
+
+const SERVICE_ADDRESSES = inCluster('features', 'serviceAddresses');
+
+export const ServiceAddressesField = ({ text, setText, fault }: SettingProps) => (
+  <CountInput
+    label="Number of service addresses"
+    description="They need a pool of a machine class that the platform offers. A lower number releases the newest."
+    defaultValue={Number(readField(text, SERVICE_ADDRESSES) ?? 0)}
+    onChange={(count) => setText(writeValue(text, SERVICE_ADDRESSES, Number(count) || undefined))}
+    error={fault('Cluster.features.serviceAddresses')}
   />
 );
 
