@@ -205,6 +205,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
         cpus: body.cpus ?? 2,
         memoryBytes: body.memoryBytes ?? 4 * GIB,
         diskBytes: body.diskBytes ?? 20 * GIB,
+        dataDiskBytes: body.dataDiskBytes,
         ...(body.kernelArgs && { kernelArgs: body.kernelArgs }),
         ...(body.disks && { disks: body.disks }),
         talosVersion: body.talosVersion.replace(/^v/, ''),

@@ -53,6 +53,7 @@ export type Flaw =
   | 'keeps a released address'
   | 'drops its addresses without a list'
   | 'speaks another version'
+  | 'omits the data disk'
   | 'beats once'
   | 'never renews its certificate'
   | 'makes no machine'
@@ -121,6 +122,10 @@ export class SmallAgent implements RunningAgent {
       this.has('keeps a released address') ||
       this.has('drops its addresses without a list')
     );
+  }
+
+  private get dataDisks(): { supportsDataDisks: boolean } {
+    return { supportsDataDisks: this.flaw === undefined || this.has('omits the data disk') };
   }
 
   private async live(): Promise<void> {
@@ -208,6 +213,7 @@ export class SmallAgent implements RunningAgent {
       inFlight: 0,
       supportsPower: this.supportsPower,
       supportsServiceAddresses: this.supportsServiceAddresses,
+      ...this.dataDisks,
       ...((this.flaw === undefined || isElsewhere) && { capacity }),
     };
     return this.again(() => this.call(Rpc.heartbeat, request), this.has('beats once'));
@@ -254,13 +260,19 @@ export class SmallAgent implements RunningAgent {
 
   private async poll(): Promise<void> {
     while (!this.over.signal.aborted) {
-      const { work } = await this.call(Rpc.pollMachineRequests, { waitSeconds: 1, maxRequests: 1 });
+      const { work } = await this.call(Rpc.pollMachineRequests, {
+        waitSeconds: 1,
+        maxRequests: 1,
+        ...this.dataDisks,
+      });
       for (const { requestId } of work) {
-        const claim = await this.call(Rpc.claimMachineRequest, { requestId }).catch((error: unknown) => {
-          if (statusOf(error) !== status.FAILED_PRECONDITION) {
-            throw error;
-          }
-        });
+        const claim = await this.call(Rpc.claimMachineRequest, { requestId, ...this.dataDisks }).catch(
+          (error: unknown) => {
+            if (statusOf(error) !== status.FAILED_PRECONDITION) {
+              throw error;
+            }
+          },
+        );
         if (claim !== undefined) {
           await this.workOn(claim.request!, claim.lease!);
         }
@@ -365,7 +377,13 @@ export class SmallAgent implements RunningAgent {
 
   private workOf(request: MachineRequest, { fencingToken }: Lease, signal: AbortSignal): Work {
     const { requestId: id, name, talosVersion, attempt } = request;
-    const shape = { cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 34 };
+    const dataDiskBytes = this.has('omits the data disk') ? 0 : Number(request.shape?.dataDiskBytes ?? 0);
+    const shape = {
+      cpus: 2,
+      memoryBytes: 2 ** 32,
+      diskBytes: 2 ** 34,
+      ...(dataDiskBytes > 0 && { dataDiskBytes }),
+    };
     return {
       request: {
         id,

@@ -362,3 +362,23 @@ test("deleting a class waits for a sync that checked it, so that the sync's sets
   });
   expect((await deletion).status).toBe(204);
 });
+
+test('a class has a data disk only if it asks for one of at least 1 GiB, and not with a selector', async () => {
+  await staff('POST', 'tenants/platform/providers', { name: 'disks' });
+  const terms = { provider: 'disks', acceptSharedNetwork: true };
+  expect((await offer('storage', { ...terms, dataDiskBytes: 2 ** 30 })).body).toMatchObject({
+    ...SHAPE,
+    dataDiskBytes: 2 ** 30,
+  });
+  expect((await offer('diskless', terms)).body).not.toHaveProperty('dataDiskBytes');
+  expect((await acme('GET', 'machine-classes')).body.items).toContainEqual(
+    expect.objectContaining({ name: 'storage', dataDiskBytes: 2 ** 30 }),
+  );
+  expect((await offer('tiny', { ...terms, dataDiskBytes: 100 })).text).toContain('dataDiskBytes');
+  const selected = await acme('POST', 'machine-classes', {
+    name: 'rack',
+    selector: {},
+    dataDiskBytes: 2 ** 30,
+  });
+  expect(selected.text).toContain('cannot be combined with selector');
+});

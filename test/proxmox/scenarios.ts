@@ -1,6 +1,8 @@
 /** Scenarios that need only the API token. */
 import assert from 'node:assert/strict';
 import { pathOf } from '../../src/agent/providers/proxmox/owned-vm';
+import { GIB } from '../../src/agent/providers/proxmox/vm-config';
+import { volumesOf } from '../../src/agent/providers/proxmox/volumes';
 import { NEVER, type Lab } from './lab';
 
 /** Resolves to the reason if the cluster cannot run the scenario. */
@@ -53,6 +55,26 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     await lab.remove({ ...request, keepDiskSeconds: 0 });
     assert.match(JSON.stringify(await vm.config()), /"unused0":"[^"]+-disk-0/);
     assert.deepEqual([await lab.power('state', request), await lab.provider.list(NEVER)], ['absent', []]);
+    await lab.provider.removeExpiredDisks(NEVER);
+    assert.deepEqual(await lab.vms(), []);
+  },
+
+  'a data disk is created with its serial, deleted with its machine, and kept on request': async (lab) => {
+    const shape = { ...lab.request().shape, dataDiskBytes: 2 * GIB };
+    const first = await lab.create({ shape });
+    const { virtio0 = '', scsi0 } = await first.vm.config();
+    assert.match(virtio0, /-disk-1.*,serial=quorate-data,size=2G/);
+    await lab.remove(first.request);
+    assert.deepEqual(await lab.vms(), []);
+    // The next VM gets the same ID, and the same volume names only if the earlier volumes are gone.
+    const { request, vm } = await lab.create({ shape });
+    const again = await vm.config();
+    assert.deepEqual([again.scsi0, again.virtio0], [scsi0, virtio0]);
+    await lab.remove({ ...request, keepDiskSeconds: 0 });
+    const kept = await vm.config();
+    assert.match(JSON.stringify(kept), /"unused1":"[^"]+-disk-1/);
+    const bytes = volumesOf(kept).flatMap((volume) => (volume.id.includes('-disk-') ? volume.bytes : []));
+    assert.deepEqual([kept.virtio0, bytes.sort((a, b) => a - b)], [undefined, [GIB, 2 * GIB]]);
     await lab.provider.removeExpiredDisks(NEVER);
     assert.deepEqual(await lab.vms(), []);
   },

@@ -1,11 +1,12 @@
 data "quorate_options" "offered" {}
 
 resource "quorate_machine_class" "lab" {
-  name          = "lab"
-  provider_name = "simulated"
-  cpus          = 2
-  memory_bytes  = 4294967296
-  disk_bytes    = 21474836480
+  name            = "lab"
+  provider_name   = "simulated"
+  cpus            = 2
+  memory_bytes    = 4294967296
+  disk_bytes      = 21474836480
+  data_disk_bytes = 10737418240
 }
 
 resource "quorate_machine_class" "rack" {

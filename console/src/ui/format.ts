@@ -32,7 +32,10 @@ export const shapeText = ({
   cpus,
   memoryBytes,
   diskBytes,
-}: Readonly<Record<'cpus' | 'memoryBytes' | 'diskBytes', number>>): string =>
-  `${cpus} CPU, ${bytes(memoryBytes)}, ${bytes(diskBytes)} disk`;
+  dataDiskBytes,
+}: Readonly<Record<'cpus' | 'memoryBytes' | 'diskBytes', number> & { dataDiskBytes?: number }>): string => {
+  const dataDisk = dataDiskBytes === undefined ? '' : `, ${bytes(dataDiskBytes)} data disk`;
+  return `${cpus} CPU, ${bytes(memoryBytes)}, ${bytes(diskBytes)} disk${dataDisk}`;
+};
 
 export const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;

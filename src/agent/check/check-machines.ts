@@ -1,4 +1,5 @@
 import { FailureCode, type Machine } from '../../generated/proto/quorate/provider/v1/provider';
+import { shapeFor } from './check-data-disk';
 import type { CheckStage } from './check-stage';
 import { machineFaults, talosEndpointOf } from './machine-faults';
 import { BrokenPromise } from './promises';
@@ -16,7 +17,7 @@ export async function provision(stage: CheckStage, requestId: string): Promise<s
   const since = performance.now();
   service.leaseSeconds = limits.leaseSeconds;
   try {
-    stage.order(requestId);
+    stage.order(requestId, { shape: shapeFor(stage) });
     const { machineRef } = await stage.machineOf(requestId);
     return `${machineRef} after ${((performance.now() - since) / 1000).toFixed(1)} s`;
   } finally {

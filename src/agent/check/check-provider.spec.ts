@@ -29,6 +29,7 @@ const BREAKS: readonly (readonly [Flaw, PromiseName])[] = [
   ['makes no machine', 'provision'],
   ['names its host for an address', 'description'],
   ['reports a machine that is not up', 'ready'],
+  ['omits the data disk', 'data-disk'],
   ['tells another reference while it works', 'progress'],
   ['never renews a lease', 'lease'],
   ['goes on without its lease', 'fencing'],
@@ -113,8 +114,8 @@ describe('an agent that', () => {
     found = new Map(await Promise.all(flaws));
   });
 
-  it('has no power operations, capacity or service addresses skips their checks', () => {
-    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(8);
+  it('has no power operations, capacity, service addresses or data disks skips their checks', () => {
+    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(9);
   });
 
   it.each(BREAKS)('has the flaw %s fails only the check: %s', (flaw, promise) => {

@@ -4,6 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { Machine } from '../../generated/proto/quorate/provider/v1/provider';
+import { declaresDataDisks, findDataDisk } from './check-data-disk';
 import { finishesInstallation, joinsAgain } from './check-installation';
 import * as machines from './check-machines';
 import * as power from './check-power';
@@ -58,7 +59,8 @@ export class ProviderCheck {
     const { stage } = this;
     const machine = stage.machineFor(first);
     await this.runCheck('description', async () => machines.describe(machine));
-    await this.runCheck('ready', () => machines.findReady(stage, first, machine));
+    const isReady = await this.runCheck('ready', () => machines.findReady(stage, first, machine));
+    await this.evaluateDataDisk(machine, isReady);
     await this.runCheck('progress', async () => machines.compareProgress(stage, first, machine));
     await this.runCheck('lease', async () => machines.countRenewals(stage));
     await this.runCheck('fencing', () => machines.loseLease(stage, first));
@@ -78,6 +80,14 @@ export class ProviderCheck {
     await this.runCheck('deprovision', () => removeAll(stage));
     await this.runCheck('absent', () => removeAbsent(stage, [first, randomUUID()]));
     await this.evaluatePower('power-absent', () => power.reportsAbsent(stage, first));
+  }
+
+  private async evaluateDataDisk(machine: Machine, isReady: boolean): Promise<boolean> {
+    const promise = 'data-disk';
+    if (!declaresDataDisks(this.stage)) {
+      return this.record({ promise, is: 'skipped', seen: 'it does not set supports_data_disks' });
+    }
+    return isReady && this.runCheck(promise, () => findDataDisk(this.stage, machine));
   }
 
   private async evaluateCapacity(machine: Machine): Promise<boolean> {

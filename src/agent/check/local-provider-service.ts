@@ -28,6 +28,7 @@ const CONTRACT_VERSION = 'v1';
 export const TALOS_VERSION = '1.13.9';
 /** The schematic without extensions. */
 export const SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
+export const SHAPE = { cpus: 2, memoryBytes: 4_294_967_296n, diskBytes: 21_474_836_480n };
 const POLL_MS = 50;
 
 export type Outcome = 'provisioned' | 'failed' | 'deprovisioned';
@@ -56,6 +57,8 @@ export class LocalProviderService {
   link: LocalLink | undefined;
   /** From the latest heartbeat. */
   lacksInventory = false;
+  /** The calls in which the agent has set supports_data_disks. */
+  readonly dataDiskCalls = new Set<string>();
   problem: string | undefined;
   /** From the latest heartbeat that had one. */
   capacity: Capacity | undefined;
@@ -173,7 +176,7 @@ export class LocalProviderService {
       requestId,
       name: before?.request.name ?? `name-${requestId}`,
       action,
-      shape: { cpus: 2, memoryBytes: 4_294_967_296n, diskBytes: 21_474_836_480n },
+      shape: before?.request.shape ?? SHAPE,
       talosVersion: TALOS_VERSION,
       schematicId: SCHEMATIC,
       machineRef: before?.request.machineRef ?? '',
@@ -263,6 +266,9 @@ export class LocalProviderService {
     const work = async (call: ServerUnaryCall<Req, Res>): Promise<Res> => {
       if (!isOpen) {
         this.certificates.require(call as unknown as ServerUnaryCall<never, unknown>);
+      }
+      if ((call.request as { supportsDataDisks?: boolean }).supportsDataDisks === true) {
+        this.dataDiskCalls.add(call.getPath().replace(/.*\//, ''));
       }
       return handle(call.request, call);
     };

@@ -16,6 +16,10 @@ export const PROMISES = {
     expected: 'reports a machine once its Talos API responds with the same UUID',
     source: 'ReportProvisioned',
   },
+  'data-disk': {
+    expected: 'gives a machine the data disk that its request asks for',
+    source: 'MachineShape.data_disk_bytes',
+  },
   progress: {
     expected: 'uses the final machine_ref in progress reports',
     source: 'ReportProgress',

@@ -1,8 +1,8 @@
-/** Reads the UUID of a machine in maintenance mode, as Quorate does before sending a config. */
+/** Reads the UUID and the disks of a machine in maintenance mode, as Quorate does before sending a config. */
 import { createSecureContext } from 'node:tls';
 import { ChannelCredentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { parse } from 'yaml';
-import { StateClient, type GetResponse } from '../../generated/proto/talos/cosi/state';
+import { StateClient, type GetResponse, type ListResponse } from '../../generated/proto/talos/cosi/state';
 
 const REQUEST = {
   namespace: 'hardware',
@@ -16,13 +16,17 @@ const OPTIONS = { 'grpc.ssl_target_name_override': 'talos', 'grpc.enable_http_pr
 /** The TLS context is shared, because loading the unused system CAs is slow. */
 const unverifiedContext = createSecureContext({ minVersion: 'TLSv1.2' });
 
-/** The UUID of the machine at host:port. Rejects with a ServiceError on timeout. */
-export async function uuidAt(endpoint: string, timeoutMs: number): Promise<string> {
+function connect(endpoint: string): StateClient {
   const credentials = ChannelCredentials.createFromSecureContext(unverifiedContext, {
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });
-  const client = new StateClient(endpoint, credentials, OPTIONS);
+  return new StateClient(endpoint, credentials, OPTIONS);
+}
+
+/** The UUID of the machine at host:port. Rejects with a ServiceError on timeout. */
+export async function uuidAt(endpoint: string, timeoutMs: number): Promise<string> {
+  const client = connect(endpoint);
   try {
     const { resource } = await new Promise<GetResponse>((resolve, reject) => {
       const done = (error: ServiceError | null, answer: GetResponse): void =>
@@ -31,6 +35,27 @@ export async function uuidAt(endpoint: string, timeoutMs: number): Promise<strin
     });
     const spec = parse(resource?.spec?.yamlSpec ?? '') as { uuid?: string } | null;
     return spec?.uuid ?? '';
+  } finally {
+    client.close();
+  }
+}
+
+export interface TalosDisk {
+  readonly dev_path: string;
+  readonly size: number;
+  readonly serial?: string;
+}
+
+export async function disksAt(endpoint: string, timeoutMs: number): Promise<TalosDisk[]> {
+  const client = connect(endpoint);
+  try {
+    const request = { namespace: 'runtime', type: 'Disks.block.talos.dev', options: undefined };
+    const responses = client.list(request, new Metadata(), { deadline: Date.now() + timeoutMs });
+    const disks: TalosDisk[] = [];
+    for await (const { resource } of responses as AsyncIterable<ListResponse>) {
+      disks.push(parse(resource?.spec?.yamlSpec ?? '{}') as TalosDisk);
+    }
+    return disks;
   } finally {
     client.close();
   }

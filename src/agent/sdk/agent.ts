@@ -228,6 +228,7 @@ export class Agent {
       maxRequests: free,
       supportsPower: this.supportsPower,
       supportsRejoin: this.supportsRejoin,
+      supportsDataDisks: this.options.provider.supportsDataDisks,
     };
     const { work } = await this.session.call(ProviderServiceService.pollMachineRequests, request, limits);
     const fresh = work.filter(({ requestId }) => !this.inFlight.has(requestId)).slice(0, free);
@@ -245,7 +246,12 @@ export class Agent {
       // A stop does not abort the claim: the server may already have granted the lease.
       const claim = await this.session.call(
         ProviderServiceService.claimMachineRequest,
-        { requestId, supportsPower: this.supportsPower, supportsRejoin: this.supportsRejoin },
+        {
+          requestId,
+          supportsPower: this.supportsPower,
+          supportsRejoin: this.supportsRejoin,
+          supportsDataDisks: this.options.provider.supportsDataDisks,
+        },
         this.limits(),
       );
       if (claim.lease === undefined || claim.request === undefined) {
@@ -281,6 +287,7 @@ export class Agent {
       supportsPower: this.supportsPower,
       isolatesClusters: provider.isolatesClusters,
       partlyIsolatesClusters: provider.partlyIsolatesClusters,
+      supportsDataDisks: provider.supportsDataDisks,
       lacksInventory: provider.list === undefined,
       supportsServiceAddresses: this.addresses && true,
       problem: [provider.problem, this.addresses?.problem].filter(Boolean).join('; ') || undefined,

@@ -2,7 +2,7 @@
 export { Agent, type AgentOptions } from './agent';
 export { AgentLog, type LogLevel } from './agent-log';
 export type { AgentSettings } from './agent-settings';
-export { PROVIDER_ERROR_CODES, ProviderError } from './infra-provider';
+export { DATA_DISK_SERIAL, PROVIDER_ERROR_CODES, ProviderError } from './infra-provider';
 export type {
   BaseProvider,
   DomainCapacity,

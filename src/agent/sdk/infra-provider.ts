@@ -2,7 +2,15 @@ export interface MachineShape {
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;
+  /** The size of a second, blank disk; see `BaseProvider.supportsDataDisks`. */
+  readonly dataDiskBytes?: number;
 }
+
+/** Talos reads the serial of a virtio-blk or NVMe disk, but not of a virtio-scsi disk. */
+export const DATA_DISK_SERIAL = 'quorate-data';
+
+export const totalDiskBytes = ({ diskBytes, dataDiskBytes = 0 }: MachineShape): number =>
+  diskBytes + dataDiskBytes;
 
 export interface WorkRequest {
   readonly id: string;
@@ -28,7 +36,7 @@ export interface WorkRequest {
    * conditional delete, use it too.
    */
   readonly onlyIfStopped?: boolean;
-  /** Deprovision: keep the disk for this long if you can. The machine itself must never run again. */
+  /** Deprovision: keep its disks for this long if you can. The machine itself must never run again. */
   readonly keepDiskSeconds?: number;
   /**
    * Deprovision: the machine has just answered or accepted a reset, or a person has approved its deletion. Without this,
@@ -229,6 +237,11 @@ export interface BaseProvider {
   readonly partlyIsolatesClusters?: boolean;
   /** Only for a provider of the platform. */
   readonly serviceAddresses?: ServiceAddressControl | undefined;
+  /**
+   * `provision` gives a machine with `shape.dataDiskBytes` a second disk with the serial `DATA_DISK_SERIAL`, from which it
+   * never boots. `deprovision` deletes or keeps it like the first. Without this, the provider provisions no such request.
+   */
+  readonly supportsDataDisks?: boolean;
   /** The room in each failure domain, by the rules that `provision` applies. Called about once a minute. */
   capacity?(signal: AbortSignal): Promise<readonly DomainCapacity[]>;
   /** Deletes disks whose `keepDiskSeconds` have passed. Called at start and every ten minutes. */

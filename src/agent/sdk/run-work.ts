@@ -232,6 +232,7 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
       cpus: shape?.cpus ?? 0,
       memoryBytes: Number(shape?.memoryBytes ?? 0),
       diskBytes: Number(shape?.diskBytes ?? 0),
+      ...(shape?.dataDiskBytes !== undefined && { dataDiskBytes: Number(shape.dataDiskBytes) }),
     },
     talosVersion,
     schematicId,

@@ -172,6 +172,12 @@ export const machineShape = (now: number): Shape<api.Machine> => ({
   ],
 });
 
+export const disksText = ({
+  diskBytes,
+  dataDiskBytes,
+}: Pick<api.MachineClass, 'diskBytes' | 'dataDiskBytes'>): string =>
+  dataDiskBytes === undefined ? bytes(diskBytes) : `${bytes(diskBytes)} + ${bytes(dataDiskBytes)} data`;
+
 export const machineClassShape = (now: number): Shape<api.MachineClass> => ({
   noun: 'machine-class',
   name: (c) => c.name,
@@ -181,7 +187,7 @@ export const machineClassShape = (now: number): Shape<api.MachineClass> => ({
     { title: 'PROVIDER', cell: (c) => (c.quota ? '(platform)' : c.provider) },
     { title: 'CPUS', cell: (c) => (c.selector ? null : c.cpus) },
     { title: 'MEMORY', cell: (c) => (c.selector ? null : bytes(c.memoryBytes)) },
-    { title: 'DISK', cell: (c) => (c.selector ? null : bytes(c.diskBytes)) },
+    { title: 'DISK', cell: (c) => (c.selector ? null : disksText(c)) },
     { title: 'AGE', cell: (c) => relativeAge(c.createdAt, now) },
     { title: 'SELECTOR', cell: (c) => labelsText(c.selector) },
     { title: 'QUOTA', cell: (c) => c.quota && `${c.quota.used} of ${c.quota.limit} used` },

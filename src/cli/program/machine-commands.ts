@@ -11,6 +11,7 @@ export const SHAPE = (): Option[] => [
   option('--cpus <count>', 'processors', '2'),
   option('--memory-gib <count>', 'memory in GiB', '4'),
   option('--disk-gib <count>', 'disk in GiB', '20'),
+  option('--data-disk-gib <count>', 'add a second disk of this size in GiB, with the serial quorate-data'),
 ];
 
 function declareMachines(program: Command): void {
@@ -41,6 +42,7 @@ function declareMachines(program: Command): void {
     about: 'Create a machine class',
     examples: [
       'quorate machine-class create large --provider rack-1 --cpus 8 --memory-gib 32 --disk-gib 200',
+      'quorate machine-class create storage --provider rack-1 --data-disk-gib 500',
       'quorate machine-class create home --selector site=home,gpu=true',
     ],
     options: [
@@ -48,6 +50,7 @@ function declareMachines(program: Command): void {
         'cpus',
         'memoryGib',
         'diskGib',
+        'dataDiskGib',
       ]),
       option('--provider <name>', 'provider that creates the machines'),
       ...SHAPE(),

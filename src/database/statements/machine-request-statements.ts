@@ -46,11 +46,24 @@ export const isSafeFor = (agentId: string): Prisma.Sql => Prisma.sql`
 /** The request's machine exists, and must be stopped and booted with a fresh secret. */
 export const IS_REJOIN = Prisma.sql`(rejoin_asked_at IS NOT NULL AND deprovision_requested_at IS NULL)`;
 
+/** Holds for a row of `provider_agents a` that can give a machine a data disk, and has been seen lately. */
+export const SUPPLIES_DATA_DISKS = Prisma.sql`
+  (a.supports_data_disks AND a.revoked_at IS NULL AND a.last_heartbeat_at > now() - interval '1 day')`;
+
 /**
  * An agent without power operations would ignore the condition `only_if_stopped`, and would not keep the disk of an
  * abandoned machine, so it gets neither kind of request. One that cannot rejoin a machine would take it for a new one.
+ * One without data disks sees a request for one only if no agent of its provider has them. It may then delete the
+ * machine, and `AgentWork.claim` fails a provisioning with the reason.
  */
-export const fitsAgent = (supportsPower: boolean, supportsRejoin = false): Prisma.Sql => Prisma.sql`
+export const fitsAgent = (
+  supportsPower: boolean,
+  supportsRejoin = false,
+  supportsDataDisks = false,
+): Prisma.Sql => Prisma.sql`
   (${supportsPower}::boolean OR abandoned_at IS NULL AND (NOT only_if_stopped
     OR NOT (SELECT p.supports_power FROM providers p WHERE p.id = machine_requests.provider_id)))
-  AND (${supportsRejoin}::boolean OR NOT ${IS_REJOIN})`;
+  AND (${supportsRejoin}::boolean OR NOT ${IS_REJOIN})
+  AND (${supportsDataDisks}::boolean OR spec #> '{shape,dataDiskBytes}' IS NULL OR NOT EXISTS (
+    SELECT FROM provider_agents a
+    WHERE a.tenant_id = machine_requests.tenant_id AND a.provider_id = machine_requests.provider_id AND ${SUPPLIES_DATA_DISKS}))`;

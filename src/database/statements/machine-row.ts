@@ -11,6 +11,7 @@ import type {
 } from '../../domain/planner/model/cluster-snapshot';
 import type { MachinePower, PowerAction, PowerState } from '../../domain/providers/power';
 import type { MachineRow } from '../../reconcile/cluster/cluster-rows';
+import { hasDataDisk } from './has-data-disk';
 import { kubernetesFrom } from './machine-kubernetes-statements';
 import type { ClusterRecords } from './read-cluster-records';
 import { drainFrom, given, historyFrom, removalFrom, resetAttemptsFrom } from './json-columns';
@@ -43,6 +44,7 @@ export function machineOf(
     addresses: m.addresses as string[],
     ...given('requestId', m.requestId),
     ...given('failureDomain', m.failureDomain),
+    ...given('hasDataDisk', hasDataDisk(request) ? (true as const) : null),
     ...(m.factsAt !== null && {
       facts: m.facts as unknown as NonNullable<MachineRow['facts']>,
       factsAt: m.factsAt,

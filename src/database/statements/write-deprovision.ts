@@ -1,7 +1,8 @@
 /** Database writes for deprovisioning. Its conditions are copied to the machine request: agents cannot read the cluster. */
 import type { GateReason } from '../../domain/planner/model/cluster-step';
-import { deprovisionTerms, UNCONDITIONAL } from '../../domain/providers/deprovision-terms';
+import { deprovisionTerms, plainTerms } from '../../domain/providers/deprovision-terms';
 import { Prisma } from '../../generated/prisma/client';
+import { hasDataDisk } from './has-data-disk';
 import { restoreFrom } from './json-columns';
 
 type Tx = Prisma.TransactionClient;
@@ -78,8 +79,12 @@ export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<v
     where: { clusterId, machineSetId: { in: sets.map(({ id }) => id) } },
   });
   for (const request of requests) {
-    const applies = request.gateReason !== null && controlPlane.some(({ id }) => id === request.requestSetId);
-    const terms = applies ? deprovisionTerms(cluster, request) : UNCONDITIONAL;
+    const mayHoldEtcd =
+      NOT_WIPED.some((reason) => reason === request.gateReason) &&
+      controlPlane.some(({ id }) => id === request.requestSetId);
+    const terms = mayHoldEtcd
+      ? deprovisionTerms(cluster, request)
+      : plainTerms(cluster.isDeleting, request.keepDisk && hasDataDisk(request));
     if (terms.onlyIfStopped !== request.onlyIfStopped || terms.keepDisk !== request.keepDisk) {
       // Clear the request's retry delay, because the provider's refusal applied to the old conditions.
       await tx.machineRequest.updateMany({

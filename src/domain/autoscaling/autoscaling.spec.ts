@@ -77,6 +77,23 @@ test("the template Node has the labels, taints and pod limit of the pool's kubel
 });
 
 test.each([
+  ['system_disk', '32768Mi'],
+  ['disk.serial == "quorate-data"', '8192Mi'],
+])('with a data disk and EPHEMERAL on %s, the template Node has %s of ephemeral storage', (match, size) => {
+  const volume = {
+    apiVersion: 'v1alpha1',
+    kind: 'VolumeConfig',
+    name: 'EPHEMERAL',
+    provisioning: { diskSelector: { match } },
+  };
+  const more = `patches: [{name: p, inline: ${JSON.stringify(volume)}}]`;
+  const spec = parseTemplate({ text: template(RANGE, { more }) }).spec!;
+  const shape = { cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35, dataDiskBytes: 2 ** 33 };
+  const { capacity } = templateNode(spec, spec.workers[0]!, { shape, contractVersion: '1.11.6' });
+  expect(capacity['ephemeral-storage']).toBe(size);
+});
+
+test.each([
   ['1.30.0', '1.30'],
   ['1.34.9', '1.34'],
   ['1.36.8', '1.36'],

@@ -1,6 +1,7 @@
 /** Predicts the Node of a pool's next machine, so that the autoscaler can grow the pool from zero. */
 import type { ClusterSpec, MachineSetSpec } from '../clusters/cluster-spec';
-import type { ConfigValue } from '../machine-config/config-document';
+import { DATA_DISK_SERIAL } from '../disk/data-disk';
+import { valueAt, type ConfigMap, type ConfigValue } from '../machine-config/config-document';
 import { mapIn, textIn } from '../machine-config/validate/field-rule';
 import { MIB } from '../shared/units';
 import type { MachineShape } from '../sizes/size-tiers';
@@ -50,13 +51,22 @@ const quantities = (
 const entriesIn = (map: ConfigValue | undefined): [string, string][] =>
   Object.entries(mapIn(map)).map(([key, value]) => [key, textIn(value)]);
 
+/** Only the disk with the EPHEMERAL volume counts as ephemeral storage. A patch can move that to the data disk. */
+function withEphemeralDisk(shape: MachineShape, config: readonly ConfigMap[]): MachineShape {
+  const volume = config.find(({ kind, name }) => kind === 'VolumeConfig' && name === 'EPHEMERAL');
+  const selector = textIn(valueAt(volume ?? {}, 'provisioning.diskSelector.match'));
+  const isMoved = selector.includes(DATA_DISK_SERIAL) || /!\s*system_disk/.test(selector);
+  return isMoved ? { ...shape, diskBytes: shape.dataDiskBytes ?? shape.diskBytes } : shape;
+}
+
 export function templateNode(
   spec: ClusterSpec,
   pool: MachineSetSpec,
-  { shape, contractVersion }: { readonly shape: MachineShape; readonly contractVersion: string },
+  machine: { readonly shape: MachineShape; readonly contractVersion: string },
 ): TemplateNode {
-  const targets = listConfigTargets({ ...spec, workers: [pool] }, contractVersion);
+  const targets = listConfigTargets({ ...spec, workers: [pool] }, machine.contractVersion);
   const config = targets.find(({ set }) => set === pool)?.top.documents ?? [];
+  const shape = withEphemeralDisk(machine.shape, config);
   const read = (field: string, document: string): ConfigValue | undefined =>
     readField(config, document) ?? readField(config, field);
   const flags = mapIn(read('machine.kubelet.extraArgs', 'KubeletConfig.extraArgs'));

@@ -1,4 +1,5 @@
 /** Sums what providers report and what Quorate has placed. */
+import { totalDiskBytes } from '../sizes/size-tiers';
 import type { DomainCapacity, Resource, ResourceKind } from './capacity-report';
 import type { MachineGroup } from './count-room';
 
@@ -42,5 +43,5 @@ export const addUpPlaced = (groups: readonly MachineGroup[]): PlacedTotal => ({
   machines: sum(groups, ({ machines }) => machines),
   cpus: sum(groups, ({ machines, shape }) => machines * shape.cpus),
   memoryBytes: sum(groups, ({ machines, shape }) => machines * shape.memoryBytes),
-  diskBytes: sum(groups, ({ machines, shape }) => machines * shape.diskBytes),
+  diskBytes: sum(groups, ({ machines, shape }) => machines * totalDiskBytes(shape)),
 });

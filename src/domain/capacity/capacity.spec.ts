@@ -1,7 +1,7 @@
 import { aHost } from '../../../test/support/capacity';
 import { GIB, MINUTE_MS } from '../shared/units';
 import { BUILT_IN_TIERS, type SizeTier } from '../sizes/size-tiers';
-import { addUpResource } from './add-up-resources';
+import { addUpPlaced, addUpResource } from './add-up-resources';
 import type { DomainCapacity, Resource } from './capacity-report';
 import { countFleetRoom, countGroups, countTakenOver } from './count-room';
 import {
@@ -10,6 +10,7 @@ import {
   type PlacedMachines,
   type ProviderLoad,
 } from './evaluate-capacity';
+import { RoomLedger } from './room-ledger';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
 const sizeOf = (name: string): SizeTier => BUILT_IN_TIERS.find((tier) => tier.name === name) as SizeTier;
@@ -141,4 +142,11 @@ describe("a provider's verdict", () => {
       'It has refused 2 machines for lack of room.',
     ]);
   });
+});
+
+test('a data disk takes storage like the system disk', () => {
+  const shape = { ...M.shape, dataDiskBytes: 80 * GIB };
+  const host = aHost('a', 60, { storage: pool('ceph', 250 * GIB) });
+  expect(new RoomLedger().countRoom(host, { shape, isRepair: false })).toBe(2);
+  expect(addUpPlaced([{ machines: 2, shape }]).diskBytes).toBe(200 * GIB);
 });

@@ -1,4 +1,4 @@
-import type { MachineShape } from '../sizes/size-tiers';
+import { totalDiskBytes, type MachineShape } from '../sizes/size-tiers';
 import { RESOURCE_KINDS, type DomainCapacity, type Resource, type ResourceKind } from './capacity-report';
 
 export interface Demand {
@@ -7,10 +7,10 @@ export interface Demand {
   readonly isRepair: boolean;
 }
 
-const needsOf = ({ memoryBytes, cpus, diskBytes }: MachineShape): Record<ResourceKind, number> => ({
-  memory: memoryBytes,
-  cpus,
-  storage: diskBytes,
+const needsOf = (shape: MachineShape): Record<ResourceKind, number> => ({
+  memory: shape.memoryBytes,
+  cpus: shape.cpus,
+  storage: totalDiskBytes(shape),
   addresses: 1,
 });
 

@@ -4,6 +4,8 @@ import { chooseInstallDisk, type DiskRequest, type MachineDisk } from './choose-
 const stick = aDisk('sda', { transport: 'usb', content: 'boot medium' });
 const used = aDisk('vda', { content: 'data' });
 const GIB = 2 ** 30;
+const data = aDisk('vda', { size: 8 * GIB, serial: 'quorate-data' });
+const linked = aDisk('vda', { size: 8 * GIB, symlinks: ['/dev/disk/by-id/virtio-quorate-data'] });
 
 test.each<[string, MachineDisk[], DiskRequest, string]>([
   ['the only internal disk', [aDisk('loop0'), stick, aDisk('nvme0n1')], {}, '/dev/nvme0n1'],
@@ -15,6 +17,19 @@ test.each<[string, MachineDisk[], DiskRequest, string]>([
     '/dev/sdc',
   ],
   ['an empty disk beside one with data', [used, aDisk('vdb')], {}, '/dev/vdb'],
+  ['the larger disk after a data disk', [data, aDisk('vdb')], { hasDataDisk: true }, '/dev/vdb'],
+  [
+    'the disk beside a data disk that only udev names',
+    [aDisk('sda'), linked],
+    { hasDataDisk: true },
+    '/dev/sda',
+  ],
+  [
+    'a selected disk other than the data disk',
+    [data, aDisk('vdb')],
+    { installDiskSelector: 'true' },
+    '/dev/vdb',
+  ],
   ['the disk that holds Talos', [aDisk('vda'), aDisk('vdb', { content: 'talos' })], {}, '/dev/vdb'],
   ['a named disk with data', [used], { installDisk: '/dev/vda' }, '/dev/vda'],
   [
@@ -41,6 +56,25 @@ test.each<[string, MachineDisk[], DiskRequest, string]>([
     'name the disk to overwrite in a Machine document. Disks: /dev/vda (100 GiB, data)',
   ],
   ['an unprobed disk', [aDisk('vda', { content: 'unknown' })], {}, 'no empty internal disk'],
+  ['a named data disk', [aDisk('sda'), data], { installDisk: '/dev/vda' }, '/dev/vda (8 GiB, the data disk)'],
+  [
+    'a path that may lead to the data disk',
+    [aDisk('sda'), data],
+    { installDisk: '/dev/disk/by-id/x' },
+    'is not a usable disk',
+  ],
+  [
+    'the data disk as the only empty one',
+    [data, aDisk('vdb', { content: 'data' })],
+    {},
+    'no empty internal disk',
+  ],
+  [
+    'any disk if the data disk cannot be identified',
+    [aDisk('vda'), aDisk('vdb')],
+    { hasDataDisk: true },
+    'no disk with the serial quorate-data',
+  ],
   ['a USB disk', [aDisk('sda', { transport: 'usb' })], {}, 'no empty internal disk'],
   ['a named boot medium', [stick, used], { installDisk: '/dev/sda' }, '/dev/sda is not a usable disk'],
   ['a disk that does not exist', [aDisk('nvme0n1')], { installDisk: '/dev/vda' }, 'Disks: /dev/nvme0n1'],

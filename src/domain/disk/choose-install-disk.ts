@@ -1,7 +1,8 @@
 /**
  * Chooses the disk that Talos is installed to. Talos accepts any path, overwrites that disk, and reboots into maintenance
- * mode if it does not exist. Without a choice in the template, only an empty internal disk is used.
+ * mode if it does not exist. Without a choice in the template, only an empty internal disk is used. A data disk is never used.
  */
+import { DATA_DISK_SERIAL, isDataDisk } from './data-disk';
 import { chooseDisk, type Disk } from './disk-selector';
 
 /** Preferred among empty disks: hypervisors boot from the first virtio disk. */
@@ -20,6 +21,8 @@ export interface MachineDisk extends Disk {
 export interface DiskRequest {
   readonly installDisk?: string;
   readonly installDiskSelector?: string;
+  /** The machine was requested with a data disk. */
+  readonly hasDataDisk?: boolean | undefined;
 }
 
 export interface DiskChoice {
@@ -30,15 +33,26 @@ export interface DiskChoice {
 
 export async function chooseInstallDisk(
   disks: readonly MachineDisk[],
+  request: DiskRequest,
+): Promise<DiskChoice> {
+  const choice = await chooseUsableDisk(disks, request);
+  if (request.hasDataDisk !== true || disks.some(isDataDisk)) {
+    return choice;
+  }
+  // Any of its disks may be the data disk.
+  const fault = `the machine's class has a data disk, but Talos reports no disk with the serial ${DATA_DISK_SERIAL}. It needs Talos 1.10 or later, and a provider with data disks. Disks: ${listDisks(disks)}`;
+  return { ...choice, fault };
+}
+
+async function chooseUsableDisk(
+  disks: readonly MachineDisk[],
   { installDisk, installDiskSelector }: DiskRequest,
 ): Promise<DiskChoice> {
-  const usable = disks.filter((d) => !d.readonly && !d.cdrom && d.content !== 'boot medium');
+  const usable = disks.filter(
+    (d) => !d.readonly && !d.cdrom && d.content !== 'boot medium' && !isDataDisk(d),
+  );
   const system = disks.find(({ content }) => content === 'talos');
-  const listed =
-    disks
-      .filter((d) => !VIRTUAL.test(d.dev_path) && !d.cdrom)
-      .map(describe)
-      .join(', ') || 'none';
+  const listed = listDisks(disks);
   const fail = (fault: string): DiskChoice => ({ path: installDisk ?? DEFAULT_INSTALL_DISK, fault });
   if (installDiskSelector !== undefined) {
     const chosen = await chooseDisk(installDiskSelector, usable);
@@ -51,7 +65,7 @@ export async function chooseInstallDisk(
     const isUnverifiable =
       installDisk.startsWith('/dev/disk/') && disks.every((d) => d.symlinks.length === 0);
     const exists = usable.some((d) => d.dev_path === installDisk || d.symlinks.includes(installDisk));
-    return exists || isUnverifiable || system !== undefined
+    return exists || (isUnverifiable && !disks.some(isDataDisk)) || system !== undefined
       ? { path: installDisk }
       : fail(`install.disk: ${installDisk} is not a usable disk of this machine. Disks: ${listed}`);
   }
@@ -76,5 +90,11 @@ function firstEmpty(disks: readonly MachineDisk[]): MachineDisk | undefined {
   );
 }
 
-const describe = ({ dev_path, size, content }: MachineDisk): string =>
-  `${dev_path} (${Math.round(size / 2 ** 30)} GiB, ${content})`;
+const describe = (disk: MachineDisk): string =>
+  `${disk.dev_path} (${Math.round(disk.size / 2 ** 30)} GiB, ${isDataDisk(disk) ? 'the data disk' : disk.content})`;
+
+const listDisks = (disks: readonly MachineDisk[]): string =>
+  disks
+    .filter((d) => !VIRTUAL.test(d.dev_path) && !d.cdrom)
+    .map(describe)
+    .join(', ') || 'none';

@@ -14,7 +14,7 @@ export interface DeprovisionTerms {
   readonly keepDisk: boolean;
 }
 
-export const UNCONDITIONAL: DeprovisionTerms = { onlyIfStopped: false, keepDisk: false };
+const UNCONDITIONAL: DeprovisionTerms = { onlyIfStopped: false, keepDisk: false };
 
 export function deprovisionTerms(
   cluster: { readonly isDeleting: boolean; readonly restore: { readonly begunAt?: Date } | undefined },
@@ -29,3 +29,9 @@ export function deprovisionTerms(
         keepDisk: restore !== undefined || before.keepDisk,
       };
 }
+
+/** The terms of any other machine. A data disk that a repair keeps stays until it expires, unless its cluster is deleted. */
+export const plainTerms = (isDeleting: boolean, keepsDataDisk: boolean): DeprovisionTerms => ({
+  ...UNCONDITIONAL,
+  keepDisk: keepsDataDisk && !isDeleting,
+});

@@ -5,7 +5,12 @@ export interface MachineShape {
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;
+  /** The size of a second disk. Only a machine class can have one. */
+  readonly dataDiskBytes?: number | undefined;
 }
+
+export const totalDiskBytes = ({ diskBytes, dataDiskBytes = 0 }: MachineShape): number =>
+  diskBytes + dataDiskBytes;
 
 /** What a control plane of some size consists of. */
 export interface TierResources {

@@ -150,6 +150,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
           ...judgeIsolationClaim(q, readWords(q.problem ?? '', MAX_MESSAGE) || null),
           lacksInventory: q.lacksInventory === true,
           supportsServiceAddresses: q.supportsServiceAddresses === true,
+          supportsDataDisks: q.supportsDataDisks === true,
           // It becomes part of a shell command.
           providerType: /^[a-z\d-]{1,40}$/.exec(q.providerType ?? '')?.[0] ?? null,
           // A tenant's agent could otherwise distort the figures of a host that it claims to share.
@@ -164,14 +165,14 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       };
     }),
     pollMachineRequests: known('PollMachineRequests', async (q, agent, call) => {
-      const caller = { ...agent, supportsPower: q.supportsPower, supportsRejoin: q.supportsRejoin };
+      const caller = withAbilities(agent, q);
       const found = await holdOpen(agent, call, (waitMs, gone) =>
         agentWork.poll(caller, limitOf(q.maxRequests), waitMs, gone),
       );
       return { work: found.map(({ requestId, action }) => ({ requestId, action: ACTIONS[action] })) };
     }),
     claimMachineRequest: known('ClaimMachineRequest', async (q, agent) => {
-      const caller = { ...agent, supportsPower: q.supportsPower, supportsRejoin: q.supportsRejoin };
+      const caller = withAbilities(agent, q);
       const claimed = await agentWork.claim(caller, readUuid('request_id', q.requestId));
       const isNew = claimed.action === 'provision' && !claimed.isRejoin;
       const join = isNew ? await parts.joinFor?.(claimed.requestId, 0) : undefined;
@@ -271,6 +272,11 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
   };
 }
 
+const withAbilities = (
+  call: AgentCall,
+  { supportsPower, supportsRejoin, supportsDataDisks }: Omit<AgentCall, 'agent' | 'callId'>,
+): AgentCall => ({ ...call, supportsPower, supportsRejoin, supportsDataDisks });
+
 const limitOf = (asked: number): number => Math.min(Math.max(asked, 1), MAX_WORK);
 
 const tokenOf = (q: { fencingToken: bigint }): bigint => readFencingToken('fencing_token', q.fencingToken);
@@ -296,7 +302,12 @@ function describeClaim(
       requestId,
       name,
       action: ACTIONS[action],
-      shape: { cpus: shape.cpus, memoryBytes: BigInt(shape.memoryBytes), diskBytes: BigInt(shape.diskBytes) },
+      shape: {
+        cpus: shape.cpus,
+        memoryBytes: BigInt(shape.memoryBytes),
+        diskBytes: BigInt(shape.diskBytes),
+        ...(shape.dataDiskBytes !== undefined && { dataDiskBytes: BigInt(shape.dataDiskBytes) }),
+      },
       talosVersion,
       schematicId,
       machineRef: machineRef ?? '',

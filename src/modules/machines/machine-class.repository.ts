@@ -3,6 +3,7 @@ import { DomainError } from '../../domain/shared/errors';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { MachineClass } from '../../generated/prisma/client';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { SUPPLIES_DATA_DISKS } from '../../database/statements/machine-request-statements';
 import { translateUnique } from '../../database/prisma/translate-unique';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
@@ -34,12 +35,15 @@ export class MachineClassRepository {
     return found;
   }
 
-  /** Throws PROVIDER_NOT_FOUND or MACHINE_CLASS_NAME_TAKEN. */
+  /** Throws PROVIDER_NOT_FOUND, DATA_DISK_UNSUPPORTED or MACHINE_CLASS_NAME_TAKEN. */
   async create(tx: TenantTx, name: string, source: ClassSource): Promise<MachineClassRow> {
     const fields =
       'selector' in source
         ? { selector: source.selector, shape: { cpus: 0, memoryBytes: 0, diskBytes: 0 } }
         : { providerId: await providerIdOf(tx, source.provider), shape: { ...source.shape } };
+    if ('provider' in source && source.shape.dataDiskBytes !== undefined) {
+      await requireDataDisks(tx, source.provider);
+    }
     const data = { id: newId(), tenantId: tx.tenantId, name, ...fields };
     const taken = () =>
       new DomainError('already-exists', 'MACHINE_CLASS_NAME_TAKEN', `machine class ${name} already exists`);
@@ -86,6 +90,18 @@ function toRow(row: MachineClass, providerName: string): MachineClassRow {
     selector: row.selector as MachineClassRow['selector'],
     createdAt,
   };
+}
+
+/** A provider whose first agent has not connected yet passes. Its requests fail if that agent lacks data disks. */
+async function requireDataDisks(tx: TenantTx, provider: string): Promise<void> {
+  const [agents] = await clientOf(tx).$queryRaw<{ isSupported: boolean | null }[]>`
+    SELECT bool_or(${SUPPLIES_DATA_DISKS}) AS "isSupported"
+    FROM provider_agents a JOIN providers p ON p.id = a.provider_id
+    WHERE p.name = ${provider} AND a.revoked_at IS NULL AND a.last_heartbeat_at > now() - interval '1 day'`;
+  if (agents?.isSupported === false) {
+    const message = `no agent of provider ${provider} supports data disks`;
+    throw new DomainError('refused', 'DATA_DISK_UNSUPPORTED', message);
+  }
 }
 
 async function providerIdOf(tx: TenantTx, provider: string): Promise<string> {

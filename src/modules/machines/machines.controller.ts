@@ -72,9 +72,10 @@ export class MachinesController {
   async create(
     @Checked() call: Call<typeof createMachineClass>,
   ): Promise<ResponseOf<typeof createMachineClass>> {
-    const { name, selector, provider = '', cpus = 0, memoryBytes = 0, diskBytes = 0 } = call.body;
-    const source =
-      selector === undefined ? { provider, shape: { cpus, memoryBytes, diskBytes } } : { selector };
+    const { name, selector, provider = '', ...sizes } = call.body;
+    const { cpus = 0, memoryBytes = 0, diskBytes = 0 } = sizes;
+    const shape = { ...sizes, cpus, memoryBytes, diskBytes };
+    const source = selector === undefined ? { provider, shape } : { selector };
     return presentMachineClass(
       await this.commands.execute(new CreateMachineClass(invocationOf(call), name, source)),
     );

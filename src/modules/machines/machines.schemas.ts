@@ -58,16 +58,23 @@ export function presentMachine(row: MachineRow): z.output<typeof MachineView> {
   };
 }
 
+const DiskSize = z
+  .int()
+  .min(GIB)
+  .max(65_536 * GIB);
+
+export const DataDiskView = z.int().optional().describe('Absent if the machines have no data disk.');
+
 export const ShapeFields = {
   cpus: z.int().min(1).max(1024),
   memoryBytes: z
     .int()
     .min(GIB)
     .max(4096 * GIB),
-  diskBytes: z
-    .int()
-    .min(GIB)
-    .max(65_536 * GIB),
+  diskBytes: DiskSize,
+  dataDiskBytes: DiskSize.optional().describe(
+    'The size of a second disk with the serial quorate-data. Talos is never installed on it.',
+  ),
 };
 
 export const MachineClassView = z
@@ -77,6 +84,7 @@ export const MachineClassView = z
     cpus: z.int(),
     memoryBytes: z.int(),
     diskBytes: z.int(),
+    dataDiskBytes: DataDiskView,
     selector: LabelsView.nullable().describe('If set, the provider is empty and the sizes are 0.'),
     quota: z
       .strictObject({ limit: z.int(), used: z.int() })
@@ -91,13 +99,14 @@ export const MachineClassView = z
   .meta({ id: 'MachineClass' });
 
 export function presentMachineClass(row: MachineClassRow): z.output<typeof MachineClassView> {
-  const { cpus, memoryBytes, diskBytes } = row.shape;
+  const { cpus, memoryBytes, diskBytes, dataDiskBytes } = row.shape;
   return {
     name: row.name,
     provider: row.providerName,
     cpus,
     memoryBytes,
     diskBytes,
+    ...(dataDiskBytes !== undefined && { dataDiskBytes }),
     selector: row.selector,
     quota: row.quota ?? null,
     ...(row.inUse !== undefined && { inUse: row.inUse }),
@@ -161,8 +170,9 @@ export const createMachineClass = declareRoute({
     .extend({ name: Name })
     .superRefine((body, context) => {
       const selects = body.selector !== undefined;
-      for (const field of ['provider', 'cpus', 'memoryBytes', 'diskBytes'] as const) {
-        if (selects === (body[field] !== undefined)) {
+      for (const field of ['provider', 'cpus', 'memoryBytes', 'diskBytes', 'dataDiskBytes'] as const) {
+        const isOptional = field === 'dataDiskBytes' && !selects;
+        if (!isOptional && selects === (body[field] !== undefined)) {
           context.addIssue({
             code: 'custom',
             path: [field],

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { ISOLATIONS } from '../../domain/providers/check-offer';
 import { Count, Name, PathName, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
-import { ShapeFields } from '../machines/machines.schemas';
+import { DataDiskView, ShapeFields } from '../machines/machines.schemas';
 import type { OfferedClassRow } from './offered-class.repository';
 
 const DefaultQuota = Count.describe(
@@ -16,6 +16,7 @@ const OfferedClassView = z
     cpus: z.int(),
     memoryBytes: z.int(),
     diskBytes: z.int(),
+    dataDiskBytes: DataDiskView,
     defaultQuota: DefaultQuota,
     isolation: z
       .enum(ISOLATIONS)
@@ -32,7 +33,7 @@ export function presentOfferedClass(row: OfferedClassRow): z.output<typeof Offer
   const {
     name,
     provider,
-    shape: { cpus, memoryBytes, diskBytes },
+    shape: { cpus, memoryBytes, diskBytes, dataDiskBytes },
     defaultQuota,
     isolation,
     machines,
@@ -43,6 +44,7 @@ export function presentOfferedClass(row: OfferedClassRow): z.output<typeof Offer
     cpus,
     memoryBytes,
     diskBytes,
+    ...(dataDiskBytes !== undefined && { dataDiskBytes }),
     defaultQuota,
     isolation: isolation === 'partial' ? 'unknown' : isolation,
     acceptSharedNetwork: row.sharedNetwork,

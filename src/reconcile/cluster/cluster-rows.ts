@@ -148,6 +148,7 @@ export interface MachineRow extends Presence {
   readonly hostname: string;
   readonly requestId?: string;
   readonly failureDomain?: string;
+  readonly hasDataDisk?: true;
   readonly gone: boolean;
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;

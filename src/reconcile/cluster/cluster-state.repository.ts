@@ -117,6 +117,8 @@ export interface RemediationStart {
   readonly restoreFrom?: KnownBackup;
   /** A user requested the cluster's rebuild, so it continues even if the old machine returns. */
   readonly isRequested?: boolean;
+  /** The provider is asked to keep the old machine's disks for a day. */
+  readonly keepsDataDisk?: true;
 }
 
 export type KnownBackup = NonNullable<BackupView['newest']>;

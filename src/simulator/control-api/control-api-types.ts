@@ -7,6 +7,7 @@ export interface MachineDisk {
   /** The disk size in bytes. */
   readonly size: number;
   readonly transport?: string;
+  readonly serial?: string;
   readonly cdrom?: boolean;
   readonly readonly?: boolean;
   readonly symlinks?: readonly string[];
@@ -25,6 +26,8 @@ export interface PutMachineBody {
   readonly cpus?: number;
   readonly memoryBytes?: number;
   readonly diskBytes?: number;
+  /** Makes `vda` a data disk of this size, and `vdb` the disk of `diskBytes`. A provider may list them in this order. */
+  readonly dataDiskBytes?: number;
   /** The disks default to an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
   readonly disks?: readonly MachineDisk[];
   /** The Talos version, with an optional `v` prefix. */
@@ -79,6 +82,7 @@ export interface MachineView {
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;
+  readonly dataDiskBytes?: number;
   readonly talosVersion: string;
   readonly schematicId: string;
   readonly addresses: readonly string[];

@@ -16,6 +16,7 @@ export function viewOf(machine: SimulatedMachine, host: string): MachineView {
     cpus: record.cpus,
     memoryBytes: record.memoryBytes,
     diskBytes: record.diskBytes,
+    ...(record.dataDiskBytes !== undefined && { dataDiskBytes: record.dataDiskBytes }),
     talosVersion: machine.talosVersion,
     schematicId: machine.schematicId,
     addresses: [host],

@@ -20,6 +20,7 @@ export interface MachineRecord {
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;
+  readonly dataDiskBytes?: number | undefined;
   /** If absent, the machine has the default disks. */
   readonly disks?: readonly MachineDisk[];
   /** The disk that Talos was installed to. */

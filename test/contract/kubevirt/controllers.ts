@@ -89,7 +89,13 @@ export class Controllers {
       return { printableStatus: 'DataVolumeError' };
     }
     const template = fieldAt(machine, 'spec.template') as { metadata: object; spec: object };
-    const ipAddress = await this.boot(name, String(fieldAt(template, 'spec.domain.firmware.uuid')));
+    const disks = fieldAt(template, 'spec.domain.devices.disks') as { serial?: string }[];
+    const hasDataDisk = disks.some(({ serial }) => serial === 'quorate-data');
+    const ipAddress = await this.boot(
+      name,
+      String(fieldAt(template, 'spec.domain.firmware.uuid')),
+      hasDataDisk,
+    );
     await admin.call('POST', INSTANCES, {
       apiVersion: 'kubevirt.io/v1',
       kind: 'VirtualMachineInstance',
@@ -100,8 +106,12 @@ export class Controllers {
     return { printableStatus: 'Running' };
   }
 
-  private async boot(name: string, machineId: string): Promise<string> {
-    const { machine } = await this.cloud.put(name, { machineId, talosVersion: TALOS_VERSION });
+  private async boot(name: string, machineId: string, hasDataDisk: boolean): Promise<string> {
+    const { machine } = await this.cloud.put(name, {
+      machineId,
+      talosVersion: TALOS_VERSION,
+      ...(hasDataDisk && { dataDiskBytes: 2 ** 30 }),
+    });
     await this.cloud.switchPower(name, 'on');
     const known = this.guests.get(name);
     if (known !== undefined && this.keepsAddresses) {

@@ -202,6 +202,26 @@ function describePower(fixture: ProviderFixture): void {
     expect([before, undefined]).not.toContain(await instance());
   });
 
+  it('attaches a data disk with its serial, and keeps it on request until it expires', async () => {
+    const id = randomUUID();
+    const provider = fixture.provider();
+    const shape = { ...work().request.shape, dataDiskBytes: 2 ** 30 };
+    await provider.provision(work(id, { shape }));
+    const { spec } = (await cluster.get(`${MACHINES}/talos-${id}`, 'spec.template')) as {
+      spec: { domain: { devices: { disks: object[] } }; volumes: object[] };
+    };
+    expect(spec.domain.devices.disks[1]).toEqual({
+      name: 'data',
+      serial: 'quorate-data',
+      disk: { bus: 'virtio' },
+    });
+    expect(spec.volumes[1]).toEqual({ name: 'data', dataVolume: { name: `talos-${id}-data` } });
+    await provider.deprovision(work(id, { shape, keepDiskSeconds: 0 }));
+    expect(await cluster.items(VOLUMES)).toHaveLength(2);
+    await provider.removeExpiredDisks(signal);
+    expect(await cluster.items(VOLUMES)).toEqual([]);
+  });
+
   it('honors onlyIfStopped, and keeps the disk until it expires', async () => {
     const id = randomUUID();
     const provider = fixture.provider();

@@ -101,7 +101,7 @@ export const isMember = ({ isOnline, corosync }: FakeHost): boolean => isOnline 
 /** The disks and the cloud-init image that a VM's config names. */
 export const volumesOf = ({ config }: FakeVm): string[] =>
   Object.entries(config)
-    .filter(([key]) => /^(scsi|ide|unused)\d$/.test(key))
+    .filter(([key]) => /^(scsi|virtio|ide|unused)\d$/.test(key))
     .flatMap(([, value]) => /^[^:,]+:vm-[^,]+/.exec(value)?.[0] ?? []);
 
 export class FakeCluster {

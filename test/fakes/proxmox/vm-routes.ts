@@ -17,7 +17,7 @@ const OPTIONS_BY_PRIVILEGE = Object.entries({
   'VM.Config.Memory': /^(memory|balloon)$/,
   'VM.Config.HWType': /^(scsihw|smbios1|serial\d)$/,
   'VM.Config.Options': /^(name|description|onboot|ostype)$/,
-  'VM.Config.Disk': /^(boot|scsi\d)$/,
+  'VM.Config.Disk': /^(boot|(scsi|virtio)\d)$/,
   'VM.Config.CDROM': /^ide\d$/,
   'VM.Config.Network': /^(net\d|ipconfig\d|nameserver)$/,
 });
@@ -30,7 +30,8 @@ function checkOptions({ cluster }: Call, path: string, options: Fields): void {
       throw new ApiError(500, `the option ${key} needs root`);
     }
     cluster.require(path, privilege);
-    const [, storage, volume = ''] = (/^(ide|scsi)\d$/.test(key) && /^([^:,]+):([^,]+)/.exec(value)) || [];
+    const [, storage, volume = ''] =
+      (/^(ide|scsi|virtio)\d$/.test(key) && /^([^:,]+):([^,]+)/.exec(value)) || [];
     if (storage !== undefined) {
       const forIsos = volume.startsWith('iso/') ? ['Datastore.Audit', 'Datastore.Allocate'] : [];
       cluster.require(`/storage/${storage}`, 'Datastore.AllocateSpace', ...forIsos);
@@ -50,7 +51,7 @@ function allocate({ cluster }: Call, vm: FakeVm, options: Fields): Fields {
   const { volumes, freeDiskBytes, inactiveStorages } = cluster.host(vm.host);
   const drives = Object.entries(options).flatMap(([key, value]): [string, string][] => {
     const [, storage = '', wanted = '', rest = ''] = /^([^:,]+):(\d+|cloudinit)(,.*)?$/.exec(value) ?? [];
-    if (!/^(ide|scsi)\d$/.test(key) || wanted === '') {
+    if (!/^(ide|scsi|virtio)\d$/.test(key) || wanted === '') {
       return [];
     }
     if (inactiveStorages.has(storage) || Number(wanted) * GIB > freeDiskBytes) {
@@ -132,11 +133,14 @@ export const VM_ROUTES: Routes = {
     });
     return startVmTask(call, vm, 'qmconfig', () => {
       requireDigest(call, digestOf(vm.config));
-      const unused0 = deleted.includes('scsi0') ? vm.config['scsi0']?.split(',')[0] : undefined;
+      const unused = deleted
+        .filter((key) => /^(scsi|virtio)\d$/.test(key))
+        .flatMap((key) => vm.config[key]?.split(',')[0] ?? [])
+        .map((volume, n): [string, string] => [`unused${n}`, volume]);
       vm.config = {
         ...without(vm.config, ...deleted),
         ...allocate(call, vm, options),
-        ...(unused0 !== undefined && { unused0 }),
+        ...Object.fromEntries(unused),
       };
     });
   },

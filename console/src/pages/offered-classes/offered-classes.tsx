@@ -6,7 +6,7 @@ import { useRefusals } from '../../api/permissions';
 import { offeredClassesQuery, PLATFORM } from '../../api/platform';
 import { shapeText } from '../../ui/format';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { DEFAULT_SHAPE, ShapeFields, CountInput } from '../../ui/forms/fields';
+import { classBody, ClassShapeFields, CountInput, DEFAULT_CLASS_SHAPE } from '../../ui/forms/fields';
 import { ListTable } from '../../ui/lists/listing';
 import { Empty, Section } from '../../ui/page';
 import { State } from '../../ui/state';
@@ -68,11 +68,11 @@ function NewClass({ providers, refused }: { providers: readonly string[]; refuse
       initial={{
         name: '',
         provider: provider ?? '',
-        ...DEFAULT_SHAPE,
+        ...DEFAULT_CLASS_SHAPE,
         defaultQuota: 10,
         acceptSharedNetwork: false,
       }}
-      act={({ values }) => api.POST(PATH, { body: values })}
+      act={({ values }) => api.POST(PATH, { body: classBody(values) })}
     >
       {({ field }) => (
         <>
@@ -84,7 +84,7 @@ function NewClass({ providers, refused }: { providers: readonly string[]; refuse
             {...field('name')}
           />
           <NativeSelect label="Provider" data={providers} {...field('provider')} />
-          <ShapeFields field={field} />
+          <ClassShapeFields field={field} />
           <CountInput label="Default quota" description={QUOTA} {...field('defaultQuota')} />
           <Checkbox
             label="Accept a shared network"

@@ -6,7 +6,7 @@ import { rowsOf } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { providersQuery } from '../../api/tenant';
 import { ActionButton } from '../../ui/forms/action-button';
-import { DEFAULT_SHAPE, ShapeFields } from '../../ui/forms/fields';
+import { classBody, ClassShapeFields, DEFAULT_CLASS_SHAPE } from '../../ui/forms/fields';
 import { useRequestForm } from '../../ui/forms/use-request-form';
 import { Notice } from '../../ui/notice';
 import { ProblemNotice } from '../../ui/problem-notice';
@@ -28,9 +28,12 @@ function NewClass({
   providers: readonly string[];
 }) {
   const refused = useRefusals(tenant)('machine-class', 'create');
-  const initial = { name, provider: providers[0], ...DEFAULT_SHAPE };
-  const { field, submit, isPending, error } = useRequestForm(initial, (body) =>
-    api.POST('/api/v1/tenants/{tenant}/machine-classes', { params: { path: { tenant } }, body }),
+  const initial = { name, provider: providers[0], ...DEFAULT_CLASS_SHAPE };
+  const { field, submit, isPending, error } = useRequestForm(initial, (values) =>
+    api.POST('/api/v1/tenants/{tenant}/machine-classes', {
+      params: { path: { tenant } },
+      body: classBody(values),
+    }),
   );
   return (
     <Notice tone="warn">
@@ -38,7 +41,7 @@ function NewClass({
       <p>Choose another class in the form, or create this one on a provider of your own.</p>
       <form className={classes.shape} onSubmit={submit}>
         <NativeSelect label="Provider" data={providers} {...field('provider')} />
-        <ShapeFields field={field} />
+        <ClassShapeFields field={field} />
         <ActionButton type="submit" refused={refused} loading={isPending}>
           Create machine class
         </ActionButton>

@@ -37,3 +37,22 @@ export const ShapeFields = ({ field }: Pick<Fields<typeof DEFAULT_SHAPE>, 'field
     <GibInput label="Disk (GiB)" {...field('diskBytes')} />
   </>
 );
+
+export const DEFAULT_CLASS_SHAPE = { ...DEFAULT_SHAPE, dataDiskBytes: 0 };
+
+/** The resources of a class's machines, which can have a data disk. */
+export const ClassShapeFields = ({ field }: Pick<Fields<typeof DEFAULT_CLASS_SHAPE>, 'field'>) => (
+  <>
+    <ShapeFields field={field} />
+    <GibInput label="Data disk (GiB, 0 for none)" required={false} min={0} {...field('dataDiskBytes')} />
+  </>
+);
+
+/** The request for a class without a data disk omits the field. */
+export const classBody = <T extends { dataDiskBytes: number }>({
+  dataDiskBytes,
+  ...values
+}: T): Omit<T, 'dataDiskBytes'> & { dataDiskBytes?: number } => ({
+  ...values,
+  ...(dataDiskBytes > 0 && { dataDiskBytes }),
+});

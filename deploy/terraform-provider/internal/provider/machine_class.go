@@ -14,12 +14,13 @@ import (
 )
 
 type machineClassModel struct {
-	Name         string            `tfsdk:"name"`
-	ProviderName *string           `tfsdk:"provider_name"`
-	CPUs         *int              `tfsdk:"cpus"`
-	MemoryBytes  *int              `tfsdk:"memory_bytes"`
-	DiskBytes    *int              `tfsdk:"disk_bytes"`
-	Selector     map[string]string `tfsdk:"selector"`
+	Name          string            `tfsdk:"name"`
+	ProviderName  *string           `tfsdk:"provider_name"`
+	CPUs          *int              `tfsdk:"cpus"`
+	MemoryBytes   *int              `tfsdk:"memory_bytes"`
+	DiskBytes     *int              `tfsdk:"disk_bytes"`
+	DataDiskBytes *int              `tfsdk:"data_disk_bytes"`
+	Selector      map[string]string `tfsdk:"selector"`
 }
 
 func (s *session) machineClass() resource.Resource {
@@ -28,12 +29,13 @@ func (s *session) machineClass() resource.Resource {
 		kind:        "machine_class",
 		description: "A machine class, which requests machines from a provider or selects joined machines by label.",
 		attributes: map[string]schema.Attribute{
-			"name":          schema.StringAttribute{Required: true},
-			"provider_name": schema.StringAttribute{Optional: true, Description: "One of the tenant's providers."},
-			"cpus":          schema.Int64Attribute{Optional: true},
-			"memory_bytes":  schema.Int64Attribute{Optional: true},
-			"disk_bytes":    schema.Int64Attribute{Optional: true},
-			"selector":      schema.MapAttribute{Optional: true, ElementType: types.StringType, Description: "Labels that a machine must have. Excludes the provider and sizes."},
+			"name":            schema.StringAttribute{Required: true},
+			"provider_name":   schema.StringAttribute{Optional: true, Description: "One of the tenant's providers."},
+			"cpus":            schema.Int64Attribute{Optional: true},
+			"memory_bytes":    schema.Int64Attribute{Optional: true},
+			"disk_bytes":      schema.Int64Attribute{Optional: true},
+			"data_disk_bytes": schema.Int64Attribute{Optional: true, Description: "The size of a second disk with the serial quorate-data."},
+			"selector":        schema.MapAttribute{Optional: true, ElementType: types.StringType, Description: "Labels that a machine must have. Excludes the provider and sizes."},
 		},
 		key:          "name",
 		notFound:     []string{"MACHINE_CLASS_NOT_FOUND"},
@@ -44,7 +46,7 @@ func (s *session) machineClass() resource.Resource {
 				&api.CreateMachineClassParams{IdempotencyKey: api.NewIdempotencyKey()},
 				api.CreateMachineClassJSONRequestBody{
 					Name: m.Name, Provider: m.ProviderName, Selector: mapOrOmit(m.Selector),
-					Cpus: m.CPUs, MemoryBytes: m.MemoryBytes, DiskBytes: m.DiskBytes,
+					Cpus: m.CPUs, MemoryBytes: m.MemoryBytes, DiskBytes: m.DiskBytes, DataDiskBytes: m.DataDiskBytes,
 				})
 			return err
 		},
@@ -56,7 +58,7 @@ func (s *session) machineClass() resource.Resource {
 			if c := found.JSON200; c.Selector != nil {
 				*m = machineClassModel{Name: name, Selector: *c.Selector}
 			} else {
-				*m = machineClassModel{Name: name, ProviderName: &c.Provider, CPUs: &c.Cpus, MemoryBytes: &c.MemoryBytes, DiskBytes: &c.DiskBytes}
+				*m = machineClassModel{Name: name, ProviderName: &c.Provider, CPUs: &c.Cpus, MemoryBytes: &c.MemoryBytes, DiskBytes: &c.DiskBytes, DataDiskBytes: c.DataDiskBytes}
 			}
 			return nil
 		},

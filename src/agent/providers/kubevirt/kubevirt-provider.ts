@@ -17,7 +17,15 @@ import { chooseZone, fullZoneOf } from './choose-zone';
 import { syncDisruptionBudget } from './disruption-budget';
 import { joinSecret, machineManifests, type MachineOptions } from './machine-manifests';
 import { NamespaceClient } from './namespace-client';
-import { addressOf, annotationOf, ANNOTATIONS, imageName, LABELS, type Resource } from './resources';
+import {
+  addressOf,
+  annotationOf,
+  ANNOTATIONS,
+  dataDiskName,
+  imageName,
+  LABELS,
+  type Resource,
+} from './resources';
 import { powerStateOf, VirtualMachines, type Observed } from './virtual-machines';
 
 const POLL_MS = 1_000;
@@ -43,6 +51,7 @@ export class KubeVirtProvider implements InfraProvider {
   };
   /** Each machine has a NetworkPolicy. */
   readonly isolatesClusters = true;
+  readonly supportsDataDisks = true;
   private readonly client: NamespaceClient;
   private readonly selector: string;
   private changing: Promise<unknown> = Promise.resolve();
@@ -108,6 +117,7 @@ export class KubeVirtProvider implements InfraProvider {
     });
     await this.powerControl.wait(target, signal, this.deleteLimitMs, pendingDeletion);
     await this.releaseDisk(name, keepDiskSeconds, signal);
+    await this.releaseDisk(dataDiskName(name), keepDiskSeconds, signal);
     await this.client.delete('DataVolume', imageName(name), signal);
     await this.client.delete('Secret', name, signal);
     await this.client.delete('NetworkPolicy', name, signal);
@@ -188,7 +198,7 @@ export class KubeVirtProvider implements InfraProvider {
   ): Promise<void> {
     await this.client.delete('VirtualMachine', name, signal, { uid });
     await this.powerControl.wait(target, signal, this.deleteLimitMs, async (observed) => {
-      const volumes = [name, imageName(name)];
+      const volumes = [name, dataDiskName(name), imageName(name)];
       for (const volume of volumes) {
         await this.client.delete('DataVolume', volume, signal);
       }
@@ -231,6 +241,7 @@ export class KubeVirtProvider implements InfraProvider {
         machine,
         instance,
         await this.client.get('DataVolume', name, signal),
+        await this.client.get('DataVolume', dataDiskName(name), signal),
       ]);
       if (failure !== undefined) {
         throw failure;

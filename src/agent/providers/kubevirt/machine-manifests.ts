@@ -1,9 +1,9 @@
 /** The objects of one machine. It boots the Talos ISO until its own disk has a system. */
-import { ProviderError, type WorkRequest } from '../../sdk/infra-provider';
+import { DATA_DISK_SERIAL, ProviderError, type WorkRequest } from '../../sdk/infra-provider';
 import { requireJoin } from '../../sdk/require-join';
 import type { KubeVirtOptions } from './kubevirt-options';
 import { networkPolicy } from './network-policy';
-import { ANNOTATIONS, imageName, LABELS, machineName, type Manifest } from './resources';
+import { ANNOTATIONS, dataDiskName, imageName, LABELS, machineName, type Manifest } from './resources';
 
 export interface MachineOptions extends KubeVirtOptions {
   readonly site: string;
@@ -97,8 +97,10 @@ function volumes(
   // The metal platform does not read user data.
   const url = `${imageFactory}/image/${schematic}/v${version}/${link ? 'nocloud' : 'metal'}-amd64.iso`;
   const name = machineName(request.id);
+  const { diskBytes, dataDiskBytes } = request.shape;
   return [
-    volume(name, request.shape.diskBytes, { blank: {} }),
+    volume(name, diskBytes, { blank: {} }),
+    ...(dataDiskBytes === undefined ? [] : [volume(dataDiskName(name), dataDiskBytes, { blank: {} })]),
     volume(imageName(name), IMAGE_BYTES, { http: { url } }),
   ];
 }
@@ -128,6 +130,7 @@ function placement(clusterId: string, zone: string | undefined, options: Machine
 function hardware({ id, shape }: WorkRequest, { binding, link }: MachineOptions): object {
   const name = machineName(id);
   const cdrom = { bus: 'sata', readonly: true };
+  const hasDataDisk = shape.dataDiskBytes !== undefined;
   return {
     terminationGracePeriodSeconds: SHUTDOWN_SECONDS,
     domain: {
@@ -138,6 +141,7 @@ function hardware({ id, shape }: WorkRequest, { binding, link }: MachineOptions)
         rng: {},
         disks: [
           { name: 'system', bootOrder: 1, disk: { bus: 'virtio' } },
+          ...(hasDataDisk ? [{ name: 'data', serial: DATA_DISK_SERIAL, disk: { bus: 'virtio' } }] : []),
           { name: 'image', bootOrder: 2, cdrom },
           ...(link ? [{ name: 'join', cdrom }] : []),
         ],
@@ -149,6 +153,7 @@ function hardware({ id, shape }: WorkRequest, { binding, link }: MachineOptions)
     networks: [{ name: 'default', pod: {} }],
     volumes: [
       { name: 'system', dataVolume: { name } },
+      ...(hasDataDisk ? [{ name: 'data', dataVolume: { name: dataDiskName(name) } }] : []),
       { name: 'image', dataVolume: { name: imageName(name) } },
       ...(link ? [{ name: 'join', cloudInitNoCloud: { secretRef: { name } } }] : []),
     ],

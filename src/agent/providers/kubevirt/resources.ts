@@ -28,6 +28,7 @@ export const ANNOTATIONS = {
 
 export const machineName = (requestId: string): string => `talos-${requestId}`;
 export const imageName = (machine: string): string => `${machine}-iso`;
+export const dataDiskName = (machine: string): string => `${machine}-data`;
 
 export interface Condition {
   readonly type: string;

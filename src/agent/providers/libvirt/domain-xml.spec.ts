@@ -6,6 +6,7 @@ const fields = {
   shape: { cpus: 2, memoryBytes: 4 * 2 ** 30, diskBytes: 20 * 2 ** 30 },
   network: 'default',
   diskFile: '/images/quorate-1.raw',
+  dataDiskFile: '/images/quorate-1-data.raw',
   imageFile: '/images/talos.iso',
 };
 
@@ -22,6 +23,13 @@ describe(domainXml.name, () => {
   it('boots from the disk first, then from the CD-ROM', () => {
     const boots = [...domainXml(fields).matchAll(/<boot dev='(.*)'\/>/g)].map(([, device]) => device);
     expect(boots).toEqual(['hd', 'cdrom']);
+  });
+
+  it('attaches a data disk with its serial after the system disk, only if the shape has one', () => {
+    expect(domainXml({ ...fields, shape: { ...fields.shape, dataDiskBytes: 2 ** 30 } })).toMatch(
+      /'vda'.*quorate-1-data\.raw'\/>\s+<target dev='vdb' bus='virtio'\/>\s+<serial>quorate-data<\/serial>/s,
+    );
+    expect(domainXml(fields)).not.toContain('data');
   });
 
   it('escapes XML characters in values', () => {

@@ -1,5 +1,5 @@
 /** The libvirt domain of a machine. It boots the Talos image until its disk has a system. */
-import type { MachineShape } from '../../sdk/infra-provider';
+import { DATA_DISK_SERIAL, type MachineShape } from '../../sdk/infra-provider';
 
 export interface DomainFields {
   readonly name: string;
@@ -8,13 +8,25 @@ export interface DomainFields {
   readonly shape: MachineShape;
   readonly network: string;
   readonly diskFile: string;
+  /** Used only if the shape has a data disk. */
+  readonly dataDiskFile: string;
   readonly imageFile: string;
 }
 
 /** A stable, locally administered MAC address. */
 export const macOf = (id: string): string => ['52', ...(id.slice(-10).match(/../g) ?? [])].join(':');
 
-export function domainXml({ name, id, shape, network, diskFile, imageFile }: DomainFields): string {
+/** `<boot dev='hd'/>` boots only the first disk. */
+const dataDiskXml = (file: string): string => `
+    <disk type='file' device='disk'>
+      <driver name='qemu' type='raw' discard='unmap'/>
+      <source file='${escaped(file)}'/>
+      <target dev='vdb' bus='virtio'/>
+      <serial>${DATA_DISK_SERIAL}</serial>
+    </disk>`;
+
+export function domainXml(fields: DomainFields): string {
+  const { name, id, shape, network, diskFile, dataDiskFile, imageFile } = fields;
   return `<domain type='kvm'>
   <name>${escaped(name)}</name>
   <uuid>${escaped(id)}</uuid>
@@ -32,7 +44,7 @@ export function domainXml({ name, id, shape, network, diskFile, imageFile }: Dom
       <driver name='qemu' type='raw' discard='unmap'/>
       <source file='${escaped(diskFile)}'/>
       <target dev='vda' bus='virtio'/>
-    </disk>
+    </disk>${shape.dataDiskBytes === undefined ? '' : dataDiskXml(dataDiskFile)}
     <disk type='file' device='cdrom'>
       <driver name='qemu' type='raw'/>
       <source file='${escaped(imageFile)}' startupPolicy='optional'/>

@@ -1,5 +1,5 @@
 /** Checks host capacity. Counts allocated resources, used or not, because overcommit kills machines later. */
-import { ProviderError, type MachineShape } from '../../sdk/infra-provider';
+import { ProviderError, totalDiskBytes, type MachineShape } from '../../sdk/infra-provider';
 
 export interface HostRoom {
   readonly cpus: number;
@@ -14,7 +14,9 @@ export interface HostRoom {
 export const SHARE_FOR_MACHINES = 0.9;
 
 /** @throws ProviderError CAPACITY_DEPLETED if the host is full; INVALID_CONFIG if the machine can never fit. */
-export function requireRoom({ cpus, memoryBytes, diskBytes }: MachineShape, host: HostRoom): void {
+export function requireRoom(shape: MachineShape, host: HostRoom): void {
+  const { cpus, memoryBytes } = shape;
+  const diskBytes = totalDiskBytes(shape);
   const room = host.memoryBytes * SHARE_FOR_MACHINES;
   if (cpus > host.cpus || memoryBytes > room) {
     throw new ProviderError(

@@ -296,6 +296,36 @@ describe('an existing machine', () => {
   });
 });
 
+describe('a data disk', () => {
+  const shape = { ...request.shape, dataDiskBytes: 2 ** 21 };
+
+  it('is created once with its size, and deleted with the machine', async () => {
+    await agent().provision(workOf({ shape }));
+    await agent().provision(workOf({ shape }));
+    expect(left().files).toHaveLength(2);
+    expect(statSync(path.join(dir, `quorate-${ID}-data.raw`)).size).toBe(2 ** 21);
+    await agent().deprovision(workOf({ shape }));
+    expect(left()).toEqual(NOTHING);
+  });
+
+  it('is kept on request until it expires', async () => {
+    await agent().provision(workOf({ shape }));
+    await agent().deprovision(workOf({ shape, keepDiskSeconds: 60 }));
+    await agent().removeExpiredDisks();
+    expect(left().files).toContainEqual(expect.stringContaining(`${ID}-data.raw.kept-until-`));
+    const clock = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 62_000);
+    await agent().removeExpiredDisks();
+    clock.mockRestore();
+    expect(left()).toEqual(NOTHING);
+  });
+
+  it('that does not fit the host leaves no machine', async () => {
+    const huge = workOf({ shape: { ...shape, dataDiskBytes: 2 ** 52 } });
+    await expect(agent().provision(huge)).rejects.toMatchObject({ code: 'CAPACITY_DEPLETED' });
+    expect(left()).toEqual(NOTHING);
+  });
+});
+
 describe('with AGENT_LINK', () => {
   it('sends the join documents to the booted machine, also on a second attempt', async () => {
     const machine = await startFakeTalos({ answers: { applyConfiguration: { messages: [] } } });

@@ -49,6 +49,7 @@ export interface LibvirtProviderOptions {
 }
 
 export class LibvirtProvider implements InfraProvider {
+  readonly supportsDataDisks = true;
   readonly powerControl: LibvirtPower;
   /** A machine keeps its Talos image, and no file has its secret. */
   readonly installation: InstallationControl = {
@@ -106,7 +107,7 @@ export class LibvirtProvider implements InfraProvider {
       }
     }
     if (keepDiskSeconds !== undefined) {
-      await this.files.keepDisk(id, keepDiskSeconds);
+      await this.files.keepDisks(id, keepDiskSeconds);
     }
     // Also removes the files of an interrupted attempt.
     await this.files.remove(id);
@@ -152,10 +153,11 @@ export class LibvirtProvider implements InfraProvider {
       const memory = await this.host.memory(signal);
       requireRoom(shape, { ...memory, freeDiskBytes: await this.files.freeBytes(id) });
       throwIfAborted(signal);
-      await this.files.makeDisk(id, shape.diskBytes);
+      await this.files.makeDisks(id, shape);
       const { network } = this.options;
       const diskFile = this.files.diskOf(id);
-      const xml = domainXml({ name: ref, id, shape, network, diskFile, imageFile });
+      const dataDiskFile = this.files.dataDiskOf(id);
+      const xml = domainXml({ name: ref, id, shape, network, diskFile, dataDiskFile, imageFile });
       await this.host.run(signal, 'define', await this.files.writeDefinition(id, xml));
     }
     if (await this.files.hasDefinition(id)) {

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { open, readdir, rename, rm, statfs, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { ProviderError } from '../../sdk/infra-provider';
+import { ProviderError, type MachineShape } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
 
 const BLOCK_BYTES = 512;
@@ -14,13 +14,17 @@ export class MachineFiles {
     return path.join(this.directory, `quorate-${encodeURIComponent(id)}.raw`);
   }
 
-  /** Free space, minus the possible growth of the disks, except that of the machine `id`. */
+  dataDiskOf(id: string): string {
+    return this.diskOf(`${id}-data`);
+  }
+
+  /** Free space, minus the possible growth of the disks, except those of the machine `id`. */
   async freeBytes(id = ''): Promise<number> {
     return this.mapErrors(async () => {
       const { bavail, bsize } = await statfs(this.directory);
-      const own = path.basename(this.diskOf(id));
+      const own = this.disksOf(id).map((disk) => path.basename(disk));
       const disks = (await readdir(this.directory)).filter(
-        (file) => file !== own && /^quorate-.*\.raw$/.test(file),
+        (file) => !own.includes(file) && /^quorate-.*\.raw$/.test(file),
       );
       // Another agent may remove a disk meanwhile.
       const stats = disks.flatMap(
@@ -38,12 +42,12 @@ export class MachineFiles {
     });
   }
 
-  /** Creates the disk unless it already exists. */
-  async makeDisk(id: string, bytes: number): Promise<void> {
-    await this.mapErrors(async () => {
-      const disk = await open(this.diskOf(id), 'a', 0o600);
-      await disk.truncate(bytes).finally(() => disk.close());
-    });
+  /** Creates the disks unless they already exist. */
+  async makeDisks(id: string, { diskBytes, dataDiskBytes }: MachineShape): Promise<void> {
+    await this.makeDisk(this.diskOf(id), diskBytes);
+    if (dataDiskBytes !== undefined) {
+      await this.makeDisk(this.dataDiskOf(id), dataDiskBytes);
+    }
   }
 
   /** Returns the file's path. virsh cannot read the standard input that Node provides. */
@@ -77,14 +81,16 @@ export class MachineFiles {
   async remove(id: string): Promise<void> {
     await this.removeDefinition(id);
     await this.markInstalled(id);
-    await this.mapErrors(() => rm(this.diskOf(id), { force: true }));
+    for (const disk of this.disksOf(id)) {
+      await this.mapErrors(() => rm(disk, { force: true }));
+    }
   }
 
   /** The expiry, in Unix seconds, goes into the file's name, so it survives a restart of the agent. */
-  async keepDisk(id: string, seconds: number): Promise<void> {
-    const disk = this.diskOf(id);
+  async keepDisks(id: string, seconds: number): Promise<void> {
     await this.mapErrors(async () => {
-      if ((await readdir(this.directory)).includes(path.basename(disk))) {
+      const files = await readdir(this.directory);
+      for (const disk of this.disksOf(id).filter((one) => files.includes(path.basename(one)))) {
         await rename(disk, `${disk}.kept-until-${Math.ceil(Date.now() / 1000) + seconds}`);
       }
     });
@@ -97,6 +103,17 @@ export class MachineFiles {
           await rm(path.join(this.directory, file), { force: true });
         }
       }
+    });
+  }
+
+  private disksOf(id: string): string[] {
+    return [this.diskOf(id), this.dataDiskOf(id)];
+  }
+
+  private async makeDisk(file: string, bytes: number): Promise<void> {
+    await this.mapErrors(async () => {
+      const disk = await open(file, 'a', 0o600);
+      await disk.truncate(bytes).finally(() => disk.close());
     });
   }
 

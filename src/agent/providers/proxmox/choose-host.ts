@@ -1,5 +1,5 @@
 /** Places machines. Hosts are the failure domains. */
-import { ProviderError, type MachineShape, type WorkRequest } from '../../sdk/infra-provider';
+import { ProviderError, totalDiskBytes, type MachineShape, type WorkRequest } from '../../sdk/infra-provider';
 import { leastUsedDomain } from '../../sdk/least-used-domain';
 import { promisedOn, readPromisedBytes } from './promised-disks';
 import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
@@ -142,8 +142,11 @@ async function setupObstacle(
     return { isCapacity: false, reason: disks };
   }
   const { avail = 0 } = disks;
-  if (shape.diskBytes > avail) {
-    return { isCapacity: true, reason: `has ${gib(avail)} of ${gib(shape.diskBytes)} on ${disks.storage}` };
+  if (totalDiskBytes(shape) > avail) {
+    return {
+      isCapacity: true,
+      reason: `has ${gib(avail)} of ${gib(totalDiskBytes(shape))} on ${disks.storage}`,
+    };
   }
   return promised && overcommitObstacle(host, disks, shape, promised, options.diskOvercommit);
 }
@@ -157,6 +160,6 @@ function overcommitObstacle(
 ): Obstacle | undefined {
   const { storage, total = 0 } = disks;
   const promised = promisedOn(disks, host, promisedByHost);
-  const reason = `has promised ${gib(promised)} of the ${gib(total)} on ${storage}, and ${gib(shape.diskBytes)} more would exceed PROXMOX_DISK_OVERCOMMIT=${ratio}`;
-  return promised + shape.diskBytes > total * ratio ? { isCapacity: true, reason } : undefined;
+  const reason = `has promised ${gib(promised)} of the ${gib(total)} on ${storage}, and ${gib(totalDiskBytes(shape))} more would exceed PROXMOX_DISK_OVERCOMMIT=${ratio}`;
+  return promised + totalDiskBytes(shape) > total * ratio ? { isCapacity: true, reason } : undefined;
 }

@@ -3,7 +3,7 @@
  * with the VM in one call, so a partly created machine is found again without stored state.
  */
 import { createHash } from 'node:crypto';
-import type { WorkRequest } from '../../sdk/infra-provider';
+import { DATA_DISK_SERIAL, type WorkRequest } from '../../sdk/infra-provider';
 import type { Parameters } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
 
@@ -20,6 +20,8 @@ export interface VmConfig {
   readonly lock?: string;
   readonly description?: string;
   readonly scsi0?: string;
+  /** The data disk. It is no SCSI disk, because Talos would not read its serial. */
+  readonly virtio0?: string;
   readonly smbios1?: string;
   readonly memory?: string | number;
   readonly ipconfig0?: string;
@@ -108,6 +110,9 @@ export function newVmConfig(request: WorkRequest, address: string, options: Site
     balloon: 0,
     scsihw: 'virtio-scsi-single',
     scsi0: `${storage}:${Math.ceil(shape.diskBytes / GIB)},discard=on,iothread=1`,
+    ...(shape.dataDiskBytes !== undefined && {
+      virtio0: `${storage}:${Math.ceil(shape.dataDiskBytes / GIB)},discard=on,iothread=1,serial=${DATA_DISK_SERIAL}`,
+    }),
     ide0: EMPTY_DRIVE,
     ide2: EMPTY_DRIVE,
     boot: 'order=scsi0;ide0;ide2',
@@ -119,14 +124,16 @@ export function newVmConfig(request: WorkRequest, address: string, options: Site
   };
 }
 
-/** Leaves a VM that has no network and cannot boot. Proxmox lists the detached disk as unused. */
+/** Leaves a VM that has no network and cannot boot. Proxmox lists the detached disks as unused. */
 export function keptVmConfig(identity: VmIdentity, config: VmConfig, keptUntil: string): Parameters {
   // An unused disk has no size in the config, so the description has it.
   const size = propertyOf(config.scsi0, 'size') ?? '0';
+  const dataSize = propertyOf(config.virtio0, 'size');
+  const dataDisk = dataSize === undefined ? '' : ` and its data disk (size=${dataSize})`;
   return {
     smbios1: smbiosOf({ ...identity, keptUntil }),
-    description: `Quorate keeps this VM's unused disk (size=${size}) until ${keptUntil}. To keep it longer, move the VM out of its pool.`,
+    description: `Quorate keeps this VM's unused disk (size=${size})${dataDisk} until ${keptUntil}. To keep it longer, move the VM out of its pool.`,
     onboot: 0,
-    delete: 'scsi0,net0',
+    delete: config.virtio0 === undefined ? 'scsi0,net0' : 'scsi0,virtio0,net0',
   };
 }

@@ -17,20 +17,24 @@ export interface Volume {
   readonly bytes: number;
 }
 
-function sizeIn(text: string): number | undefined {
-  const [, amount, unit = ''] = /\bsize=([\d.]+)([KMGT]?)/.exec(text) ?? [];
-  return amount === undefined ? undefined : Number(amount) * 1024 ** UNITS.indexOf(unit);
-}
+const sizesIn = (text: string): number[] =>
+  [...text.matchAll(/\bsize=([\d.]+)([KMGT]?)/g)].map(
+    ([, amount, unit = '']) => Number(amount) * 1024 ** UNITS.indexOf(unit),
+  );
+
+/** The description of a VM with kept disks has their sizes, in the order of `unused0` and `unused1`. */
+const unusedBytes = ({ description = '' }: VmConfig, key: string): number =>
+  sizesIn(description)[Number(key.slice('unused'.length))] ?? UNKNOWN_BYTES;
 
 /** The disks and the cloud-init image of a VM or a container, without ISO images. */
 export function volumesOf(config: VmConfig): Volume[] {
   return Object.entries(config).flatMap(([key, value]) => {
     const drive = DRIVE.test(key) ? String(value) : '';
     const [id, storage] = /^([^:,=]+):(?!iso\/)[^,]+/.exec(drive) ?? [];
-    const otherwise = key.startsWith('unused') ? (sizeIn(config.description ?? '') ?? UNKNOWN_BYTES) : 0;
+    const otherwise = key.startsWith('unused') ? unusedBytes(config, key) : 0;
     return id === undefined || storage === undefined
       ? []
-      : { id, storage, bytes: sizeIn(drive) ?? otherwise };
+      : { id, storage, bytes: sizesIn(drive)[0] ?? otherwise };
   });
 }
 

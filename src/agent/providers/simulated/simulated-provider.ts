@@ -47,6 +47,7 @@ export interface SimulatedProviderOptions {
 }
 
 export class SimulatedProvider implements InfraProvider {
+  readonly supportsDataDisks = true;
   readonly powerControl: PowerControl = {
     state: (machine, signal) => this.powerState(machine, signal),
     on: (machine, signal) => this.setPower(machine, 'on', signal),
@@ -107,7 +108,7 @@ export class SimulatedProvider implements InfraProvider {
       {
         memory: { ...memory, available: memory.total - memory.promised },
         cpus: measure(HOST.cpus, addUp(machines, 'cpus')),
-        storage: measure(HOST.diskBytes, addUp(machines, 'diskBytes')),
+        storage: measure(HOST.diskBytes, addUp(machines, 'diskBytes') + addUp(machines, 'dataDiskBytes')),
         addresses: measure(HOST.addresses, machines.length),
       },
     ];
@@ -192,6 +193,7 @@ export class SimulatedProvider implements InfraProvider {
       ...(shape.cpus > 0 ? { cpus: shape.cpus } : {}),
       ...(shape.memoryBytes > 0 ? { memoryBytes: shape.memoryBytes } : {}),
       ...(shape.diskBytes > 0 ? { diskBytes: shape.diskBytes } : {}),
+      ...(shape.dataDiskBytes !== undefined && { dataDiskBytes: shape.dataDiskBytes }),
       talosVersion,
       ...(schematicId === '' ? {} : { schematicId }),
     };
@@ -199,7 +201,7 @@ export class SimulatedProvider implements InfraProvider {
 }
 
 const addUp = (machines: readonly MachineView[], part: keyof MachineShape): number =>
-  machines.reduce((sum, machine) => sum + machine[part], 0);
+  machines.reduce((sum, machine) => sum + (machine[part] ?? 0), 0);
 
 function refOf({ machineRef, name }: WorkRequest): string {
   return machineRef ?? name;

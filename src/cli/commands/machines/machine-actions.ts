@@ -37,12 +37,18 @@ export interface ShapeFlags {
   readonly cpus: string;
   readonly memoryGib: string;
   readonly diskGib: string;
+  readonly dataDiskGib?: string;
 }
 
-export const shapeOf = (flags: ShapeFlags): Pick<MachineClass, 'cpus' | 'memoryBytes' | 'diskBytes'> => ({
+export const shapeOf = (
+  flags: ShapeFlags,
+): Pick<MachineClass, 'cpus' | 'memoryBytes' | 'diskBytes' | 'dataDiskBytes'> => ({
   cpus: countFlag('--cpus', flags.cpus, 1),
   memoryBytes: countFlag('--memory-gib', flags.memoryGib, 1) * GIB,
   diskBytes: countFlag('--disk-gib', flags.diskGib, 1) * GIB,
+  ...(flags.dataDiskGib !== undefined && {
+    dataDiskBytes: countFlag('--data-disk-gib', flags.dataDiskGib, 1) * GIB,
+  }),
 });
 
 export interface ClassFlags extends ShapeFlags {

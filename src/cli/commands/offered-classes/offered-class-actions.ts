@@ -1,6 +1,7 @@
 import { bytes } from '../../output/relative-age';
 import type { OfferedClass } from '../../api/api-types';
 import { printList, printOne, type ListShape } from '../../output/print-result';
+import { disksText } from '../../output/shapes';
 import { countFlag, type Session } from '../session';
 import { shapeOf, type ShapeFlags } from '../machines/machine-actions';
 
@@ -13,7 +14,7 @@ const SHAPE: ListShape<OfferedClass> = {
     { title: 'PROVIDER', cell: (c) => c.provider },
     { title: 'CPUS', cell: (c) => c.cpus },
     { title: 'MEMORY', cell: (c) => bytes(c.memoryBytes) },
-    { title: 'DISK', cell: (c) => bytes(c.diskBytes) },
+    { title: 'DISK', cell: disksText },
     { title: 'DEFAULT QUOTA', cell: (c) => c.defaultQuota },
     { title: 'MACHINES', cell: (c) => c.machines },
     {

@@ -70,6 +70,14 @@ export const installDiskPatch = (disk: string): WeightedPatch => ({
   content: JSON.stringify({ machine: { install: { disk } } }),
 });
 
+/** Talos evaluates this selector itself, and prefers it to `install.disk`. */
+export const WITHOUT_DISK_SELECTOR: WeightedPatch = {
+  name: 'no-disk-selector',
+  weight: 1000,
+  origin: 'managed',
+  content: JSON.stringify({ machine: { install: { diskSelector: { $patch: 'delete' } } } }),
+};
+
 /** Resolves the patches' conflicts with the base config (installer tag, KubeSpan, hostname) and with Talos's flags. */
 export function settleDocuments(
   documents: ConfigMap[],

@@ -398,6 +398,8 @@ export interface MachineView extends Presence {
   readonly hostname: string;
   readonly requestId?: string;
   readonly failureDomain?: string;
+  /** It was requested with a data disk. */
+  readonly hasDataDisk?: true;
   /** The provider destroyed the machine, or it is otherwise confirmed to be absent; see `isGone`. */
   readonly gone: boolean;
   readonly facts?: MachineFacts;

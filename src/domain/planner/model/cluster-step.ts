@@ -219,6 +219,7 @@ export type ClusterStep =
         readonly restoreFrom?: { readonly id: string; readonly takenAt: Date };
         /** A user requested the cluster's rebuild, so it continues even if the old machine returns. */
         readonly isRequested?: true;
+        readonly keepsDataDisk?: true;
       }
     >
   /** Rejects a user's request to replace a machine, and fails its operation. */

@@ -224,6 +224,7 @@ function remediate(
     reason,
     attempt: (previous?.attempt ?? 0) + 1,
     ...(restoreFrom && { restoreFrom, ...(machine.replacementAsked && { isRequested: true }) }),
+    ...(machine.hasDataDisk && machine.replacementAsked === undefined && { keepsDataDisk: true }),
     arithmetic: {
       unhealthy,
       maxUnhealthy: maxUnhealthy(set, membership),

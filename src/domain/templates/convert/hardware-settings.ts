@@ -4,7 +4,7 @@
  */
 import { counted } from '../../shared/counted';
 import { GIB, MIB } from '../../shared/units';
-import type { MachineShape } from '../../sizes/size-tiers';
+import { totalDiskBytes, type MachineShape } from '../../sizes/size-tiers';
 import type { Judge, PatchField } from './filter-patch';
 import { hostOfUrl, textsIn, type NamesSite } from './site-addresses';
 
@@ -142,8 +142,9 @@ function judgeSize(
       claims.set(one.name, Math.max(claims.get(one.name) ?? 0, bytesIn(one.value)));
     }
     const total = [...claims.values()].reduce((sum, bytes) => sum + bytes, 0);
-    return total >= shape.diskBytes && bytesIn(value) > 0
-      ? `the volumes ask for ${inGib(total)}, and the class's disk has ${inGib(shape.diskBytes)}`
+    const disks = shape.dataDiskBytes === undefined ? 'disk has' : 'disks have';
+    return total >= totalDiskBytes(shape) && bytesIn(value) > 0
+      ? `the volumes ask for ${inGib(total)}, and the class's ${disks} ${inGib(totalDiskBytes(shape))}`
       : undefined;
   }
   const [text = ''] = textsIn(value);

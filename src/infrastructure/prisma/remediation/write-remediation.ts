@@ -65,7 +65,7 @@ export async function remediate(
   tx: Tx,
   cluster: ClusterRow,
   set: MachineSetView,
-  { requestId, at, arithmetic, restoreFrom, isRequested, ...start }: RemediationStart,
+  { requestId, at, arithmetic, restoreFrom, isRequested, keepsDataDisk, ...start }: RemediationStart,
 ): Promise<void> {
   // In an automatic rebuild the lost machine is stopped and cannot be reset, so its provider may destroy it at once.
   const isFenced = restoreFrom !== undefined && isRequested !== true;
@@ -74,6 +74,7 @@ export async function remediate(
     data: {
       deprovisionRequestedAt: at,
       ...(isFenced && { gateOpenedAt: at, gateReason: 'MachineGone' }),
+      ...(keepsDataDisk && { keepDisk: true }),
       ...NEXT_VERSION,
     },
   });
@@ -115,6 +116,7 @@ export async function cancelRebuild(tx: Tx, cluster: ClusterRow, at: Date): Prom
       deprovisionRequestedAt: null,
       gateOpenedAt: null,
       gateReason: null,
+      keepDisk: false,
       nextAttemptAt: null,
       lastError: Prisma.DbNull,
       leaseHolder: null,

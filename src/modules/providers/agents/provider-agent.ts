@@ -15,4 +15,5 @@ export interface AgentCall {
   /** The agent declares power support on each call that needs it, so that a downgrade is recognized at once. */
   readonly supportsPower?: boolean | undefined;
   readonly supportsRejoin?: boolean | undefined;
+  readonly supportsDataDisks?: boolean | undefined;
 }

@@ -1,7 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { isIdentityConfirmed } from '../../../domain/providers/confirm-identity';
+import { planRetry } from '../../../domain/providers/plan-retry';
 import { DomainError } from '../../../domain/shared/errors';
-import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { longPoll } from './long-poll';
 import {
   MachineRequestRepository,
@@ -13,6 +14,9 @@ import { ProviderWorkSignal } from './provider-work-signal';
 
 /** The lease is long enough for a slow infrastructure API, and short enough to replace a dead agent quickly. */
 export const LEASE_MS = 60_000;
+
+const NO_DATA_DISKS =
+  'the machine needs a data disk, which the agent does not support; upgrade it, or use a class without one';
 
 export interface RenewedLease {
   readonly expiresAt: Date;
@@ -47,27 +51,37 @@ export class AgentWork {
 
   /** Returns as soon as there is work, or empty after `waitMs` or when the caller disconnects. */
   poll(
-    { agent, supportsPower = false, supportsRejoin }: AgentCall,
+    { agent, supportsPower = false, supportsRejoin, supportsDataDisks }: AgentCall,
     limit: number,
     waitMs: number,
     gone: AbortSignal,
   ): Promise<readonly PendingWork[]> {
     return longPoll(this.signal, { providerId: agent.providerId, kind: 'requests' }, waitMs, gone, () =>
       this.work.run(agent.tenantId, (tx) =>
-        this.requests.listClaimable(tx, { ...agent, supportsPower, supportsRejoin }, limit),
+        this.requests.listClaimable(
+          tx,
+          { ...agent, supportsPower, supportsRejoin, supportsDataDisks },
+          limit,
+        ),
       ),
     );
   }
 
-  claim({ agent, supportsPower = false, supportsRejoin }: AgentCall, requestId: string): Promise<Claim> {
+  async claim(call: AgentCall, requestId: string): Promise<Claim> {
+    const { agent, supportsPower = false, supportsRejoin, supportsDataDisks } = call;
     const { providerId, agentId } = agent;
-    return this.work.run(agent.tenantId, async (tx) => {
+    const claim = await this.work.run(agent.tenantId, async (tx) => {
       const claimed = await this.requests.claim(
         tx,
-        { providerId, agentId, supportsPower, supportsRejoin },
+        { providerId, agentId, supportsPower, supportsRejoin, supportsDataDisks },
         requestId,
         this.settings.leaseMs,
       );
+      const needsDataDisk = claimed?.action === 'provision' && claimed.shape.dataDiskBytes !== undefined;
+      if (needsDataDisk && supportsDataDisks !== true) {
+        await this.failForDataDisk(tx, call, claimed);
+        return undefined;
+      }
       if (claimed !== undefined) {
         const identityConfirmed =
           claimed.action === 'deprovision' &&
@@ -83,6 +97,22 @@ export class AgentWork {
         'the request is leased by another agent or has no pending work',
       );
     });
+    if (claim === undefined) {
+      throw new DomainError('refused', 'NOTHING_TO_CLAIM', NO_DATA_DISKS);
+    }
+    return claim;
+  }
+
+  /** The agent would ignore the data disk. The request is retried, because an upgraded agent can serve it. */
+  private async failForDataDisk(
+    tx: TenantTx,
+    { agent: { providerId, agentId } }: AgentCall,
+    { requestId, fencingToken, attempt }: ClaimedRequest,
+  ): Promise<void> {
+    const retryInMs = planRetry({ action: 'provision', attempt, retryable: true, retryAfterSeconds: 0 });
+    const failure = { code: 'INVALID_CONFIG', message: NO_DATA_DISKS };
+    const held = { providerId, requestId, agentId, fencingToken };
+    await this.requests.recordFailure(tx, held, 'Failed', failure, retryInMs);
   }
 
   renewLease({ agent }: AgentCall, requestId: string, fencingToken: bigint): Promise<RenewedLease> {

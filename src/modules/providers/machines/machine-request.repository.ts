@@ -58,6 +58,7 @@ export interface Claimant {
   /** Whether the agent has power operations. Some deletions need them; see `fitsAgent`. */
   readonly supportsPower: boolean;
   readonly supportsRejoin?: boolean | undefined;
+  readonly supportsDataDisks?: boolean | undefined;
 }
 
 export interface RequestRow extends HeldView {
@@ -134,7 +135,7 @@ export class MachineRequestRepository {
   /** Lists the requests that this agent may claim now, oldest first. */
   listClaimable(
     tx: TenantTx,
-    { providerId, agentId, supportsPower, supportsRejoin }: Claimant,
+    { providerId, agentId, supportsPower, supportsRejoin, supportsDataDisks }: Claimant,
     limit: number,
   ): Promise<readonly PendingWork[]> {
     return clientOf(tx).$queryRaw<PendingWork[]>`
@@ -143,20 +144,20 @@ export class MachineRequestRepository {
                ordered_by IS NOT DISTINCT FROM standby_tenant_id() AND deprovision_requested_at IS NULL AS is_refill
         FROM machine_requests
         WHERE provider_id = ${providerId}::uuid AND ${OPEN} AND (${CLAIMABLE} OR ${HELD})
-          AND ${fitsAgent(supportsPower, supportsRejoin)} AND ${isSafeFor(agentId)}) line
+          AND ${fitsAgent(supportsPower, supportsRejoin, supportsDataDisks)} AND ${isSafeFor(agentId)}) line
       WHERE claimable ORDER BY is_refill, turn, id LIMIT ${limit}`;
   }
 
   /** Claims a request atomically: only one of several concurrent agents gets it. */
   async claim(
     tx: TenantTx,
-    { providerId, agentId, supportsPower, supportsRejoin }: Claimant,
+    { providerId, agentId, supportsPower, supportsRejoin, supportsDataDisks }: Claimant,
     requestId: string,
     leaseMs: number,
   ): Promise<ClaimedRequest | undefined> {
     const [row] = await clientOf(tx).$queryRaw<ClaimedRow[]>`
       UPDATE machine_requests SET lease_holder = ${agentId}::uuid, lease_expires_at = ${inMs(leaseMs)}, ${CLAIM}
-      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower, supportsRejoin)}
+      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower, supportsRejoin, supportsDataDisks)}
         AND ${isSafeFor(agentId)}
       RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,
                 fencing_token, lease_expires_at, only_if_stopped, keep_disk, ${IS_REJOIN} AS is_rejoin,

@@ -53,6 +53,11 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The provider was declared lost',
     help: 'Choose another provider. If this one works again, run quorate provider withdraw-loss.',
   },
+  DATA_DISK_UNSUPPORTED: {
+    status: 409,
+    title: 'The provider does not support data disks',
+    help: "Upgrade its agents, or create the class without a data disk. The bridge to Omni's providers has none.",
+  },
   PROVIDER_NOT_ISOLATED: {
     status: 409,
     title: 'The provider does not isolate clusters',

@@ -84,3 +84,21 @@ test.each([
     expect(faults).toEqual([]);
   },
 );
+
+test.each(['machine: {install: {diskSelector: {size: "< 200GB"}}}', LABEL])(
+  'with the patch %s, Talos is installed beside a data disk that is listed first',
+  async (content) => {
+    const machine = aMachineRow('m', { hasDataDisk: true });
+    const rows = clusterRows({
+      sets: [aSetRow({ name: 'workers', role: 'worker' })],
+      machines: [machine],
+      patches: [{ name: 'p', weight: 100, origin: 'tenant', content }],
+    });
+    const disks = [aDisk('vda', { serial: 'quorate-data' }), aDisk('vdb')];
+    const tools = stepTools({ talos: { readRunningImage: async () => METAL, listDisks: async () => disks } });
+    const { text, faults, installDisk } = await renderForMachine(tools, rows, machine, 'maintenance');
+    expect({ faults, installDisk }).toEqual({ faults: [], installDisk: '/dev/vdb' });
+    expect(text).toContain('disk: /dev/vdb');
+    expect(text).not.toContain('diskSelector');
+  },
+);

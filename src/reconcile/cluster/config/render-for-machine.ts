@@ -8,6 +8,7 @@ import {
   installDiskPatch,
   patchedInstallDisk,
   renderMachineConfig,
+  WITHOUT_DISK_SELECTOR,
 } from '../../../domain/machine-config/render/render-machine-config';
 import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
 import { taintOf } from '../../../domain/kubernetes/labels-and-taints';
@@ -72,6 +73,7 @@ export async function renderForMachine(
   const disk = await chooseInstallDisk(await tools.talos.listDisks(target, mode), {
     ...(patched !== undefined && { installDisk: patched }),
     ...own,
+    hasDataDisk: machine.hasDataDisk,
   });
   const credentialed = await withAutoscalerCredentials(
     await withChain(tools, target, machine, input.patches),
@@ -82,7 +84,7 @@ export async function renderForMachine(
     ...withAuditToken(credentialed, () => auditTokenOf(target.secrets)),
     ...(patched === undefined ? [] : [installDiskPatch(disk.path)]),
   ];
-  const text = renderMachineConfig({ ...complete, patches, installDisk: disk.path });
+  const text = renderSparingDataDisk({ ...complete, patches, installDisk: disk.path }, machine);
   const faults = [
     ...validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`),
     ...(input.role === 'worker' ? patchedAddressFaults(text, machine, rows, tools.settings) : []),
@@ -98,6 +100,14 @@ export async function renderForMachine(
   return disk.fault !== undefined && mode === 'maintenance'
     ? { ...config, faults: [...faults, disk.fault] }
     : config;
+}
+
+/** A patch's disk selector could match the data disk. Such a machine has only one other disk, so it needs no selector. */
+function renderSparingDataDisk(input: MachineConfigInput, { hasDataDisk }: MachineRow): string {
+  const text = renderMachineConfig(input);
+  return hasDataDisk && hasDiskSelector(text)
+    ? renderMachineConfig({ ...input, patches: [...input.patches, WITHOUT_DISK_SELECTOR] })
+    : text;
 }
 
 /** A machine keeps its certificate throughout a rotation, because each new one restarts its konnectivity server. */

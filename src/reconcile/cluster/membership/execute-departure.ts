@@ -62,11 +62,13 @@ export function remediate(
 ): Promise<void> {
   const { requestId, target: hostname, reason, because: message, attempt, arithmetic, restoreFrom } = step;
   const start = { requestId, hostname, reason, message, attempt, arithmetic, at: now() };
-  const notice = `${hostname}: ${message}; replacing the machine (attempt ${attempt})`;
+  const kept = step.keepsDataDisk ? '; its provider is asked to keep the data disk for a day' : '';
+  const notice = `${hostname}: ${message}; replacing the machine (attempt ${attempt})${kept}`;
   return store
     .withEvent(warning('Remediating', notice))
     .remediate(lease, rows.cluster, findSet(rows, step.setId), {
       ...start,
+      ...(step.keepsDataDisk && { keepsDataDisk: true }),
       ...(restoreFrom && { restoreFrom, isRequested: step.isRequested === true }),
     });
 }

@@ -10,12 +10,19 @@ const systemPartitions = ({ lacksBootLoader }: MachineRecord): NonNullable<Machi
   { label: 'EPHEMERAL', filesystem: 'xfs' },
 ];
 
-const disksOf = ({ disks, diskBytes }: MachineRecord): readonly MachineDisk[] =>
-  disks ?? [
-    { name: 'sr0', size: 0, cdrom: true, transport: 'ata' },
-    { name: 'vda', size: diskBytes, transport: 'virtio' },
-    { name: 'vdb', size: 10e9, transport: 'virtio' },
-  ];
+const virtioDisks = ({ diskBytes, dataDiskBytes }: MachineRecord): MachineDisk[] =>
+  dataDiskBytes === undefined
+    ? [
+        { name: 'vda', size: diskBytes, transport: 'virtio' },
+        { name: 'vdb', size: 10e9, transport: 'virtio' },
+      ]
+    : [
+        { name: 'vda', size: dataDiskBytes, transport: 'virtio', serial: 'quorate-data' },
+        { name: 'vdb', size: diskBytes, transport: 'virtio' },
+      ];
+
+const disksOf = (record: MachineRecord): readonly MachineDisk[] =>
+  record.disks ?? [{ name: 'sr0', size: 0, cdrom: true, transport: 'ata' }, ...virtioDisks(record)];
 
 /** Older machine records have no system disk; they used `vda`. */
 export const systemDiskOf = (record: MachineRecord): string | undefined =>
@@ -35,9 +42,9 @@ export function findInstallDisk(
 }
 
 export const diskViews = (record: MachineRecord): ResourceView[] =>
-  disksOf(record).map(({ name, size, transport, symlinks, cdrom = false, readonly = false }) => ({
+  disksOf(record).map(({ name, size, transport, serial, symlinks, cdrom = false, readonly = false }) => ({
     id: name,
-    spec: { dev_path: `/dev/${name}`, size, readonly, cdrom, transport, symlinks },
+    spec: { dev_path: `/dev/${name}`, size, readonly, cdrom, transport, serial, symlinks },
   }));
 
 /** `name` is the file system or partition table that was found, and empty on a blank device. */
