@@ -26,6 +26,8 @@ import { BackupBuckets } from '../modules/backups/backup-buckets';
 import { BackupContents } from '../modules/backups/backup-contents';
 import { CheckApis } from '../modules/checks/check-api';
 import { ClusterInspector } from '../modules/clusters/ports/cluster-inspector';
+import { RestClusterVolumes } from '../infrastructure/kubernetes/volumes/rest-cluster-volumes';
+import { ClusterVolumes } from '../modules/clusters/ports/cluster-volumes';
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
 import { IdentityProviders } from '../modules/identity/identity-providers';
 import { PlatformBackups, SecretKeyUse } from '../modules/installation/installation-state';
@@ -62,6 +64,11 @@ const providers: Provider[] = [
     ClusterInspector,
     [SystemPrisma, Config, StoredPlatformConfigs],
     (prisma, { values }, configs) => new PrismaClusterInspector(prisma, reconcileSettings(values), configs),
+  ),
+  provide(
+    ClusterVolumes,
+    [SystemPrisma, ClusterSecrets],
+    (prisma, secrets) => new RestClusterVolumes(prisma, secrets),
   ),
   provide(DerivedKeys, [Config], ({ values }) => new DerivedKeys(values.SECRETS_KEY)),
   provide(PageTokens, [DerivedKeys], (keys) => new PageTokens(keys)),

@@ -29,6 +29,9 @@ import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { createAutoscalerService } from '../gateways/autoscaler/autoscaler-service';
 import { PoolRepository } from '../modules/autoscaling/pool.repository';
 import { AutoscaledPools } from '../modules/autoscaling/autoscaled-pools';
+import { RestClusterVolumes } from '../infrastructure/kubernetes/volumes/rest-cluster-volumes';
+import { ClusterVolumes } from '../modules/clusters/ports/cluster-volumes';
+import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { splitEndpoint } from '../platform/network/machine-dialer';
 import { AuditLog } from '../database/audit-log';
 import { AgentAddresses } from '../modules/service-addresses/agent-addresses';
@@ -68,6 +71,11 @@ const providers: Provider[] = [
     [ServiceRangeRepository, AuditLog, Config],
     (ranges, audit, { values }) => new AgentAddresses(ranges, audit, ownAddressesOf(values)),
   ),
+  provide(
+    ClusterVolumes,
+    [SystemPrisma, ClusterSecrets],
+    (prisma, secrets) => new RestClusterVolumes(prisma, secrets),
+  ),
 ];
 
 @Module({ providers })
@@ -88,6 +96,7 @@ export class ProvidersRoleModule implements OnModuleInit {
     @Inject(AgentAddresses) private readonly addresses: AgentAddresses,
     @Inject(LinkKeyRepository) private readonly linkKeys: LinkKeyRepository,
     @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
+    @Inject(ClusterVolumes) private readonly volumes: ClusterVolumes,
   ) {}
 
   onModuleInit(): void {
@@ -101,7 +110,7 @@ export class ProvidersRoleModule implements OnModuleInit {
     } = this.config.values;
     const settings = reconcileSettings(this.config.values);
     const names = [...new Set([...PROVIDER_NAMES, splitEndpoint(settings.providerAddress).host])];
-    const pools = new AutoscaledPools(new PoolRepository(this.prisma, settings));
+    const pools = new AutoscaledPools(new PoolRepository(this.prisma, settings), this.volumes);
     const onFault = (rpc: string, error: unknown): void => this.logger.error(`${rpc} failed`, error);
     const gateway = new ProviderGateway({
       host,

@@ -100,6 +100,43 @@ test('a removed machine is not replaced, even by a reconcile that planned before
   );
 });
 
+test('a machine stays while it holds a claimed volume or its volumes are unknown, and goes afterwards', async () => {
+  const { id, call } = await world.create('acme', 'stateful', RANGE);
+  await call('nodeGroupIncreaseSize', grow(3));
+  const nodes = await world.provision(id);
+  const [claimed, unknown, released] = nodes.map(({ name }) => name) as [string, string, string];
+  world.volumes.set(claimed, [{ name: 'pv-1', node: claimed, claim: 'shop/orders' }]);
+  world.volumes.set(unknown, undefined);
+  world.volumes.set(released, [{ name: 'pv-2', node: released }]);
+  expect(await call('nodeGroupDeleteNodes', { id: 'batch', nodes })).toMatch(/stays, because it holds/);
+  expect(await world.pool(id)).toEqual({ target: 2, alive: [claimed, unknown].sort() });
+  const timeline = await events('acme', 'stateful');
+  expect(timeline).toContain(
+    `keeps ${claimed}, because it holds the claimed local volume pv-1 (claim shop/orders)`,
+  );
+  expect(timeline).toContain(`keeps ${unknown}, because the Kubernetes API did not list its local volumes`);
+  expect((await world.rows(id)).sets.flatMap(({ volumeHolders = [] }) => volumeHolders)).toEqual([claimed]);
+  world.volumes.clear();
+  await call('refresh');
+  expect(await call('nodeGroupDeleteNodes', { id: 'batch', nodes })).toEqual({});
+  expect(await world.pool(id)).toEqual({ target: 0, alive: [] });
+});
+
+test('the preview of a scale-down says that the volumes are unknown while no API server answers', async () => {
+  const { id } = await world.create('acme', 'previewed', 'size: 1');
+  const [worker] = await world.provision(id);
+  await world.api.sql.query('UPDATE clusters SET bootstrapped_at = now() WHERE id = $1', [id]);
+  await world.api.sql.query(
+    `INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready)
+     SELECT gen_random_uuid(), tenant_id, id, 'batch', $2, 'worker', false, 'Ready', true FROM clusters WHERE id = $1`,
+    [id, worker!.name],
+  );
+  const preview = async (sizing: string): Promise<string> =>
+    (await acme('templates:preview', { template: poolTemplate('previewed', sizing) })).text;
+  expect(await preview('size: 0')).toContain(`Local volumes on ${worker!.name} may be wiped`);
+  expect(await preview('size: 2')).not.toContain('Local volumes');
+});
+
 test('a paused cluster neither grows nor shrinks, until it is resumed', async () => {
   const { id, call } = await world.create('acme', 'paused', RANGE);
   await call('nodeGroupIncreaseSize', grow(1));

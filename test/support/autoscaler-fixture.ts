@@ -10,6 +10,8 @@ import { readClusterRecords } from '../../src/database/statements/read-cluster-r
 import { rowsOf } from '../../src/database/statements/read-cluster-state';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { addRequests, addRequestSet } from '../../src/infrastructure/prisma/provision/add-machine-requests';
+import type { MachineStorage } from '../../src/domain/volumes/local-volumes';
+import { ClusterVolumes } from '../../src/modules/clusters/ports/cluster-volumes';
 import { ProviderCa } from '../../src/modules/providers/agents/provider-ca';
 import { loadConfig } from '../../src/platform/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
@@ -42,7 +44,18 @@ export async function createAutoscalerFixture() {
     PROVIDER_PORT: String(port),
   });
   const imports = [PlatformModule.withConfig(config, new Metrics()), ProvidersRoleModule];
-  const providers = await (await Test.createTestingModule({ imports }).compile()).init();
+  /** What the Kubernetes API lists, by hostname. Other machines hold no volume. */
+  const volumes = new Map<string, MachineStorage['volumes']>();
+  const listed: ClusterVolumes = {
+    read: async (_id, hostnames) =>
+      hostnames.map((hostname) => ({
+        hostname,
+        hasDataDisk: false,
+        volumes: volumes.has(hostname) ? volumes.get(hostname) : [],
+      })),
+  };
+  const builder = Test.createTestingModule({ imports }).overrideProvider(ClusterVolumes).useValue(listed);
+  const providers = await (await builder.compile()).init();
   await providers.get(Lifecycle).start();
   const prisma = providers.get(SystemPrisma);
   const ca = providers.get(ProviderCa);
@@ -115,6 +128,7 @@ export async function createAutoscalerFixture() {
   return {
     api,
     ca,
+    volumes,
     operator,
     tenant,
     rows,

@@ -276,3 +276,38 @@ describe('renewing bootstrap manifests', () => {
     ]);
   });
 });
+
+test('the local volumes are those of one Node, with the claims that are still bound', async () => {
+  expect(await nodes.listLocalVolumes(via)).toEqual([]);
+  const onNode = (terms: object): object => ({ required: { nodeSelectorTerms: [terms] } });
+  const byLabel = onNode({
+    matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['cp-1'] }],
+  });
+  const byName = onNode({ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['gone'] }] });
+  const claimRef = { namespace: 'shop', name: 'orders' };
+  const volumes: [string, object, string][] = [
+    ['bound', { hostPath: { path: '/var/a' }, nodeAffinity: byLabel, claimRef }, 'Bound'],
+    ['released', { local: { path: '/var/b' }, nodeAffinity: byName, claimRef }, 'Released'],
+    ['replicated', { csi: { driver: 'driver.longhorn.io' }, claimRef }, 'Bound'],
+    ['shared', { nfs: { server: 'nas', path: '/' }, nodeAffinity: byLabel, claimRef }, 'Bound'],
+  ];
+  const target = {
+    host: '127.0.0.1',
+    port: api.port,
+    identity: await identities.kubernetesAdmin(via.secrets),
+  };
+  for (const [name, spec, phase] of volumes) {
+    const body = { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec, status: { phase } };
+    const call = {
+      method: 'POST',
+      path: '/api/v1/persistentvolumes',
+      type: 'application/json',
+      body,
+    } as const;
+    expect((await callKubernetes(target, call, Date.now() + 20_000)).status).toBe(201);
+  }
+  expect(await nodes.listLocalVolumes(via)).toEqual([
+    { name: 'bound', node: 'cp-1', claim: 'shop/orders' },
+    { name: 'released', node: 'gone' },
+  ]);
+});

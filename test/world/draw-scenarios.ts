@@ -150,7 +150,7 @@ function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
 export function drawScenarios(
   first: number,
   count: number,
-  { autoscaled = false, moved = false, rotated = false } = {},
+  { autoscaled = false, moved = false, rotated = false, dataDisks = false } = {},
 ): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
     const seed = first + index;
@@ -163,9 +163,12 @@ export function drawScenarios(
       scenario = withAutoscaler(scenario);
     }
     scenario = withEpisodes(scenario, random);
+    if (random.chance(0.15) || rotated) {
+      scenario = withRotations(scenario);
+    }
     return {
       name: `seed ${seed}`,
-      scenario: random.chance(0.15) || rotated ? withRotations(scenario) : scenario,
+      scenario: random.chance(0.25) || dataDisks ? { ...scenario, dataDisks: true } : scenario,
     };
   });
 }

@@ -5,6 +5,9 @@
 import { COMPONENT_NAMES, COMPONENTS, type ComponentVersions } from '../../src/domain/kubernetes/components';
 import type { Row } from './database/match-row';
 import { sparesLostSite } from './placement/placement-invariants';
+import type { LocalVolume } from '../../src/domain/volumes/local-volumes';
+import { volumesOn } from './universe/local-volumes';
+import { announcesWipes } from './workers/data-invariants';
 import { drainsReadyWorker, type WorkerBefore } from './workers/drain-invariant';
 import { RESTORE_INVARIANTS } from './restore-history';
 import { flagsOnlySeenChain } from './rotation-invariants';
@@ -40,6 +43,7 @@ interface Before {
   /** The machine whose member is removed, if it is not the called one. */
   readonly target: Machine | undefined;
   readonly worker: WorkerBefore;
+  readonly volumes: readonly LocalVolume[];
 }
 
 type Invariant = (world: World, action: Action, before: Before) => string | undefined;
@@ -232,6 +236,7 @@ export const INVARIANTS = {
   ...RESTORE_INVARIANTS,
   sparesLostSite,
   flagsOnlySeenChain,
+  announcesWipes: (world, action, { volumes }) => announcesWipes(world, action, volumes),
   drainsReadyWorker: (world, action, { worker }) => drainsReadyWorker(world, action, worker),
 
   keepsTenantsApart: (world, { kind, machine, identity }) =>
@@ -346,6 +351,7 @@ export function watchAction(world: World, action: Action): () => void {
     evidentRevision: liveRevision(world, etcd, (m) => !seemsLost(world, m)),
     target: world.center.machines.find((m) => m.id === member?.machineId),
     worker: { readySince: machine.readySince, drain: machine.drain },
+    volumes: volumesOn(machine),
     answeredMs: machine.answersPlatform ? world.clock.now - machine.silentUntil : 0,
   };
   return () => {

@@ -20,6 +20,8 @@ import { step, type ClusterStep } from '../../src/domain/planner/model/cluster-s
 import { awaitsBootstrap } from '../../src/domain/planner/observe/etcd/observe-bootstrap';
 import { observeKubernetes } from '../../src/domain/planner/observe/changes/observe-kubernetes';
 import { observeRollout } from '../../src/domain/planner/observe/changes/observe-talos-versions';
+import * as announcement from '../../src/domain/planner/disruption/announce-wipe';
+import * as dataDisks from '../../src/domain/planner/observe/supply/observe-data-disks';
 import * as turnover from '../../src/domain/planner/observe/supply/observe-turnover';
 import * as counting from '../../src/domain/quorum/etcd-membership';
 import type { EtcdMember, Membership } from '../../src/domain/quorum/etcd-membership';
@@ -275,6 +277,10 @@ export const MUTANTS = {
   staffRestoreNeverWithdrawn: [{ module: operatorRestore, by: { withdrawOperatorRestore: () => undefined } }],
   rollAwaitsNothing: [{ module: turnover, by: { countReady: () => 1000 } }],
   rollOverridesBudgets: [{ module: turnover, by: { isBeingReplaced: () => false } }],
+  dataDisksLeaveTogether: [
+    { module: dataDisks, by: { hasDataDisks: () => false, dataDiskDepartures: () => [] } },
+  ],
+  wipeUnannounced: [{ module: announcement, by: { announceWipe: () => ({}) } }],
   budgetsIgnored: [{ module: platformWork, by: { isPlatformWork: () => false } }],
   overrideOutlivesOutage: [
     {

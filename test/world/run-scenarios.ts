@@ -10,7 +10,7 @@ import { Report } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -21,6 +21,7 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --autoscaled  give every drawn run an autoscaled pool, not only some
   --moved      give every drawn run moves between providers, not only some
   --rotated    give every drawn run rotations of all tokens, not only some
+  --data-disks  give the workers of every drawn run data disks, not only of some
   --json       print one line of JSON for each scenario and mutant, and nothing else
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 
@@ -40,6 +41,7 @@ export async function main(words: readonly string[]): Promise<number> {
       autoscaled: { type: 'boolean' },
       moved: { type: 'boolean' },
       rotated: { type: 'boolean' },
+      'data-disks': { type: 'boolean' },
       mutants: { type: 'boolean' },
       json: { type: 'boolean' },
     },
@@ -62,7 +64,7 @@ export async function main(words: readonly string[]): Promise<number> {
   const regressions = values.seed === undefined ? REGRESSION_SCENARIOS : [];
   const scenarios =
     values.course === undefined
-      ? [...regressions, ...drawScenarios(seed, histories, values)]
+      ? [...regressions, ...drawScenarios(seed, histories, { ...values, dataDisks: values['data-disks'] })]
       : [{ name: 'the replayed scenario', scenario: JSON.parse(values.course) as Scenario }];
   const report = new Report(values.json === true);
   const shrinks = values.all !== true && values.json !== true;

@@ -22,4 +22,17 @@ export const SAFEGUARD_SCENARIOS: readonly NamedScenario[] = [
   scenario("A pool's class changes", 'rollPool', 0.00001),
   scenario('A pool gives way to another, against a budget', 'rollPool', 0.0007),
   scenario("A pool's class changes without a surge, against a budget", 'rollPool', 0.0008),
+  {
+    name: 'A pool with data disks changes its class against a budget, and is then emptied',
+    scenario: {
+      seed: 8401,
+      lagMs: 5_000,
+      dataDisks: true,
+      clusters: [{ size: 'xs', workers: 3 }],
+      incidents: [
+        { at: 300_000, kind: 'rollPool', luck: 0.0006 },
+        { at: 1_500_000, kind: 'scaleWorkers', luck: 0.0001 },
+      ],
+    },
+  },
 ];

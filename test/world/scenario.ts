@@ -31,6 +31,8 @@ export interface Scenario {
   readonly incidents: readonly Incident[];
   /** The provider agents have no power operations. */
   readonly oldAgents?: boolean;
+  /** Workers have data disks, and some hold a claimed local volume. */
+  readonly dataDisks?: boolean;
   /** No fault ends soon after a rollback, so nothing is evidence against a config, and no rollout may halt. */
   readonly forbidsHalt?: boolean;
   /** The clusters must recover although nobody follows any advice. */
@@ -67,7 +69,7 @@ export class Simulation {
   faultsUntil = 0;
   readonly atDeletion: (() => void)[] = [];
   private constructor(private readonly scenario: Scenario) {
-    this.world = new World(scenario.seed, watchAction, scenario.oldAgents);
+    this.world = new World(scenario.seed, watchAction, scenario.oldAgents, scenario.dataDisks);
     this.world.lagMs = scenario.lagMs;
     this.world.onCommit.push(watchMoves(this.world), watchQuotas(this.world));
     this.orders = new Orders(

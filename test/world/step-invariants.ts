@@ -10,6 +10,7 @@ import {
 } from '../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import { isMachineReady } from '../../src/domain/planner/observe/health/machine-health';
+import { dataDisksLeaveInTurn } from './workers/data-invariants';
 import { noteGivenUpDrain } from './workers/drain-invariant';
 import { endsTokensBeforeSwitch, leavesOneToken, switchesWorkersFirst } from './rotation-invariants';
 import { rollKeepsWorkers } from './workers/roll-invariant';
@@ -94,6 +95,7 @@ function keepsToWindow(
 const STEP_INVARIANTS = {
   keepsToWindow,
   rollKeepsWorkers,
+  dataDisksLeaveInTurn,
   endsTokensBeforeSwitch,
   leavesOneToken,
   switchesWorkersFirst,

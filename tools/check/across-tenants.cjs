@@ -32,6 +32,7 @@ module.exports = [
   'embedded/database/migrate.ts',
   'infrastructure/backup/tenant-buckets.ts',
   'infrastructure/bullmq/queue-connection.ts',
+  'infrastructure/kubernetes/volumes/rest-cluster-volumes.ts',
   'infrastructure/prisma/backups/prisma-backup-schedule.repository.ts',
   'infrastructure/prisma/clock/clock-repair.ts',
   'infrastructure/prisma/clock/future-records.ts',

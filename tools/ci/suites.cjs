@@ -348,6 +348,7 @@ const SUITES = [
     files: [
       'autoscaling',
       'cluster-export',
+      'data-disks',
       'incidents',
       'keeps-every-key',
       'lost-site',
@@ -399,6 +400,7 @@ const SUITES = [
         'talos-proxy',
         'templates',
         'upgrades',
+        'volumes',
         'workload-identity',
       ),
       'src/agent/sdk/',
@@ -413,6 +415,7 @@ const SUITES = [
     slow: {
       'test/e2e/autoscaling.spec.ts': 300,
       'test/e2e/cluster-export.spec.ts': 240,
+      'test/e2e/data-disks.spec.ts': 240,
       'test/e2e/incidents.spec.ts': 300,
       'test/e2e/keeps-every-key.spec.ts': 240,
       'test/e2e/lost-site.spec.ts': 350,

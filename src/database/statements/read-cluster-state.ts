@@ -266,7 +266,11 @@ function setOf(
     role: set.role as MachineSetView['role'],
     sourceKind: set.sourceKind as MachineSetView['sourceKind'],
     replicas: set.replicas,
-    ...(autoscale && { autoscale, ...given('growthLimit', set.growthLimit as GrowthLimit | null) }),
+    ...(autoscale && {
+      autoscale,
+      ...given('growthLimit', set.growthLimit as GrowthLimit | null),
+      ...given('volumeHolders', set.volumeHolders as string[] | null),
+    }),
     retired,
     ...settings,
     ...(set.drainTimeoutSeconds !== null && { drainLimitMs: set.drainTimeoutSeconds * 1000 }),

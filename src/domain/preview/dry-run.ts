@@ -5,7 +5,9 @@ import type { Refusal } from '../planner/model/plan';
 import { findStepRules } from '../planner/model/step-rules';
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
+import type { MachineStorage } from '../volumes/local-volumes';
 import type { Consequence } from './list-consequences';
+import { volumeConsequences } from './volume-consequences';
 
 export interface EndingMachine {
   readonly machine: string;
@@ -129,9 +131,18 @@ export interface RestorePreview {
   /** Machines that are unreachable, but may still have their data. */
   readonly unreachable: readonly string[];
   readonly onlyIfDown: boolean;
+  /** What the machines of a self-hosted control plane hold. */
+  readonly storage?: readonly MachineStorage[];
 }
 
-export function previewRestore({ takenAt, lostAt, unreachable, onlyIfDown }: RestorePreview): Consequence[] {
+export function previewRestore({
+  takenAt,
+  lostAt,
+  unreachable,
+  onlyIfDown,
+  storage = [],
+}: RestorePreview): Consequence[] {
+  const wiped = volumeConsequences(storage, () => ', except on user volumes');
   const until =
     lostAt !== undefined && lostAt > takenAt
       ? ` until quorum was lost, about ${formatTime(lostAt)},`
@@ -147,7 +158,8 @@ export function previewRestore({ takenAt, lostAt, unreachable, onlyIfDown }: Res
     },
     ...(unreachable.length === 0 ? [] : [{ what: replaced, destructive: true }]),
     { what: `changes to Kubernetes objects from ${formatTime(takenAt)}${until} are lost`, destructive: true },
-    harmless('workers and the data in volumes are not wiped'),
+    ...wiped,
+    harmless(`workers and the data in ${wiped.length > 0 ? 'other ' : ''}volumes are not wiped`),
   ];
 }
 

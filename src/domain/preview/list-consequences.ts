@@ -18,6 +18,7 @@ export interface Consequence {
 }
 
 export interface RunningMachine {
+  readonly id?: string;
   readonly name: string;
   readonly setName: string;
   readonly state: string;
@@ -80,11 +81,19 @@ const machinesOf = (count: number): string => counted(count, 'machine');
 const idsOf = ({ source }: MachineSetDraft): readonly string[] =>
   source.kind === 'machines' ? source.machineIds : [];
 
-function removals(
+interface Shrinkage {
+  readonly set: MachineSetDraft;
+  readonly count: number;
+  /** The IDs that the set no longer lists. */
+  readonly named: readonly string[];
+  readonly running: readonly RunningMachine[];
+}
+
+function shrinkages(
   before: ClusterSpec,
   after: ClusterSpec,
   machines: readonly RunningMachine[],
-): Consequence[] {
+): Shrinkage[] {
   const left = new Map(listMachineSets(after).map((set) => [set.name, set]));
   return listMachineSets(before).flatMap((was) => {
     const is = left.get(was.name);
@@ -93,16 +102,41 @@ function removals(
     const running = runningIn(was, machines);
     const size = sizeOf(was, running);
     const count = was.sourceKind === 'machines' ? named.length : size - sizeOf(is, running, size);
-    const which = named.length > 0 ? `: ${named.join(', ')}` : candidates(running, count);
-    return count > 0
-      ? [
-          {
-            what: `${machinesOf(count)} of ${describeSet(was.name)} wiped and released${which}`,
-            destructive: true,
-          },
-        ]
-      : [];
+    return count > 0 ? { set: was, count, named, running } : [];
   });
+}
+
+const removals = (
+  before: ClusterSpec,
+  after: ClusterSpec,
+  machines: readonly RunningMachine[],
+): Consequence[] =>
+  shrinkages(before, after, machines).map(({ set, count, named, running }) => {
+    const which = named.length > 0 ? `: ${named.join(', ')}` : candidates(running, count);
+    return {
+      what: `${machinesOf(count)} of ${describeSet(set.name)} wiped and released${which}`,
+      destructive: true,
+    };
+  });
+
+/** The names of the machines that a change may remove. The planner chooses among the `candidates` later. */
+export function listLeavingMachines(
+  before: ClusterSpec,
+  after: ClusterSpec,
+  machines: readonly RunningMachine[],
+): { readonly names: readonly string[]; readonly candidates: readonly string[] } {
+  const certain = new Set(after.workers.flatMap((pool) => outdatedIn(before, pool, machines)));
+  const possible = new Set<RunningMachine>();
+  for (const { count, named, running } of shrinkages(before, after, machines)) {
+    const chosen = running.filter(({ id = '', isChosen }) =>
+      named.length > 0 ? named.includes(id) : isChosen,
+    );
+    const isOpen = named.length === 0 && chosen.length < count;
+    (isOpen && count >= running.length ? running : chosen).forEach((machine) => certain.add(machine));
+    (isOpen ? running : []).forEach((machine) => possible.add(machine));
+  }
+  const open = [...possible].filter((machine) => !certain.has(machine)).map(({ name }) => name);
+  return { names: [...[...certain].map(({ name }) => name), ...open], candidates: open };
 }
 
 const runningIn = (
@@ -134,23 +168,32 @@ function candidates(running: readonly RunningMachine[], count: number): string {
   return `, chosen from ${namesOf(running)} (${first}, then cordoned ones, then by failure domain and age)`;
 }
 
+/** The workers that a change of the pool's class replaces. When a change is reverted, those that still have the old class stay. */
+function outdatedIn(
+  before: ClusterSpec,
+  { name, source }: ClusterSpec['workers'][number],
+  machines: readonly RunningMachine[],
+): RunningMachine[] {
+  const was = before.workers.find((pool) => pool.name === name)?.source;
+  if (
+    source.kind !== 'class' ||
+    was === undefined ||
+    (was.kind === 'class' && was.className === source.className)
+  ) {
+    return [];
+  }
+  return runningIn({ name }, machines).filter(({ className }) => className !== source.className);
+}
+
 function classChanges(
   before: ClusterSpec,
   after: ClusterSpec,
   machines: readonly RunningMachine[],
 ): Consequence[] {
-  const classes = new Map(
-    before.workers.map(({ name, source }) => [name, source.kind === 'class' && source.className]),
-  );
-  return after.workers.flatMap(({ name, source, maxSurge }) => {
-    if (source.kind !== 'class' || (classes.get(name) ?? source.className) === source.className) {
-      return [];
-    }
-    // When a change of class is reverted, the machines that still have the old one stay.
-    const count = runningIn({ name }, machines).filter(
-      ({ className }) => className !== source.className,
-    ).length;
-    if (count === 0) {
+  return after.workers.flatMap((pool) => {
+    const { name, source, maxSurge } = pool;
+    const count = outdatedIn(before, pool, machines).length;
+    if (source.kind !== 'class' || count === 0) {
       return [];
     }
     const order =

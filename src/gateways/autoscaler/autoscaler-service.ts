@@ -3,7 +3,7 @@ import { status, type handleUnaryCall } from '@grpc/grpc-js';
 import { readAutoscalerUri, type AutoscalerIdentity } from '../../domain/autoscaling/autoscaler-identity';
 import type { TemplateNode } from '../../domain/autoscaling/template-node';
 import { findGroup, type Instance, type NodeGroup } from '../../domain/planner/autoscaling/node-groups';
-import { cancelGrowth, growPool, removeNodes } from '../../domain/planner/autoscaling/scale-pool';
+import { cancelGrowth, growPool } from '../../domain/planner/autoscaling/scale-pool';
 import * as wire from '../../generated/proto/autoscaler/externalgrpc';
 import { unknownAutoscaler, type AutoscaledPools } from '../../modules/autoscaling/autoscaled-pools';
 import { unaryHandler } from '../grpc-status';
@@ -78,7 +78,7 @@ export function createAutoscalerService({
     ),
     nodeGroupDeleteNodes: command((caller, { id, nodes }) => {
       const named = nodes.map(({ name, providerID }) => ({ name, providerId: providerID }));
-      return pools.scale(caller, id, (snapshot, group) => removeNodes(snapshot, group, named));
+      return pools.remove(caller, id, named);
     }),
     gpuLabel: constant({ label: GPU_LABEL }),
     getAvailableGpuTypes: constant({}),

@@ -18,6 +18,8 @@ import type { ServingRequest } from '../../domain/metrics-server/serving-certifi
 import { approveServingRequest } from './serving-requests';
 import { readLease } from './read-lease';
 import { syncPoolNodes } from './sync-pool-nodes';
+import type { LocalVolume } from '../../domain/volumes/local-volumes';
+import { listLocalVolumes, VOLUMES_TIMEOUT_MS } from './volumes/list-local-volumes';
 
 /** Marks our own cordon, so that it is recognized after a crash. */
 const CORDONED = 'quorate.dev/cordoned';
@@ -75,6 +77,10 @@ export class KubernetesNodes extends ClusterNodes {
       return { left: (volumesAttached ?? []).map((volume) => `volume ${volume.name}`), budgets: [] };
     }
     return { left: left.map((pod) => `${pod.namespace}/${pod.name}`).sort(), budgets: [...budgets].sort() };
+  }
+
+  async listLocalVolumes(via: ConfiguredTarget): Promise<readonly LocalVolume[]> {
+    return listLocalVolumes(await this.targetOf(via), Date.now() + VOLUMES_TIMEOUT_MS);
   }
 
   async uncordon(via: ConfiguredTarget, name: string): Promise<void> {

@@ -13,7 +13,8 @@ export const Metadata = z.object({
 export type ObjectMetadata = z.output<typeof Metadata>;
 export type Listed = Pick<ObjectMetadata, 'name' | 'namespace' | 'deletionTimestamp'>;
 
-const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
+export const METADATA_ONLY =
+  'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
 
 interface Selection {
   readonly fieldSelector?: string;

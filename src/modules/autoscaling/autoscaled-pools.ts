@@ -7,14 +7,24 @@ import {
 } from '../../domain/autoscaling/autoscaler-identity';
 import { templateNode, type TemplateNode } from '../../domain/autoscaling/template-node';
 import { findGroup, type NodeGroup } from '../../domain/planner/autoscaling/node-groups';
-import { updateLimits, type Scaling } from '../../domain/planner/autoscaling/scale-pool';
+import {
+  releaseHolders,
+  removeNodes,
+  updateLimits,
+  type NamedNode,
+  type Scaling,
+} from '../../domain/planner/autoscaling/scale-pool';
 import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
 import { DomainError } from '../../domain/shared/errors';
+import type { MachineStorage } from '../../domain/volumes/local-volumes';
 import { KeyedQueue } from '../../platform/keyed-queue';
+import type { ClusterVolumes } from '../clusters/ports/cluster-volumes';
 import type { ClusterPools, PoolRepository } from './pool.repository';
 
 /** One loop of the autoscaler begins with Refresh, and makes a call for every Node. They share one read. */
 const CACHE_MS = 5_000;
+/** How often the volumes of protected machines are listed again. No other idle cluster has its volumes listed. */
+const HOLDERS_MS = 10 * 60_000;
 
 /** One message for all causes, so that unauthenticated clients learn nothing. */
 export const unknownAutoscaler = (): DomainError =>
@@ -43,6 +53,7 @@ export class AutoscaledPools {
   });
   /** Applying a pool's patches can be slow. */
   private readonly templates = new LRUCache<string, TemplateNode>({ max: 5_000 });
+  private readonly checkedHolders = new LRUCache<string, true>({ max: 5_000, ttl: HOLDERS_MS });
   /** No cluster takes more than one database connection. */
   private readonly queue = new KeyedQueue({
     maxTasks: 100,
@@ -50,7 +61,10 @@ export class AutoscaledPools {
     fullMessage: "too many calls of this cluster's autoscaler are waiting",
   });
 
-  constructor(private readonly store: PoolRepository) {}
+  constructor(
+    private readonly store: PoolRepository,
+    private readonly volumes: ClusterVolumes,
+  ) {}
 
   async list(caller: AutoscalerIdentity): Promise<readonly NodeGroup[]> {
     return (await this.read(caller)).groups;
@@ -59,9 +73,22 @@ export class AutoscaledPools {
   async refresh(caller: AutoscalerIdentity): Promise<void> {
     this.recent.delete(caller.clusterId);
     const decide = ({ snapshot, groups }: ClusterPools): Scaling => updateLimits(snapshot, groups);
-    if (decide(await this.read(caller)).changes.length > 0) {
+    const pools = await this.read(caller);
+    if (decide(pools).changes.length > 0) {
       await this.change(caller, decide);
     }
+    await this.checkHolders(caller, pools.groups);
+  }
+
+  /** Lists the machines' volumes first, outside the transaction. */
+  async remove(caller: AutoscalerIdentity, name: string, nodes: readonly NamedNode[]): Promise<void> {
+    this.recent.delete(caller.clusterId);
+    const ids = new Set(nodes.map(({ providerId }) => providerId));
+    const hostnames = findGroup(await this.list(caller), name).instances.flatMap(({ id, machine }) =>
+      ids.has(id) && machine ? machine.hostname : [],
+    );
+    const storage = await this.readStorage(caller, hostnames);
+    await this.scale(caller, name, (snapshot, group) => removeNodes(snapshot, group, nodes, storage));
   }
 
   async template(caller: AutoscalerIdentity, name: string): Promise<TemplateNode> {
@@ -85,6 +112,25 @@ export class AutoscaledPools {
     decide: (snapshot: ClusterSnapshot, group: NodeGroup) => Scaling,
   ): Promise<void> {
     return this.change(caller, ({ snapshot, groups }) => decide(snapshot, findGroup(groups, name)));
+  }
+
+  private async checkHolders(caller: AutoscalerIdentity, groups: readonly NodeGroup[]): Promise<void> {
+    const holders = groups.flatMap(({ set }) => set.volumeHolders ?? []);
+    if (holders.length === 0 || this.checkedHolders.has(caller.clusterId)) {
+      return;
+    }
+    this.checkedHolders.set(caller.clusterId, true);
+    const storage = await this.readStorage(caller, holders);
+    if (releaseHolders(groups, holders, storage).changes.length > 0) {
+      await this.change(caller, (pools) => releaseHolders(pools.groups, holders, storage));
+    }
+  }
+
+  private readStorage(
+    { clusterId }: AutoscalerIdentity,
+    hostnames: readonly string[],
+  ): Promise<readonly MachineStorage[]> {
+    return this.queue.run(clusterId, () => this.volumes.read(clusterId, hostnames));
   }
 
   private async change(caller: AutoscalerIdentity, decide: (pools: ClusterPools) => Scaling): Promise<void> {

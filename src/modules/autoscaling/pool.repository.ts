@@ -73,7 +73,7 @@ export class PoolRepository {
 async function write(
   tx: Tx,
   cluster: { readonly tenantId: string; readonly id: string },
-  { setId, replicas, remove = [], growthLimit, event }: PoolChange,
+  { setId, replicas, remove = [], growthLimit, volumeHolders, event }: PoolChange,
 ): Promise<void> {
   const version = { increment: 1 };
   await tx.machineRequest.updateMany({
@@ -87,6 +87,7 @@ async function write(
       ...(growthLimit !== undefined && {
         growthLimit: growthLimit === null ? Prisma.DbNull : json(growthLimit),
       }),
+      ...(volumeHolders && { volumeHolders: json(volumeHolders) }),
       version,
     },
   });

@@ -44,6 +44,7 @@ import { endRequest, repairMachine, withdrawPowerCycle } from './remediation/exe
 import { endConfigChange, revertPatches, rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
+import { recordLocalVolumes } from './teardown/record-local-volumes';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import { withOperatorPatchHidden } from './config/hide-operator-patch';
@@ -72,7 +73,7 @@ export async function executeStep(
   const { cluster } = rows;
   const tools = withOperatorPatchHidden(ports, cluster);
   const { store, secrets, now } = tools;
-  await warnOfSkips(tools, step, lease);
+  await warnBefore(tools, step, rows, lease);
   switch (step.type) {
     case 'CreateSecrets':
       return createSecrets(tools, rows);
@@ -263,12 +264,22 @@ export async function executeStep(
   }
 }
 
-async function warnOfSkips({ store }: StepTools, step: ClusterStep, lease: Lease): Promise<void> {
+/** Records what the step skips or destroys. */
+async function warnBefore(
+  tools: StepTools,
+  step: ClusterStep,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store } = tools;
   if ('skippedBackup' in step && step.skippedBackup !== undefined) {
     await store.recordEvent(lease, { type: 'Warning', reason: 'BackupSkipped', message: step.skippedBackup });
   }
   if ('skippedDrain' in step && step.skippedDrain !== undefined) {
     await store.recordEvent(lease, { type: 'Warning', reason: 'DrainSkipped', message: step.skippedDrain });
+  }
+  if ('wipes' in step && step.wipes !== undefined) {
+    await recordLocalVolumes(tools, step.wipes, rows, lease);
   }
 }
 

@@ -1,6 +1,7 @@
 import type { ConfiguredTarget } from './talos-machines';
 import type { ServingRequest } from '../../domain/metrics-server/serving-certificates';
 import type { SyncedNodes, WantedNodes } from '../../domain/planner/model/autoscaling-view';
+import type { LocalVolume } from '../../domain/volumes/local-volumes';
 
 export interface DrainResult {
   /** The remaining pods as `namespace/name`, excluding DaemonSet and static pods. */
@@ -22,6 +23,9 @@ export abstract class ClusterNodes {
 
   /** Cordons the Node and evicts its pods, within disruption budgets. With `awaitsVolumes`, attached volumes are left too. */
   abstract drain(via: ConfiguredTarget, name: string, awaitsVolumes?: boolean): Promise<DrainResult>;
+
+  /** The PersistentVolumes that are tied to one Node, also to a deleted one. */
+  abstract listLocalVolumes(via: ConfiguredTarget): Promise<readonly LocalVolume[]>;
 
   /** Uncordons the Node, unless someone else cordoned it. */
   abstract uncordon(via: ConfiguredTarget, name: string): Promise<void>;

@@ -96,6 +96,7 @@ export class Agent {
       callId: 'world',
       supportsPower: this.faults.hasPower,
       supportsRejoin: this.faults.hasPower,
+      supportsDataDisks: true,
     };
   }
 

@@ -6,6 +6,8 @@ import { DomainError } from '../../../src/domain/shared/errors';
 import { ClusterNodes } from '../../../src/reconcile/ports/cluster-nodes';
 import type { Renewal, StartedRestart } from '../../../src/reconcile/ports/kubernetes-objects';
 import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
+import type { LocalVolume } from '../../../src/domain/volumes/local-volumes';
+import { volumesOn } from './local-volumes';
 import type { Machine } from './machine';
 import type { Surroundings } from './talos-api';
 
@@ -41,6 +43,11 @@ export class FakeKubernetesApi extends ClusterNodes {
     }
     drain.outcome = 'emptied';
     return { left: [], budgets: [] };
+  }
+
+  /** The call that follows this one bears the latency. */
+  async listLocalVolumes(via: ConfiguredTarget): Promise<readonly LocalVolume[]> {
+    return this.answer(via).flatMap(volumesOn);
   }
 
   async uncordon(via: ConfiguredTarget, name: string): Promise<void> {
@@ -103,9 +110,13 @@ export class FakeKubernetesApi extends ClusterNodes {
     return '';
   }
 
-  private async serve({ talosEndpoint }: ConfiguredTarget): Promise<readonly Machine[]> {
-    const { clock, center } = this.world;
-    await clock.sleep(10);
+  private async serve(via: ConfiguredTarget): Promise<readonly Machine[]> {
+    await this.world.clock.sleep(10);
+    return this.answer(via);
+  }
+
+  private answer({ talosEndpoint }: ConfiguredTarget): readonly Machine[] {
+    const { center } = this.world;
     const machine = center.byEndpoint(talosEndpoint);
     const etcd = machine && center.etcdOf(machine);
     if (machine?.answersPlatform !== true || etcd?.seenFrom(machine.id).leaderId === undefined) {

@@ -36,6 +36,7 @@ const SERIES_GAP_MS = 5 * 60_000;
 export class Machine {
   readonly requestId: string;
   readonly clusterId: string;
+  readonly hasDataDisk: boolean;
   talosVersion: string;
   exists = true;
   /** It is powered on but unresponsive. */
@@ -106,7 +107,12 @@ export class Machine {
     readonly id: string,
     readonly ref: string,
     /** The request that it was created for. */
-    { requestId, clusterId, talosVersion }: Pick<ClaimedRequest, 'requestId' | 'clusterId' | 'talosVersion'>,
+    {
+      requestId,
+      clusterId,
+      talosVersion,
+      shape,
+    }: Pick<ClaimedRequest, 'requestId' | 'clusterId' | 'talosVersion' | 'shape'>,
     /** The tenant that owns its provider. */
     readonly ownerId: string,
     readonly providerId: string,
@@ -114,6 +120,7 @@ export class Machine {
   ) {
     this.requestId = requestId;
     this.clusterId = clusterId;
+    this.hasDataDisk = shape.dataDiskBytes !== undefined;
     this.talosVersion = talosVersion;
   }
 

@@ -299,9 +299,10 @@ export class FakeTalosApi extends TalosMachines {
     }
   }
 
-  async listDisks(): Promise<readonly MachineDisk[]> {
+  async listDisks({ talosEndpoint }: ConfiguredTarget): Promise<readonly MachineDisk[]> {
     await this.travel();
-    return [aDisk('vda')];
+    const hasDataDisk = this.world.center.byEndpoint(talosEndpoint)?.hasDataDisk ?? true;
+    return [aDisk('vda'), ...(hasDataDisk ? [aDisk('vdb', { serial: 'quorate-data' })] : [])];
   }
 
   /** The call that follows this one bears the latency and the faults. */

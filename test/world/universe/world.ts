@@ -90,6 +90,7 @@ export class World implements Surroundings {
     /** Checks invariants before and after an action. */
     private readonly watch: (world: World, action: Action) => () => void,
     private readonly oldAgents = false,
+    private readonly dataDisks = false,
   ) {
     this.random = new SeededRandom(seed);
     this.tenants = ['acme', 'globex'].map((name) => ({ id: newId(), name, className: `${name}-workers` }));
@@ -165,7 +166,7 @@ export class World implements Surroundings {
     for (const { id, name, className } of this.tenants) {
       tenants.insert({ id, name, displayName: '' });
       const providerId = this.provide(id, { name: 'own' });
-      const shape = { cpus: 2, memoryBytes: 4, diskBytes: 8 };
+      const shape = { cpus: 2, memoryBytes: 4, diskBytes: 8, ...(this.dataDisks && { dataDiskBytes: 2 }) };
       for (const one of [className, `${className}-large`]) {
         this.database
           .table('machineClass')

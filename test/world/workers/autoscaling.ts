@@ -15,6 +15,7 @@ import type { ClusterSnapshot } from '../../../src/domain/planner/model/cluster-
 import { DomainError } from '../../../src/domain/shared/errors';
 import { PoolRepository } from '../../../src/modules/autoscaling/pool.repository';
 import type { IncidentTarget, LivingCluster } from '../incident-target';
+import { volumesOn } from '../universe/local-volumes';
 import type { Machine } from '../universe/machine';
 import { SETTINGS } from '../universe/server';
 import type { World } from '../universe/world';
@@ -77,7 +78,14 @@ function call(world: World, snapshot: ClusterSnapshot, group: NodeGroup): Scalin
     providerId: id,
   }));
   const named = nodes.filter(({ providerId }) => isRestarted(providerId) || random.chance(0.3));
-  return checked(world, removeNodes(snapshot, group, named), named);
+  const storage = center.machines.flatMap((machine) => {
+    const { config, hasDataDisk } = machine;
+    const isListed = !hasDataDisk || random.chance(0.8);
+    return config
+      ? { hostname: config.hostname, hasDataDisk, volumes: isListed ? volumesOn(machine) : undefined }
+      : [];
+  });
+  return checked(world, removeNodes(snapshot, group, named, storage), named);
 }
 
 function noted(world: World, scaling: Scaling): Scaling {
@@ -108,6 +116,9 @@ function whyMustStay(machine: Machine, named: readonly NamedNode[]): string | un
     !named.some(({ name, providerId }) => name === config.hostname && providerId === providerIdOf(requestId))
   ) {
     return 'whose Node it did not drain';
+  }
+  if (volumesOn(machine).length > 0) {
+    return 'which holds a claimed volume';
   }
   return isRestarting(machine) ? 'which is down for an upgrade or a repair' : undefined;
 }

@@ -34,7 +34,12 @@ const pool = (replicas = 2, min = 0): SnapshotBuilder =>
 const groupOf = (given: SnapshotBuilder, room = ROOM): NodeGroup => listNodeGroups(given.build(), room)[0]!;
 const node = (name: string): NamedNode => ({ name, providerId: `quorate://request-${name}` });
 const remove = (given: SnapshotBuilder, ...nodes: NamedNode[]): Scaling =>
-  removeNodes(given.build(), groupOf(given), nodes);
+  removeNodes(
+    given.build(),
+    groupOf(given),
+    nodes,
+    given.build().machines.map(({ hostname }) => ({ hostname, hasDataDisk: false, volumes: [] })),
+  );
 const conditionOf = (given: SnapshotBuilder, type: string): Partial<Condition> | undefined =>
   planCluster(given.build()).conditions.find((one) => one.type === type);
 

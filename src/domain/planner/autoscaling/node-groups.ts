@@ -3,6 +3,7 @@ import { providerIdOf } from '../../autoscaling/autoscaler-identity';
 import { DomainError } from '../../shared/errors';
 import type { GrowthLimit } from '../model/autoscaling-view';
 import {
+  activeMachines,
   machinesByRequest,
   type ClusterSnapshot,
   type MachineRequestView,
@@ -10,6 +11,7 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { nodeNameOf } from '../../machines/reported-names';
+import { dataDiskDepartures, hasDataDisks } from '../observe/supply/observe-data-disks';
 import { countQueued, poolRequests, poolsGivingWayTo } from '../observe/supply/observe-turnover';
 import { whyHeld } from './protect-machine';
 
@@ -52,7 +54,7 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
     const minSize =
       isHeld || countQueued(snapshot, set) > 0
         ? replicas
-        : Math.max(autoscale.min, successorsNeeded(snapshot, set));
+        : Math.max(autoscale.min, successorsNeeded(snapshot, set), dataDisksNeeded(snapshot, set));
     const maxSize =
       isHeld || startsUnasked(snapshot, set)
         ? replicas
@@ -73,6 +75,15 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
 /** A pool that the autoscaler emptied would no longer be waited for, and the old workers would leave without a successor. */
 const successorsNeeded = (snapshot: ClusterSnapshot, set: MachineSetView): number =>
   poolsGivingWayTo(snapshot, set).length > 0 ? Math.min(1, set.replicas) : 0;
+
+/** Machines with data disks leave one at a time, so the autoscaler must not drain a second one. */
+function dataDisksNeeded(snapshot: ClusterSnapshot, set: MachineSetView): number {
+  if (!hasDataDisks(snapshot, set)) {
+    return 0;
+  }
+  const staying = activeMachines(snapshot).filter(({ setId }) => setId === set.id).length;
+  return Math.min(set.replicas, staying) - (dataDiskDepartures(snapshot).length === 0 ? 1 : 0);
+}
 
 /** A machine that has not started within this time no longer keeps its pool from growing. */
 const START_MS = 10 * 60_000;

@@ -4,12 +4,20 @@ import { isMachineReady } from '../observe/health/machine-health';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 
 /** Why the autoscaler must not remove the machine; undefined if it may. */
-export function whyProtected({ remediations }: ClusterSnapshot, machine: MachineView): string | undefined {
+export function whyProtected(
+  { remediations, sets }: ClusterSnapshot,
+  machine: MachineView,
+): string | undefined {
   if (machine.locked) {
     return 'it is locked';
   }
   if (machine.kept !== undefined) {
     return 'it is excluded from replacement';
+  }
+  if (
+    sets.some(({ id, volumeHolders }) => id === machine.setId && volumeHolders?.includes(machine.hostname))
+  ) {
+    return 'it holds a claimed local volume';
   }
   if (
     isUpgrading(machine) ||

@@ -2,8 +2,10 @@
 import { counted } from '../../shared/counted';
 import { DomainError } from '../../shared/errors';
 import { firstFew } from '../../shared/first-few';
+import type { MachineStorage } from '../../volumes/local-volumes';
 import type { GrowthLimit } from '../model/autoscaling-view';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { holdsClaim, remainingHolders, whyVolumesKeep } from './keep-volumes';
 import { failureOf, type Instance, type NodeGroup } from './node-groups';
 import { whyHeld, whyProtected } from './protect-machine';
 
@@ -15,6 +17,7 @@ export interface PoolChange {
   readonly remove?: readonly string[];
   /** Null clears it. */
   readonly growthLimit?: GrowthLimit | null;
+  readonly volumeHolders?: readonly string[];
   readonly event?: { readonly type: 'Normal' | 'Warning'; readonly reason: string; readonly message: string };
 }
 
@@ -78,16 +81,20 @@ export interface NamedNode {
   readonly providerId: string;
 }
 
-/** Removes those of the named machines that may go, and refuses the others. One that is already leaving changes nothing. */
+/**
+ * Removes those of the named machines that may go, and refuses the others. One that is already leaving changes nothing.
+ * `storage` is what they hold now. */
 export function removeNodes(
   snapshot: ClusterSnapshot,
   group: NodeGroup,
   nodes: readonly NamedNode[],
+  storage: readonly MachineStorage[],
 ): Scaling {
   requireScalable(snapshot);
   const instances = new Map(group.instances.map((instance) => [instance.id, instance]));
   const removed = new Set<Instance>();
   const refusals: string[] = [];
+  const kept = new Map<string, string>();
   for (const node of nodes) {
     const instance = instances.get(node.providerId);
     if (instance === undefined) {
@@ -100,16 +107,60 @@ export function removeNodes(
     const isAtMinimum = group.set.replicas - removed.size <= group.minSize;
     const why =
       whyStays(snapshot, instance, node) ?? (isAtMinimum ? 'the pool is at its minimum' : undefined);
-    if (why === undefined) {
+    const ofVolumes = instance.machine && whyVolumesKeep(storage, instance.machine.hostname);
+    const reason = why ?? ofVolumes;
+    if (reason === undefined) {
       removed.add(instance);
-    } else {
-      refusals.push(`${instance.request?.name ?? instance.id} stays, because ${why}`);
+      continue;
+    }
+    refusals.push(`${nameOf(instance)} stays, because ${reason}`);
+    if (why === undefined && instance.machine !== undefined) {
+      kept.set(instance.machine.hostname, reason);
     }
   }
   return {
-    changes: removed.size === 0 ? [] : [shrink(snapshot, group, [...removed])],
+    changes: [
+      ...(removed.size === 0 ? [] : [shrink(snapshot, group, [...removed])]),
+      ...keep(group, kept, storage),
+    ],
     refusal: refusals.length === 0 ? undefined : refused(firstFew(refusals)),
   };
+}
+
+const nameOf = ({ request, id }: Instance): string => request?.name ?? id;
+
+/** Says why machines stay for their volumes, and protects the holders, so that the autoscaler does not drain them again. */
+function keep(
+  { set }: NodeGroup,
+  reasons: ReadonlyMap<string, string>,
+  storage: readonly MachineStorage[],
+): PoolChange[] {
+  const holders = storage
+    .filter((one) => reasons.has(one.hostname) && holdsClaim(one))
+    .map(({ hostname }) => hostname);
+  const volumeHolders = [...(set.volumeHolders ?? []), ...holders];
+  return [...reasons].map(([hostname, why]) => {
+    const message = `pool ${set.name} keeps ${hostname}, because ${why}`;
+    const isHolder = holders.includes(hostname);
+    return {
+      setId: set.id,
+      ...(isHolder && { volumeHolders }),
+      event: { type: isHolder ? 'Normal' : 'Warning', reason: 'ScaleDownRefused', message },
+    };
+  });
+}
+
+/** Ends the protection of the `checked` machines that hold no claimed volume any more. */
+export function releaseHolders(
+  groups: readonly NodeGroup[],
+  checked: readonly string[],
+  storage: readonly MachineStorage[],
+): Scaling {
+  const changes = groups.flatMap(({ set }): PoolChange[] => {
+    const volumeHolders = remainingHolders(set, checked, storage);
+    return volumeHolders.length < (set.volumeHolders?.length ?? 0) ? [{ setId: set.id, volumeHolders }] : [];
+  });
+  return { changes };
 }
 
 /**

@@ -2,6 +2,7 @@
  * Restores etcd from a backup. The whole control plane is wiped first, so that the old etcd cannot run beside the new
  * one. One machine is then bootstrapped from the snapshot.
  */
+import { announceWipe } from '../disruption/announce-wipe';
 import { confirmedPower } from '../../machines/machine-presence';
 import { formatTime } from '../../shared/format-time';
 import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
@@ -74,7 +75,10 @@ export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
   return {
     steps: [],
     followUps: toReset.map((m) =>
-      step('ResetMachine', m.hostname, 'etcd must be restored from a backup', { machineId: m.id }),
+      step('ResetMachine', m.hostname, 'etcd must be restored from a backup', {
+        machineId: m.id,
+        ...announceWipe(snapshot, m),
+      }),
     ),
     holds: `etcd is being restored to the backup from ${formatTime(restore.takenAt)}`,
     waiting: unwiped.map((m) => ({ on: m.hostname, message: 'wiping before the etcd restore' })),

@@ -9,6 +9,7 @@ import { step, type ClusterStep, type GateReason } from '../model/cluster-step';
 import { hasConfig } from '../observe/health/machine-health';
 import { isProviderOffline } from '../observe/supply/observe-requests';
 import { CONFIG_SETTLE_MS } from '../observe/changes/config-status';
+import { announceWipe } from './announce-wipe';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
 export const RESET_DEADLINE_MS = 5 * 60_000;
@@ -90,8 +91,12 @@ export function planMachineTeardown(
 ): Contribution {
   const end = checkEnd(snapshot.now, machine, requestedAt);
   const { id: machineId, hostname } = machine;
+  const wiping = machine.resetSentAt === undefined ? announceWipe(snapshot, machine) : {};
   if (end === 'reset') {
-    return { steps: [step('ResetMachine', hostname, 'no longer needed', { machineId })], waiting: [] };
+    return {
+      steps: [step('ResetMachine', hostname, 'no longer needed', { machineId, ...wiping })],
+      waiting: [],
+    };
   }
   if (end === WAITING) {
     const message =
@@ -102,7 +107,7 @@ export function planMachineTeardown(
   }
   if (machine.requestId === undefined) {
     return {
-      steps: [step('ReleaseMachine', hostname, `no longer needed (${end})`, { machineId })],
+      steps: [step('ReleaseMachine', hostname, `no longer needed (${end})`, { machineId, ...wiping })],
       waiting: [],
     };
   }
@@ -113,6 +118,7 @@ export function planMachineTeardown(
           step('OpenGate', request.name, `machine teardown is complete (${end})`, {
             requestId: request.id,
             reason: end,
+            ...wiping,
           }),
         ],
         waiting: [],

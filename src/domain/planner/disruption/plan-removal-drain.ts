@@ -1,14 +1,15 @@
 /**
  * Drains a machine before it is removed. That needs only an API server, so it does not depend on the machine's Talos API.
- * Only a confirmed outage or a person skips the drain. A worker that a new one replaces waits for its budgets without a limit.
+ * Only a confirmed outage or a person skips the drain. A worker that a new one replaces, or that has a data disk, waits
+ * for its budgets without a limit.
  */
-import { servesKubernetes } from '../../machines/machine-outages';
 import { type Decision, waitingFor } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView, NodeDrain } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { findApiServer } from '../observe/health/find-api-server';
+import { findServerForRemoval } from '../observe/health/find-api-server';
 import { mayServe } from '../observe/health/is-available';
 import { isNodeDown, mayRunPods } from '../observe/health/observe-node';
+import { leavesWithData } from '../observe/supply/observe-data-disks';
 import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
 import { isBeingReplaced } from '../observe/supply/observe-turnover';
 import { AWAITS_API, describeTimeout, DRAIN_LIMIT_MS, draining, drainLimitOf, evictPods } from './plan-drain';
@@ -25,7 +26,7 @@ export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, remov
     const skippedDrain = `${hostname}: removing the machine without a drain, because ${why}`;
     return { ...removal, steps: removal.steps.map((one) => ({ ...one, skippedDrain })) };
   }
-  const via = findDrainServer(snapshot, machine);
+  const via = findServerForRemoval(snapshot, machine);
   if (via === undefined) {
     return draining(machine, waitingFor(hostname, AWAITS_API));
   }
@@ -46,7 +47,7 @@ export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, remov
 export const awaitsApiServer = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   needsDrain(snapshot, machine) &&
   whySkipDrain(snapshot, machine) === undefined &&
-  findDrainServer(snapshot, machine) === undefined;
+  findServerForRemoval(snapshot, machine) === undefined;
 
 /** Whether a worker's removal waits, because the API server fails or refuses the calls that drain it. */
 export const isDrainFailing = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
@@ -57,13 +58,17 @@ export const isDrainFailing = (snapshot: ClusterSnapshot, machine: MachineView):
 
 /** A failed attempt evicts nothing. Only a control plane's repair and a quota must not depend on a tenant's webhook. */
 const awaitsSuccess = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.role === 'worker' && !isRepairedBeyondQuota(snapshot, machine);
+  machine.role === 'worker' &&
+  (!isRepairedBeyondQuota(snapshot, machine) || leavesWithData(snapshot, machine));
+
+const keepsBudgets = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  isBeingReplaced(snapshot, machine) || leavesWithData(snapshot, machine);
 
 /** A failed attempt does not show that the budgets are satisfied. */
 export const isHeldByBudget = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.drain?.endedAt === undefined &&
   ((machine.drain?.budgets?.length ?? 0) > 0 || machine.drain?.failure !== undefined) &&
-  isBeingReplaced(snapshot, machine) &&
+  keepsBudgets(snapshot, machine) &&
   whySkipDrain(snapshot, machine) === undefined;
 
 const needsDrain = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
@@ -79,14 +84,9 @@ function whySkipDrain(snapshot: ClusterSnapshot, machine: MachineView): string |
     return 'every API server is down';
   }
   // Without an API server, nothing says whether a worker's Node still runs pods.
-  const isKnown = !isWorker || findDrainServer(snapshot, machine) !== undefined;
+  const isKnown = !isWorker || findServerForRemoval(snapshot, machine) !== undefined;
   return isKnown && isNodeDown(snapshot, machine) ? 'its Node is down' : undefined;
 }
-
-/** Any API server that serves will do, also on a machine that is unhealthy in other ways. */
-const findDrainServer = (snapshot: ClusterSnapshot, machine: MachineView): MachineView | undefined =>
-  findApiServer(snapshot, machine) ??
-  snapshot.machines.find(({ gone, facts }) => !gone && facts !== undefined && servesKubernetes(facts));
 
 /** No quota holds up a repair, so a tenant's long drains must not let the repaired machines pile up. */
 function limitOf(snapshot: ClusterSnapshot, machine: MachineView): number {
@@ -97,7 +97,7 @@ function limitOf(snapshot: ClusterSnapshot, machine: MachineView): number {
 /** How long evictions have been tried. Pods get the whole time again after an outage of the control plane. */
 function triedForMs(snapshot: ClusterSnapshot, machine: MachineView, drain: NodeDrain): number {
   // So do the pods that a budget has held back in a replacement.
-  const blockedAt = isBeingReplaced(snapshot, machine) ? drain.blockedAt : undefined;
+  const blockedAt = keepsBudgets(snapshot, machine) ? drain.blockedAt : undefined;
   const failedAt = awaitsSuccess(snapshot, machine) ? drain.failedAt : undefined;
   const starts = [drain.startedAt, blockedAt, failedAt, snapshot.cluster.availableSince];
   return drain.triedAt.getTime() - Math.max(...starts.map((at) => at?.getTime() ?? 0));

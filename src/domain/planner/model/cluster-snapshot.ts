@@ -304,6 +304,8 @@ export interface MachineSetView {
   /** Set if the autoscaler chooses `replicas`. */
   readonly autoscale?: AutoscaleRange;
   readonly growthLimit?: GrowthLimit;
+  /** The hostnames of the machines that held a claimed local volume when the autoscaler wanted to remove them. */
+  readonly volumeHolders?: readonly string[];
   /** The machine set was removed from the template, and is deleted with its last machine. */
   readonly retired: boolean;
   /** The provider of the set's new machines. Absent if the set lists machine IDs, or its class or provider is missing. */

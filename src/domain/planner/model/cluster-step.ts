@@ -25,6 +25,11 @@ interface WithoutDrain {
   readonly skippedDrain?: string;
 }
 
+export interface Wiping {
+  /** The step wipes or gives up this machine, so an event first names its local volumes. */
+  readonly wipes?: { readonly machineId: string; readonly viaMachineId?: string };
+}
+
 interface Checked {
   /** When the planner found the step safe. A power cycle expires from then, however late the step runs. */
   readonly checkedAt: Date;
@@ -220,7 +225,7 @@ export type ClusterStep =
         /** A user requested the cluster's rebuild, so it continues even if the old machine returns. */
         readonly isRequested?: true;
         readonly keepsDataDisk?: true;
-      }
+      } & Wiping
     >
   /** Rejects a user's request to replace a machine, and fails its operation. */
   | Of<
@@ -246,7 +251,7 @@ export type ClusterStep =
   | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId?: string }>
   /** Tries a refused deletion or uncordon of the target Node again. */
   | Of<'CleanUpNode', { readonly viaMachineId: string }>
-  | Of<'ResetMachine', { readonly machineId: string } & WithoutDrain>
+  | Of<'ResetMachine', { readonly machineId: string } & WithoutDrain & Wiping>
   | Of<
       'UpgradeTalos',
       {
@@ -301,10 +306,10 @@ export type ClusterStep =
   | Of<'UpgradeKubeProxy', { readonly machineId: string; readonly version: string }>
   /** Records the outcome of a Kubernetes component's upgrade. `failure` is null on success. */
   | Of<'EndComponent', { readonly machineId: string; readonly failure: ComponentFailure | null }>
-  | Of<'OpenGate', { readonly requestId: string; readonly reason: GateReason } & WithoutDrain>
+  | Of<'OpenGate', { readonly requestId: string; readonly reason: GateReason } & WithoutDrain & Wiping>
   /** Deletes a machine request's record. With `forced`, it does not wait for the provider to destroy the machine. */
   | Of<'ForgetRequest', { readonly requestId: string; readonly forced: boolean }>
-  | Of<'ReleaseMachine', { readonly machineId: string } & WithoutDrain>
+  | Of<'ReleaseMachine', { readonly machineId: string } & WithoutDrain & Wiping>
   | Of<'ForgetMachineSet', { readonly setId: string }>
   | Of<'ApplyManifest', { readonly name: string; readonly viaMachineId: string }>
   | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>

@@ -644,7 +644,7 @@ export const STEP_RULES = {
     wipeWarning: null,
   },
   Remediate: {
-    deadlineMs: 10 * SECOND_MS,
+    deadlineMs: 30 * SECOND_MS,
     isParallel: false,
     isRoutine: false,
     runsDuring: 'noHold',
@@ -768,7 +768,7 @@ export const STEP_RULES = {
     wipeWarning: 'this wipes the machine',
   },
   OpenGate: {
-    deadlineMs: 10 * SECOND_MS,
+    deadlineMs: 30 * SECOND_MS,
     isParallel: true,
     isRoutine: false,
     runsDuring: 'noHold',
@@ -808,7 +808,7 @@ export const STEP_RULES = {
     wipeWarning: null,
   },
   ReleaseMachine: {
-    deadlineMs: 10 * SECOND_MS,
+    deadlineMs: 30 * SECOND_MS,
     isParallel: true,
     isRoutine: false,
     runsDuring: 'noHold',

@@ -1,6 +1,6 @@
 /**
  * Chooses the workers whose removal begins now. Old workers leave as new ones become ready, and others at the pace of
- * their pool's `deleteStrategy`.
+ * their pool's `deleteStrategy`. Those with data disks leave one at a time.
  */
 import { counted } from '../../shared/counted';
 import { describeSet } from '../../shared/display-labels';
@@ -13,6 +13,7 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { hasDataDisks } from '../observe/supply/observe-data-disks';
 import { mayRemoveFirst } from '../observe/supply/observe-quota';
 import { step } from '../model/cluster-step';
 import {
@@ -102,7 +103,8 @@ interface Pace extends Pick<Contribution, 'waiting'> {
 }
 
 function paceRemoval(snapshot: ClusterSnapshot, set: MachineSetView, emptying: number): Pace {
-  const free = Math.max(0, (set.turnover?.parallelism ?? 1) - emptying);
+  const parallelism = hasDataDisks(snapshot, set) ? 1 : (set.turnover?.parallelism ?? 1);
+  const free = Math.max(0, parallelism - emptying);
   const { awaited, credit: earned } = observeSwap(snapshot);
   if (set.turnover?.swap === undefined || awaited.length === 0) {
     return { count: free, waiting: [] };
@@ -127,7 +129,8 @@ function paceRoll(snapshot: ClusterSnapshot, set: MachineSetView, emptying: numb
     shrinksToo(snapshot, set) && ready < set.replicas
       ? 0
       : ready + old.length - set.replicas + (mayRemoveFirst(snapshot, set) ? 1 : 0);
-  const count = Math.max(0, Math.min(spare, Math.max(1, maxSurge) - emptying));
+  const parallelism = hasDataDisks(snapshot, set) ? 1 : Math.max(1, maxSurge);
+  const count = Math.max(0, Math.min(spare, parallelism - emptying));
   const which = old.every(({ outdated }) => outdated)
     ? `${counted(old.length, 'worker has', 'workers have')} the earlier class`
     : `${counted(old.length, 'worker is', 'workers are')} to be replaced`;

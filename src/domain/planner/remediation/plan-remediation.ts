@@ -7,6 +7,7 @@ import { isTalosDown } from '../../machines/machine-outages';
 import { mayRemove } from '../../quorum/check-membership-change';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { oncePer } from '../../shared/once-per';
+import { announceWipe } from '../disruption/announce-wipe';
 import { awaitsProbes, describeQuorum, type Objection } from '../disruption/operator-requests';
 import type { Decision } from '../model/cluster-plan';
 import {
@@ -223,7 +224,11 @@ function remediate(
     setId: set.id,
     reason,
     attempt: (previous?.attempt ?? 0) + 1,
-    ...(restoreFrom && { restoreFrom, ...(machine.replacementAsked && { isRequested: true }) }),
+    // An automatic rebuild hands the lost machine to its provider at once.
+    ...(restoreFrom && {
+      restoreFrom,
+      ...(machine.replacementAsked ? { isRequested: true } : announceWipe(snapshot, machine)),
+    }),
     ...(machine.hasDataDisk && machine.replacementAsked === undefined && { keepsDataDisk: true }),
     arithmetic: {
       unhealthy,

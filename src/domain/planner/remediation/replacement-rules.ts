@@ -22,6 +22,8 @@ import { isAvailable } from '../observe/health/is-available';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { joiningMachines } from '../observe/etcd/joining-machines';
+import { dataDiskDepartures, mayServeData } from '../observe/supply/observe-data-disks';
+import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
 import { NODE_STILL_READY } from './hung-talos-api';
 
 /** How many times a replacement machine that fails early is itself replaced. */
@@ -97,7 +99,27 @@ export function refuseReplacement(
   if (leaving !== undefined) {
     return no('MachineBeingDeleted', `${leaving.machine.hostname} is leaving the control plane`);
   }
-  return refuseRetry(snapshot, request, no) ?? refuseLoss(snapshot, set, membership, machine, no);
+  return (
+    refuseQueueing(snapshot, machine, no) ??
+    refuseRetry(snapshot, request, no) ??
+    refuseLoss(snapshot, set, membership, machine, no)
+  );
+}
+
+/**
+ * A working machine with a data disk may wait for its removal without a limit, and no quota holds up a repair. So repairs
+ * must not pile up such machines.
+ */
+function refuseQueueing(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
+  const held = dataDiskDepartures(snapshot).find(
+    ({ machine: other }) =>
+      other.setId === machine.setId &&
+      mayServeData(snapshot, other) &&
+      (mayServeData(snapshot, machine) || isRepairedBeyondQuota(snapshot, other)),
+  );
+  return (
+    held && no('MachineBeingDeleted', `${held.machine.hostname}, which has a data disk, is still leaving`)
+  );
 }
 
 /** Refuses what a user, the template or the circuit breaker has ruled out. */

@@ -1,17 +1,23 @@
-/** Finds the removals whose drain waits for a disruption budget or for an API server. */
+/** Finds the removals whose drain waits for a disruption budget, a health check or an API server. */
+import { awaitRemovalChecks } from '../disruption/await-turn';
 import { AWAITS_API, blockedBy, DRAIN_LIMIT_MS, drainLimitOf } from '../disruption/plan-drain';
 import { awaitsApiServer, isDrainFailing, isHeldByBudget } from '../disruption/plan-removal-drain';
 import type { StuckObject } from '../model/cluster-plan';
 import { unnamedWorkers, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { DISRUPTION_BUDGET } from '../observe/changes/platform-work';
+import { currentDeparture, leavesWithData } from '../observe/supply/observe-data-disks';
 import { adviseOnMachine } from './stuck-advice';
 
-/** What a stuck machine waits for if forcing its removal skips its drain. */
-export const KUBERNETES_API = 'KubernetesApi';
+const KUBERNETES_API = 'KubernetesApi';
+export const HEALTH_CHECK = 'HealthCheck';
+
+/** Whether forcing the stuck machine's removal skips only its drain, and what comes before that. */
+export const isForcedBySkippingDrain = (stuck: Pick<StuckObject, 'waitsFor' | 'forceable'>): boolean =>
+  stuck.forceable && [KUBERNETES_API, DISRUPTION_BUDGET, HEALTH_CHECK].includes(stuck.waitsFor);
 
 export const stuckDrains = (snapshot: ClusterSnapshot): StuckObject[] =>
   snapshot.cluster.deleteRequestedAt === undefined
-    ? [...heldByBudgets(snapshot), ...withoutApi(snapshot)]
+    ? [...heldByBudgets(snapshot), ...heldByChecks(snapshot), ...withoutApi(snapshot)]
     : [];
 
 /** Reports workers whose replacement a disruption budget has held for longer than a drain may take. */
@@ -21,19 +27,50 @@ function heldByBudgets(snapshot: ClusterSnapshot): StuckObject[] {
     const isLate =
       drain !== undefined &&
       snapshot.now.getTime() - drain.startedAt.getTime() >= drainLimitOf(snapshot, machine);
-    return isLate && drain.budgets?.length && isHeldByBudget(snapshot, machine)
+    if (!isLate || !drain.budgets?.length || !isHeldByBudget(snapshot, machine)) {
+      return [];
+    }
+    const advice = 'Let the budget allow an eviction, or delete its pods on that Node yourself.';
+    const held = {
+      kind: 'Machine',
+      name: hostname,
+      waitsFor: DISRUPTION_BUDGET,
+      since: drain.startedAt,
+    } as const;
+    return leavesWithData(snapshot, machine)
       ? {
-          kind: 'Machine',
-          name: hostname,
-          waitsFor: DISRUPTION_BUDGET,
-          since: drain.startedAt,
-          message: `its replacement waits${blockedBy(drain)}`,
-          action: 'Let the budget allow an eviction, or delete its pods on that Node yourself.',
-          forceable: false,
+          ...held,
+          message: `its removal waits${blockedBy(drain)}`,
+          ...adviseOnData(snapshot, machine, advice),
         }
-      : [];
+      : { ...held, message: `its replacement waits${blockedBy(drain)}`, action: advice, forceable: false };
   });
 }
+
+/** Reports a worker with a data disk whose removal the health checks have held for longer than a drain may take. */
+function heldByChecks(snapshot: ClusterSnapshot): StuckObject[] {
+  const departure = currentDeparture(snapshot);
+  if (departure?.isQueued !== true) {
+    return [];
+  }
+  const { machine, requestedAt: since } = departure;
+  const isLate = snapshot.now.getTime() - since.getTime() >= drainLimitOf(snapshot, machine);
+  if (!isLate || awaitRemovalChecks(snapshot, machine) === undefined) {
+    return [];
+  }
+  const message = "its removal waits for the template's health checks";
+  const advice = adviseOnData(snapshot, machine, 'The removal goes on when they pass.');
+  return [{ kind: 'Machine', name: machine.hostname, waitsFor: HEALTH_CHECK, since, message, ...advice }];
+}
+
+const adviseOnData = (
+  { cluster }: ClusterSnapshot,
+  { hostname }: MachineView,
+  advice: string,
+): Pick<StuckObject, 'action' | 'forceable'> => ({
+  action: `${advice} To delete the machine and its data disk now: quorate cluster machine force-delete ${cluster.name} ${hostname} --reason WHY`,
+  forceable: true,
+});
 
 function withoutApi(snapshot: ClusterSnapshot): StuckObject[] {
   const downSince = apiDownSince(snapshot);

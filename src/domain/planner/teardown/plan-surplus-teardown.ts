@@ -7,6 +7,7 @@ import {
   type MachineRequestView,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { awaitTurn } from '../disruption/await-turn';
 import { withDrain } from '../disruption/plan-removal-drain';
 import { planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
@@ -33,7 +34,8 @@ function planWorkerTeardown(
   const ofMachine =
     machine === undefined
       ? NOTHING
-      : withDrain(snapshot, machine, planMachineTeardown(snapshot, machine, request, since));
+      : (awaitTurn(snapshot, machine) ??
+        withDrain(snapshot, machine, planMachineTeardown(snapshot, machine, request, since)));
   const ofRequest = planRequestTeardown(request, machine !== undefined);
   return [ofMachine, machine === undefined ? ofRequest : withNodeCleanup(snapshot, machine, ofRequest)];
 }

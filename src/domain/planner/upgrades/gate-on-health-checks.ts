@@ -1,14 +1,10 @@
 /** Delays each upgrade or reboot of a healthy machine until the template's health checks have passed. */
+import { awaitHealthChecks } from '../disruption/await-health-checks';
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { step, type ClusterStep } from '../model/cluster-step';
+import type { ClusterStep } from '../model/cluster-step';
 import { STEP_RULES } from '../model/step-rules';
-import { findApiServer } from '../observe/health/find-api-server';
 import { isMachineReady } from '../observe/health/machine-health';
-
-const POLL_MS = 3_000;
-/** How long a passed health check stays valid. While other checks still run, its age counts up to their latest run. */
-const FRESH_MS = 5 * 60_000;
 
 type Planner = (snapshot: ClusterSnapshot) => Decision;
 
@@ -25,30 +21,15 @@ export const afterHealthChecks =
       return decision;
     }
     const round = [generation, rollout, next.target, 'component' in next ? next.component : ''].join(' ');
-    const open = openChecks(snapshot, round);
-    if (open.length === 0) {
+    const checks = awaitHealthChecks(snapshot, round, next);
+    if (checks === undefined) {
       return decision;
     }
-    const via = findApiServer(snapshot);
-    const names = open.filter(({ isDue }) => isDue).map(({ name }) => name);
-    const run =
-      via === undefined || names.length === 0
-        ? []
-        : [
-            step('RunHealthChecks', next.target, `they must pass before ${next.type}`, {
-              round,
-              names,
-              viaMachineId: via.id,
-            }),
-          ];
     return {
       ...decision,
-      steps: [...decision.steps.filter((one) => !gated.includes(one)), ...run],
+      steps: [...decision.steps.filter((one) => !gated.includes(one)), ...checks.steps],
       holds: `${next.target} is waiting for health checks`,
-      waiting: [
-        ...open.map(({ name, message }) => ({ on: `health check ${name}`, message })),
-        ...decision.waiting,
-      ],
+      waiting: [...checks.waiting, ...decision.waiting],
       refused: [
         ...(decision.refused ?? []),
         ...gated.map(({ type, target }) => ({ action: type, target, reason: 'HealthCheckNotPassed' })),
@@ -66,27 +47,4 @@ function beginsDisruption({ machines }: ClusterSnapshot, { type, target }: Clust
     isMachineReady(machine) &&
     [machine.drain, machine.upgrade, machine.kubernetes.sent].every((begun) => begun === undefined)
   );
-}
-
-function openChecks(
-  { cluster, now }: ClusterSnapshot,
-  round: string,
-): { name: string; message: string; isDue: boolean }[] {
-  const recorded = cluster.healthChecks?.round === round ? cluster.healthChecks.results : [];
-  const isExpired = recorded.every(
-    ({ state, checkedAt }) => state === 'passed' && now.getTime() - checkedAt >= FRESH_MS,
-  );
-  const results = isExpired ? [] : recorded;
-  const lastStart = Math.max(...results.map(({ startedAt }) => startedAt));
-  return (cluster.spec.healthChecks ?? []).flatMap(({ name, intervalSeconds }) => {
-    const {
-      state,
-      checkedAt = 0,
-      message = 'not started yet',
-    } = results.find((result) => result.name === name) ?? {};
-    const pauseMs = state === 'failed' ? intervalSeconds * 1000 : POLL_MS;
-    return state === 'passed' && lastStart - checkedAt < FRESH_MS
-      ? []
-      : [{ name, message, isDue: now.getTime() - checkedAt >= pauseMs }];
-  });
 }

@@ -12,7 +12,7 @@ import { existing, existingMachine } from '../existing-cluster';
 
 /**
  * Deletes a stuck machine's record without waiting for its provider; the machine may still exist. With `destroy`, it
- * approves a deletion for which the provider wants a person's word. If the removal waits for an API server, it skips only the drain.
+ * approves a deletion for which the provider wants a person's word. If the removal waits for its drain, it skips only that.
  */
 export class ForceEnd extends Command<ClusterMachineRow> {
   constructor(

@@ -1,4 +1,4 @@
-import { KUBERNETES_API } from '../../../domain/planner/status/stuck-drains';
+import { isForcedBySkippingDrain } from '../../../domain/planner/status/stuck-drains';
 import { DELETION_DECISION } from '../../../domain/planner/status/stuck-requests';
 import { DomainError } from '../../../domain/shared/errors';
 import type { OperationRow } from '../../operations/operation.repository';
@@ -21,7 +21,7 @@ export function admitToForcedEnd(caller: Caller, { stuck }: ClusterRow, machine:
 
 /** Forcing such a removal skips only its drain. The machine is still wiped, and destroyed by its provider. */
 export const awaitsDrain = ({ stuck }: ClusterRow, { name }: ClusterMachineRow): boolean =>
-  stuck.some((one) => one.name === name && one.waitsFor === KUBERNETES_API);
+  stuck.some((one) => one.name === name && isForcedBySkippingDrain(one));
 
 export function refuseUnlessForceable(
   { stuck }: ClusterRow,

@@ -77,7 +77,7 @@ export const forceEnd = declareRoute({
   tag: 'Clusters',
   summary: 'Forces the removal of a stuck machine, or approves a deletion that its provider is unsure of',
   description:
-    'Only for machines listed as stuck and forceable. Deletes the machine record; the machine may still exist, and is listed as unowned when its provider reconnects. If the machine waits for KubernetesApi, only its drain is skipped. Only platform operators can do this on a managed control plane, or decide on the deletion of an offered worker. Use dryRun to preview.',
+    'Only for machines listed as stuck and forceable. Deletes the machine record; the machine may still exist, and is listed as unowned when its provider reconnects. If the machine waits for KubernetesApi, DisruptionBudget or HealthCheck, only that wait and its drain are skipped. Only platform operators can do this on a managed control plane, or decide on the deletion of an offered worker. Use dryRun to preview.',
   access: { resource: 'cluster-machine', verb: 'force-end' },
   params: Params,
   query: DryRun,

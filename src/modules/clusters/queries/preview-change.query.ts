@@ -16,6 +16,7 @@ import {
   previewSuccession,
 } from '../../../domain/preview/dry-run';
 import type { Consequence } from '../../../domain/preview/list-consequences';
+import { removalConsequences } from '../../../domain/preview/volume-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, admitToMachine, admitToPause, type Caller } from '../machines/admit-to-machine';
@@ -31,6 +32,7 @@ import { ClusterMachineRepository } from '../machines/cluster-machine.repository
 import { refuse, refuseRepair } from '../evaluate-cluster-actions';
 import { existing, existingMachine } from '../existing-cluster';
 import { ClusterInspector } from '../ports/cluster-inspector';
+import { ClusterVolumes } from '../ports/cluster-volumes';
 
 /** A page size large enough for all machines of a cluster. */
 const ALL = { size: 10_000, after: undefined };
@@ -90,6 +92,7 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
     private readonly machines: ClusterMachineRepository,
     private readonly operations: OperationRepository,
     private readonly inspector: ClusterInspector,
+    private readonly volumes: ClusterVolumes,
   ) {}
 
   async execute({ tenantId, caller, verb, ...asked }: PreviewMachineAction): Promise<CheckedPreview> {
@@ -115,7 +118,12 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
       return { consequences: previewApprovedDeletion(machine.name) };
     }
     if (verb === 'force-end' && awaitsDrain(cluster, machine)) {
-      return { consequences: previewSkippedDrain(machine.name) };
+      return {
+        consequences: [
+          ...previewSkippedDrain(machine.name),
+          ...(await this.dataLosses(cluster.id, machine.name)),
+        ],
+      };
     }
     if (verb === 'force-end') {
       const consequences = previewForcedEnd({
@@ -137,7 +145,13 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
       verb === 'remediate'
         ? previewRequestedReplacement(snapshot, machine.name, no, isOnlyMember)
         : previewRepair(machine.name, verb, no, isOnlyMember);
-    return { consequences, blocked: no };
+    const isRemoved = verb === 'remediate' && no === undefined;
+    const losses = isRemoved ? await this.dataLosses(cluster.id, machine.name) : [];
+    return { consequences: [...consequences, ...losses], blocked: no };
+  }
+
+  private async dataLosses(clusterId: string, hostname: string): Promise<Consequence[]> {
+    return removalConsequences(await this.volumes.read(clusterId, [hostname]));
   }
 }
 

@@ -5,6 +5,7 @@ import { detectQuorumLoss } from '../../../domain/planner/observe/etcd/quorum-lo
 import { previewRestore } from '../../../domain/preview/dry-run';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { Caller } from '../machines/admit-to-machine';
+import { ClusterVolumes } from '../ports/cluster-volumes';
 import { RestoreChecks } from '../restore-checks';
 
 export class PreviewRestore extends Query<readonly Consequence[]> {
@@ -20,15 +21,23 @@ export class PreviewRestore extends Query<readonly Consequence[]> {
 
 @QueryHandler(PreviewRestore)
 export class PreviewRestoreHandler implements IQueryHandler<PreviewRestore> {
-  constructor(private readonly checks: RestoreChecks) {}
+  constructor(
+    private readonly checks: RestoreChecks,
+    private readonly volumes: ClusterVolumes,
+  ) {}
 
   async execute({ tenantId, caller, cluster, backup: id }: PreviewRestore): Promise<readonly Consequence[]> {
     const { backup, snapshot } = await this.checks.withProbes(tenantId, caller, cluster, id);
+    const members = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
     return previewRestore({
+      storage: await this.volumes.read(
+        snapshot.cluster.id,
+        members.map(({ hostname }) => hostname),
+      ),
       takenAt: backup.takenAt,
       lostAt: detectQuorumLoss(snapshot)?.since,
-      unreachable: activeMachines(snapshot)
-        .filter(({ role, facts }) => role === 'control-plane' && facts?.contact === 'unreachable')
+      unreachable: members
+        .filter(({ facts }) => facts?.contact === 'unreachable')
         .map(({ hostname }) => hostname),
       onlyIfDown: isPlatformRole(caller.role),
     });

@@ -1,8 +1,14 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { warnOfLockout } from '../../../domain/network/authorized-networks';
-import type { RunningMachine } from '../../../domain/preview/list-consequences';
+import {
+  listLeavingMachines,
+  type Consequence,
+  type RunningMachine,
+} from '../../../domain/preview/list-consequences';
+import { removalConsequences } from '../../../domain/preview/volume-consequences';
 import { DomainError } from '../../../domain/shared/errors';
 import { ClusterMachineRepository } from '../../clusters/machines/cluster-machine.repository';
+import { ClusterVolumes } from '../../clusters/ports/cluster-volumes';
 import { RequestedClassRepository } from '../../machines/requested-class.repository';
 import { StandbyClaims } from '../../standbys/standby-claims';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
@@ -36,20 +42,38 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     private readonly gateway: GatewayPortRepository,
     private readonly restores: RestoreAdmission,
     private readonly requests: RequestedClassRepository,
+    private readonly volumes: ClusterVolumes,
   ) {}
 
   async execute({ tenantId, source, terms, caller }: PreviewTemplate): Promise<SyncPreview> {
     const compiled = await this.planner.review(tenantId, source, true);
     const lockoutWarnings = await this.lockoutWarnings(compiled, caller);
-    return this.work.run(tenantId, async (tx) => {
+    const { preview, running } = await this.work.run(tenantId, async (tx) => {
       const machines = await this.runningMachines(tx, compiled, source.removeFirst);
       let outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).catch(asRefusal);
       if (!(outcome instanceof DomainError)) {
         outcome = { ...outcome, warnings: [...outcome.warnings, ...lockoutWarnings] };
         await this.restores.admit(tx, outcome, terms.role);
       }
-      return this.standbys.explain(previewSync(compiled, outcome, machines));
+      return {
+        preview: await this.standbys.explain(previewSync(compiled, outcome, machines)),
+        running: machines,
+      };
     });
+    const losses = await this.dataLosses(compiled, running);
+    return { ...preview, consequences: [...preview.consequences, ...losses] };
+  }
+
+  /** Names the volumes and data disks of the machines that the sync removes. */
+  private async dataLosses(
+    { existing, spec }: ReviewedTemplate,
+    machines: readonly RunningMachine[],
+  ): Promise<Consequence[]> {
+    if (existing === undefined) {
+      return [];
+    }
+    const { names, candidates } = listLeavingMachines(existing.spec, spec, machines);
+    return removalConsequences(await this.volumes.read(existing.id, names), candidates);
   }
 
   /** Warns if the template's authorized networks would shut out the caller. */

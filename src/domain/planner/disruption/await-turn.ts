@@ -1,0 +1,63 @@
+/**
+ * A working machine with a data disk stays in service until the previous one is gone, and the template's health checks
+ * have passed. Its storage system can then rebuild the replicas in between.
+ */
+import { waitingFor, type Contribution } from '../model/cluster-plan';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
+import { findServerForRemoval } from '../observe/health/find-api-server';
+import { currentDeparture, dataDiskDepartures } from '../observe/supply/observe-data-disks';
+import { awaitHealthChecks, runningRound } from './await-health-checks';
+import { AWAITS_API } from './plan-drain';
+
+const ROUND = 'removal';
+
+/** What a leaving machine's drain waits for; undefined if it may go on. */
+export function awaitTurn(snapshot: ClusterSnapshot, machine: MachineView): Contribution | undefined {
+  const { id: machineId, hostname, drain } = machine;
+  if (!dataDiskDepartures(snapshot).some((one) => one.machine === machine && one.isQueued)) {
+    return undefined;
+  }
+  // That drain was for a reboot, and may have ended against a budget.
+  if (drain !== undefined) {
+    const via = findServerForRemoval(snapshot, machine);
+    const because = 'the node stays in service until its removal begins';
+    return via === undefined
+      ? waitingFor(hostname, AWAITS_API)
+      : {
+          steps: [step('UncordonNode', hostname, because, { machineId, viaMachineId: via.id })],
+          waiting: [],
+        };
+  }
+  const first = currentDeparture(snapshot)?.machine ?? machine;
+  if (first !== machine) {
+    return waitingFor(
+      hostname,
+      `machines with data disks leave one at a time, and ${first.hostname} is first`,
+    );
+  }
+  const rebooting = activeMachines(snapshot).find((other) => other.hasDataDisk && isUpgrading(other));
+  return rebooting === undefined
+    ? awaitRemovalChecks(snapshot, machine)
+    : waitingFor(hostname, `it leaves when ${rebooting.hostname}, which also has a data disk, has rebooted`);
+}
+
+/** Undefined once the health checks allow the machine to leave. */
+export function awaitRemovalChecks(
+  snapshot: ClusterSnapshot,
+  { hostname }: MachineView,
+): Contribution | undefined {
+  const { generation, spec } = snapshot.cluster;
+  if (!spec.healthChecks?.length) {
+    return undefined;
+  }
+  // A rollout has priority: two rounds would overwrite each other's results.
+  if (runningRound(snapshot)?.startsWith(ROUND) === false) {
+    return waitingFor(hostname, 'it leaves after the health checks, which a rollout is running now');
+  }
+  // A result does not outlast the arrival or the loss of another data disk.
+  const arrivals = snapshot.machines.flatMap((m) => (m.hasDataDisk ? m.firstSeenAt.getTime() : []));
+  const round = [ROUND, generation, hostname, arrivals.length, Math.max(...arrivals)].join(' ');
+  return awaitHealthChecks(snapshot, round, { target: hostname, type: 'its removal' });
+}

@@ -1,0 +1,152 @@
+import { A_SPEC, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { ago, LATE, living } from '../../../../test/support/a-running-control-plane';
+import { listNodeGroups } from '../autoscaling/node-groups';
+import type { HealthCheckResult, MachineSetView, NodeDrain } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+
+const HALF_HOUR_MS = 1_800_000;
+const CHECKED = { ...A_SPEC, healthChecks: [{ name: 'replicas', content: '', intervalSeconds: 30 }] };
+const BLOCKED: NodeDrain = {
+  startedAt: ago(HALF_HOUR_MS),
+  triedAt: ago(6_000),
+  blockedAt: ago(6_000),
+  left: ['s/replica'],
+  budgets: ['s/guard'],
+};
+const FORCED = { drainSkipAsked: { by: 'me', at: LATE, reason: 'lost anyway' } };
+
+/** A pool of the working machines x, y and z. */
+function pool(replicas: number, set: Partial<MachineSetView> = {}, hasDataDisks = true): SnapshotBuilder {
+  const given = living(1).with({ availableSince: T0 });
+  given.set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas, ...set });
+  ['x', 'y', 'z'].forEach((name, index) => {
+    given.machine(name, 'ready', {
+      setId: 'w',
+      history: { healthyAt: T0 },
+      ...(hasDataDisks && { hasDataDisk: true }),
+    });
+    given.seen(name, { nodeReady: true }).requested(name, { createdAt: later(index) });
+  });
+  return given;
+}
+
+const down = (given: SnapshotBuilder, name: string): SnapshotBuilder =>
+  given
+    .seen(name, { contact: 'unreachable', nodeReady: false })
+    .marked(name, { history: { healthyAt: T0, unhealthySince: ago(HALF_HOUR_MS) } });
+
+const stepsOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build())
+    .steps.filter(({ type }) => type !== 'SyncPoolNodes')
+    .map(({ type, target }) => `${type} ${target}`);
+const stuckOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).stuck.map(({ name, waitsFor, forceable }) => `${name} ${waitsFor} ${forceable}`);
+
+/** Stores a result for the round that the plan would start. */
+function withResult(
+  given: SnapshotBuilder,
+  state: HealthCheckResult['state'],
+  round?: string,
+): SnapshotBuilder {
+  const run = planCluster(given.build()).steps.find((step) => step.type === 'RunHealthChecks');
+  const at = ago(1_000).getTime();
+  const results = [{ name: 'replicas', state, message: '', startedAt: at, checkedAt: at }];
+  return given.with({ healthChecks: { round: round ?? run?.round ?? '', results } });
+}
+
+describe('a pool that shrinks', () => {
+  const turnover = { parallelism: 5 };
+
+  it('removes as many machines at once as its strategy allows, but one if they have data disks', () => {
+    expect(stepsOf(pool(1, { turnover }, false))).toHaveLength(2);
+    expect(stepsOf(pool(1, { turnover }))).toEqual(['RequestDeprovision z']);
+  });
+
+  it('drains one of two leaving machines with data disks, and the next when the first is gone', () => {
+    const given = pool(1).leaving('x').leaving('y');
+    expect(stepsOf(given)).toEqual(['DrainNode x']);
+    given
+      .marked('x', { resetSentAt: LATE })
+      .seen('x', { contact: 'maintenance' })
+      .requested('x', { gateOpenedAt: LATE });
+    expect(stepsOf(given)).toEqual([]);
+    expect(stepsOf(pool(2).leaving('y'))).toEqual(['DrainNode y']);
+  });
+
+  it('lets a machine that is down go first, without health checks, and records its volumes', () => {
+    const given = down(pool(1).with({ spec: CHECKED }).leaving('x').leaving('y'), 'y');
+    expect(planCluster(given.build()).steps).toMatchObject([
+      { type: 'OpenGate', target: 'y', wipes: { machineId: 'y', viaMachineId: 'a' } },
+    ]);
+  });
+
+  it('waits while another machine with a data disk reboots', () => {
+    const upgrade = { kind: 'upgrade', target: '1.14.0', sentAt: LATE, bootId: 'boot' } as const;
+    expect(stepsOf(pool(2).leaving('x').marked('y', { upgrade }))).not.toContain('DrainNode x');
+  });
+});
+
+describe('the health checks', () => {
+  const leaving = (): SnapshotBuilder => pool(2).with({ spec: CHECKED }).leaving('x');
+
+  it('run before the drain of a machine with a data disk only', () => {
+    expect(stepsOf(leaving())).toEqual(['RunHealthChecks x']);
+    expect(stepsOf(withResult(leaving(), 'passed'))).toEqual(['DrainNode x']);
+    expect(stepsOf(pool(2, {}, false).with({ spec: CHECKED }).leaving('x'))).toEqual(['DrainNode x']);
+  });
+
+  it('hold the machine while they fail, until a person forces it', () => {
+    const given = withResult(leaving(), 'failed');
+    expect([stepsOf(given), stuckOf(given)]).toEqual([[], ['x HealthCheck true']]);
+    expect(stepsOf(given.marked('x', FORCED))).toEqual(['ResetMachine x']);
+  });
+
+  it("do not overwrite a rollout's round", () => {
+    expect(stepsOf(withResult(leaving(), 'running', '1 Talos y '))).toEqual([]);
+  });
+
+  it('run again after another machine with a data disk has joined', () => {
+    const given = withResult(leaving(), 'passed').marked('z', { firstSeenAt: LATE });
+    expect(stepsOf(given)).toEqual(['RunHealthChecks x']);
+  });
+});
+
+describe('a disruption budget', () => {
+  it('holds a machine with a data disk beyond the drain limit, until a person forces it', () => {
+    expect(stepsOf(pool(2, {}, false).leaving('x').marked('x', { drain: BLOCKED }))).toEqual([
+      'GiveUpDrain x',
+    ]);
+    const given = pool(2).leaving('x').marked('x', { drain: BLOCKED });
+    expect([stepsOf(given), stuckOf(given)]).toEqual([['DrainNode x'], ['x DisruptionBudget true']]);
+    expect(planCluster(given.marked('x', FORCED).build()).steps).toMatchObject([
+      { type: 'ResetMachine', wipes: { machineId: 'x' } },
+    ]);
+  });
+
+  it('that an upgrade has overridden does not stay overridden for the removal', () => {
+    const given = pool(2).leaving('x', { deprovisionRequestedAt: LATE });
+    expect(stepsOf(given.marked('x', { drain: { ...BLOCKED, endedAt: ago(1_000) } }))).toEqual([
+      'UncordonNode x',
+    ]);
+  });
+});
+
+test.each([
+  ['an automatic repair', {}, true],
+  ['a requested replacement', { replacementAsked: { by: 'me', at: LATE, reason: '' } }, undefined],
+])('%s of a machine that is gone keeps its data disk: %j, %s', (_, marks, keepsDataDisk) => {
+  const { steps } = planCluster(down(pool(3), 'x').marked('x', { ...marks, gone: true }).build());
+  expect(steps.flatMap((step) => (step.type === 'Remediate' ? [step.keepsDataDisk] : []))).toEqual([
+    keepsDataDisk,
+  ]);
+});
+
+test('the autoscaler may remove one machine with a data disk, and none while one is leaving', () => {
+  const autoscale = { min: 0, max: 5 };
+  const room = { isSuspended: false, machines: 9, classes: new Map() };
+  const minSizeOf = (given: SnapshotBuilder): number | undefined =>
+    listNodeGroups(given.build(), room)[0]?.minSize;
+  expect(minSizeOf(pool(3, { autoscale }, false))).toBe(0);
+  expect(minSizeOf(pool(3, { autoscale }))).toBe(2);
+  expect(minSizeOf(pool(2, { autoscale }).leaving('x'))).toBe(2);
+});

@@ -1,0 +1,38 @@
+/** Names the data that the removal of machines destroys. */
+import { describeVolumes, type MachineStorage } from '../volumes/local-volumes';
+import type { Consequence } from './list-consequences';
+
+const namesOf = (machines: readonly MachineStorage[]): string =>
+  machines.map(({ hostname }) => hostname).join(', ');
+
+/** `conditionOf` gives the words that follow "are wiped" for a machine, such as ` if it is chosen`. */
+export function volumeConsequences(
+  machines: readonly MachineStorage[],
+  conditionOf: (hostname: string) => string = () => '',
+): Consequence[] {
+  const unknown = machines.filter(({ volumes }) => volumes === undefined);
+  return [
+    ...machines.flatMap(({ hostname, volumes = [] }) =>
+      volumes.length === 0
+        ? []
+        : `Local volumes on ${hostname} are wiped${conditionOf(hostname)}: ${describeVolumes(volumes)}`,
+    ),
+    ...(unknown.length === 0
+      ? []
+      : [`Local volumes on ${namesOf(unknown)} may be wiped: the Kubernetes API did not list the volumes`]),
+  ].map((what) => ({ what, destructive: true }));
+}
+
+/** `candidates` are the machines of which only some leave. */
+export function removalConsequences(
+  machines: readonly MachineStorage[],
+  candidates: readonly string[] = [],
+): Consequence[] {
+  const withDisks = machines.filter(({ hasDataDisk }) => hasDataDisk);
+  const isChoice = withDisks.some(({ hostname }) => candidates.includes(hostname));
+  const what = `The data disks of ${isChoice ? 'those chosen from ' : ''}${namesOf(withDisks)} are deleted with their machines`;
+  return [
+    ...volumeConsequences(machines, (hostname) => (candidates.includes(hostname) ? ' if it is chosen' : '')),
+    ...(withDisks.length === 0 ? [] : [{ what, destructive: true }]),
+  ];
+}

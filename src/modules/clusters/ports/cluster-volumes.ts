@@ -1,0 +1,7 @@
+import type { MachineStorage } from '../../../domain/volumes/local-volumes';
+
+/** Asks a cluster's Kubernetes API, so call it outside transactions. It reads across tenants: check access first. */
+export abstract class ClusterVolumes {
+  /** What the named machines hold now. Machines that cannot hold volumes are left out. */
+  abstract read(clusterId: string, hostnames: readonly string[]): Promise<readonly MachineStorage[]>;
+}

@@ -1,0 +1,125 @@
+/** Workers with data disks and local volumes, with real Kubernetes servers and simulated machines. */
+import { AutoscalerClient } from './support/autoscaler-client';
+import {
+  cluster,
+  eventually,
+  installation,
+  named,
+  nodes,
+  sh,
+  startShop,
+} from './support/autoscaling-fixture';
+import { inPool, pool, runWorkload, workers } from './support/pool-fixture';
+
+const MOUNT = `patches:
+  - name: data
+    inline:
+      apiVersion: v1alpha1
+      kind: UserVolumeConfig
+      name: data
+      provisioning:
+        diskSelector: { match: 'disk.serial == "quorate-data"' }
+        minSize: 512MiB
+        grow: true
+`;
+const FAILING_CHECK = `kubernetes:
+  version: v1.34.3
+  healthchecks:
+    - name: replicas
+      job:
+        apiVersion: batch/v1
+        kind: Job
+        metadata: { name: replicas }
+        spec:
+          template:
+            spec:
+              nodeSelector: { no-such: node }
+              restartPolicy: Never
+              containers: [{ name: check, image: check, command: ['false'] }]`;
+
+const volumeOn = (node: string, name: string): string => `apiVersion: v1
+kind: PersistentVolume
+metadata: { name: ${name} }
+spec:
+  capacity: { storage: 1Gi }
+  accessModes: [ReadWriteOnce]
+  hostPath: { path: /var/mnt/data/${name} }
+  nodeAffinity:
+    required:
+      nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: [${node}] }] }]
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: ${name} }
+spec: { volumeName: ${name}, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+`;
+
+async function claimVolume(node: string, name: string): Promise<void> {
+  await sh(
+    `kubectl apply --validate=false -f volume; kubectl wait pv/${name} --for=jsonpath={.status.phase}=Bound`,
+    {
+      volume: volumeOn(node, name),
+    },
+  );
+}
+
+const sync = (shop: string, flags = ''): Promise<string> =>
+  sh(`quorate template sync -f shop --yes ${flags} 2>&1`, { shop });
+const events = (): Promise<string> => sh('quorate events --cluster shop --limit 500 -o json');
+const untilStuck = (on: RegExp): Promise<boolean> =>
+  eventually('the removal is listed as stuck', async () => {
+    expect(JSON.stringify((await installation.api('/tenants/demo/stuck')).body)).toMatch(on);
+  });
+const storage = (size: number): string => cluster('shop', pool('storage', 'storage', size, MOUNT));
+
+startShop('');
+
+test('Talos is installed beside a data disk that is smaller and listed first', async () => {
+  expect(
+    await sh(
+      'quorate offered-class create storage --provider workers --data-disk-gib 8 --accept-shared-network',
+    ),
+  ).toContain('+ 8');
+  await sync(storage(2), '--wait');
+  expect(
+    (await events()).match(/shop-storage-\w+: config applied; installing Talos to \/dev\/vdb/g),
+  ).toHaveLength(2);
+});
+
+test('a scale-down names the volume, waits for a health check and a budget, and ends when it is forced', async () => {
+  await runWorkload();
+  await sh(`kubectl patch pdb web --type=merge -p '{"spec":{"minAvailable":3}}'`);
+  const node = await sh('kubectl get pods -l app=web -o jsonpath={.items[0].spec.nodeName}');
+  await claimVolume(node, 'orders');
+  await sync(storage(2).replace(/^kubernetes: .*$/m, FAILING_CHECK));
+  const scale = `quorate cluster pool scale shop storage 1 --remove ${node}`;
+  expect(await sh(`${scale} --dry-run 2>&1`)).toContain(
+    `Local volumes on ${node} are wiped: orders (claim default/orders)`,
+  );
+
+  await sh(`${scale} --yes`);
+  await untilStuck(/HealthCheck/);
+  expect(await sh('kubectl get nodes')).not.toContain('SchedulingDisabled');
+  await sync(storage(1));
+  await untilStuck(/its removal waits.*default\/web/);
+  expect(await events()).not.toContain('LocalVolumes');
+
+  await sh(`quorate cluster machine force-delete shop ${node} --reason test`);
+  await eventually('the machine is gone', async () => expect(await workers()).toHaveLength(1));
+  expect(await events()).toContain(`${node}: wiping its local volumes: orders (claim default/orders)`);
+});
+
+test('the autoscaler cannot remove a machine with a claimed volume, and its Node is then protected', async () => {
+  await sync(storage(1).replace('size: 1', 'autoscale: { min: 0, max: 3 }'), '--wait');
+  const [node = ''] = await inPool('storage');
+  await claimVolume(node, 'invoices');
+  const autoscaler = await AutoscalerClient.of(installation, 'shop');
+  await eventually('the removal is refused for the volume', async () => {
+    const request = { id: 'storage', nodes: (await nodes('quorate.dev/pool=storage')).map(named) };
+    await expect(autoscaler.call('NodeGroupDeleteNodes', request)).rejects.toThrow('claimed local volume');
+  });
+  expect(await workers()).toHaveLength(1);
+  await eventually('the Node is protected', async () => {
+    expect(await sh(`kubectl get node ${node} -o yaml`)).toContain('scale-down-disabled');
+  });
+});
