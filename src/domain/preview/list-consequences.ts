@@ -125,7 +125,7 @@ export function listLeavingMachines(
   after: ClusterSpec,
   machines: readonly RunningMachine[],
 ): { readonly names: readonly string[]; readonly candidates: readonly string[] } {
-  const certain = new Set(after.workers.flatMap((pool) => outdatedIn(before, pool, machines)));
+  const certain = new Set(outdatedWorkers(before, after, machines).flatMap(({ outdated }) => outdated));
   const possible = new Set<RunningMachine>();
   for (const { count, named, running } of shrinkages(before, after, machines)) {
     const chosen = running.filter(({ id = '', isChosen }) =>
@@ -168,21 +168,24 @@ function candidates(running: readonly RunningMachine[], count: number): string {
   return `, chosen from ${namesOf(running)} (${first}, then cordoned ones, then by failure domain and age)`;
 }
 
-/** The workers that a change of the pool's class replaces. When a change is reverted, those that still have the old class stay. */
-function outdatedIn(
+/** The workers that a change of each pool's class replaces. When a change is reverted, those that still have the old class stay. */
+function outdatedWorkers(
   before: ClusterSpec,
-  { name, source }: ClusterSpec['workers'][number],
+  after: ClusterSpec,
   machines: readonly RunningMachine[],
-): RunningMachine[] {
-  const was = before.workers.find((pool) => pool.name === name)?.source;
-  if (
-    source.kind !== 'class' ||
-    was === undefined ||
-    (was.kind === 'class' && was.className === source.className)
-  ) {
-    return [];
-  }
-  return runningIn({ name }, machines).filter(({ className }) => className !== source.className);
+): { readonly pool: ClusterSpec['workers'][number]; readonly outdated: RunningMachine[] }[] {
+  const classes = new Map(
+    before.workers.map(({ name, source }) => [name, source.kind === 'class' && source.className]),
+  );
+  return after.workers.flatMap((pool) => {
+    const { name, source } = pool;
+    return source.kind !== 'class' || (classes.get(name) ?? source.className) === source.className
+      ? []
+      : {
+          pool,
+          outdated: runningIn(pool, machines).filter(({ className }) => className !== source.className),
+        };
+  });
 }
 
 function classChanges(
@@ -190,9 +193,9 @@ function classChanges(
   after: ClusterSpec,
   machines: readonly RunningMachine[],
 ): Consequence[] {
-  return after.workers.flatMap((pool) => {
+  return outdatedWorkers(before, after, machines).flatMap(({ pool, outdated }) => {
     const { name, source, maxSurge } = pool;
-    const count = outdatedIn(before, pool, machines).length;
+    const count = outdated.length;
     if (source.kind !== 'class' || count === 0) {
       return [];
     }

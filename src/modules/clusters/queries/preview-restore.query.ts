@@ -31,7 +31,7 @@ export class PreviewRestoreHandler implements IQueryHandler<PreviewRestore> {
     const members = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
     return previewRestore({
       storage: await this.volumes.read(
-        snapshot.cluster.id,
+        backup.clusterId,
         members.map(({ hostname }) => hostname),
       ),
       takenAt: backup.takenAt,
