@@ -79,6 +79,10 @@ test("the template Node has the labels, taints and pod limit of the pool's kubel
 test.each([
   ['system_disk', '32768Mi'],
   ['disk.serial == "quorate-data"', '8192Mi'],
+  ['disk.transport != "usb" && disk.serial == "quorate-data"', '8192Mi'],
+  ['!system_disk', '8192Mi'],
+  ['disk.serial != "quorate-data"', '32768Mi'],
+  ['!(disk.serial == "quorate-data")', '32768Mi'],
 ])('with a data disk and EPHEMERAL on %s, the template Node has %s of ephemeral storage', (match, size) => {
   const volume = {
     apiVersion: 'v1alpha1',

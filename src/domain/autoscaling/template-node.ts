@@ -51,11 +51,15 @@ const quantities = (
 const entriesIn = (map: ConfigValue | undefined): [string, string][] =>
   Object.entries(mapIn(map)).map(([key, value]) => [key, textIn(value)]);
 
+/** A comparison with `!=`, or a negated group, that has the data disk's serial. */
+const EXCLUDES_DATA_DISK = new RegExp(`(?:!=|!\\s*\\()[^&|)]*${DATA_DISK_SERIAL}`);
+
 /** Only the disk with the EPHEMERAL volume counts as ephemeral storage. A patch can move that to the data disk. */
 function withEphemeralDisk(shape: MachineShape, config: readonly ConfigMap[]): MachineShape {
   const volume = config.find(({ kind, name }) => kind === 'VolumeConfig' && name === 'EPHEMERAL');
   const selector = textIn(valueAt(volume ?? {}, 'provisioning.diskSelector.match'));
-  const isMoved = selector.includes(DATA_DISK_SERIAL) || /!\s*system_disk/.test(selector);
+  const namesDataDisk = selector.includes(DATA_DISK_SERIAL) && !EXCLUDES_DATA_DISK.test(selector);
+  const isMoved = namesDataDisk || /!\s*system_disk/.test(selector);
   return isMoved ? { ...shape, diskBytes: shape.dataDiskBytes ?? shape.diskBytes } : shape;
 }
 
