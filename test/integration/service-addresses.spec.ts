@@ -389,8 +389,11 @@ describe('the last address', () => {
     expect([await sync('acme', 'shop', 1), await addressesOf('globex', 'mail')]).toEqual([NONE_FREE, [ONE]]);
   });
 
-  /** Takes a platform backup. The function that it returns restores it without any later change, and starts a server. */
-  async function backUp(): Promise<(...args: string[]) => Promise<void>> {
+  /**
+   * Takes a platform backup, and journals the changes that `later` makes. The function that it returns restores both without
+   * any further change, and starts a server.
+   */
+  async function backUp(later?: () => Promise<unknown>): Promise<(...args: string[]) => Promise<void>> {
     const store = temporaryDirectory();
     cleanups.push(store.remove);
     const envOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase): NodeJS.ProcessEnv => ({
@@ -403,7 +406,12 @@ describe('the last address', () => {
     const archive = makePlatformArchive(loadConfig(envOf(api.database)).values)!;
     const records = new PgPlatformRecords(api.database.systemUrl, app.get(SystemPrisma));
     const backups = new PlatformBackupWorker({ records, archive, now: () => new Date(), newId: () => v7() });
-    await new JournalWriter(records, { backups, journal: new JournalArchive(archive) }).flush();
+    const writer = new JournalWriter(records, { backups, journal: new JournalArchive(archive) });
+    await writer.flush();
+    if (later !== undefined) {
+      await later();
+      await writer.flush();
+    }
     return async (...args) => {
       const database = await createTestDatabase();
       cleanups.push(() => database.drop());
@@ -417,6 +425,39 @@ describe('the last address', () => {
       );
     };
   }
+
+  const askAtOnce = (): Promise<string[]> =>
+    Promise.all([sync('acme', 'shop', 1), sync('globex', 'mail', 1)]);
+  const holders = (): Promise<unknown[]> =>
+    Promise.all([addressesOf('acme', 'shop'), addressesOf('globex', 'mail')]);
+
+  test.each([
+    ['has', true],
+    ['has lost', false],
+  ])(
+    'stays with the winner if two tenants ask at once before and after a restore whose journal %s the first race',
+    async (_, isJournaled) => {
+      await sync('acme', 'shop', 0);
+      await sync('globex', 'mail', 0);
+      const restore = await backUp(isJournaled ? askAtOnce : undefined);
+      const answers = await askAtOnce();
+      await agent.round();
+      const [before, { firewalls }] = [await holders(), agent];
+      expect(before.flat()).toEqual([ONE]);
+      await restore();
+      expect((await askAtOnce()).filter((answer) => answer === 'accepted')).toHaveLength(isJournaled ? 1 : 0);
+      await agent.round();
+      await agent.round();
+      expect([await askAtOnce(), await holders(), agent.firewalls]).toEqual([answers, before, firewalls]);
+    },
+  );
+
+  test('stays with its second cluster after a restore whose journal has its release and reuse in one record', async () => {
+    await sync('acme', 'shop', 1);
+    const restore = await backUp(async () => [await sync('acme', 'shop', 0), await sync('acme', 'blog', 1)]);
+    await restore();
+    expect([await addressesOf('acme', 'shop'), await addressesOf('acme', 'blog')]).toEqual([[], [ONE]]);
+  });
 
   test('stays with its cluster after a restore from before its assignment', async () => {
     await sync('acme', 'shop', 0);
