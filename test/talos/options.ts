@@ -20,6 +20,8 @@ export interface AgentOptions {
   readonly destroy?: string;
   readonly stages: readonly StageName[];
   readonly outageMinutes: number;
+  /** A directory with the files that the guide to a first application downloads. */
+  readonly downloads?: string;
   readonly writerImage: string;
   readonly baseline: boolean;
   /** The size `m` gets machines of the shape of `xs`. */
@@ -80,7 +82,7 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
     .addOption(
       new Option('--stages <list>', `with --agent: some of ${STAGE_NAMES.join(', ')}`)
         .argParser(stageList)
-        .default(DEFAULT_STAGES, 'all but outage'),
+        .default(DEFAULT_STAGES, 'all but application and outage'),
     )
     .option(
       '--outage-minutes <minutes>',
@@ -88,6 +90,7 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
       minutes,
       35,
     )
+    .option('--downloads <directory>', 'with --agent: the files that the stage application would download')
     .option('--writer-image <image>', 'with --agent: an image with sh and curl', 'curlimages/curl:8.11.1')
     .option('--baseline', 'with --agent: instead of the stages, compare creation times with talosctl', false)
     .option('--small-machines', 'with --agent: give the size m the small machines of xs', false)
@@ -101,6 +104,7 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
     destroy,
     stages,
     outageMinutes,
+    downloads,
     writerImage,
     baseline,
     smallMachines,
@@ -117,6 +121,7 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
     destroy,
     stages,
     outageMinutes,
+    downloads,
     writerImage,
     baseline,
     smallMachines,
@@ -127,6 +132,20 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
 
 const isGiven = (command: Command, ...keys: string[]): boolean =>
   keys.some((key) => command.getOptionValueSource(key) === 'cli');
+
+/** The options that only one stage reads. */
+const STAGE_OPTIONS = [
+  ['outageMinutes', '--outage-minutes', 'outage'],
+  ['downloads', '--downloads', 'application'],
+] as const;
+
+function checkStageOptions(command: Command, stages: readonly StageName[]): void {
+  for (const [key, flag, stage] of STAGE_OPTIONS) {
+    if (isGiven(command, key) && !stages.includes(stage)) {
+      command.error(`error: ${flag} needs the stage ${stage}. Pass --agent, and add it to --stages.`);
+    }
+  }
+}
 
 function checkAgent(
   command: Command,
@@ -149,9 +168,7 @@ function checkAgent(
     command.error('error: with --agent, Quorate chooses the disks. Use --install-disk only with --baseline.');
   }
   const selected = baseline ? [] : stages;
-  if (isGiven(command, 'outageMinutes') && !selected.includes('outage')) {
-    command.error('error: --outage-minutes needs the stage outage. Add it to --stages.');
-  }
+  checkStageOptions(command, selected);
   const destroying = selected.find((stage) => DESTROYING_STAGES.includes(stage));
   if (destroying !== undefined && destroy === undefined) {
     command.error(`error: the stage ${destroying} needs --destroy. Pass it, or choose others with --stages.`);
@@ -161,9 +178,7 @@ function checkAgent(
 
 function checkAddresses(command: Command, options: SuiteOptions): void {
   const { controlPlanes, workers } = options;
-  if (isGiven(command, 'outageMinutes')) {
-    command.error('error: --outage-minutes needs --agent and the stage outage.');
-  }
+  checkStageOptions(command, []);
   if (isGiven(command, 'destroy', 'stages', 'writerImage', 'baseline', 'smallMachines')) {
     command.error(
       'error: --destroy, --stages, --writer-image, --baseline and --small-machines need --agent.',

@@ -32,6 +32,7 @@ it.each([
   [AGENT, /lose-only-machine needs --destroy/],
   [`${AGENT} --stages grow,reboot`, /no stage "reboot"/],
   [`${AGENT} --stages grow --outage-minutes 1`, /needs the stage outage/],
+  [`${AGENT} --stages grow --downloads files`, /needs the stage application/],
   [`${AGENT} --stages lose-leader`, /lose-leader needs grow/],
   [`${AGENT} --stages upgrade-talos --talos-version 1.14.2`, /Use a version newer/],
   [`${AGENT} --stages grow --baseline`, /instead of the stages/],

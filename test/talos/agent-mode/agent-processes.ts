@@ -7,8 +7,11 @@ import { AgentProcess } from '../../../src/agent/check/agent-command';
 import type { Installation } from '../../e2e/support/installation';
 import type { ProvidedMachine } from './direct-access';
 
-/** `platform` and `second` supply control planes, `workers` is the tenant's provider, and `by-hand` serves the baseline. */
-export type Site = 'platform' | 'second' | 'workers' | 'by-hand';
+/**
+ * `platform` and `second` supply control planes, `workers` is the tenant's provider, `offered` has the offered classes,
+ * and `by-hand` serves the baseline.
+ */
+export type Site = 'platform' | 'second' | 'workers' | 'offered' | 'by-hand';
 
 export interface AgentServer {
   readonly endpoint: string;

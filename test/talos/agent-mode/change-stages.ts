@@ -15,7 +15,7 @@ import { WRITERS } from './writer-manifests';
 export const PLATFORM_PROVIDER = 'embedded';
 const WORKER_PROVIDER = 'workers';
 /** The shape of the size `xs`. */
-const SMALL_SHAPE = ['--cpus', '1', '--memory-gib', '2', '--disk-gib', '10'];
+export const SMALL_SHAPE = ['--cpus', '1', '--memory-gib', '2', '--disk-gib', '10'];
 
 export async function create({ cluster }: AgentRun): Promise<void> {
   await waitForAgent(cluster, 'platform', PLATFORM_PROVIDER);

@@ -3,6 +3,7 @@ import { checkCluster } from '../managed-stages';
 import { MissedTarget, type Stage } from '../run-stages';
 import { installAddOns, waitForAddOns } from './add-ons';
 import type { AgentRun } from './agent-run';
+import { application, removeApplication } from './application';
 import * as changes from './change-stages';
 import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './failure-stages';
 import { move } from './move';
@@ -20,7 +21,12 @@ type Action = (run: AgentRun) => Promise<void> | Promise<readonly Poll[] | undef
 
 const check: Action = ({ cluster }) => checkCluster(cluster);
 
-const ACTIONS: Readonly<Record<StageName, Action>> = {
+async function removeClusters(run: AgentRun): Promise<void> {
+  await removeApplication(run);
+  await changes.remove(run);
+}
+
+const ACTIONS: Readonly<Record<Exclude<StageName, 'application'>, Action>> = {
   create: changes.create,
   'add-workers': changes.addWorkers,
   'add-ons': installAddOns,
@@ -41,7 +47,7 @@ const ACTIONS: Readonly<Record<StageName, Action>> = {
   'rotate-identity': rotateIdentity,
   restore: restoreBackup,
   'check-again': check,
-  delete: changes.remove,
+  delete: removeClusters,
 };
 
 /** The stages besides upgrades in which some pod must always be able to write. */
@@ -62,6 +68,9 @@ export function lifeCycleStages(run: AgentRun): Stage[] {
 async function runStage(name: StageName, run: AgentRun): Promise<string | undefined> {
   const { cluster, writers } = run;
   cluster.startStage();
+  if (name === 'application') {
+    return application(run);
+  }
   const polls = await ACTIONS[name](run);
   if (cluster.desired.hasAddOns === true && name !== 'delete') {
     await waitForAddOns(cluster);

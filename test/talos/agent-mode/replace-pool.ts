@@ -1,20 +1,17 @@
 /** Changes the labels and taints of the pool, and then replaces its workers, while a Service must keep answering. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { POOL_LABEL } from '../../../src/domain/kubernetes/labels-and-taints';
 import { assertSucceeded } from '../assertions';
-import { MissedTarget } from '../run-stages';
 import { WORKER_CLASS, type DesiredState } from '../template';
 import type { TestCluster } from '../test-cluster';
 import type { AgentRun } from './agent-run';
 import { createClass } from './change-stages';
+import { assertShortGap, longestGapDuring } from './service-gap';
 import { WEB_MANIFESTS, WEB_PATH } from './web-manifests';
 
 const ROLE = 'node-role.kubernetes.io/worker';
 const TAINT = 'talos-test';
 const NEXT_CLASS = `${WORKER_CLASS}-next`;
-/** A request can meet a pod or a konnectivity agent that is just leaving, and is then tried again. */
-const LONGEST_GAP_MS = 10_000;
 
 interface Node {
   readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
@@ -26,8 +23,10 @@ export async function replacePool({ cluster }: AgentRun): Promise<void> {
   for (const { path, body } of WEB_MANIFESTS) {
     assert.equal((await cluster.kubernetes('POST', path, body)).status, 201, `${path} was refused.`);
   }
-  await cluster.kubernetes('GET', WEB_PATH);
-  const gapMs = await longestGapDuring(cluster, async () => {
+  const ask = async (): Promise<void> =>
+    assert.equal((await cluster.kubernetes('GET', WEB_PATH)).status, 200);
+  await ask();
+  const gapMs = await longestGapDuring(ask, async () => {
     const before = await listNodes(cluster);
     await setPool(
       cluster,
@@ -46,9 +45,7 @@ export async function replacePool({ cluster }: AgentRun): Promise<void> {
   for (const { path } of WEB_MANIFESTS) {
     await cluster.kubernetes('DELETE', `${path}/web`);
   }
-  if (gapMs > LONGEST_GAP_MS) {
-    throw new MissedTarget(`The Service did not answer for ${Math.round(gapMs / 1000)} seconds.`);
-  }
+  assertShortGap(gapMs);
 }
 
 async function listNodes(cluster: TestCluster): Promise<readonly Node[]> {
@@ -70,19 +67,4 @@ async function setPool(
     assert.deepEqual(found, [value, value], `${metadata.name} has another label or taint.`);
   }
   return nodes;
-}
-
-async function longestGapDuring(cluster: TestCluster, work: () => Promise<void>): Promise<number> {
-  let isOver = false;
-  let longestMs = 0;
-  const poll = async (): Promise<void> => {
-    while (!isOver) {
-      const startedAt = Date.now();
-      assert.equal((await cluster.kubernetes('GET', WEB_PATH)).status, 200);
-      longestMs = Math.max(longestMs, Date.now() - startedAt);
-      await sleep(500);
-    }
-  };
-  await Promise.all([poll(), work().finally(() => (isOver = true))]);
-  return longestMs;
 }

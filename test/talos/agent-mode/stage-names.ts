@@ -2,6 +2,7 @@
 
 export const STAGE_NAMES = [
   'create',
+  'application',
   'add-workers',
   'add-ons',
   'replace-pool',
@@ -25,8 +26,9 @@ export const STAGE_NAMES = [
 ] as const;
 export type StageName = (typeof STAGE_NAMES)[number];
 
-/** `outage` takes 40 minutes, so it runs only on request. */
-export const DEFAULT_STAGES: readonly StageName[] = STAGE_NAMES.filter((name) => name !== 'outage');
+/** `outage` takes 40 minutes, and `application` needs an agent with service addresses. */
+const ON_REQUEST: readonly StageName[] = ['application', 'outage'];
+export const DEFAULT_STAGES: readonly StageName[] = STAGE_NAMES.filter((name) => !ON_REQUEST.includes(name));
 
 const ALWAYS: readonly StageName[] = ['create', 'delete'];
 
