@@ -2,12 +2,15 @@
 import assert from 'node:assert/strict';
 import { networkOf } from '../../src/agent/providers/proxmox/address-range';
 import { readHosts } from '../../src/agent/providers/proxmox/cluster-view';
-import { macOf } from '../../src/agent/providers/proxmox/vm-config';
+import type { ProxmoxProvider } from '../../src/agent/providers/proxmox/proxmox-provider';
+import { GIB, macOf } from '../../src/agent/providers/proxmox/vm-config';
 import type { FrameSite } from './frames/frame-site';
 import { FRAMES } from './frames/frame-table';
 import { HIDDEN_STORAGE, type HostFaults } from './host-faults';
 import { NEVER, type Lab } from './lab';
 import type { Scenario } from './scenarios';
+
+const DAY_SECONDS = 86_400;
 
 /** A machine is created through the healthy host while the first URL leads to one that has left the cluster. */
 const withSickHost =
@@ -39,7 +42,7 @@ const withSickHost =
   };
 
 /** Creates two clusters on one host, and stops their VMs so that the frames' sender can take their place. */
-async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; isIsolated: boolean; problem: string }> {
+async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; provider: ProxmoxProvider }> {
   const { range, gateway, bridge, vlan } = lab.options;
   const [first = '', , , fourth = '', lanAddress = '', serviceAddress = '', releasedAddress = ''] =
     range.addresses;
@@ -67,11 +70,6 @@ async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; isIsolated:
     otherControlPlane: await create('second', true),
     otherWorker: await create('second', false),
   };
-  for (const addresses of [[serviceAddress, releasedAddress], [serviceAddress]]) {
-    const assigned = addresses.map((address) => ({ address, clusterId: 'first' }));
-    await provider.serviceAddresses?.assign(assigned, NEVER);
-    assert.deepEqual(new Set(await provider.serviceAddresses?.list(NEVER)), new Set(assigned));
-  }
   const site = {
     host,
     hostAddress,
@@ -83,7 +81,7 @@ async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; isIsolated:
     releasedAddress,
     machines,
   };
-  return { site, ...(await lab.audit(provider)) };
+  return { site, provider };
 }
 
 export const FAULT_SCENARIOS: Readonly<Record<string, Scenario<[HostFaults]>>> = {
@@ -91,10 +89,38 @@ export const FAULT_SCENARIOS: Readonly<Record<string, Scenario<[HostFaults]>>> =
     lab,
     faults,
   ) => {
-    const { site, isIsolated, problem } = await createFrameSite(lab);
-    const arrived = await faults.sendFrames(site);
-    const wrong = FRAMES.filter(({ title, arrives }) => arrived[title] !== arrives).map(({ title }) => title);
-    assert.deepEqual({ wrong, isIsolated, problem }, { wrong: [], isIsolated: true, problem: '' });
+    const { site: last, provider } = await createFrameSite(lab);
+    // The first round shows that the worker could use the address which it has released in the second.
+    const first = { ...last, serviceAddress: last.releasedAddress, releasedAddress: last.serviceAddress };
+    for (const site of [first, last]) {
+      const assigned = [{ address: site.serviceAddress, clusterId: 'first' }];
+      await provider.serviceAddresses?.assign(assigned, NEVER);
+      assert.deepEqual(await provider.serviceAddresses?.list(NEVER), assigned);
+      const audit = await lab.audit(provider);
+      const arrived = await faults.sendFrames(site);
+      const wrong = FRAMES.filter(({ title, arrives }) => arrived[title] !== arrives).map(
+        ({ title }) => title,
+      );
+      assert.deepEqual({ wrong, ...audit }, { wrong: [], isIsolated: true, problem: '' });
+    }
+  },
+
+  'a data disk leaves the storage with its machine, and stays there if it is kept for a day': async (
+    lab,
+    faults,
+  ) => {
+    const shape = { ...lab.request().shape, dataDiskBytes: GIB };
+    for (const terms of [{}, { keepDiskSeconds: DAY_SECONDS }]) {
+      const { request, vm } = await lab.create({ shape });
+      const readDisks = async (): Promise<string[]> =>
+        (await faults.volumes(vm.place, lab.options.storage)).filter((one) => one.includes('-disk-')).sort();
+      const { scsi0 = '', virtio0 = '' } = await vm.config();
+      const disks = [scsi0, virtio0].map((drive) => drive.split(',')[0]);
+      assert.deepEqual(await readDisks(), disks);
+      await lab.remove({ ...request, ...terms });
+      await lab.provider.removeExpiredDisks(NEVER);
+      assert.deepEqual(await readDisks(), 'keepDiskSeconds' in terms ? disks : []);
+    }
   },
 
   'isolation is not reported while the guard of one host is stopped, and a replacement is still created':

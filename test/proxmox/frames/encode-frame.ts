@@ -6,6 +6,8 @@ const TAG_TYPES = { '802.1Q': 0x8100, '802.1ad': 0x88a8, QinQ: 0x9100 };
 const ETHER_TYPES = { ipv4: 0x0800, arp: 0x0806, rarp: 0x8035, ipv6: 0x86dd, experimental: 0x88b5 };
 const PROTOCOLS = { icmp: 1, tcp: 6, udp: 17, ndp: 58, ra: 58 };
 const CHECKSUM_OFFSETS = { icmp: 2, tcp: 16, udp: 6, ndp: 2, ra: 2 };
+/** The code of a reply is one more. */
+const ARP_REQUESTS = { arp: 1, rarp: 3 };
 /** Neighbor discovery is valid only with this value. */
 const HOP_LIMIT = 255;
 
@@ -38,13 +40,13 @@ function bodyOf(frame: AddressedFrame, payload: Buffer): Buffer[] {
     return [words(ETHER_TYPES.experimental), payload];
   }
   if (proto === 'arp' || proto === 'rarp') {
-    const request = words(1, ETHER_TYPES.ipv4, 0x0604, proto === 'arp' ? 1 : 3);
+    const operation = ARP_REQUESTS[proto] + Number(frame.isReply);
     return [
       words(ETHER_TYPES[proto]),
-      request,
+      words(1, ETHER_TYPES.ipv4, 0x0604, operation),
       bytesOf(frame.arpMac),
       source,
-      Buffer.alloc(6),
+      frame.isReply ? bytesOf(frame.destMac) : Buffer.alloc(6),
       dest,
       payload,
     ];

@@ -32,6 +32,7 @@ export interface AddressedFrame {
   readonly arpMac: string;
   readonly tags: readonly Tag[];
   readonly proto: Protocol;
+  readonly isReply: boolean;
   readonly source: string;
   readonly dest: string;
   readonly sport: number;
@@ -91,6 +92,7 @@ export function addressFrames(
       arpMac: frame.foreignMac === 'arp' ? foreignMac : macOf(site, from),
       tags,
       proto,
+      isReply: frame.isReply === true,
       source: addressOf(site, frame.source ?? from, frame),
       dest: addressOf(site, frame.dest ?? to, frame),
       sport: frame.isReply ? port : client,

@@ -26,7 +26,7 @@ export interface Frame {
   readonly proto: Protocol;
   /** The server's port. Each case has a client port of its own. */
   readonly port?: number;
-  /** The frame goes from the server's port to the client's. */
+  /** The frame goes from the server's port to the client's, or is an ARP reply. */
   readonly isReply?: true;
   /** By default, the address of `from`. */
   readonly source?: Address;
@@ -192,12 +192,16 @@ const ESTABLISHED: readonly FrameCase[] = [
 const TO_SERVICE: Details = { dest: 'service' };
 const AS_SERVICE: Details = { source: 'service' };
 const ANNOUNCEMENT = outbound('service', 'arp', 0, AS_SERVICE);
+const ARP_QUERY = inbound('lan', 'arp', 0, TO_SERVICE);
+const ARP_REPLY = replyTo(ARP_QUERY);
 const CLIENT_QUERY = inbound('lan', 'udp', 5353, TO_SERVICE);
 const TENANT_QUERY = inbound('otherWorker', 'udp', 5353, TO_SERVICE);
 const OTHER_NODE_PORT = outbound('otherWorker', 'tcp', 30080, { to: 'otherWorker', ...AS_SERVICE });
 
 const SERVICE_ADDRESSES: readonly FrameCase[] = [
   passes("a service address's announcement by its cluster's worker", ANNOUNCEMENT),
+  passes('an ARP request for a service address', ARP_QUERY),
+  passes("an ARP reply for a service address from its cluster's worker", ARP_REPLY),
   passes(
     'any TCP port of a service address from an allowed network',
     inbound('lan', 'tcp', 8443, TO_SERVICE),
@@ -216,14 +220,21 @@ const SERVICE_ADDRESSES: readonly FrameCase[] = [
     tags: [{ type: '802.1Q', id: 0 }],
   }),
   dropped("a service address's announcement by its control plane", { ...ANNOUNCEMENT, from: 'controlPlane' }),
+  dropped('an ARP reply for a service address from another cluster', { ...ARP_REPLY, from: 'otherWorker' }),
   dropped("another cluster's forged answer from a service address", CLIENT_QUERY, {
     ...replyTo(CLIENT_QUERY),
     from: 'otherWorker',
   }),
   dropped("a service address sent to another cluster's MAC address", { ...CLIENT_QUERY, to: 'otherWorker' }),
   dropped("a released address's announcement", outbound('released', 'arp', 0, { source: 'released' })),
+  dropped('an ARP reply for a released address', { ...ARP_REPLY, source: 'released' }),
   dropped('a released address from an allowed network', inbound('lan', 'tcp', 443, { dest: 'released' })),
+  passes(
+    "another cluster's NodePort from an allowed network",
+    inbound('lan', 'tcp', 30080, { to: 'otherWorker' }),
+  ),
   dropped("another cluster's NodePort from a service address", OTHER_NODE_PORT),
+  dropped("another cluster's UDP NodePort from a service address", { ...OTHER_NODE_PORT, proto: 'udp' }),
   dropped(
     "another cluster's NodePort from a service address that it has reached",
     TENANT_QUERY,
