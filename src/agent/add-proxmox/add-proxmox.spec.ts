@@ -53,6 +53,12 @@ it('a name server inside the default pod subnet gets a warning', async () => {
   expect(said).toContainEqual(expect.stringMatching(/^Warning: .*default pod subnet 10\.244\.0\.0\/16/));
 });
 
+it('service addresses inside the default Service subnet get a warning', async () => {
+  const network = ['--addresses', '10.0.0.2-10.0.0.9/8', '--gateway', '10.0.0.1'];
+  await add(...network, ...serving('10.100.0.1-10.100.0.9'));
+  expect(said).toContainEqual(expect.stringMatching(/^Warning: The service addresses .* 10\.96\.0\.0\/12/));
+});
+
 it('a second run asks nothing, and keeps all settings but the given one', async () => {
   const first = await add();
   expect(await run(['--cpu-type', 'host'], '', first)).toEqual({ ...first, PROXMOX_CPU_TYPE: 'host' });

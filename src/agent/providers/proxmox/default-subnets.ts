@@ -24,11 +24,17 @@ export function findSubnetOverlap({
   range,
   gateway,
   nameservers,
-}: Pick<ProxmoxOptions, 'range' | 'gateway' | 'nameservers'>): SubnetOverlap | undefined {
+  serviceRange,
+}: Pick<ProxmoxOptions, 'range' | 'gateway' | 'nameservers' | 'serviceRange'>): SubnetOverlap | undefined {
   const ofRange = subnetAround(range.addresses);
   if (ofRange !== undefined) {
     const message = `The machines' addresses lie inside ${ofRange}, so no cluster with that subnet can start.`;
     return { isFatal: true, message: `${message} Choose addresses outside 10.96.0.0/12 and 10.244.0.0/16.` };
+  }
+  const ofServices = subnetAround(serviceRange);
+  if (ofServices !== undefined) {
+    const message = `The service addresses lie inside ${ofServices}, so a cluster may use one for a Service or a pod.`;
+    return { isFatal: false, message };
   }
   const ofServer = subnetAround([gateway, ...nameservers]);
   const message = `The gateway or a name server lies inside ${ofServer}, so machines may lose it once their cluster runs.`;

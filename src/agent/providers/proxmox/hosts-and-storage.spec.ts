@@ -1,6 +1,7 @@
-import { GIB } from '../../../../test/fakes/proxmox/cluster';
+import { ApiError, GIB } from '../../../../test/fakes/proxmox/cluster';
 import type { FakeProxmox } from '../../../../test/fakes/proxmox/fake-proxmox';
 import { aRequest, NEVER, ProviderBench } from '../../../../test/fakes/proxmox/provider-bench';
+import { HANG_UP } from '../../../../test/fakes/proxmox/route';
 
 let bench: ProviderBench;
 let fake: FakeProxmox;
@@ -72,6 +73,15 @@ describe('storage', () => {
     await bench.provision(aRequest(), bench.newProvider({ PROXMOX_DISK_OVERCOMMIT: '2.5' }));
   });
 
+  it("an earlier VM's data disk is named and left alone, although its system disk is gone", async () => {
+    const left = 'local-lvm:vm-8000-disk-1';
+    fake.hosts.forEach(({ volumes }) => volumes.add(left));
+    const { vm } = await bench.create({ shape: { ...aRequest().shape, dataDiskBytes: GIB } });
+    await bench.provider.list(NEVER);
+    expect([vm.vmid, fake.hosts.every(({ volumes }) => volumes.has(left))]).toEqual([8001, true]);
+    expect(bench.provider.problem).toContain(`left the volumes ${left};`);
+  });
+
   it('a storage that fails during a destruction leaves a record of both volumes, which never expires', async () => {
     const { request, vm } = await bench.create();
     fake.beforeCall = ({ route }) => {
@@ -115,6 +125,29 @@ it('a task that Proxmox gives up before it has begun is started again in the sam
     }
   };
   expect([(await bench.create()).vm.isRunning, refused.size]).toEqual([true, 1]);
+});
+
+describe('a call that Proxmox drops without an answer', () => {
+  function dropFirst(dropped: string): void {
+    fake.beforeCall = ({ route }) => {
+      if (route === dropped) {
+        fake.beforeCall = () => undefined;
+        throw new ApiError(HANG_UP, 'the connection is closed');
+      }
+    };
+  }
+
+  it('is repeated in the same attempt if it is a read', async () => {
+    dropFirst('GET /nodes/{node}/tasks/{upid}/status');
+    expect((await bench.create()).vm.isRunning).toBe(true);
+    const polls = fake.calls.filter(({ route }) => route.includes('/tasks/'));
+    expect([polls[0]?.data, polls[1]?.given]).toEqual([undefined, polls[0]?.given]);
+  });
+
+  it('fails the attempt if it is a change', async () => {
+    dropFirst('POST /nodes/{node}/qemu');
+    await expect(bench.create()).rejects.toThrow(/POST \/nodes\/\w+\/qemu failed: .*hang up/);
+  });
 });
 
 it('a stop that times out on the lock file after a power cycle is repeated in the same attempt', async () => {

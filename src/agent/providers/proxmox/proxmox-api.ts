@@ -15,7 +15,7 @@ const PARALLEL_CALLS = 8;
 const LACK_OF_ROOM = /no space left|out of space|insufficient free|not enough|cannot allocate memory/i;
 /** Proxmox gives up a task before it has begun if another task ends at that moment. The call can be repeated. */
 const NOT_STARTED = 'got no worker upid';
-const STARTS = 3;
+const ATTEMPTS = 3;
 /** Proxmox returns 50 lines of a task's log unless it is asked for more. */
 const LOG_LINES = 1_000;
 /** How many of a failed task's last lines are quoted. */
@@ -34,6 +34,15 @@ export class ProxmoxError extends ProviderError {
     super(codeOf(status, message), message);
   }
 }
+
+/** Proxmox closed the connection without an answer, as it does after five seconds in which it has read nothing. */
+class HangUpError extends ProviderError {}
+
+/** A change that got no answer may have taken effect, so only a read is repeated then. */
+const mayRepeat = (method: Method, error: unknown): boolean =>
+  error instanceof HangUpError
+    ? method === 'GET'
+    : error instanceof ProxmoxError && error.message.includes(NOT_STARTED);
 
 /** The creation of a VM was refused because another guest has its ID. */
 export const isIdTaken = (error: unknown): boolean =>
@@ -219,7 +228,7 @@ export class ProxmoxApi {
       try {
         return await this.sendOnce(method, path, body, url);
       } catch (error) {
-        if (!(error instanceof ProxmoxError && error.message.includes(NOT_STARTED)) || attempt === STARTS) {
+        if (!mayRepeat(method, error) || attempt === ATTEMPTS) {
           throw error;
         }
       }
@@ -239,7 +248,8 @@ export class ProxmoxApi {
     } catch (error) {
       throwIfAborted(this.signal);
       const call = error instanceof ConnectError ? '' : `${method} ${path} failed: `;
-      throw new ProviderError('DEPENDENCY', `cannot reach Proxmox: ${call}${messageOf(error)}`);
+      const Failure = (error as NodeJS.ErrnoException).code === 'ECONNRESET' ? HangUpError : ProviderError;
+      throw new Failure('DEPENDENCY', `cannot reach Proxmox: ${call}${messageOf(error)}`);
     } finally {
       end();
     }

@@ -38,10 +38,12 @@ export function volumesOf(config: VmConfig): Volume[] {
   });
 }
 
-/** Proxmox gives a new disk the lowest free number, so each lower number is a disk that an earlier VM with this ID left. */
-export function disksBefore({ scsi0 = '' }: VmConfig): string[] {
-  const [, head, number, tail = ''] = /^([^,]+-disk-)(\d+)([^,]*)/.exec(scsi0) ?? [];
-  return Array.from({ length: Number(number ?? 0) }, (_, n) => `${head ?? ''}${n}${tail}`);
+/** Proxmox gives a new disk the lowest free number, so each number that it skipped is a disk that an earlier VM with this ID left. */
+export function disksBefore({ scsi0 = '', virtio0 = scsi0 }: VmConfig): string[] {
+  const [, head = '', number, tail = ''] = /^([^,]+-disk-)(\d+)([^,]*)/.exec(virtio0) ?? [];
+  return Array.from({ length: Number(number ?? 0) }, (_, n) => `${head}${n}${tail}`).filter(
+    (id) => id !== scsi0.split(',')[0],
+  );
 }
 
 /**
