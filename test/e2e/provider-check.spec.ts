@@ -23,7 +23,7 @@ test('the simulated provider passes every provider contract check', async () => 
     // Rejects with the program's output if a conformance check fails.
     const { stdout } = await promisify(execFile)(PROGRAM, [...options, '--', ...AGENT], { env });
     expect(stdout).toMatch(/renews the lease .* \d+ times\n/);
-    expect(stdout.match(/^kept /gm)).toHaveLength(25);
+    expect(stdout.match(/^kept /gm)).toHaveLength(26);
     expect(cloud.list()).toEqual([]);
   } finally {
     await cloud.stop();

@@ -442,7 +442,8 @@ describe('the last address', () => {
       const restore = await backUp(isJournaled ? askAtOnce : undefined);
       const answers = await askAtOnce();
       await agent.round();
-      const [before, { firewalls }] = [await holders(), agent];
+      const before = await holders();
+      const { firewalls } = agent;
       expect(before.flat()).toEqual([ONE]);
       await restore();
       expect((await askAtOnce()).filter((answer) => answer === 'accepted')).toHaveLength(isJournaled ? 1 : 0);

@@ -1,4 +1,9 @@
-import { findVolumeNode, type AffinityTerm, type LabelledNode, type VolumePlacement } from './find-volume-node';
+import {
+  findVolumeNode,
+  type AffinityTerm,
+  type LabelledNode,
+  type VolumePlacement,
+} from './find-volume-node';
 
 const HOSTNAME = 'kubernetes.io/hostname';
 const ZONE = 'topology.kubernetes.io/zone';

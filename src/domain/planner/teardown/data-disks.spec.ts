@@ -135,7 +135,11 @@ test.each([
   ['an automatic repair', {}, true],
   ['a requested replacement', { replacementAsked: { by: 'me', at: LATE, reason: '' } }, undefined],
 ])('%s of a machine that is gone keeps its data disk: %j, %s', (_, marks, keepsDataDisk) => {
-  const { steps } = planCluster(down(pool(3), 'x').marked('x', { ...marks, gone: true }).build());
+  const { steps } = planCluster(
+    down(pool(3), 'x')
+      .marked('x', { ...marks, gone: true })
+      .build(),
+  );
   expect(steps.flatMap((step) => (step.type === 'Remediate' ? [step.keepsDataDisk] : []))).toEqual([
     keepsDataDisk,
   ]);
