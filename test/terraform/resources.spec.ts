@@ -126,11 +126,11 @@ describe("a tenant's other resources", () => {
 
   test('an apply updates a webhook, replaces a changed class and restores a deleted one', async () => {
     tenant.edit('main.tf', '  events  = ["cluster.down"]\n', '  auth_header = "X-Key: s3cret"\n');
-    tenant.edit('main.tf', 'cpus          = 2', 'cpus = 4');
+    tenant.edit('main.tf', 'cpus            = 2', 'cpus = 4');
     await installation.api(`${DEMO}/machine-classes/rack`, { method: 'DELETE' });
     expect(await tenant.succeed(APPLY)).toContain('2 added, 1 changed, 1 destroyed');
     expect(await stored()).toMatchObject([
-      { cpus: 4 },
+      { cpus: 4, dataDiskBytes: 10 * 2 ** 30 },
       { name: 'rack' },
       {},
       {},
