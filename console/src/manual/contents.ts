@@ -3,7 +3,7 @@ import { Marked, type MarkedToken, type Token } from 'marked';
 import { INDEX, resolveLink, urlOf } from './paths';
 import type { Heading } from './sections';
 
-export interface ContentsLink {
+interface ContentsLink {
   readonly label: string;
   readonly url: string;
 }
@@ -15,7 +15,22 @@ export interface Guide {
   readonly title: string;
   readonly tasks: readonly Task[];
 }
+export type Reader = 'tenant' | 'operator';
 type HeadingsOf = (path: string) => readonly Heading[] | undefined;
+
+const READERS: Readonly<Record<string, Reader>> = { 'Tenant guide': 'tenant', 'Operator guide': 'operator' };
+
+export const linksOf = ({ tasks }: Guide): readonly ContentsLink[] => tasks.flatMap(({ links }) => links);
+
+/** Whose guide lists this section or, if none lists the section itself, its page. */
+export function readersOf(guides: readonly Guide[], url: string): Reader[] {
+  const listing = (wanted: string): Reader[] =>
+    guides.flatMap((guide) =>
+      linksOf(guide).some((link) => link.url === wanted) ? (READERS[guide.title] ?? []) : [],
+    );
+  const ofSection = listing(url);
+  return ofSection.length > 0 ? ofSection : listing(url.replace(/#.*/, ''));
+}
 
 /** Each table of the index is a guide, and each row a task. A link is labeled with the heading that it leads to. */
 export function contentsOf(index: string, headingsOf: HeadingsOf): Guide[] {

@@ -1,6 +1,6 @@
 import { Link, useLocation } from 'react-router';
 import frame from '../shell/frame.module.css';
-import type { ContentsLink, Guide } from './contents';
+import { linksOf, type Guide } from './contents';
 import classes from './manual.module.css';
 
 interface ContentsProps {
@@ -9,8 +9,6 @@ interface ContentsProps {
   readonly url: string;
   readonly onChoose: () => void;
 }
-
-const linksOf = ({ tasks }: Guide): readonly ContentsLink[] => tasks.flatMap(({ links }) => links);
 
 export function ManualContents({ guides, url, onChoose }: ContentsProps) {
   const { hash } = useLocation();

@@ -1,10 +1,11 @@
 /** Shows the manual of this release. It calls no API, so it works without a sign-in and while the database is down. */
 import { Typography } from '@mantine/core';
 import { useEffect, useRef, useState, type MouseEvent } from 'react';
-import { Link, ScrollRestoration, useLoaderData, useNavigate } from 'react-router';
+import { Link, ScrollRestoration, useLoaderData, useLocation, useNavigate } from 'react-router';
 import frame from '../shell/frame.module.css';
 import { Palette } from '../shell/palette';
 import { SearchButton, Sidebar } from '../shell/sidebar';
+import { readersOf } from './contents';
 import { ManualContents } from './manual-contents';
 import type { ManualData } from './pages';
 import { isManualUrl } from './paths';
@@ -18,6 +19,7 @@ export function ManualPage() {
   const [isOpen, setOpen] = useState(false);
   const contents = useRef<HTMLElement>(null);
   const navigate = useNavigate();
+  const { hash } = useLocation();
   useEffect(() => {
     contents.current?.querySelector('[open] [aria-current]')?.scrollIntoView({ block: 'nearest' });
   }, [url, isOpen]);
@@ -35,6 +37,7 @@ export function ManualPage() {
     setSearching(false);
     setOpen(false);
   };
+  const readers = readersOf(guides, url + hash);
   const sections = headings.filter(({ depth }) => depth === 2);
   return (
     <div className={`${frame.frame} ${classes.frame}`}>
@@ -75,7 +78,14 @@ export function ManualPage() {
           </nav>
         )}
       </main>
-      {isSearching && <Palette destinations={[]} isInManual close={closeSearch} />}
+      {isSearching && (
+        <Palette
+          destinations={[]}
+          reader={readers.length === 1 ? readers[0] : undefined}
+          isInManual
+          close={closeSearch}
+        />
+      )}
       <ScrollRestoration getKey={({ key, pathname, hash }) => key + pathname + hash} />
     </div>
   );

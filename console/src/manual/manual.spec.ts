@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Marked, type MarkedToken } from 'marked';
-import { contentsOf } from './contents';
+import { contentsOf, readersOf, type Reader } from './contents';
 import { INDEX, resolveLink, urlOf } from './paths';
 import { indexManual } from './search-index';
 import { sectionsOf } from './sections';
@@ -15,6 +15,7 @@ const paths = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8
   .map((file) => `docs/${file}`)
   .concat('README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md');
 const pages = new Map(paths.map((path) => [path, sectionsOf(read(path))]));
+const guides = contentsOf(read(INDEX), (path) => pages.get(path));
 
 function exists({ path, hash }: { path: string; hash: string }): boolean {
   const sections = pages.get(path);
@@ -53,13 +54,20 @@ test('each relative link in the manual leads to a file, and to a heading that it
 });
 
 describe('the navigation', () => {
-  const links = contentsOf(read(INDEX), (path) => pages.get(path))
-    .flatMap(({ tasks }) => tasks)
-    .flatMap((task) => task.links);
+  const links = guides.flatMap(({ tasks }) => tasks).flatMap((task) => task.links);
 
   test('labels a link with the title of its page or section', () => {
     expect(links).toContainEqual({ label: 'Troubleshooting', url: '/manual/docs/troubleshooting.md' });
     expect(links).toContainEqual({ label: 'Quick start', url: '/manual/README.md#quick-start' });
+  });
+
+  test.each([
+    ['how-to/operate.md#pause-a-cluster', ['tenant']],
+    ['how-to/operate.md#upgrade-the-fleet', ['operator']],
+    ['how-to/support.md', ['tenant', 'operator']],
+    ['glossary.md', []],
+  ])('has %s in the guides of %j', (target, readers) => {
+    expect(readersOf(guides, urlOf(`docs/${target}`))).toEqual(readers);
   });
 
   test('has each page, and the list of decisions has each decision', () => {
@@ -71,8 +79,102 @@ describe('the navigation', () => {
   });
 });
 
+/**
+ * Everyday questions, each with the pages or sections that answer it. A path is below
+ * docs/how-to, unless it begins with a slash. The questions and their answers are model-labelled.
+ */
+type Question = readonly [question: string, ...answers: string[]];
+
+const TENANT_QUESTIONS: readonly Question[] = [
+  ['kubeconfig', 'credentials.md', 'clusters.md#connect-with-kubectl'],
+  [
+    'expired kubeconfig',
+    '/docs/troubleshooting.md#kubectl-fails',
+    'credentials.md',
+    'clusters.md#connect-with-kubectl',
+  ],
+  ['load balancer', 'add-ons.md#a-load-balancer', 'service-addresses.md'],
+  ['upgrade', 'templates.md#upgrade-', 'operate.md#plan-and-start-an-upgrade'],
+  ['restore', 'backups.md'],
+  ['invite a colleague', 'users.md'],
+  ['delete a cluster', 'clusters.md#delete-a-cluster'],
+  ['persistent volume', 'add-ons.md#storage', 'add-ons.md#local-volumes', 'data-disks.md'],
+  ['ingress', 'add-ons.md#an-ingress-controller'],
+  ['add a user', 'users.md#add-a-user'],
+  ['billing', 'usage.md'],
+  ['how much does it cost', 'usage.md#what-a-cluster-costs'],
+  ['pod stuck pending', '/docs/troubleshooting.md#a-pod-stays-pending'],
+  ['private registry', 'registries.md'],
+  ['GPU', 'add-ons.md#gpus'],
+  ['node pool', 'machines.md#add-a-worker-pool', 'pools.md'],
+  ['How do I restore a backup?', 'backups.md#restore-a-backup'],
+  ['how do I get rid of my old test cluster', 'clusters.md#delete-a-cluster'],
+  ['spin up a new k8s cluster', 'clusters.md'],
+  ['I accidentally deleted our cluster yesterday', 'clusters.md#recover-a-deleted-cluster'],
+  ['add more nodes', 'machines.md', 'operate.md#resize-or-scale-a-cluster'],
+  ['ssh into a node', 'talosctl.md#debug-a-worker-without-ssh'],
+  ['restart a node', 'talosctl.md#reboot-a-worker'],
+  ['node not ready', '/docs/troubleshooting.md#a-worker-is-notready'],
+  ['ImagePullBackOff', '/docs/troubleshooting.md#a-pod-does-not-start'],
+  ['external ip pending', '/docs/troubleshooting.md#a-service-has-no-external-ip-address'],
+  ['I forgot my password', 'users.md#if-you-cannot-sign-in'],
+  ['single sign-on with Okta', 'login.md'],
+  ['read-only access for a developer', '/docs/roles.md', 'users.md'],
+  ['remove an employee who left the company', 'users.md#remove-a-user'],
+  ['api key for GitHub Actions', 'credentials.md#create-an-api-token'],
+  ['whitelist IPs for the API server', '/docs/networking.md#authorized-networks'],
+  ['update the kubernetes version', 'templates.md#upgrade-kubernetes'],
+  ['cancel an upgrade', 'operate.md#pause-or-abort-an-upgrade'],
+  [
+    'make the control plane bigger',
+    'templates.md#resize-the-control-plane',
+    'choose-a-size.md',
+    'operate.md#resize',
+  ],
+  ['set a sysctl on my nodes', 'templates.md#patch-the-machine-config'],
+  ['send alerts to Slack', 'notifications.md'],
+  ['grafana dashboard', 'monitoring.md'],
+  ['use my own bare metal servers as workers', 'machines.md'],
+  ['hibernate a cluster over the weekend', 'clusters.md#stop-rename-or-copy-a-cluster'],
+  ['cluster autoscaler', 'autoscaling.md'],
+  ['add taints to a node group', 'pools.md#label-and-taint-nodes'],
+  ['dual stack', '/docs/networking.md#pod-subnets-and-ipv6'],
+  ['our kubeconfig was stolen', 'credentials.md#respond-to-a-leak'],
+  ['how many clusters can I have', 'usage.md#see-your-quota'],
+  ['expose my app to the internet', 'first-application.md', 'add-ons.md#an-ingress-controller'],
+  ['where are the api server logs', 'monitoring.md#read-logs'],
+  ['etcd is full', 'etcd-maintenance.md', 'control-plane-alerts.md#controlplaneetcdnearquota'],
+  ['prevent accidental deletion', 'operate.md#protect-a-cluster-from-deletion'],
+  ['download the cli', 'install.md#download-the-cli'],
+];
+
+const OPERATOR_QUESTIONS: readonly Question[] = [
+  ['capacity', 'capacity.md'],
+  ['upgrade', 'upgrade-quorate.md', 'operate.md#upgrade-the-fleet', 'kubernetes.md#upgrade'],
+  ['restore', 'restore-the-platform.md'],
+  ['onboard a new customer', 'tenants.md#create-a-tenant'],
+  ['invoice my customers', 'usage.md#bill-tenants'],
+  ['block a customer who does not pay', 'tenants.md#suspend-a-tenant'],
+  ['which firewall ports must be open', '/docs/networking.md#ports', 'deploy.md#install-with-compose'],
+  ['ssl certificate', 'https.md'],
+  ['back up postgres', 'restore-the-platform.md'],
+  ['our datacenter burned down, everything is lost', 'move.md#recover-from-a-lost-site'],
+  ['migrate control planes to another host', 'move.md'],
+  ['install with helm', 'kubernetes.md'],
+  [
+    'air-gapped installation',
+    'deploy.md#replace-images-and-mirror-registries',
+    'registries.md#use-a-registry-mirror',
+  ],
+  ['does it support VMware', 'omni-providers.md'],
+  ['what happens if Quorate goes down', '/docs/outages.md'],
+  ['increase the quota of a tenant', 'tenants.md#quotas'],
+  ['lost the operator token', 'operator-tokens.md'],
+  ['uninstall', 'deploy.md#uninstall-quorate'],
+];
+
 describe('the search', () => {
-  const indexed = indexManual(pages);
+  const indexed = indexManual(pages, guides);
 
   test.each([
     ['kubeconfig', 'docs/how-to/credentials.md'],
@@ -83,6 +185,47 @@ describe('the search', () => {
   ])('for "%s" has %s among its first three matches', async (query, target) => {
     const first = (await indexed)(query).slice(0, 3);
     expect(first.map(({ url }) => url)).toContainEqual(expect.stringContaining(urlOf(target)));
+  });
+
+  describe.each<[Reader, readonly Question[]]>([
+    ['tenant', TENANT_QUESTIONS],
+    ['operator', OPERATOR_QUESTIONS],
+  ])('of a %s', (reader, questions) => {
+    const placeOf = async ([question, ...answers]: Question): Promise<number> => {
+      const urls = answers.map((answer) =>
+        urlOf(answer.startsWith('/') ? answer.slice(1) : `docs/how-to/${answer}`),
+      );
+      return (await indexed)(question, reader).findIndex(({ url }) =>
+        urls.some((start) => url.startsWith(start)),
+      );
+    };
+
+    test.each(questions.map((question) => [question[0], question] as const))(
+      'for "%s" has an answer among its first three matches',
+      async (_, question) => {
+        expect([0, 1, 2]).toContain(await placeOf(question));
+      },
+    );
+
+    test('has the answer first for three quarters of the questions', async () => {
+      const places = await Promise.all(questions.map(placeOf));
+      expect(places.filter((place) => place === 0).length / places.length).toBeGreaterThanOrEqual(0.75);
+    });
+  });
+
+  test('for "restore" has the reader\'s own guide first', async () => {
+    const search = await indexed;
+    expect(search('restore', 'tenant')[0]?.page).toBe('Back up and restore etcd');
+    expect(search('restore', 'operator')[0]?.page).toBe('Back up and restore the Quorate database');
+  });
+
+  test.each([
+    'deleting clusters',
+    'cluster deletion',
+    'please delete the xqzjvk cluster today',
+    'destroy a clustr',
+  ])('for "%s" has the section on deleting a cluster first', async (question) => {
+    expect((await indexed)(question)[0]?.title).toBe('Delete a cluster');
   });
 
   test('names the section and page of a match, and shows the text around the word', async () => {

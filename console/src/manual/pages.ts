@@ -38,13 +38,17 @@ export interface ManualData {
 export async function loadManual({ params }: LoaderFunctionArgs): Promise<ManualData> {
   const wanted = (params['*'] ?? '').replace(/\/$/, '');
   const path = wanted === '' || wanted === 'docs' ? INDEX : wanted;
-  const [markdown, index = ''] = await Promise.all([markdownOf(path), markdownOf(INDEX)]);
+  const [markdown, guides] = await Promise.all([markdownOf(path), loadGuides()]);
   return {
     url: urlOf(path),
     html: markdown === undefined ? undefined : render(markdown, path),
     headings: HEADINGS.get(path) ?? [],
-    guides: contentsOf(index, (page) => HEADINGS.get(page)),
+    guides,
   };
+}
+
+export async function loadGuides(): Promise<Guide[]> {
+  return contentsOf((await markdownOf(INDEX)) ?? '', (page) => HEADINGS.get(page));
 }
 
 async function markdownOf(path: string): Promise<string | undefined> {

@@ -1,5 +1,8 @@
-import MiniSearch from 'minisearch';
+import MiniSearch, { type SearchResult } from 'minisearch';
+import { readersOf, type Guide, type Reader } from './contents';
 import { urlOf } from './paths';
+import { readQuestion, type Subject } from './read-question';
+import { termsOf, wordsOf } from './search-terms';
 import type { Section } from './sections';
 
 export interface Match {
@@ -9,63 +12,115 @@ export interface Match {
   readonly excerpt: string;
 }
 
+export type Search = (question: string, reader?: Reader) => Match[];
+
 interface Entry extends Omit<Match, 'excerpt'> {
   readonly id: number;
   readonly text: string;
   readonly weight: number;
+  readonly readers: readonly Reader[];
 }
+
+/** How well a section matches one subject of the question, and by which terms. */
+type Hit = Pick<SearchResult, 'score' | 'terms'>;
 
 const MOST_MATCHES = 12;
 const EXCERPT_LENGTH = 160;
 const EXCERPT_LEAD = 40;
-const FILLER = new Set('a an and can do does how i in is my of on the to what why'.split(' '));
+/** What a match counts for if it is not the reader's own word. */
+const SYNONYM = 0.8;
+const MISSPELLING = 0.6;
+const SHORTEST_MISSPELLING = 5;
 
-/** The guides rank above the generated reference, and both above the project's history. */
-function weightOf(path: string): number {
-  if (path === 'CHANGELOG.md' || path.startsWith('docs/adr/')) {
-    return 0.2;
+/** The guides rank above the runbooks of single alerts and the reference, and all above the project's history. */
+const WEIGHTS: readonly (readonly [path: RegExp, weight: number])[] = [
+  [/alerts\.md$/, 0.7],
+  [/^docs\/(reference\/|architecture)/, 0.45],
+  [/^(CHANGELOG|CONTRIBUTING|docs\/adr\/)/, 0.3],
+];
+
+const weightOf = (path: string): number => WEIGHTS.find(([pattern]) => pattern.test(path))?.[1] ?? 1;
+
+/** A section of the other guide ranks lower. An unknown reader is more often a tenant than an operator. */
+function weightFor(reader: Reader | undefined, { readers }: Entry): number {
+  if (readers.length === 0 || readers.includes(reader ?? 'tenant')) {
+    return 1;
   }
-  return path.startsWith('docs/reference/') ? 0.4 : 1;
+  return reader === undefined ? 0.85 : 0.55;
 }
 
-/** Indexes in slices, so that typing stays responsive. Returns the search function. */
+/** Indexes in slices, so that typing stays responsive. */
 export async function indexManual(
   pages: ReadonlyMap<string, readonly Section[]>,
-): Promise<(query: string) => Match[]> {
+  guides: readonly Guide[],
+): Promise<Search> {
   const entries: Entry[] = [...pages]
     .flatMap(([path, sections]) =>
-      sections.map(({ id, depth, title, text }) => ({
-        url: depth === 1 ? urlOf(path) : `${urlOf(path)}#${id}`,
-        title,
-        page: sections[0]?.title ?? path,
-        text,
-        weight: weightOf(path),
-      })),
+      sections.map(({ id, depth, title, text }) => {
+        const url = depth === 1 ? urlOf(path) : `${urlOf(path)}#${id}`;
+        const page = sections[0]?.title ?? path;
+        return { url, title, page, text, weight: weightOf(path), readers: readersOf(guides, url) };
+      }),
     )
     .map((entry, id) => ({ ...entry, id }));
   const index = new MiniSearch<Entry>({
     fields: ['title', 'page', 'text'],
-    tokenize: (text) => text.split(/[^\p{L}\p{N}]+/u),
-    processTerm: (term) => (FILLER.has(term.toLowerCase()) ? null : term.toLowerCase()),
-    searchOptions: {
-      boost: { title: 4, page: 2 },
-      boostDocument: (id: number) => entries[id]?.weight ?? 1,
-      combineWith: 'AND',
-      prefix: true,
-    },
+    tokenize: wordsOf,
+    processTerm: termsOf,
+    // A subject has terms already.
+    searchOptions: { boost: { title: 2.5, page: 1 }, combineWith: 'AND', processTerm: (term) => term },
   });
   await index.addAllAsync(entries, { chunkSize: 50 });
-  return (query) => {
-    const exact = index.search(query);
-    // Similar words count only if nothing else matches, as after a typo.
-    const results = exact.length > 0 ? exact : index.search(query, { fuzzy: 0.2 });
-    return results.slice(0, MOST_MATCHES).flatMap(({ id, terms }) => {
-      const entry = entries[id as number];
-      return entry === undefined
-        ? []
-        : [{ url: entry.url, title: entry.title, page: entry.page, excerpt: excerptOf(entry.text, terms) }];
-    });
+
+  return (question, reader) => {
+    const subjects = readQuestion(question)
+      .map((subject, at, all) => hitsFor(index, subject, at === all.length - 1))
+      .filter((hits) => hits.size > 0);
+    return entries
+      .map((entry) => {
+        const hits = subjects.flatMap((subject) => subject.get(entry.id) ?? []);
+        const score = scoreOf(entry, hits, subjects.length) * entry.weight * weightFor(reader, entry);
+        return { entry, score, terms: hits.flatMap(({ terms }) => terms) };
+      })
+      .filter(({ score }) => score > 0)
+      .sort((a, b) => b.score - a.score)
+      .slice(0, MOST_MATCHES)
+      .map(({ entry: { url, title, page, text }, terms }) => ({
+        url,
+        title,
+        page,
+        excerpt: excerptOf(text, terms),
+      }));
   };
+}
+
+/** The best hit in each section. Synonyms do not add up, or a subject with many of them would outweigh the others. */
+function hitsFor(index: MiniSearch<Entry>, { term, synonyms }: Subject, isLast: boolean): Map<number, Hit> {
+  const weighted = (results: readonly SearchResult[], weight: number): SearchResult[] =>
+    // MiniSearch adds the scores of a wording's terms, and multiplies the sum by their number.
+    results.map((result) => ({ ...result, score: (weight * result.score) / result.queryTerms.length ** 2 }));
+  // The reader may still be typing the last word.
+  const known = [
+    ...index.search(term, { prefix: isLast }),
+    ...synonyms.flatMap((wording) => weighted(index.search(wording.join(' ')), SYNONYM)),
+  ];
+  const isMisspelled = known.length === 0 && term.length >= SHORTEST_MISSPELLING;
+  const results = isMisspelled ? weighted(index.search(term, { fuzzy: 0.2 }), MISSPELLING) : known;
+  return new Map(results.sort((a, b) => a.score - b.score).map((hit) => [hit.id as number, hit]));
+}
+
+/** No word is required, but a section gains with its share of the subjects, and if they make up its title. */
+function scoreOf({ title }: Entry, hits: readonly Hit[], subjects: number): number {
+  if (hits.length === 0) {
+    return 0;
+  }
+  const matched = new Set(hits.flatMap(({ terms }) => terms));
+  const titleWords = wordsOf(title)
+    .map(termsOf)
+    .filter((terms) => terms.length > 0);
+  const inTitle = titleWords.filter((terms) => terms.some((term) => matched.has(term))).length;
+  const sum = hits.reduce((total, { score }) => total + score, 0);
+  return sum * (hits.length / subjects) * (1 + inTitle / (titleWords.length + 1) / 2);
 }
 
 /** The text around the first matching term, in whole words. */

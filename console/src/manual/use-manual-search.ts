@@ -1,6 +1,7 @@
 import { useDebouncedValue } from '@mantine/hooks';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { loadChunk } from '../ui/load-chunk';
+import type { Reader } from './contents';
 import type { Match } from './search-index';
 
 interface ManualSearch {
@@ -11,12 +12,12 @@ interface ManualSearch {
 
 const SHORTEST_QUERY = 2;
 
-export function useManualSearch(text: string): ManualSearch {
+export function useManualSearch(text: string, reader: Reader | undefined): ManualSearch {
   const wanted = text.trim();
   const [query] = useDebouncedValue(wanted, 150);
   const { data, isFetching, isError } = useQuery({
-    queryKey: ['manual-search', query],
-    queryFn: async () => (await loadChunk(import('./search').then((m) => m.searchManual)))(query),
+    queryKey: ['manual-search', query, reader],
+    queryFn: async () => (await loadChunk(import('./search').then((m) => m.searchManual)))(query, reader),
     enabled: query.length >= SHORTEST_QUERY,
     placeholderData: keepPreviousData,
   });

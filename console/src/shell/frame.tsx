@@ -1,6 +1,7 @@
 import { Suspense, useEffect, useRef, useState, type ReactNode } from 'react';
 import { NavLink, Outlet, useLocation } from 'react-router';
 import { useOffered } from '../api/permissions';
+import { PLATFORM } from '../api/platform';
 import { manualUrlFor } from '../manual/topics';
 import { Loading } from '../ui/page';
 import { AccountMenu } from './account-menu';
@@ -79,7 +80,13 @@ export function Frame({ account, destinations: all, banner }: FrameProps) {
           <Outlet />
         </Suspense>
       </main>
-      {isSearching && <Palette destinations={destinations} close={() => setSearching(false)} />}
+      {isSearching && (
+        <Palette
+          destinations={destinations}
+          reader={account === PLATFORM ? 'operator' : 'tenant'}
+          close={() => setSearching(false)}
+        />
+      )}
     </div>
   );
 }

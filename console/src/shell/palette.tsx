@@ -6,6 +6,7 @@ import { useEffect, useId, useRef, useState, type KeyboardEvent } from 'react';
 import { useNavigate, useParams } from 'react-router';
 import { healthLabel } from '../ui/verdict';
 import { findClusters } from '../api/clusters';
+import type { Reader } from '../manual/contents';
 import { isManualUrl } from '../manual/paths';
 import type { Match } from '../manual/search-index';
 import { useManualSearch } from '../manual/use-manual-search';
@@ -22,17 +23,19 @@ interface Entry {
 
 interface PaletteProps {
   readonly destinations: Destinations;
+  /** The manual's results from this reader's guide come first. */
+  readonly reader: Reader | undefined;
   readonly isInManual?: boolean;
   readonly close: () => void;
 }
 
-export function Palette({ destinations, isInManual = false, close }: PaletteProps) {
+export function Palette({ destinations, reader, isInManual = false, close }: PaletteProps) {
   const [text, setText] = useState('');
   const [chosen, setChosen] = useState(0);
   const id = useId();
   const list = useRef<HTMLUListElement>(null);
   const navigate = useNavigate();
-  const manual = useManualSearch(text);
+  const manual = useManualSearch(text, reader);
   const entries = [...pagesFor(destinations, text), ...useClusters(text), ...manual.matches.map(manualEntry)];
   const label = isInManual ? 'Search the manual' : 'Search pages, clusters and the manual';
   const at = Math.min(chosen, entries.length - 1);
