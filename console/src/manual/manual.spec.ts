@@ -170,6 +170,8 @@ const OPERATOR_QUESTIONS: readonly Question[] = [
   ['what happens if Quorate goes down', '/docs/outages.md'],
   ['increase the quota of a tenant', 'tenants.md#quotas'],
   ['lost the operator token', 'operator-tokens.md'],
+  ['Quorate vs Kamaji', '/docs/comparison.md'],
+  ['is it production ready', '/docs/tested.md', '/docs/known-gaps.md'],
   ['uninstall', 'deploy.md#uninstall-quorate'],
 ];
 
