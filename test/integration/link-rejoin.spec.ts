@@ -22,6 +22,8 @@ const TAKEN = 'another machine has already joined with this token';
 const INVALID = 'the join token is invalid';
 const PULL = 'failed to pull image "registry.corp/installer:v1": not found';
 
+const SPEC = { shape: { cpus: 1, memoryBytes: 2 ** 31, diskBytes: 2 ** 34 } };
+
 let world: LinkFixture;
 let prisma: SystemPrisma;
 let agentWork: AgentWork;
@@ -86,7 +88,7 @@ async function configured(canRejoin = true) {
   const id = randomUUID();
   const { tenantId, providerId } = call.agent;
   await prisma.machineRequest.create({
-    data: { id, tenantId, providerId, clusterId, requestSetId: id, name: id, spec: {} },
+    data: { id, tenantId, providerId, clusterId, requestSetId: id, name: id, spec: SPEC },
   });
   const { fencingToken } = await agentWork.claim(call, id);
   const joined = await world.join(boot(id));
@@ -274,7 +276,7 @@ describe("the kernel log of a platform's machine", () => {
     await world.send('POST', 'providers', { name: 'rack' });
     const { id: providerId } = await prisma.provider.findFirstOrThrow({ where: { tenantId } });
     await prisma.machineRequest.create({
-      data: { id, tenantId, providerId, clusterId, requestSetId: id, name: id, spec: {} },
+      data: { id, tenantId, providerId, clusterId, requestSetId: id, name: id, spec: SPEC },
     });
     await world.join(boot(id));
     expect((await read(`/${id}`)).status).toBe(404);

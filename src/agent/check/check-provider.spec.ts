@@ -12,7 +12,8 @@ import { OUTLASTED_SECONDS, SmallAgent, type Flaw, type Memory } from '../../../
 /** Generous timeouts for a busy test machine. A working agent never reaches them. */
 const LIMITS: CheckLimits = {
   callMs: 60_000,
-  machineMs: 60_000,
+  // A claim whose answer is lost holds its request until the lease of 60 seconds has ended.
+  machineMs: 75_000,
   certificateMs: 10_000,
   leaseSeconds: 10,
   // The simulated outage lasts longer than the interval between any agent's calls.
