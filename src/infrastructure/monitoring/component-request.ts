@@ -1,6 +1,6 @@
-/** One streamed HTTPS request to a control-plane component of a machine, on a connection of its own. */
-import { request, type IncomingMessage } from 'node:http';
-import { pipeline, type Readable } from 'node:stream';
+/** Streamed HTTPS requests to the control-plane components of a machine. */
+import { Agent, request, type IncomingMessage } from 'node:http';
+import { pipeline, type Duplex, type Readable } from 'node:stream';
 import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { dialMachine, splitEndpoint, type Target } from '../../platform/network/machine-dialer';
@@ -19,8 +19,6 @@ export interface ComponentRequest {
   readonly body?: object;
   /** Aborting also ends the response body. */
   readonly signal: AbortSignal;
-  /** Resumes the previous TLS session if possible, which is cheaper but yields no server certificate. */
-  readonly resume?: boolean;
 }
 
 export interface ComponentResponse {
@@ -83,71 +81,105 @@ export function etcdAt(
   };
 }
 
-export async function requestComponent(
-  target: ComponentTarget,
-  { path, headers, body, signal, resume }: ComponentRequest,
-): Promise<ComponentResponse> {
-  signal.throwIfAborted();
-  const { servername, identity } = target;
-  const secureContext = contextOf(identity);
-  const sessions = tlsSessions.get(identity) ?? new Map<string, Buffer>();
-  const server = `${servername ?? ''} ${target.host} ${target.port}`;
-  tlsSessions.set(identity, sessions);
-  let certificate: PeerCertificate | undefined;
-  const socket = connect({
-    socket: await dialMachine(target, CONNECT_MS),
-    servername,
-    secureContext,
-    session: resume === true ? sessions.get(server) : undefined,
-    rejectUnauthorized: servername !== undefined,
-    checkServerIdentity: (name, shown) => {
-      certificate = shown;
-      return checkServerIdentity(name, shown);
-    },
-  });
-  socket.on('error', () => {
-    sessions.delete(server);
-    socket.destroy();
-  });
-  if (resume === true) {
-    socket.once('session', (session) => sessions.set(server, session));
+/** Keeps one connection for requests that follow each other, and opens another if it has ended. Destroy it after use. */
+export class ComponentConnection extends Agent {
+  private certificate: PeerCertificate | undefined;
+
+  /** @param resumes whether to resume the previous TLS session, which is cheaper but yields no server certificate. */
+  constructor(
+    private readonly target: ComponentTarget,
+    private readonly resumes = false,
+  ) {
+    super({ keepAlive: true });
   }
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const method = body === undefined ? 'GET' : 'POST';
-    const sent = { ...headers, host: servername ?? 'localhost', 'accept-encoding': 'gzip' };
-    request({ method, path, headers: sent, signal, createConnection: () => socket }, resolve)
-      .on('error', reject)
-      .end(body && JSON.stringify(body));
-  }).catch((error: unknown) => {
-    socket.destroy();
-    throw error;
-  });
-  response.once('close', () => socket.destroy());
-  return {
-    status: response.statusCode ?? 0,
-    contentType: response.headers['content-type'] ?? 'text/plain',
-    certificate,
-    // The reader gets pipeline errors from the returned stream.
-    body:
-      response.headers['content-encoding'] === 'gzip'
-        ? pipeline(response, createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined)
-        : response,
-  };
+
+  override createConnection(_: unknown, done: (error: Error | null, socket: Duplex) => void): undefined {
+    this.connect().then((socket) => done(null, socket), done as (error: unknown) => void);
+  }
+
+  async request({ path, headers, body, signal }: ComponentRequest): Promise<ComponentResponse> {
+    signal.throwIfAborted();
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const method = body === undefined ? 'GET' : 'POST';
+      const sent = { ...headers, host: this.target.servername ?? 'localhost', 'accept-encoding': 'gzip' };
+      request({ method, path, headers: sent, signal, agent: this }, resolve)
+        .on('error', reject)
+        .end(body && JSON.stringify(body));
+    });
+    return {
+      status: response.statusCode ?? 0,
+      contentType: response.headers['content-type'] ?? 'text/plain',
+      certificate: this.certificate,
+      // The reader gets pipeline errors from the returned stream.
+      body:
+        response.headers['content-encoding'] === 'gzip'
+          ? pipeline(response, createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined)
+          : response,
+    };
+  }
+
+  async requestMetrics(signal: AbortSignal): Promise<ComponentResponse> {
+    const response = await this.request({ path: '/metrics', headers: { accept: 'text/plain' }, signal });
+    if (response.status !== 200) {
+      response.body.destroy();
+      throw new Error(`/metrics returned ${response.status}`);
+    }
+    return response;
+  }
+
+  private async connect(): Promise<Duplex> {
+    const { servername, identity, host, port } = this.target;
+    const secureContext = contextOf(identity);
+    const sessions = tlsSessions.get(identity) ?? new Map<string, Buffer>();
+    const server = `${servername ?? ''} ${host} ${port}`;
+    tlsSessions.set(identity, sessions);
+    const socket = connect({
+      socket: await dialMachine(this.target, CONNECT_MS),
+      servername,
+      secureContext,
+      session: this.resumes ? sessions.get(server) : undefined,
+      rejectUnauthorized: servername !== undefined,
+      checkServerIdentity: (name, shown) => {
+        this.certificate = shown;
+        return checkServerIdentity(name, shown);
+      },
+    });
+    socket.on('error', () => {
+      sessions.delete(server);
+      socket.destroy();
+    });
+    if (this.resumes) {
+      socket.once('session', (session) => sessions.set(server, session));
+    }
+    return socket;
+  }
 }
 
-export async function requestMetrics(
+/** Sends one request, on a connection of its own. */
+export function requestComponent(
   target: ComponentTarget,
-  signal: AbortSignal,
+  wanted: ComponentRequest,
 ): Promise<ComponentResponse> {
-  const response = await requestComponent(target, {
-    path: '/metrics',
-    headers: { accept: 'text/plain' },
-    signal,
-    resume: true,
-  });
-  if (response.status !== 200) {
-    response.body.destroy();
-    throw new Error(`/metrics returned ${response.status}`);
+  const connection = new ComponentConnection(target);
+  return closingAfter(connection, connection.request(wanted));
+}
+
+/** Requests the metrics, on a connection of its own. */
+export function requestMetrics(target: ComponentTarget, signal: AbortSignal): Promise<ComponentResponse> {
+  const connection = new ComponentConnection(target, true);
+  return closingAfter(connection, connection.requestMetrics(signal));
+}
+
+async function closingAfter(
+  connection: ComponentConnection,
+  sent: Promise<ComponentResponse>,
+): Promise<ComponentResponse> {
+  try {
+    const response = await sent;
+    response.body.once('close', () => connection.destroy());
+    return response;
+  } catch (error) {
+    connection.destroy();
+    throw error;
   }
-  return response;
 }

@@ -1,13 +1,14 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
+import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import type { AddressInfo } from 'node:net';
 import { newSecrets } from '../../../test/support/simulated-cloud';
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { MachineReading } from '../../domain/monitoring/derive-sample';
 import { CertificateAuthority } from '../pki/certificate-authority';
-import { etcdAt } from './component-request';
+import { apiServerAt, etcdAt, requestMetrics } from './component-request';
 import { ControlPlaneCredentials } from './control-plane-credentials';
 import { MachineScraper } from './machine-scraper';
 import type { TLSSocket } from 'node:tls';
@@ -24,13 +25,20 @@ process_start_time_seconds 12
 `;
 type Respond = (response: ServerResponse) => unknown;
 const gzipped =
-  (text: string): Respond =>
+  (body: string): Respond =>
   (response) =>
-    response.setHeader('content-encoding', 'gzip').end(gzipSync(text));
+    response.setHeader('content-encoding', 'gzip').end(gzipSync(body));
 
 let server: Server;
 let secrets: SecretsBundle;
 let respond: Respond;
+let respondToProbe: Respond;
+let requests: { url: string | undefined; socket: TLSSocket; isResumed: boolean }[];
+
+beforeEach(() => {
+  respondToProbe = (response) => response.end('ok');
+  requests = [];
+});
 
 beforeAll(async () => {
   secrets = await newSecrets();
@@ -42,9 +50,11 @@ beforeAll(async () => {
     now: new Date(),
     ttlMs: 3_600_000,
   });
-  server = createServer({ cert: crt, key }, ({ url }, response) =>
-    url === '/readyz' ? response.end('ok') : respond(response),
-  );
+  server = createServer({ cert: crt, key }, ({ url }, response) => {
+    const socket = response.socket as TLSSocket;
+    requests.push({ url, socket, isResumed: socket.isSessionReused() });
+    (url === '/readyz' ? respondToProbe : respond)(response);
+  });
   await once(server.listen(0, '127.0.0.1'), 'listening');
 });
 afterAll(() => server.close().closeAllConnections());
@@ -75,16 +85,42 @@ test('sums the series, without the latency of watches', async () => {
   });
 });
 
-test('a later scrape resumes its TLS session, and still sees the certificate', async () => {
+test('each scrape opens one connection for its probe and its metrics, sees the certificate, and closes it', async () => {
   const identities = new ClientIdentities(() => new Date());
-  const resumed: boolean[] = [];
-  const record: Respond = (response) => {
-    resumed.push((response.socket as TLSSocket).isSessionReused());
-    response.end(METRICS);
-  };
-  const first = await read(record, secrets, identities);
-  expect(await read(record, secrets, identities)).toEqual(first);
-  expect(resumed).toEqual([false, true]);
+  const first = await read(gzipped(METRICS), secrets, identities);
+  expect(first).toMatchObject({ apiReady: true, certificateExpiresAt: expect.any(Number) });
+  expect(await read(gzipped(METRICS), secrets, identities)).toEqual(first);
+  expect(requests.map(({ url }) => url)).toEqual(['/readyz', '/metrics', '/readyz', '/metrics']);
+  const sockets = [...new Set(requests.map(({ socket }) => socket))];
+  expect(sockets).toHaveLength(2);
+  expect(requests.filter(({ isResumed }) => isResumed)).toEqual([]);
+  await Promise.all(sockets.map((socket) => socket.closed || once(socket, 'close')));
+});
+
+test('a later request for metrics alone resumes its TLS session', async () => {
+  respond = gzipped(METRICS);
+  const identity = await new ClientIdentities(() => new Date()).kubernetesAdmin(secrets);
+  const target = apiServerAt(`127.0.0.1:${(server.address() as AddressInfo).port}`, identity);
+  const readText = async () => text((await requestMetrics(target, AbortSignal.timeout(3_000))).body);
+  expect([await readText(), await readText()]).toEqual([METRICS, METRICS]);
+  expect(requests.map(({ isResumed }) => isResumed)).toEqual([false, true]);
+});
+
+test.each<[string, Respond, boolean]>([
+  ['fails', (response) => response.writeHead(500).end('[-]etcd failed'), false],
+  ['is never answered', () => undefined, false],
+  ['breaks its connection', (response) => response.destroy(), false],
+  ['has a body that never ends', (response) => response.write('ok'), true],
+  ['has a huge body', gzipped('ok'.repeat(20_000_000)), true],
+  ['closes its connection', (response) => response.setHeader('connection', 'close').end('ok'), true],
+])('the metrics are still read after a probe that %s', async (_, how, apiReady) => {
+  respondToProbe = how;
+  expect(await read(gzipped(METRICS))).toMatchObject({ apiReady, api: { requests: 105 } });
+});
+
+test('a probe whose first connection breaks is tried again, and is no downtime', async () => {
+  respondToProbe = (response) => (requests.length === 1 ? response.destroy() : response.end('ok'));
+  expect(await read(gzipped(METRICS))).toMatchObject({ apiReady: true, api: { requests: 105 } });
 });
 
 test.each<[string, Respond]>([

@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import type { MachineReading, Scrape } from '../../domain/monitoring/derive-sample';
 import {
   ControlPlaneScraper,
@@ -8,9 +7,9 @@ import {
 } from '../../modules/monitoring/control-planes';
 import {
   apiServerAt,
+  ComponentConnection,
   controllerAt,
   etcdAt,
-  requestComponent,
   requestMetrics,
   type ComponentTarget,
 } from './component-request';
@@ -21,6 +20,8 @@ import { mergeParts, readMachineUsage } from './read-machine-usage';
 
 /** The scrape timeout is shorter than the process's shutdown deadline. */
 const SCRAPE_MS = 8_000;
+/** An API server that is not ready lists its checks, in about 2 KB. */
+const PROBE_BYTES = 64 * 1024;
 
 export class MachineScraper extends ControlPlaneScraper {
   constructor(
@@ -52,28 +53,55 @@ export class MachineScraper extends ControlPlaneScraper {
   }
 
   private async read(machine: ControlPlaneMachine, credentials: PlaneCredentials): Promise<MachineReading> {
-    const metricsOf = async (component: ScrapedComponent): Promise<Readable> =>
-      (await requestMetrics(locate(machine, component, credentials), AbortSignal.timeout(this.timeoutMs)))
-        .body;
-    const apiServer = locate(machine, 'kube-apiserver', credentials);
+    const signal = AbortSignal.timeout(this.timeoutMs);
+    const readEtcd = async (): Promise<Partial<MachineReading>> => ({
+      etcd: await readEtcdCounters((await requestMetrics(locate(machine, 'etcd', credentials), signal)).body),
+    });
     const parts = await mergeParts([
-      // A second attempt keeps a lost packet, or a pause of this process, from counting as downtime.
-      this.probe(apiServer).catch(() => this.probe(apiServer)),
-      metricsOf('kube-apiserver').then(async (body) => ({ api: await readApiServerCounters(body) })),
-      metricsOf('etcd').then(async (body) => ({ etcd: await readEtcdCounters(body) })),
+      this.readApiServer(locate(machine, 'kube-apiserver', credentials), signal),
+      readEtcd(),
       readMachineUsage(machine.talosEndpoint, credentials.talos, Date.now() + this.timeoutMs),
     ]);
     return { apiReady: false, ...parts };
   }
 
-  private async probe(apiServer: ComponentTarget): Promise<MachineReading> {
-    const signal = AbortSignal.timeout(this.timeoutMs / 2);
-    const { status, body, certificate } = await requestComponent(apiServer, {
-      path: '/readyz',
-      signal,
+  /** The probe always opens a connection, as a new client would. The metrics then reuse it. */
+  private async readApiServer(
+    target: ComponentTarget,
+    signal: AbortSignal,
+  ): Promise<Partial<MachineReading>> {
+    const connection = new ComponentConnection(target);
+    const probed = this.probe(connection);
+    const readCounters = async (): Promise<Partial<MachineReading>> => ({
+      api: await readApiServerCounters((await connection.requestMetrics(signal)).body),
     });
-    body.destroy();
+    try {
+      return await mergeParts([
+        // A second attempt keeps a lost packet, or a pause of this process, from counting as downtime.
+        probed.catch(() => this.probe(connection)),
+        probed.then(readCounters, readCounters),
+      ]);
+    } finally {
+      connection.destroy();
+    }
+  }
+
+  private async probe(connection: ComponentConnection): Promise<MachineReading> {
+    const signal = AbortSignal.timeout(this.timeoutMs / 2);
+    const { status, body, certificate } = await connection.request({ path: '/readyz', signal });
+    await skip(body).catch(() => undefined);
     return { apiReady: status === 200, certificateExpiresAt: Date.parse(certificate?.valid_to ?? '') };
+  }
+}
+
+/** Reads a short body to its end, which frees its connection. A longer one ends the connection. */
+async function skip(body: AsyncIterable<Buffer>): Promise<void> {
+  let bytes = 0;
+  for await (const chunk of body) {
+    bytes += chunk.length;
+    if (bytes > PROBE_BYTES) {
+      return;
+    }
   }
 }
 
