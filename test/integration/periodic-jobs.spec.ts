@@ -1,5 +1,7 @@
 /** Two workers and every periodic job, on PostgreSQL's queue or with TEST_REDIS_URL on Redis. */
 import type { TestingModule, TestingModuleBuilder } from '@nestjs/testing';
+import { Queue } from 'bullmq';
+import { once } from 'node:events';
 import { Client } from 'pg';
 import { BACKUP_TOOLS } from '../../src/app/backup-worker.module';
 import { FleetUpgradeWorkerModule } from '../../src/app/fleet-upgrade-worker.module';
@@ -291,6 +293,34 @@ describe('the jobs of the worker', () => {
     await exclusive.run('job', work).finally(() => old.end());
     expect(ran).toBe(0);
     await eventually('it runs afterwards', () => exclusive.run('job', work).then(() => ran === 1));
+  });
+
+  test('two jobs with one interval share a scheduler, which replaces their own, and a stuck one delays no other', async () => {
+    await flushQueue(world.sql);
+    const connect = () =>
+      connectQueues({ queueUrl: queueBackend().QUEUE_URL, systemUrl: world.database.systemUrl, poolSize: 3 });
+    const connection = await connect();
+    const queue = new Queue('periodic', { connection: connection.producer }, connection.backend);
+    await queue.upsertJobScheduler('journal', { every: HOUR });
+    await queue.upsertJobScheduler('prune', { every: HOUR });
+    const jobs = new PeriodicJobs(await connect(), Object.assign(only('sweep'), { journal: 50 }), silent);
+    const ran = { journal: 0, sweep: 0 };
+    jobs.register('journal', (signal) => ((ran.journal += 1), once(signal, 'abort')));
+    jobs.register('sweep', async () => (ran.sweep += 1));
+    await jobs.start();
+    try {
+      await eventually('five sweeps', () => ran.sweep >= 5);
+      expect(ran.journal).toBe(1);
+      expect((await queue.getJobSchedulers()).map(({ key }) => key).sort()).toEqual([
+        'journal+sweep',
+        'prune',
+      ]);
+    } finally {
+      await jobs.stop();
+      await queue.close();
+      await connection.close();
+      await flushQueue(world.sql);
+    }
   });
 
   test('jobs keep running while the queue rejects every call', async () => {

@@ -1,6 +1,7 @@
 /**
  * Runs periodic work from BullMQ job schedulers, each tick on one worker. A tick carries no data: the job finds and claims
- * its due work in PostgreSQL, so ticks may be lost or repeated.
+ * its due work in PostgreSQL, so ticks may be lost or repeated. Jobs with the same interval share a scheduler, because a
+ * tick costs more than a job that has nothing to do.
  */
 import { Queue, Worker, type IQueueBackend, type Job } from 'bullmq';
 import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
@@ -50,6 +51,10 @@ const NAME = 'periodic';
 const STOP_MS = 10_000;
 const ONCE = { attempts: 1, removeOnComplete: true, removeOnFail: true };
 
+/** A scheduler and its ticks are named after their jobs. */
+const SEPARATOR = '+';
+const jobsOf = (scheduler: string): JobName[] => scheduler.split(SEPARATOR) as JobName[];
+
 /** Whether a scheduler's next tick is further away than its interval, by more than `slackMs`. */
 const isTickAhead = ({ next = 0, every = 0 }: { next?: number; every?: number }, slackMs: number): boolean =>
   next > Date.now() + every + slackMs;
@@ -67,8 +72,10 @@ export async function findStalledJobs(
   try {
     const stored = await queue.getJobSchedulers();
     return {
-      overdue: stored.filter(({ next = 0 }) => next < Date.now() - STALLED_MS).map(({ key }) => key),
-      ahead: stored.filter((one) => isTickAhead(one, CLOCK_SKEW_MS)).map(({ key }) => key),
+      overdue: stored
+        .filter(({ next = 0 }) => next < Date.now() - STALLED_MS)
+        .flatMap(({ key }) => jobsOf(key)),
+      ahead: stored.filter((one) => isTickAhead(one, CLOCK_SKEW_MS)).flatMap(({ key }) => jobsOf(key)),
     };
   } finally {
     await queue.close();
@@ -79,8 +86,8 @@ export async function findStalledJobs(
 export class PeriodicJobs {
   private readonly jobs = new Map<JobName, PeriodicJob>();
   private readonly stopping = new AbortController();
-  private readonly queue: Queue<object, void, JobName, object, void, JobName, IQueueBackend>;
-  private worker: Worker<object, void, JobName, IQueueBackend> | undefined;
+  private readonly queue: Queue<object, void, string, object, void, string, IQueueBackend>;
+  private worker: Worker<object, void, string, IQueueBackend> | undefined;
   private timer: NodeJS.Timeout | undefined;
   private checking: Promise<void> | undefined;
 
@@ -99,8 +106,12 @@ export class PeriodicJobs {
   }
 
   async start(): Promise<void> {
-    const options = { connection: this.connection.worker, concurrency: this.jobs.size + 1, drainDelay: 30 };
-    const tick = ({ name }: Job<object, void, JobName>): Promise<void> => this.run(name);
+    const options = { connection: this.connection.worker, drainDelay: 30 };
+    // A tick only starts its jobs, so a slow one delays no other.
+    const tick = ({ name }: Job<object, void>): Promise<void> => {
+      jobsOf(name).forEach((job) => void this.run(job));
+      return Promise.resolve();
+    };
     this.worker = new Worker(NAME, tick, options, this.connection.backend);
     this.worker.on('error', this.report);
     await this.worker.waitUntilReady();
@@ -156,8 +167,14 @@ export class PeriodicJobs {
     try {
       const stored = await this.queue.getJobSchedulers();
       const overdue = Date.now() - this.intervals.schedulerCheck;
-      for (const name of this.jobs.keys()) {
-        const every = this.intervals[name];
+      const wanted = this.schedulers();
+      for (const { key } of stored) {
+        // Another release grouped these jobs differently.
+        if (!wanted.has(key) && jobsOf(key).some((job) => this.jobs.has(job))) {
+          await this.queue.removeJobScheduler(key);
+        }
+      }
+      for (const [name, every] of wanted) {
         const found = stored.find(({ key }) => key === name);
         const isAhead = found !== undefined && isTickAhead(found, this.intervals.schedulerCheck);
         if (isAhead || (isStarting && found !== undefined && found.every !== every)) {
@@ -176,6 +193,18 @@ export class PeriodicJobs {
         }
       }
     }
+  }
+
+  /** The interval of each scheduler, by its name. */
+  private schedulers(): ReadonlyMap<string, number> {
+    const names = [...this.jobs.keys()].sort();
+    const intervals = new Set(names.map((name) => this.intervals[name]));
+    return new Map(
+      [...intervals].map((every) => [
+        names.filter((name) => this.intervals[name] === every).join(SEPARATOR),
+        every,
+      ]),
+    );
   }
 
   private readonly report = (error: unknown): void =>
