@@ -66,7 +66,7 @@ describe.each<[KeyKind, string]>([
     );
     expect(crt.subject).toBe('CN=agent-1');
     expect(crt.verify(new X509Certificate(pair.crt).publicKey)).toBe(true);
-    expect(crt.checkPrivateKey(createPrivateKey(toStandardLabel(await exportKeyPem(keys))))).toBe(true);
+    expect(crt.checkPrivateKey(createPrivateKey(toStandardLabel(exportKeyPem(keys))))).toBe(true);
   });
 });
 
@@ -114,8 +114,8 @@ describe('leaf certificates', () => {
 });
 
 it('relabels only Ed25519 keys', async () => {
-  const ed25519 = await exportKeyPem(await generateKeyPair('ed25519'));
-  const sec1 = await exportKeyPem(await generateKeyPair('p256'));
+  const ed25519 = exportKeyPem(await generateKeyPair('ed25519'));
+  const sec1 = exportKeyPem(await generateKeyPair('p256'));
   expect(toTalosLabel(toStandardLabel(ed25519))).toBe(ed25519);
   expect(toStandardLabel(sec1)).toBe(sec1);
   expect(() => createPrivateKey(ed25519)).toThrow();

@@ -64,7 +64,7 @@ export class CertificateAuthority {
         ...extensions,
       ],
     });
-    return { crt: pemOf(certificate), key: await exportKeyPem(keys) };
+    return { crt: pemOf(certificate), key: exportKeyPem(keys) };
   }
 
   static async load({ crt, key }: CertificateAndKey): Promise<CertificateAuthority> {
@@ -74,7 +74,7 @@ export class CertificateAuthority {
 
   async issue(request: LeafRequest): Promise<CertificateAndKey> {
     const keys = await generateKeyPair(request.kind ?? this.kind);
-    return { crt: await this.certify(keys.publicKey, request), key: await exportKeyPem(keys) };
+    return { crt: await this.certify(keys.publicKey, request), key: exportKeyPem(keys) };
   }
 
   /**

@@ -1,4 +1,4 @@
-import { createPrivateKey, type webcrypto } from 'node:crypto';
+import { createPrivateKey, KeyObject, type webcrypto } from 'node:crypto';
 import { toStandardLabel, toTalosLabel } from './pem-labels';
 import { subtle, type CryptoKey } from './webcrypto';
 
@@ -28,12 +28,8 @@ export async function generateKeyPair(kind: KeyKind): Promise<KeyPair> {
 }
 
 /** Exports a key as Talos does: Ed25519 in PKCS#8 with Talos's label, P-256 in SEC1, with a final newline. */
-export async function exportKeyPem({ kind, privateKey }: KeyPair): Promise<string> {
-  const key = createPrivateKey({
-    key: Buffer.from(await subtle.exportKey('pkcs8', privateKey)),
-    format: 'der',
-    type: 'pkcs8',
-  });
+export function exportKeyPem({ kind, privateKey }: KeyPair): string {
+  const key = KeyObject.from(privateKey);
   return kind === 'ed25519'
     ? toTalosLabel(key.export({ type: 'pkcs8', format: 'pem' }).toString())
     : key.export({ type: 'sec1', format: 'pem' }).toString();
@@ -43,10 +39,11 @@ export async function exportKeyPem({ kind, privateKey }: KeyPair): Promise<strin
 export async function importPrivateKey(pem: string): Promise<{ kind: KeyKind; privateKey: CryptoKey }> {
   const key = createPrivateKey(toStandardLabel(pem));
   const kind = kindOf(key.asymmetricKeyType);
-  const der = key.export({ type: 'pkcs8', format: 'der' });
+  // OpenSSL 3 is slow to encode and decode DER, and a JWK needs neither.
+  const jwk = key.export({ format: 'jwk' });
   return {
     kind,
-    privateKey: await subtle.importKey('pkcs8', new Uint8Array(der), PARAMETERS[kind], true, ['sign']),
+    privateKey: await subtle.importKey('jwk', jwk, PARAMETERS[kind], true, ['sign']),
   };
 }
 

@@ -62,7 +62,7 @@ export async function requestCertificate(
     usages: ['digital signature', `${use} auth`],
   };
   const { status } = await call(endpoint, { path: REQUESTS, body: { metadata: { name }, spec } }, credential);
-  const key = createPrivateKey(await exportKeyPem(keys)).export({ type: 'pkcs8', format: 'pem' });
+  const key = createPrivateKey(exportKeyPem(keys)).export({ type: 'pkcs8', format: 'pem' });
   return status === 201 ? { name, key: key.toString() } : undefined;
 }
 
