@@ -1,6 +1,5 @@
-/** JSON lines on standard output: one object per line, with the current log context and without secrets. */
+/** JSON lines on standard output: one object per line, without secrets. */
 import pino, { type DestinationStream, type Logger } from 'pino';
-import { currentLogContext } from './log-context';
 import { redactSecrets } from './redact-secrets';
 
 export type JsonLogger = Logger;
@@ -16,7 +15,6 @@ export function createJsonLogger({ level, destination }: Options): JsonLogger {
     level,
     base: { pid: process.pid },
     timestamp: pino.stdTimeFunctions.isoTime,
-    mixin: () => ({ ...currentLogContext() }),
     formatters: {
       log: (fields: Record<string, unknown>) => redactSecrets(fields) as Record<string, unknown>,
     },

@@ -1,5 +1,4 @@
 import { createJsonLogger } from './json-logger';
-import { withLogContext } from './log-context';
 import { NestJsonLogger } from './nest-logger';
 import { redactSecrets } from './redact-secrets';
 
@@ -22,17 +21,6 @@ describe('log lines', () => {
     logger.log('Mapped {/api/v1/tenants, GET} route', 'RouterExplorer');
     logger.log('Nest application successfully started', 'NestApplication');
     expect(lines()).toMatchObject([{ context: 'NestApplication' }]);
-  });
-
-  it('carry the context of the work, the innermost first', async () => {
-    const { logger, lines } = capture();
-    await withLogContext({ requestId: 'r1', tenant: 't1' }, async () => {
-      await Promise.resolve();
-      withLogContext({ tenant: 't2' }, () => logger.log('inside'));
-    });
-    logger.log('outside');
-    expect(lines()[0]).toMatchObject({ requestId: 'r1', tenant: 't2' });
-    expect(lines()[1]).not.toHaveProperty('requestId');
   });
 
   it('carry an error with its stack, however it is given', () => {
