@@ -4,20 +4,20 @@
  */
 import { setImmediate } from 'node:timers/promises';
 
-/** Turns a lookup of many keys into a lookup of one. */
+/** Turns a lookup of many keys into a lookup of one. Keys of different groups are never read together. */
 export function batched<V>(
-  findMany: (keys: string[]) => Promise<ReadonlyMap<string, V>>,
-): (key: string) => Promise<V | undefined> {
-  const keys = new Set<string>();
+  findMany: (keys: string[], group: string) => Promise<ReadonlyMap<string, V>>,
+): (key: string, group?: string) => Promise<V | undefined> {
+  const waiting = new Map<string, Set<string>>();
   const reads = new SharedReads<ReadonlyMap<string, V>>();
-  const flush = (): Promise<ReadonlyMap<string, V>> => {
-    const batch = [...keys];
-    keys.clear();
-    return findMany(batch);
-  };
-  return (key) => {
-    keys.add(key);
-    return reads.run('batch', flush).then((found) => found.get(key));
+  return (key, group = '') => {
+    const keys = (waiting.get(group) ?? new Set<string>()).add(key);
+    waiting.set(group, keys);
+    const flush = (): Promise<ReadonlyMap<string, V>> => {
+      waiting.delete(group);
+      return findMany([...keys], group);
+    };
+    return reads.run(group, flush).then((found) => found.get(key));
   };
 }
 

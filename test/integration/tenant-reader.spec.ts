@@ -59,6 +59,32 @@ test('concurrent reads on one connection each see only their tenant, and leave n
   );
 });
 
+test('concurrent gets of two tenants and a cluster-scoped token each find only their own clusters', async () => {
+  const [acme, globex] = [await api.token('acme', 'admin'), await api.token('globex', 'viewer')];
+  const body = { name: 'for-a2', role: 'viewer', clusters: ['a2'] };
+  const scoped = (await api.send('POST', 'tenants/acme/tokens', { token: acme, body })).body.token as string;
+  const callers = [
+    ['acme', scoped],
+    ['acme', acme],
+    ['globex', globex],
+    ['acme', scoped],
+  ] as const;
+  const getAll = async (tenant: string, token: string): Promise<unknown[]> =>
+    (
+      await Promise.all(
+        ['a1', 'a2', 'g1'].map((name) => api.send('GET', `tenants/${tenant}/clusters/${name}`, { token })),
+      )
+    ).map(({ status, body: found }) => (status === 200 ? found.name : status));
+  // A token's first use is recorded, which would keep the requests apart.
+  await Promise.all(callers.map(([tenant, token]) => getAll(tenant, token)));
+  expect(await Promise.all(callers.map(([tenant, token]) => getAll(tenant, token)))).toEqual([
+    [404, 'a2', 404],
+    ['a1', 'a2', 404],
+    [404, 404, 'g1'],
+    [404, 'a2', 404],
+  ]);
+});
+
 test('a write is refused, also for a cluster-scoped token that may write, and the next read works', async () => {
   const write = Prisma.sql`UPDATE clusters SET version = version + 1`;
   const reach = {

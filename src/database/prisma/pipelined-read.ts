@@ -1,39 +1,45 @@
-import type { Pool, QueryResult } from 'pg';
+import type { Connection, Pool, QueryResult } from 'pg';
 import type { Prisma } from '../../generated/prisma/client';
 import type { StatementNamer } from './statement-names';
 
 const ignore = (): void => undefined;
 
 /**
- * Sends a whole read-only transaction in one write, and returns the rows of its last statement. If an earlier one
- * fails, PostgreSQL runs no later one. The pool must be in pipeline mode.
+ * Sends two statements in one write, and returns the rows of the second. PostgreSQL runs all messages before a Sync in
+ * one transaction and answers them together, and it skips the query if the setup fails. The pool must be in pipeline
+ * mode, so that the query's messages directly follow those of the setup.
  */
 export async function pipelinedRead<Row>(
   pool: Pool,
-  statements: readonly Prisma.Sql[],
+  setup: Prisma.Sql,
+  { text, values }: Prisma.Sql,
   nameOf?: StatementNamer,
 ): Promise<Row[]> {
+  const query = { text, values, name: nameOf?.({ sql: text, args: values }) ?? '', queryMode: 'extended' };
   const client = await pool.connect();
-  const { stream } = client.connection;
-  // A lost connection also fails each query, which reports it.
+  const { connection } = client;
+  // A lost connection also fails the query, which reports it.
   client.on('error', ignore);
-  stream.cork();
-  const sent: Promise<QueryResult>[] = [
-    client.query('BEGIN READ ONLY'),
-    ...statements.map(({ text, values }) =>
-      client.query({ text, values, name: nameOf?.({ sql: text, args: values }) ?? '' }),
-    ),
-    client.query('COMMIT'),
-  ];
-  stream.uncork();
   try {
-    const results = await Promise.all(sent);
+    connection.stream.cork();
+    sendWithoutSync(connection, setup);
+    // pg reports the results of both statements as those of the query.
+    const sent = client.query(query) as unknown as Promise<[QueryResult, QueryResult]>;
+    connection.stream.uncork();
+    const [, { rows }] = await sent;
     client.off('error', ignore);
     client.release();
-    return (results.at(-2)?.rows ?? []) as Row[];
+    return rows as Row[];
   } catch (error) {
-    // Closing the connection leaves no doubt about its transaction.
+    // Closing the connection leaves no doubt about its transaction, or about the statements that it has prepared.
     client.release(true);
     throw error;
   }
+}
+
+function sendWithoutSync(connection: Connection, { text, values }: Prisma.Sql): void {
+  connection.parse({ name: '', text, types: [] }, true);
+  connection.bind({ values: values.map(String) }, true);
+  connection.describe({ type: 'P' }, true);
+  connection.execute({}, true);
 }

@@ -35,7 +35,7 @@ const errorFormat = 'minimal';
 
 /** The database client for role quorate_app, under row-level security. Only the tenant unit of work uses it. */
 export class AppPrisma extends PrismaClient {
-  /** Runs a query after a statement that sets up its read-only transaction, on Prisma's connections but without Prisma. */
+  /** Runs a query after a statement that sets up its transaction, on Prisma's connections but without Prisma. */
   readonly readAfter: <Row>(setup: Prisma.Sql, query: Prisma.Sql) => Promise<Row[]>;
 
   constructor(options: Options) {
@@ -50,7 +50,7 @@ export class AppPrisma extends PrismaClient {
     });
     // The pool discards an idle connection that fails. Prisma listens for that only once it has connected.
     pool.on('error', () => undefined);
-    this.readAfter = (setup, query) => pipelinedRead(pool, [setup, query], naming.statementNameGenerator);
+    this.readAfter = (setup, query) => pipelinedRead(pool, setup, query, naming.statementNameGenerator);
   }
 }
 

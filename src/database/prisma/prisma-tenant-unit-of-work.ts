@@ -30,7 +30,7 @@ export async function readRows<Row>(reader: TenantReader, query: Prisma.Sql): Pr
     return clientOf(reader as TenantTx).$queryRaw<Row[]>(query);
   }
   try {
-    return await prisma.readAfter<Row>(scopeOf(reader.tenantId), query);
+    return await prisma.readAfter<Row>(readOnlyScopeOf(reader.tenantId), query);
   } catch (error) {
     throw refusalOf(error);
   }
@@ -110,6 +110,13 @@ function scopeOf(tenantId: string): Prisma.Sql {
   return reach === undefined
     ? Prisma.sql`SELECT set_config('app.tenant_id', ${tenantId}, true)`
     : confine(tenantId, reach);
+}
+
+function readOnlyScopeOf(tenantId: string): Prisma.Sql {
+  const reach = currentReach();
+  return reach === undefined
+    ? Prisma.sql`SELECT set_config('app.tenant_id', ${tenantId}, true), set_config('transaction_read_only', 'on', true)`
+    : confine(tenantId, { ...reach, readOnly: true });
 }
 
 function confine(

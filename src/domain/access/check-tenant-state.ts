@@ -57,6 +57,11 @@ export function refuseInTenantState(
   role: AccessRole,
   { resource, verb }: AccessKey,
 ): DomainError | undefined {
+  // A caller's own tenant is not looked up: its suspension comes with the token.
+  const suspension = tenant.id === principal.tenantId ? principal.suspension : tenant.suspension;
+  if (!tenant.deletedAt && !suspension) {
+    return undefined;
+  }
   const key = `${resource}.${verb}`;
   if (tenant.deletedAt) {
     return AFTER_DELETION.has(key)
@@ -65,8 +70,6 @@ export function refuseInTenantState(
   }
   const isStaff = isPlatformRole(role) || isSupportRole(role);
   const goesOn = isStaff ? !NEW_CREDENTIALS.has(key) : READS.has(verb) || WHILE_SUSPENDED.has(key);
-  // A caller's own tenant is not looked up: its suspension comes with the token.
-  const suspension = tenant.id === principal.tenantId ? principal.suspension : tenant.suspension;
   return goesOn ? undefined : suspensionOf({ ...tenant, suspension });
 }
 

@@ -29,9 +29,11 @@ export class LargeUploads implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    this.host.httpAdapter.getInstance<FastifyInstance>().addHook('onRequest', async (request, reply) => {
-      if (request.routeOptions.config.isPublic !== true && mayExceed(request, ANONYMOUS_BODY_LIMIT_BYTES)) {
-        await this.admit(request, reply);
+    this.host.httpAdapter.getInstance<FastifyInstance>().addHook('onRequest', (request, reply, done) => {
+      if (mayExceed(request, ANONYMOUS_BODY_LIMIT_BYTES) && request.routeOptions.config.isPublic !== true) {
+        this.admit(request, reply).then(() => done(), done);
+      } else {
+        done();
       }
     });
   }

@@ -30,12 +30,10 @@ const OVERVIEW = sql`
            ) AS spec`;
 
 /** Fetches each row as one JSON text, because Prisma would walk and copy every value of a JSON column. */
+const AS_JSON = sql`SELECT (SELECT row_to_json(overview)::text FROM (${OVERVIEW}) overview) AS json FROM clusters`;
+
 async function select(reader: TenantReader, clauses: Prisma.Sql): Promise<ClusterOverview[]> {
-  const rows = await readRows<{ json: string }>(
-    reader,
-    sql`
-    SELECT (SELECT row_to_json(overview)::text FROM (${OVERVIEW}) overview) AS json FROM clusters ${clauses}`,
-  );
+  const rows = await readRows<{ json: string }>(reader, sql`${AS_JSON} ${clauses}`);
   return rows.map(({ json }) => {
     const row = JSON.parse(json) as ClusterOverview;
     return {
@@ -57,6 +55,14 @@ export async function findOverview(
     'id' in by ? sql`WHERE id = ${by.id}::uuid` : sql`WHERE name = ${by.name}`,
   );
   return row;
+}
+
+export async function findOverviews(
+  reader: TenantReader,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, ClusterOverview>> {
+  const rows = await select(reader, sql`WHERE name = ANY(${names}::text[])`);
+  return new Map(rows.map((row) => [row.name, row]));
 }
 
 export async function listOverviews(

@@ -7,7 +7,7 @@ import { newClusterDefaults } from '../../domain/machine-config/render/new-clust
 import { recordRequest, type MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
 import { handOverManifests } from '../../domain/manifest/hand-over-manifests';
 import { Prisma, type Cluster } from '../../generated/prisma/client';
-import { findOverview, listOverviews } from './cluster-overview.repository';
+import { findOverview, findOverviews, listOverviews } from './cluster-overview.repository';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { OLDER_SESSIONS, OLDER_WORKERS } from '../../database/statements/worker-sessions';
 import {
@@ -90,6 +90,13 @@ export class ClusterRepository {
     by: { name: string } | { id: string },
   ): Promise<ClusterOverview | undefined> {
     return findOverview(reader, by);
+  }
+
+  findOverviews(
+    reader: TenantReader,
+    names: readonly string[],
+  ): Promise<ReadonlyMap<string, ClusterOverview>> {
+    return findOverviews(reader, names);
   }
 
   list(reader: TenantReader, page: PageRequest, input: ClusterFilter = {}): Promise<Page<ClusterOverview>> {

@@ -29,14 +29,25 @@ export class IdempotencyInterceptor implements NestInterceptor {
     private readonly keys: DerivedKeys,
   ) {}
 
-  async intercept(context: ExecutionContext, next: CallHandler): Promise<Observable<unknown>> {
-    const request = context.switchToHttp().getRequest<FastifyRequest>();
-    const reply = context.switchToHttp().getResponse<FastifyReply>();
+  intercept(
+    context: ExecutionContext,
+    next: CallHandler,
+  ): Observable<unknown> | Promise<Observable<unknown>> {
+    const http = context.switchToHttp();
+    const request = http.getRequest<FastifyRequest>();
     const route = routeOf(context.getHandler());
     const header = request.headers['idempotency-key'];
-    if (header === undefined || route?.method !== 'POST' || route.access === 'public') {
-      return next.handle();
-    }
+    return header === undefined || route?.method !== 'POST' || route.access === 'public'
+      ? next.handle()
+      : this.handleOnce(request, http.getResponse<FastifyReply>(), header, next);
+  }
+
+  private async handleOnce(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    header: string | readonly string[],
+    next: CallHandler,
+  ): Promise<Observable<unknown>> {
     const { principal, tenant } = requestContext(request);
     const held = {
       principal: principal.tokenId,

@@ -41,9 +41,11 @@ export class AuditUploads implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    this.host.httpAdapter.getInstance<FastifyInstance>().addHook('onRequest', async (request, reply) => {
+    this.host.httpAdapter.getInstance<FastifyInstance>().addHook('onRequest', (request, reply, done) => {
       if (isAuditRoute(request.routeOptions.url)) {
-        await this.admit(request, reply);
+        this.admit(request, reply).then(() => done(), done);
+      } else {
+        done();
       }
     });
   }

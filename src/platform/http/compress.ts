@@ -1,5 +1,4 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
 
 declare module 'fastify' {
@@ -9,7 +8,6 @@ declare module 'fastify' {
   }
 }
 
-const compressed = promisify(gzip);
 /** Matches gzip in Accept-Encoding, unless `q=0` refuses it. */
 const ACCEPTS = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 /** Compressing a shorter response gains nothing. */
@@ -19,16 +17,16 @@ export const acceptsGzip = ({ headers }: FastifyRequest): boolean =>
   ACCEPTS.test(String(headers['accept-encoding']));
 
 export function compressAnswers(fastify: FastifyInstance): void {
-  fastify.addHook('onSend', async (request, reply, payload) => {
+  fastify.addHook('onSend', (request, reply, payload, done) => {
     const isLong = typeof payload === 'string' && payload.length >= LONG_CHARACTERS;
     if (!isLong || request.routeOptions.config.compress !== true) {
-      return payload;
+      return done(null, payload);
     }
     void reply.header('vary', 'accept-encoding');
     if (!acceptsGzip(request)) {
-      return payload;
+      return done(null, payload);
     }
     void reply.header('content-encoding', 'gzip').removeHeader('content-length');
-    return compressed(payload, { level: constants.Z_BEST_SPEED });
+    gzip(payload, { level: constants.Z_BEST_SPEED }, done);
   });
 }

@@ -1,4 +1,6 @@
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { currentReach } from '../../../database/cluster-reach';
+import { batched } from '../../../platform/batching';
 import type { Page, PageRequest } from '../../../platform/http/paging';
 import { GetMaintenance, type ClusterMaintenance } from '../../maintenance/get-maintenance.query';
 import { TenantUnitOfWork, type TenantReader } from '../../../database/tenant-unit-of-work';
@@ -92,13 +94,20 @@ export class GetCluster extends Query<ClusterOverview> {
 
 @QueryHandler(GetCluster)
 export class GetClusterHandler implements IQueryHandler<GetCluster> {
+  private readonly findInBatch = batched((names, tenantId) =>
+    this.clusters.findOverviews(this.work.reader(tenantId), names),
+  );
+
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
   ) {}
 
-  execute({ tenantId, name }: GetCluster): Promise<ClusterOverview> {
-    return findCluster(this.clusters, this.work.reader(tenantId), name);
+  /** A tenant's concurrent reads share one statement, unless their callers can see only some clusters. */
+  async execute({ tenantId, name }: GetCluster): Promise<ClusterOverview> {
+    return currentReach() === undefined
+      ? existing(await this.findInBatch(name, tenantId), name)
+      : findCluster(this.clusters, this.work.reader(tenantId), name);
   }
 }
 
