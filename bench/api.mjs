@@ -57,7 +57,7 @@ async function measureRead(what, servers, tenants, size) {
         `${what}, against Fastify with a token lookup and row-level security`,
         ours,
         isolated,
-        what === 'get a cluster' ? 0.6 : undefined,
+        what === 'get a cluster' ? 0.75 : undefined,
       ),
     ];
   } finally {
@@ -65,9 +65,10 @@ async function measureRead(what, servers, tenants, size) {
   }
 }
 
-export const SMOKE = { tenantCount: 1, rounds: 1, roundMs: 50 };
+export const SMOKE = { tenantCount: 1, rounds: 1, roundMs: 50, warmUpMs: 100 };
 
-export function run({ tenantCount = 8, rounds = 3, roundMs = 2000 } = {}) {
+/** V8 keeps compiling during the server's first 5,000 requests or so, which the warm-up must cover. */
+export function run({ tenantCount = 8, rounds = 5, roundMs = 2000, warmUpMs = 15_000 } = {}) {
   return withInstallation(async (installation, database) => {
     await createReadyCluster(installation);
     const tenants = await createTenants(database, tenantCount, CONNECTIONS_PER_TENANT);
@@ -87,7 +88,9 @@ export function run({ tenantCount = 8, rounds = 3, roundMs = 2000 } = {}) {
       }));
       const reports = [];
       for (const what of Object.keys(READS))
-        reports.push(...(await measureRead(what, [quorate, ...baselines], tenants, { rounds, roundMs })));
+        reports.push(
+          ...(await measureRead(what, [quorate, ...baselines], tenants, { rounds, roundMs, warmUpMs })),
+        );
       return reports;
     });
   });

@@ -66,13 +66,13 @@ export async function run({ clusters = 100, baseline = true, idleSeconds = 120 }
       'server and PostgreSQL CPU per cluster',
       (all) => (all.quorate + all.postgres) / clusters,
       seconds,
-      '<= 1.05x',
+      '<= 1.0x',
     ),
     row(
       'idle server and PostgreSQL CPU, share of one core',
       ({ result: { idle } }) => (idle.quorate + idle.postgres) / idle.elapsed,
       (share) => `${(100 * share).toFixed(1)}%`,
-      '<= 1.1x',
+      '<= 0.85x',
     ),
     row(
       'SQL statements per cluster',

@@ -39,15 +39,15 @@ async function applyLoad({ calls, cpuSeconds }, durationMs) {
 }
 
 /**
- * The medians of each side, after a warm-up round of twice the length.
- * @type {(what: string, sides: Side[], size: { rounds: number, roundMs: number }) => Promise<Throughput[]>}
+ * The medians of each side, after a warm-up round, by default of twice the length.
+ * @type {(what: string, sides: Side[], size: { rounds: number, roundMs: number, warmUpMs?: number }) => Promise<Throughput[]>}
  */
-export async function compare(what, sides, { rounds, roundMs }) {
+export async function compare(what, sides, { rounds, roundMs, warmUpMs = 2 * roundMs }) {
   const samples = sides.map(() => []);
   for (let round = 0; round <= rounds; round += 1) {
     progress(`${what}: ${round === 0 ? 'warm-up' : `round ${round} of ${rounds}`}`);
     for (const [index, side] of sides.entries())
-      samples[index].push(await applyLoad(side, round === 0 ? 2 * roundMs : roundMs));
+      samples[index].push(await applyLoad(side, round === 0 ? warmUpMs : roundMs));
   }
   return samples.map(([, ...measured]) => ({
     rate: median(measured.map(({ rate }) => rate)),
