@@ -10,6 +10,15 @@ test('simulators on one host never choose the same port, even before it is bound
   expect(new Set(ports).size).toBe(400);
 });
 
+test('simulators that each need several blocks of ports never choose the same port', async () => {
+  const choosers = Array.from({ length: 8 }, () => new PortChooser());
+  const chosen = await Promise.all(
+    choosers.flatMap((chooser) => Array.from({ length: 180 }, () => chooser.chooseForMachine())),
+  );
+  choosers.forEach((chooser) => chooser.close());
+  expect(new Set(chosen.flatMap((one) => Object.values(one))).size).toBe(8 * 180 * 4);
+});
+
 test('ports that the installation reserves are never chosen', async () => {
   const reserved = Array.from({ length: 160 }, (_, index) => ({
     first: 16_000 + index * 100,

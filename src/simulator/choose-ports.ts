@@ -8,17 +8,18 @@ export interface PortRange {
 }
 
 const LOWEST = 16_000;
-const HIGHEST = 31_999;
-const ATTEMPTS = 2_000;
-/** The port range is split into 64 blocks of this size. */
-const PART = 250;
-const PARTS = 64;
+const BLOCK = 250;
+const BLOCKS = 64;
+const HIGHEST = LOWEST + BLOCKS * BLOCK - 1;
+
+/** The first port of a port's block. */
+const blockOf = (port: number): number => port - ((port - LOWEST) % BLOCK);
 
 export class PortChooser {
   private readonly taken = new Set<number>();
-  private next = randomInt(LOWEST, HIGHEST);
-  private begun: Promise<void> | undefined;
-  private held: Server | undefined;
+  private next = LOWEST + randomInt(BLOCKS) * BLOCK;
+  /** The listener on the first port of each block, or undefined if another program has that port. */
+  private readonly blocks = new Map<number, Promise<Server | undefined>>();
 
   /** @param reserved ports that other programs bind later, such as the gateway's port for each cluster. */
   constructor(private readonly reserved: readonly PortRange[] = []) {}
@@ -28,22 +29,34 @@ export class PortChooser {
   }
 
   /**
-   * Machines bind some ports late, so other simulators could take them. Each simulator therefore reserves a block by holding
-   * its first port.
+   * Machines bind some ports late, so other simulators could take them. Each simulator therefore uses only blocks whose
+   * first port it holds.
    */
-  private async begin(): Promise<void> {
-    for (let attempt = 0; attempt < PARTS && this.held === undefined; attempt += 1) {
-      const first = LOWEST + randomInt(PARTS) * PART;
-      this.held = this.isReserved(first) ? undefined : await listen(first);
-      if (this.held !== undefined) {
-        this.held.unref();
-        this.next = first + 1;
+  private async mayUse(block: number): Promise<boolean> {
+    if (this.isReserved(block)) {
+      return true;
+    }
+    if (!this.blocks.has(block)) {
+      this.keepOnly(new Set([...this.taken].map(blockOf)));
+      this.blocks.set(
+        block,
+        listen(block).then((server) => server?.unref()),
+      );
+    }
+    return (await this.blocks.get(block)) !== undefined;
+  }
+
+  private keepOnly(used: ReadonlySet<number>): void {
+    for (const [block, held] of this.blocks) {
+      if (!used.has(block)) {
+        this.blocks.delete(block);
+        void held.then((server) => server?.close());
       }
     }
   }
 
   close(): void {
-    this.held?.close();
+    this.keepOnly(new Set());
   }
 
   reserve(ports: MachinePorts): void {
@@ -72,15 +85,14 @@ export class PortChooser {
   }
 
   async choose(): Promise<number> {
-    await (this.begun ??= this.begin());
-    for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+    for (let attempt = 0; attempt < BLOCKS * BLOCK; attempt += 1) {
       const port = this.next;
       this.next = port >= HIGHEST ? LOWEST : port + 1;
-      if (this.taken.has(port) || this.isReserved(port)) {
+      if (port === blockOf(port) || this.taken.has(port) || this.isReserved(port)) {
         continue;
       }
       this.taken.add(port);
-      const probe = await listen(port);
+      const probe = (await this.mayUse(blockOf(port))) ? await listen(port) : undefined;
       if (probe !== undefined) {
         await new Promise((resolve) => probe.close(resolve));
         return port;
