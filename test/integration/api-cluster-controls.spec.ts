@@ -227,6 +227,18 @@ describe('actions on a cluster', () => {
         'machine.keep cluster/marked/machine/cp',
         'machine.remediate cluster/marked/machine/w',
       ]);
+
+      // The removal of w has begun. Its operation waits for all machines, so one that is not ready need not wait for it.
+      await api.sql.query(`DELETE FROM machine_marks WHERE kind = 'replace'`);
+      await api.sql.query(`UPDATE cluster_machines SET ready = true WHERE name = 'x'`);
+      expect(await codeOf('x', 'remediate')).toBe('REPLACEMENT_PENDING');
+      await api.sql.query(`UPDATE cluster_machines SET ready = false WHERE name = 'x'`);
+      expect((await ask('x', 'remediate?dryRun=true')).status).toBe(200);
+      expect((await ask('x', 'remediate')).body).toMatchObject({ kind: 'remediate', state: 'Pending' });
+      expect((await get(`operations/${asked.body.id as string}`)).body).toMatchObject({
+        state: 'Superseded',
+        message: 'superseded by the replacement of another machine',
+      });
     });
 
     test('stuck objects are listed for the tenant and the platform, and only the owner can force removal', async () => {

@@ -14,17 +14,26 @@ import { awaitingWindow } from './upgrade-run';
 /** Maintenance and CA rotations run alongside other operations. */
 const CONCURRENT_KINDS: readonly OperationKind[] = [...MAINTENANCE_KINDS, 'rotate-ca'];
 
-/** Lists the operation kinds that a new operation supersedes: all for a deletion, older changes for a template change. */
-const supersededBy = (kind: OperationKind): readonly OperationKind[] =>
-  kind === 'delete'
-    ? OPERATION_KINDS
-    : CONCURRENT_KINDS.includes(kind)
-      ? []
-      : OPERATION_KINDS.filter((one) => !CONCURRENT_KINDS.includes(one));
+/**
+ * Lists the operation kinds that a new operation supersedes: all for a deletion, the earlier replacement for a
+ * replacement, and older changes for a template change.
+ */
+function supersededBy(kind: OperationKind): readonly OperationKind[] {
+  if (kind === 'delete') {
+    return OPERATION_KINDS;
+  }
+  if (kind === 'remediate') {
+    return [kind];
+  }
+  return CONCURRENT_KINDS.includes(kind)
+    ? []
+    : OPERATION_KINDS.filter((one) => !CONCURRENT_KINDS.includes(one));
+}
 
 const SUPERSEDING: Partial<Record<OperationKind, string>> = {
   delete: 'the deletion of the cluster',
   restore: 'the restore of a backup',
+  remediate: 'the replacement of another machine',
 };
 
 @Injectable()

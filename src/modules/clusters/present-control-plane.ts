@@ -118,7 +118,10 @@ function presentMachine(
       ) ??
       (isRepair
         ? refuseMaintenance(row, running(state, 'repair'))
-        : refuseSecondReplacement(row, running(state, 'remediate')))
+        : refuseSecondReplacement(row, machine, {
+            running: running(state, 'remediate'),
+            isAnyAsked: snapshot.machines.some(({ replacementAsked }) => replacementAsked !== undefined),
+          }))
     );
   });
   return {

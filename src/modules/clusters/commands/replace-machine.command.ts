@@ -50,7 +50,8 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
       if (running !== undefined && isAsked(machine)) {
         return running;
       }
-      refuseUnlessReplaceable(cluster, machine, running);
+      const isAnyAsked = await this.machines.hasReplacementRequest(tx, cluster.id);
+      refuseUnlessReplaceable(cluster, machine, { running, isAnyAsked });
       await this.machines.mark(tx, machine, 'replace', { by: invocation.actor, at: new Date(), reason });
       const operation = await this.operations.start(tx, cluster, 'remediate', invocation.actor);
       await this.notices.post(tx, caller, cluster.id, `requested the replacement of ${machine.name}`, reason);

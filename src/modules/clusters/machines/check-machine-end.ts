@@ -41,21 +41,34 @@ export function refuseUnlessForceable(
   }
 }
 
+/** A cluster's requested replacements. */
+export interface Replacements {
+  readonly running: OperationRow | undefined;
+  /** Whether a machine's replacement was requested, and its removal has not begun. */
+  readonly isAnyAsked: boolean;
+}
+
 export function refuseUnlessReplaceable(
   cluster: ClusterRow,
   machine: ClusterMachineRow,
-  running: OperationRow | undefined,
+  replacements: Replacements,
 ): void {
   refuse(
-    refuseWhileDeleting(cluster) ?? refuseReplacement(machine) ?? refuseSecondReplacement(cluster, running),
+    refuseWhileDeleting(cluster) ??
+      refuseReplacement(machine) ??
+      refuseSecondReplacement(cluster, machine, replacements),
   );
 }
 
+/** A replacement ends only when all machines are ready, so a machine that is not ready cannot wait for its end. */
 export const refuseSecondReplacement = (
   { name }: ClusterRow,
-  running: OperationRow | undefined,
+  { ready }: ClusterMachineRow,
+  { running, isAnyAsked }: Replacements,
 ): Refusal | undefined =>
-  running && { code: 'REPLACEMENT_PENDING', reason: `another machine of cluster ${name} is being replaced` };
+  running !== undefined && (ready || isAnyAsked)
+    ? { code: 'REPLACEMENT_PENDING', reason: `another machine of cluster ${name} is being replaced` }
+    : undefined;
 
 /** The checks of a requested repair or defragmentation that need no probe. The planner makes the others. */
 export function refuseMaintenance(

@@ -67,6 +67,11 @@ export class ClusterMachineRepository {
     return { ...machine, marks: [...others, { kind, ...mark }] };
   }
 
+  /** A machine keeps the request for its replacement until its removal begins. */
+  async hasReplacementRequest(tx: TenantTx, clusterId: string): Promise<boolean> {
+    return (await clientOf(tx).machineMark.count({ where: { clusterId, kind: 'replace' } })) > 0;
+  }
+
   /** The Talos versions that the cluster's machines last reported, without the `v` prefix. */
   async observedTalosVersions(tx: TenantTx, clusterId: string): Promise<readonly string[]> {
     const rows = await clientOf(tx).clusterMachine.findMany({

@@ -104,7 +104,10 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
         refuseUnlessForceable(row, found, asked.isOverride);
       } else if (verb === 'remediate') {
         admitToMachine(caller, { resource: 'cluster-machine', verb }, found);
-        refuseUnlessReplaceable(row, found, await this.operations.findUnfinished(tx, row.id, 'remediate'));
+        refuseUnlessReplaceable(row, found, {
+          running: await this.operations.findUnfinished(tx, row.id, 'remediate'),
+          isAnyAsked: await this.machines.hasReplacementRequest(tx, row.id),
+        });
       } else {
         admitToMachine(caller, { resource: 'cluster-machine', verb: 'repair' }, found);
         refuse(
