@@ -69,7 +69,7 @@ test('a cluster that is down is restored at the other provider from its backup, 
     async () => !(await sh('quorate cluster list')).includes('deleted') || undefined,
   );
   const clusters = await sh(`quorate fleet upgrade clusters ${rollout}`);
-  expect(clusters).toMatch(/demo\/shop +Done/);
+  expect(clusters).toMatch(/demo\/shop +Restored/);
   expect(clusters).toMatch(/demo\/paused +Waiting.*paused/);
 });
 

@@ -143,6 +143,7 @@ test('both workers are destroyed: the tenant is told once, and they come back un
 
 test("an autoscaled pool with our provider ID and a cloud controller's shrinks", async () => {
   const TAINT = 'node.cloudprovider.kubernetes.io/uninitialized';
+  await sh('kubectl delete pdb web --ignore-not-found');
   await sync(`---
 kind: Workers
 name: batch
@@ -151,7 +152,9 @@ nodeTaints: { batch: NoSchedule }
 patches: [{ name: cloud, inline: { machine: { kubelet: { extraConfig: { registerWithTaints: [{ key: ${TAINT}, effect: NoSchedule }] } } } } }]
 `);
   const autoscaler = await AutoscalerClient.of(installation, 'shop');
-  await autoscaler.call('NodeGroupIncreaseSize', { id: 'batch', delta: 2 });
+  // The pool replaces another, so it starts with one worker.
+  expect(await target(autoscaler)).toBe(1);
+  await autoscaler.call('NodeGroupIncreaseSize', { id: 'batch', delta: 1 });
   await eventually('two Nodes have joined', async () => expect(await inPool('batch')).toHaveLength(2));
   const [first = '', second = ''] = await inPool('batch');
   await sh(
