@@ -228,8 +228,10 @@ describe('actions on a cluster', () => {
         'machine.remediate cluster/marked/machine/w',
       ]);
 
-      // The removal of w has begun. Its operation waits for all machines, so one that is not ready need not wait for it.
-      await api.sql.query(`DELETE FROM machine_marks WHERE kind = 'replace'`);
+      // The operation waits for all machines, so one that is not ready waits only until the removal of w begins.
+      await api.sql.query(`UPDATE cluster_machines SET ready = false WHERE name = 'x'`);
+      expect(await codeOf('x', 'remediate')).toBe('REPLACEMENT_PENDING');
+      await api.sql.query(`UPDATE cluster_machines SET state = 'Deleting' WHERE name = 'w'`);
       await api.sql.query(`UPDATE cluster_machines SET ready = true WHERE name = 'x'`);
       expect(await codeOf('x', 'remediate')).toBe('REPLACEMENT_PENDING');
       await api.sql.query(`UPDATE cluster_machines SET ready = false WHERE name = 'x'`);

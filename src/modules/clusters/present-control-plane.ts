@@ -1,7 +1,11 @@
 /** Converts a managed control plane to its API form, with the verdict on each action. */
 import { confirmedPower } from '../../domain/machines/machine-presence';
 import type { Objection } from '../../domain/planner/disruption/operator-requests';
-import type { ClusterSnapshot, MachineView } from '../../domain/planner/model/cluster-snapshot';
+import {
+  activeMachines,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../../domain/planner/model/cluster-snapshot';
 import { isLeader } from '../../domain/planner/observe/health/machine-health';
 import { observeMembership } from '../../domain/planner/observe/etcd/observe-membership';
 import {
@@ -120,7 +124,9 @@ function presentMachine(
         ? refuseMaintenance(row, running(state, 'repair'))
         : refuseSecondReplacement(row, machine, {
             running: running(state, 'remediate'),
-            isAnyAsked: snapshot.machines.some(({ replacementAsked }) => replacementAsked !== undefined),
+            isAnyAsked: activeMachines(snapshot).some(
+              ({ replacementAsked }) => replacementAsked !== undefined,
+            ),
           }))
     );
   });

@@ -4,6 +4,7 @@ import { listNodeGroups } from '../autoscaling/node-groups';
 import type { ClusterPlan } from '../model/cluster-plan';
 import type { MachineSetView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
+import { isConverged } from '../status/cluster-state';
 
 /**
  * Adds a pool with a machine for each letter, named after the pool and its place: `r` is ready, `s` is starting, `o` is
@@ -228,6 +229,14 @@ describe('a request to replace the worker w0', () => {
     ['is refused if it is protected', pool(1, 'r').marked('w0', { kept: word }), ['RefuseReplacement w0']],
   ])('%s', (_, given, steps) => {
     expect(typesOf(asked(given))).toEqual(steps);
+  });
+
+  test.each([
+    ['is open while the provider deletes it', {}, false],
+    ["ends once its deletion waits for an operator's decision", { undecided: { ofPlatform: true } }, true],
+  ])('%s', (_, request, isOver) => {
+    const snapshot = asked(pool(1, 'rr').leaving('w0', { gateOpenedAt: LATE, ...request })).build();
+    expect(isConverged(snapshot, planCluster(snapshot).conditions)).toBe(isOver);
   });
 
   test('says so when no successor can come', () => {

@@ -71,12 +71,19 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
   return requests.length === 0 && machines.length === 0 ? 'Pending' : 'Provisioning';
 }
 
+/** A replacement ends when its old machine is gone, or when that machine's deletion waits for a person. */
+const isReplacing = ({ machines, requests }: ClusterSnapshot): boolean =>
+  machines.some(
+    ({ replacementAsked, requestId }) =>
+      replacementAsked !== undefined && requests.find(({ id }) => id === requestId)?.undecided === undefined,
+  );
+
 /** Whether all requested changes to the cluster are done, except for those that wait for a user. */
 export function isConverged(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): boolean {
   return (
     snapshot.cluster.restore === undefined &&
     areWorkersComplete(snapshot) &&
-    !snapshot.machines.some((m) => m.replacementAsked !== undefined) &&
+    !isReplacing(snapshot) &&
     isDone(conditions, 'ConfigUpToDate') &&
     (hasHalted(conditions) ||
       (UPGRADES.every((type) => isDone(conditions, type)) && !awaitsManifests(snapshot))) &&

@@ -67,9 +67,12 @@ export class ClusterMachineRepository {
     return { ...machine, marks: [...others, { kind, ...mark }] };
   }
 
-  /** A machine keeps the request for its replacement until its removal begins. */
+  /** Whether a machine's replacement was requested, and its removal has not begun. */
   async hasReplacementRequest(tx: TenantTx, clusterId: string): Promise<boolean> {
-    return (await clientOf(tx).machineMark.count({ where: { clusterId, kind: 'replace' } })) > 0;
+    const client = clientOf(tx);
+    const marks = await client.machineMark.findMany({ where: { clusterId, kind: 'replace' } });
+    const where = { id: { in: marks.map(({ machineId }) => machineId) }, state: { not: 'Deleting' } };
+    return (await client.clusterMachine.count({ where })) > 0;
   }
 
   /** The Talos versions that the cluster's machines last reported, without the `v` prefix. */
