@@ -1,4 +1,5 @@
 // Creates and deletes three-machine clusters, all at once, on one server. The baseline is the last release.
+// It runs at the same time, because the speed of a virtual host drifts by more than two releases differ.
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -27,29 +28,35 @@ async function untilBackedUp(stack, count) {
   throw new Error('Not every cluster has a backup after 10 minutes.');
 }
 
-function lifecycle({ clusters: count, idleSeconds }, root) {
-  progress(`starting ${root === undefined ? 'this checkout' : 'the last release'}`);
-  return withStack({ root }, async (stack) => {
-    const clusters = spread('fleet', count, await createTenants(stack, 1));
-    const all = await measured(stack, async () => {
-      const created = await measured(stack, () => create(stack, clusters));
+/** Takes all installations through each phase at the same time. @returns what each one used, apart from its idling */
+async function lifecycle(stacks, { clusters: count, idleSeconds }) {
+  const inAll = (work) => Promise.all(stacks.map((stack, index) => work(stack, index)));
+  const fleets = await inAll(async (stack) => spread('fleet', count, await createTenants(stack, 1)));
+  const built = await inAll((stack, index) =>
+    measured(stack, async () => {
+      const created = await measured(stack, () => create(stack, fleets[index]));
       await untilBackedUp(stack, count);
-      progress(`idling for ${idleSeconds} s`);
-      const idle = await measured(stack, () => sleep(idleSeconds * 1000));
-      return { created, idle, deleted: await measured(stack, () => destroy(stack, clusters)) };
-    });
-    const busy = Object.entries(all).map(([name, value]) => [
-      name,
-      name === 'result' ? value : value - all.result.idle[name],
-    ]);
-    return Object.fromEntries(busy);
-  });
+      return created;
+    }),
+  );
+  progress(`idling for ${idleSeconds} s`);
+  const idle = await inAll((stack) => measured(stack, () => sleep(idleSeconds * 1000)));
+  const deleted = await inAll((stack, index) => measured(stack, () => destroy(stack, fleets[index])));
+  return built.map(({ result: created, ...counters }, index) => ({
+    ...Object.fromEntries(
+      Object.entries(counters).map(([name, used]) => [name, used + deleted[index][name]]),
+    ),
+    result: { created, idle: idle[index], deleted: deleted[index] },
+  }));
 }
 
 /** @param {{ clusters?: number, baseline?: boolean, idleSeconds?: number }} options */
 export async function run({ clusters = 100, baseline = true, idleSeconds = 120 } = {}) {
-  const before = baseline ? await lifecycle({ clusters, idleSeconds }, baselineRelease()) : undefined;
-  const now = await lifecycle({ clusters, idleSeconds });
+  const size = { clusters, idleSeconds };
+  const root = baseline ? baselineRelease() : undefined;
+  const [now, before] = await withStack({}, (ours) =>
+    baseline ? withStack({ root }, (theirs) => lifecycle([ours, theirs], size)) : lifecycle([ours], size),
+  );
   const row = (what, read, format, target) => {
     const remarks = [
       before && `${ratio(read(now), read(before))} of ${format(read(before))}`,
