@@ -60,7 +60,8 @@ test('concurrent reads on one connection each see only their tenant, and leave n
 });
 
 test('concurrent gets of two tenants and a cluster-scoped token each find only their own clusters', async () => {
-  const [acme, globex] = [await api.token('acme', 'admin'), await api.token('globex', 'viewer')];
+  const acme = await api.token('acme', 'admin');
+  const globex = await api.token('globex', 'viewer');
   const body = { name: 'for-a2', role: 'viewer', clusters: ['a2'] };
   const scoped = (await api.send('POST', 'tenants/acme/tokens', { token: acme, body })).body.token as string;
   const callers = [

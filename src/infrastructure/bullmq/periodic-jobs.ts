@@ -46,6 +46,11 @@ interface PeriodicJob {
   startedAt?: number;
 }
 
+interface StoredScheduler {
+  readonly next?: number;
+  readonly every?: number;
+}
+
 const NAME = 'periodic';
 /** How long a stopping worker waits for its jobs. Their claims expire, so another worker repeats unfinished work. */
 const STOP_MS = 10_000;
@@ -56,7 +61,7 @@ const SEPARATOR = '+';
 const jobsOf = (scheduler: string): JobName[] => scheduler.split(SEPARATOR) as JobName[];
 
 /** Whether a scheduler's next tick is further away than its interval, by more than `slackMs`. */
-const isTickAhead = ({ next = 0, every = 0 }: { next?: number; every?: number }, slackMs: number): boolean =>
+const isTickAhead = ({ next = 0, every = 0 }: StoredScheduler, slackMs: number): boolean =>
   next > Date.now() + every + slackMs;
 
 /** Workers take a tick at once, even while the job's last run goes on. */
@@ -159,14 +164,10 @@ export class PeriodicJobs {
     job.running = undefined;
   }
 
-  /**
-   * Recreates schedulers that a flush removed, whose next tick was lost, or that wait for a time that the clock was set
-   * back from. Without a queue, runs due jobs directly.
-   */
+  /** Repairs the schedulers. Without a queue, runs due jobs directly. */
   private async keepSchedulers(isStarting: boolean): Promise<void> {
     try {
       const stored = await this.queue.getJobSchedulers();
-      const overdue = Date.now() - this.intervals.schedulerCheck;
       const wanted = this.schedulers();
       for (const { key } of stored) {
         // Another release grouped these jobs differently.
@@ -176,14 +177,7 @@ export class PeriodicJobs {
       }
       for (const [name, every] of wanted) {
         const found = stored.find(({ key }) => key === name);
-        const isAhead = found !== undefined && isTickAhead(found, this.intervals.schedulerCheck);
-        if (isAhead || (isStarting && found !== undefined && found.every !== every)) {
-          // An upsert would keep the next tick, or the old offset, which can delay the ticks by the old interval.
-          await this.queue.removeJobScheduler(name);
-        }
-        if (isStarting || isAhead || (found?.next ?? 0) < overdue) {
-          await this.queue.upsertJobScheduler(name, { every }, { opts: ONCE });
-        }
+        await this.keepScheduler(name, every, found, isStarting);
       }
     } catch (error) {
       this.report(error);
@@ -192,6 +186,24 @@ export class PeriodicJobs {
           void this.run(name);
         }
       }
+    }
+  }
+
+  /** Recreates a scheduler that a flush removed, whose next tick was lost, or that waits for a time that the clock was set back from. */
+  private async keepScheduler(
+    name: string,
+    every: number,
+    found: StoredScheduler | undefined,
+    isStarting: boolean,
+  ): Promise<void> {
+    const overdue = Date.now() - this.intervals.schedulerCheck;
+    const isAhead = found !== undefined && isTickAhead(found, this.intervals.schedulerCheck);
+    if (isAhead || (isStarting && found !== undefined && found.every !== every)) {
+      // An upsert would keep the next tick, or the old offset, which can delay the ticks by the old interval.
+      await this.queue.removeJobScheduler(name);
+    }
+    if (isStarting || isAhead || (found?.next ?? 0) < overdue) {
+      await this.queue.upsertJobScheduler(name, { every }, { opts: ONCE });
     }
   }
 

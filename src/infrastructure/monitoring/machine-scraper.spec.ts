@@ -94,7 +94,8 @@ test('each scrape opens one connection for its probe and its metrics, sees the c
   const sockets = [...new Set(requests.map(({ socket }) => socket))];
   expect(sockets).toHaveLength(2);
   expect(requests.filter(({ isResumed }) => isResumed)).toEqual([]);
-  await Promise.all(sockets.map((socket) => socket.closed || once(socket, 'close')));
+  const open = sockets.filter(({ closed }) => !closed);
+  await Promise.all(open.map((socket) => new Promise((resolve) => socket.once('close', resolve))));
 });
 
 test('a later request for metrics alone resumes its TLS session', async () => {
