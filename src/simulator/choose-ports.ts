@@ -59,10 +59,12 @@ export class PortChooser {
     this.keepOnly(new Set());
   }
 
-  reserve(ports: MachinePorts): void {
+  /** Takes the ports of a saved machine again, with their blocks. */
+  async reserve(ports: MachinePorts): Promise<void> {
     for (const port of numbersOf(ports)) {
       this.taken.add(port);
     }
+    await Promise.all(numbersOf(ports).map((port) => this.mayUse(blockOf(port))));
   }
 
   release(ports: MachinePorts): void {

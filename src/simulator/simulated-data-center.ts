@@ -342,7 +342,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
 
   private async adopt(record: MachineRecord): Promise<SimulatedMachine> {
     const machine = new SimulatedMachine(this, record);
-    this.ports.reserve(record.ports);
+    await this.ports.reserve(record.ports);
     this.machines.set(record.ref, machine);
     machine.powerOn();
     await this.published.publish(record);

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import https from 'node:https';
@@ -21,13 +22,15 @@ let state: ReturnType<typeof temporaryDirectory>;
 let cloud: SimulatedDataCenter;
 let secrets: SecretsBundle;
 let callers: TalosCaller[] = [];
+let log: string[];
 
 beforeAll(async () => {
   secrets = await newSecrets();
 });
 beforeEach(async () => {
   state = temporaryDirectory();
-  cloud = await startDataCenter(state.dir);
+  log = [];
+  cloud = await startDataCenter(state.dir, { log: (line) => log.push(line) });
 });
 afterEach(async () => {
   for (const caller of callers) {
@@ -40,7 +43,11 @@ afterEach(async () => {
 
 async function add(ref: string): Promise<MachineView> {
   const { machine } = await cloud.put(ref, { talosVersion: TALOS_VERSION });
-  await until(`${ref} in maintenance`, async () => cloud.find(ref)?.state === 'maintenance');
+  await until(`${ref} in maintenance`, async () => {
+    const found = cloud.find(ref)?.state;
+    assert.equal(found, 'maintenance', `It is ${found}. The simulator logged: ${log.join('; ')}`);
+    return true;
+  });
   return machine;
 }
 
