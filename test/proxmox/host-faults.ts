@@ -98,6 +98,9 @@ export class ShellFaults implements HostFaults {
       other,
       `for n in $(seq 60); do ${hasNoticed} && { ${isQuorate} || pvecm expected 1; } && break; sleep 1; done`,
     );
+    // Before a change, Proxmox checks quorum by this link's mode, which the kernel caches for a second.
+    const isWritable = 'find /etc/pve/local -maxdepth 0 -perm -200 | grep -q .';
+    await this.run(other, `for n in $(seq 60); do ${isWritable} && break; sleep 1; done`);
     this.cures.push([host, `for n in $(seq 60); do ${isQuorate} && break; sleep 1; done`]);
   }
 
