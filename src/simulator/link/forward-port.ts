@@ -14,3 +14,17 @@ export async function forwardPort(
   await once(server.listen({ ...from, signal }), 'listening', { signal });
   return server.address();
 }
+
+/** Forwards one loopback port to each destination, however often it is asked for. */
+export class LoopbackRoutes {
+  private readonly ports = new Map<string, number>();
+
+  async portFor(to: NetConnectOpts, signal: AbortSignal): Promise<number> {
+    const key = JSON.stringify(to);
+    const port =
+      this.ports.get(key) ??
+      ((await forwardPort({ host: '127.0.0.1', port: 0 }, to, signal)) as AddressInfo).port;
+    this.ports.set(key, port);
+    return port;
+  }
+}

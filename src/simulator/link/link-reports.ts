@@ -41,9 +41,12 @@ async function sendKernelLog(
   socket.on('timeout', () => socket.destroy()).once('connect', () => socket.setTimeout(0));
   const entryOf = (msg: string): string =>
     `${JSON.stringify({ msg, 'talos-time': new Date(), 'talos-level': 'info', facility: 'kern', priority: 'info', seq: 0, clock: 0 })}\n`;
+  // After a failed connection, its source would otherwise wait for the next line.
+  const ended = new AbortController();
+  socket.once('close', () => ended.abort());
   async function* entries(): AsyncGenerator<string> {
     yield entryOf(`Talos v${talosVersion} booted (simulated)`);
-    for await (const line of kernelLog.follow(alive)) {
+    for await (const line of kernelLog.follow(ended.signal)) {
       yield entryOf(line);
     }
   }

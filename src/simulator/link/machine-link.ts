@@ -1,12 +1,11 @@
 /** A machine's SideroLink tunnel for one boot. It takes over the network namespace, unless the simulator shares it. */
 import type { Client } from '@grpc/grpc-js';
-import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { ProvisionServiceService, type ProvisionResponse } from '../../generated/proto/talos/link/link';
 import { givenRoots, trusting } from '../config/trusted-roots';
 import type { Machine } from '../machine/machine-environment';
 import { pause } from '../machine/notifier';
-import { forwardPort } from './forward-port';
+import { forwardPort, LoopbackRoutes } from './forward-port';
 import { startGrpcTransport } from './grpc-transport';
 import { callOnce, dial, retry } from './link-calls';
 import { sendReports } from './link-reports';
@@ -23,6 +22,7 @@ const INPUT_POLL_MS = 250;
 export class MachineLink {
   private readonly device: WireGuardInterface;
   readonly addresses = new Set<string>();
+  private readonly routes = new LoopbackRoutes();
   private transport = new AbortController();
   private publicKey = '';
   private provisionedWith = '';
@@ -66,8 +66,7 @@ export class MachineLink {
     }
     const [localAddress] = this.addresses;
     const to = { host: service.hostname.replace(/[[\]]/g, ''), port: Number(service.port), localAddress };
-    const { port } = (await forwardPort({ host: '127.0.0.1', port: 0 }, to, alive)) as AddressInfo;
-    return new URL(`${service.protocol}//127.0.0.1:${port}`);
+    return new URL(`${service.protocol}//127.0.0.1:${await this.routes.portFor(to, alive)}`);
   }
 
   private inputs(): { api: string; nodeUuid: string; nodeUniqueToken: string } {
