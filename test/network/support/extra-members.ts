@@ -3,6 +3,8 @@
  * cannot join machines on separate hosts, so Quorate does not know them, and the first machine spreads its connections.
  */
 import { KONNECTIVITY_PORTS } from '../../../src/domain/konnectivity/konnectivity';
+import { CHAIN_DIRECTORY, CHAIN_FILE } from '../../../src/domain/konnectivity/serving-chain';
+import { eventually } from './eventually';
 import { Host } from './hosts';
 
 const ETCD_PORT = 12_379;
@@ -41,6 +43,8 @@ export async function startExtraMembers(first: Host, firstIndex: number): Promis
     await forward(host, 'etcd', etcd, `${first.address}:${ETCD_PORT}`);
     await forward(host, 'api', `${host.address}:6443`, `127.0.0.1:${flag('secure-port')}`);
     host.daemon('kubelet', kubelet);
+    // An API server exits without its serving chain, which the konnectivity server's pod writes.
+    await eventually(() => host.sh(`test -f ${CHAIN_DIRECTORY}/${CHAIN_FILE}`));
     host.daemon('kube-apiserver', apiServer);
   }
   await spreadAgents(first, hosts);
