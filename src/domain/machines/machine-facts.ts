@@ -130,6 +130,8 @@ export interface MachineFacts {
   readonly konnectivityAgents?: number;
   /** How many agents are not the newest with direct routes; absent if none. */
   readonly outdatedAgents?: number;
+  /** No agent has just gained or lost its connection. Read only while the agents await their direct routes. */
+  readonly agentsSettled?: true;
   /** CoreDNS and flannel, as this machine's API server reports them. `coreDns` is absent if the cluster has none. */
   readonly networkAddons?: {
     readonly hasFlannel: boolean;

@@ -25,6 +25,8 @@ export interface TalosTarget {
   readonly secrets?: SecretsBundle;
   /** Whether a probe also counts the konnectivity agents. */
   readonly konnectivity?: boolean;
+  /** Whether a probe of a control-plane machine also reads when those agents last gained or lost their connection. */
+  readonly watchesAgents?: boolean;
   /** Whether a probe of a control-plane machine also reads the state of CoreDNS and flannel, and the webhooks. */
   readonly hasWorkers?: boolean;
   /** Whether a probe also lists the KubeSpan peers. */

@@ -115,6 +115,7 @@ export class FakeTalosApi extends TalosMachines {
     watchesContainers,
     watchesChain,
     konnectivity,
+    watchesAgents,
   }: TalosTarget): Promise<MachineFacts> {
     await this.travel();
     const { center, clock, random } = this.world;
@@ -133,6 +134,7 @@ export class FakeTalosApi extends TalosMachines {
     const facts = {
       ...seen,
       ...(konnectivity === true && seen.kubernetesReady === true && { blockingWebhooks: [] }),
+      ...(watchesAgents === true && seen.kubernetesReady === true && { agentsSettled: true as const }),
       ...(watchesChain === true && seen.etcd && secrets && { servingChain: readChain(machine, secrets) }),
     };
     return watchesContainers === true && facts.contact === 'configured'

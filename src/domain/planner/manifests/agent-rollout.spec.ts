@@ -32,7 +32,13 @@ function cluster(manifests: readonly ManifestView[], facts: Partial<MachineFacts
     .machine('w', 'ready', { setId: 'pool' });
   for (const name of ['a', 'b', 'c']) {
     built.machine(name, 'ready').marked(name, { factsAt: NOW });
-    built.seen(name, { blockingWebhooks: [], konnectivityAgents: 2, peersUp: ['v', 'w'], ...facts });
+    built.seen(name, {
+      blockingWebhooks: [],
+      konnectivityAgents: 2,
+      agentsSettled: true,
+      peersUp: ['v', 'w'],
+      ...facts,
+    });
   }
   return built.applies(...manifests).at(NOW);
 }
@@ -71,6 +77,16 @@ describe('the rollout of direct routes', () => {
       'unknown webhooks',
       waiting({ blockingWebhooks: undefined }),
       /^False Waiting: .*list the admission webhooks/,
+    ],
+    [
+      'agents that have just reconnected',
+      waiting({ agentsSettled: undefined }),
+      /^False Waiting: .*to be stable/,
+    ],
+    [
+      'a report of the agents that is 40 seconds old',
+      waiting().at(later(160_000)),
+      /^False Waiting: .*to be stable/,
     ],
     ['an unready member', waiting().seen('b', { contact: 'unreachable' }), /^False Waiting: .*to be ready/],
   ])('waits for %s, says why, and holds up no operation', (_, given, expected) => {

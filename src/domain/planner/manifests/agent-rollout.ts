@@ -14,6 +14,8 @@ import { EXCLUDE_SYSTEM } from '../../kubernetes/blocking-webhooks';
 type Cause = Pick<ConditionDraft, 'reason' | 'message'>;
 
 const CHANGE = "the platform's restart of the konnectivity agents";
+/** An older probe may precede the agents' loss of their connections. */
+const FRESH_MS = 30_000;
 
 /** Why the rollout must not begin. Undefined if it may. */
 export function agentRolloutHold(snapshot: ClusterSnapshot): Cause | undefined {
@@ -42,11 +44,24 @@ function awaitedEvent(snapshot: ClusterSnapshot): string | undefined {
   if (!isSteady) {
     return 'every control-plane machine to be ready';
   }
-  const hasWorkers = machines.some(({ role }) => role === 'worker');
-  return hasWorkers && blockingWebhooks(snapshot) === undefined
-    ? 'an API server to list the admission webhooks'
-    : undefined;
+  if (!machines.some(({ role }) => role === 'worker')) {
+    return undefined;
+  }
+  if (blockingWebhooks(snapshot) === undefined) {
+    return 'an API server to list the admission webhooks';
+  }
+  return areAgentsSettled(snapshot) ? undefined : 'their connections to be stable';
 }
+
+/**
+ * Kubernetes replaces at once all pods that are not ready, or became ready within `minReadySeconds`. That is every
+ * agent after a restart of the link or the gateway, such as in the upgrade that starts this rollout.
+ */
+const areAgentsSettled = (snapshot: ClusterSnapshot): boolean =>
+  activeMachines(snapshot).some(
+    ({ facts, factsAt }) =>
+      facts?.agentsSettled === true && snapshot.now.getTime() - (factsAt?.getTime() ?? 0) <= FRESH_MS,
+  );
 
 /** Present only while a cluster that is to have direct routes lacks them. The fleet upgrade waits for it. */
 export function agentRolloutConditions(snapshot: ClusterSnapshot): ConditionDraft[] {

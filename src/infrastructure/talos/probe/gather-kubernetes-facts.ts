@@ -2,6 +2,7 @@
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { splitEndpoint } from '../../../platform/network/machine-dialer';
 import type { ConfiguredTarget } from '../../../reconcile/ports/talos-machines';
+import { areAgentsSettled } from '../../kubernetes/are-agents-settled';
 import { countKonnectivityAgents } from '../../kubernetes/count-konnectivity-agents';
 import type { KubernetesTarget } from '../../kubernetes/kubernetes-call';
 import { isKubernetesReady } from '../../kubernetes/kubernetes-readiness';
@@ -20,20 +21,22 @@ export async function kubernetesFacts(
   timeoutMs: number,
   identities: ClientIdentities,
 ): Promise<Partial<MachineFacts>> {
-  const { role, kubernetesEndpoint, secrets, konnectivity, hasWorkers } = target;
+  const { role, kubernetesEndpoint, secrets, konnectivity, hasWorkers, watchesAgents } = target;
   if (role !== 'control-plane') {
     return {};
   }
   const asked = { ...splitEndpoint(kubernetesEndpoint), identity: await identities.kubernetesAdmin(secrets) };
   const deadline = Date.now() + timeoutMs;
-  const [kubernetesReady, agents, networkAddons] = await Promise.all([
+  const [kubernetesReady, agents, networkAddons, agentsSettled] = await Promise.all([
     isKubernetesReady(asked, deadline),
     konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,
     hasWorkers === true ? readNetworkAddons(asked, deadline) : undefined,
+    watchesAgents === true && areAgentsSettled(asked, deadline),
   ]);
   return {
     kubernetesReady,
     ...agents,
+    ...(agentsSettled && { agentsSettled }),
     ...(networkAddons && { networkAddons }),
     ...(kubernetesReady && (await factsOfReadyServer(connection, asked, target, deadline))),
   };

@@ -59,6 +59,9 @@ export function manifestsOf(rows: ClusterRows, settings: ConfigSettings): readon
 const hasIndirectAgents = (records: ClusterRow['manifests']): boolean =>
   Object.hasOwn(records, AGENTS_MANIFEST) && !Object.hasOwn(records, MEMBERS_MANIFEST);
 
+export const awaitsDirectRoutes = (cluster: ClusterRow): boolean =>
+  hasFix('agentsDialMembers', cluster) && hasIndirectAgents(cluster.manifests);
+
 function konnectivityOf(rows: ClusterRows, settings: ConfigSettings): ManifestSpec[] {
   const { cluster } = rows;
   const isWanted = hasFix('agentsDialMembers', cluster);

@@ -13,6 +13,7 @@ import type { TalosMachines, TalosTarget } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { SeenFacts } from '../cluster-state.repository';
 import { withFeaturesInForce } from '../config/reverted-patches';
+import { awaitsDirectRoutes } from '../manifests/manifest-records';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import { requestsServingCertificates } from '../../../domain/metrics-server/serving-certificates';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
@@ -78,6 +79,7 @@ export async function probeMachines(
           ...(usesKonnectivity(withFeaturesInForce(rows)) && {
             konnectivity: true,
             agentNode: agentNodeOf(rows),
+            watchesAgents: awaitsDirectRoutes(withFeaturesInForce(rows)),
           }),
           ...(workers.length > 0 && { hasWorkers: true, servingNodes }),
           ...(observers.includes(machine.id) && { watchesPeers: true }),
