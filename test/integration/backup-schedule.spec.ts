@@ -73,6 +73,25 @@ test.each([
   },
 );
 
+test('a backup that failed in an outage is due once the control plane is available, and backs off if it fails again', async () => {
+  const clusterId = await addCluster('m');
+  const store = Object.assign(Object.create(world.store) as BackupStore, {
+    put: () => Promise.reject(new Error('down')),
+  });
+  const becomeAvailable = (status: string) => {
+    world.pass(1_000);
+    const conditions = [{ type: 'Available', status, lastTransitionTime: world.now().toISOString() }];
+    return world.prisma.cluster.update({ where: { id: clusterId }, data: { conditions } });
+  };
+  await backUp(clusterId, world.tools(store));
+  await becomeAvailable('False');
+  expect(await intervalMinutes(clusterId)).toBe(1);
+  await becomeAvailable('True');
+  expect(await intervalMinutes(clusterId)).toBe(2_000 / MINUTE);
+  await backUp(clusterId, world.tools(store));
+  expect(await intervalMinutes(clusterId)).toBe(2);
+});
+
 test('a large etcd that takes 150 s gets 15 minutes and an event, and 5 minutes again once it is fast', async () => {
   const id = await addCluster();
   const tools = world.tools();

@@ -60,7 +60,8 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
 
   /**
    * A cluster's first backup waits for its Kubernetes API, but at most an hour: etcd may hold data while the API is
-   * down. If the interval got shorter, the next backup is due one such interval after the last.
+   * down. If the interval got shorter, the next backup is due one such interval after the last. A failed backup is
+   * due at once if the control plane has become available since.
    */
   async keepSchedules(now: Date): Promise<void> {
     await this.prisma.$executeRaw`
@@ -77,6 +78,12 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
         AND (s.cluster_id IS NOT NULL OR c.bootstrapped_at < ${now}::timestamptz - interval '1 hour'
              OR EXISTS (SELECT FROM machines m WHERE m.cluster_id = c.id AND m.facts ->> 'kubernetesReady' = 'true'))
       ON CONFLICT (cluster_id) DO UPDATE SET due_at = EXCLUDED.due_at`;
+    await this.prisma.$executeRaw`
+      UPDATE backup_schedules s SET due_at = ${now}
+      WHERE s.failures > 0 AND s.claimed_by IS NULL AND s.due_at > ${now} AND EXISTS (
+        SELECT FROM clusters c, jsonb_to_recordset(c.conditions) AS k (type text, status text, "lastTransitionTime" timestamptz)
+        WHERE c.id = s.cluster_id AND k.type = 'Available' AND k.status = 'True'
+          AND k."lastTransitionTime" > s.started_at AND k."lastTransitionTime" <= ${now})`;
     await this.prisma.$executeRaw`
       UPDATE backup_schedules SET orphaned_at = ${now}, retention_seen_at = ${now}, due_at = NULL, claimed_by = NULL
       WHERE orphaned_at IS NULL AND NOT EXISTS (SELECT FROM clusters c WHERE c.id = cluster_id)`;
