@@ -12,13 +12,16 @@ describe('the console’s connection', () => {
     const page = await enter(undefined, NETWORK_ERROR);
     await page.getByRole('link', { name: 'Clusters' }).click();
     await page.getByRole('heading', { name: 'Clusters' }).waitFor();
-    await page.route('**/watch*', (route) => route.abort());
+    // Until the click, so that an automatic retry cannot remove the button first.
+    await page.evaluate(`addEventListener('click', () => (window.isClicked = true), true)`);
+    await page.route('**/watch*', async (route) =>
+      (await page.evaluate('window.isClicked')) === true ? route.continue() : route.abort(),
+    );
     await installation.killAndAwaitRestart('server');
     await page.getByText('Live updates paused').waitFor();
     await until('the server is back', READY_MS, async () =>
       (await order('meanwhile')).status < 300 ? true : undefined,
     );
-    await page.unroute('**/watch*');
     await page.getByRole('button', { name: 'Reconnect' }).click();
     await page.getByRole('row').filter({ hasText: 'meanwhile' }).waitFor();
     await page.getByText('Live updates paused').waitFor({ state: 'hidden' });
