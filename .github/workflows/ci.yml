@@ -56,3 +56,29 @@ jobs:
       - run: .ci/run "$STAGE"
         env:
           STAGE: ${{ matrix.stage }}
+
+  # The README's two commands, on a fresh clone.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 22
+      - name: npm start
+        timeout-minutes: 15
+        run: |
+          log=$RUNNER_TEMP/start.log
+          npm start > >(tee "$log") 2>&1 &
+          pid=$!
+          trap 'kill "$pid" && wait "$pid" || true' EXIT
+          until grep -qs 'Quorate is ready' "$log"; do
+            kill -0 "$pid"
+            sleep 2
+          done
+          bin/quorate.mjs cluster create demo-xs --recommended --wait
+      - run: npm test
+        if: ${{ !cancelled() }}
