@@ -12,6 +12,8 @@ import { Writer } from './support/writer';
 const MAX_GAP_SECONDS = 10;
 const OUTAGE_MS = 15_000;
 const AGENTS = 'get pods -n kube-system -l k8s-app=konnectivity-agent';
+const AGENT_PODS = `${AGENTS} -o jsonpath={.items[*].metadata.uid}{.items[*].status.containerStatuses[*].restartCount}`;
+const ROLES = ['link', 'kube-gateway'] as const;
 
 const report = (line: string): void => void process.stderr.write(`${line}\n`);
 
@@ -32,10 +34,12 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
   const writer = new Writer(cluster);
   const sql = (query: string, values: unknown[] = []): Promise<object[]> =>
     platform().installation.sql(query, values);
-  const agentPods = (): Promise<string> =>
-    cluster.kubectl(
-      `${AGENTS} -o jsonpath={.items[*].metadata.uid}{.items[*].status.containerStatuses[*].restartCount}`,
-    );
+  const agentPods = (): Promise<string> => cluster.kubectl(AGENT_PODS);
+  /** A new link reports ready as a standby. Until it has the lease and a handshake, the gateway sends TLS alerts. */
+  const startRoles = async (): Promise<void> => {
+    await Promise.all(ROLES.map((role) => platform().startRole(role)));
+    await eventually(() => cluster.kubectl('get nodes --request-timeout=5s'));
+  };
   const expectDirectAgents = (): Promise<void> =>
     eventually(() => Promise.all(workers.map((host) => expectDirectAgent(host, controlPlane))));
   const expectRollout = (state: string): Promise<void> =>
@@ -71,18 +75,16 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
   ])(
     'with the link and then the gateway %s, a writer behind a fail-closed webhook keeps writing',
     async (how, stop) => {
-      const roles = ['link', 'kube-gateway'] as const;
       const gap = await writer.longestGapSeconds(async () => {
-        for (const role of roles) {
+        for (const role of ROLES) {
           await stop(role);
           await sleep(OUTAGE_MS);
         }
         await expect(cluster.kubectl('get nodes --request-timeout=1s')).rejects.toThrow(
           /refused|deadline|timeout/i,
         );
-        await Promise.all(roles.map((role) => platform().killRole(role)));
-        await Promise.all(roles.map((role) => platform().startRole(role)));
-        await eventually(() => cluster.kubectl('get nodes --request-timeout=5s'));
+        await Promise.all(ROLES.map((role) => platform().killRole(role)));
+        await startRoles();
       });
       report(`with the link and the gateway ${how}, the longest gap between writes was ${gap} s`);
       expect(gap).toBeLessThanOrEqual(MAX_GAP_SECONDS);
@@ -139,13 +141,13 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
 
   describe('with three members', () => {
     let members: Host[];
+    /** Bypasses the gateway, which sends a TLS alert if a starved link needs more than 3 seconds to connect. */
+    const kubectlAt = ({ address }: Host, args: string, input?: string): Promise<string> =>
+      cluster.kubectl(`${args} --server=https://${address}:6443 --tls-server-name=kubernetes`, input);
     const expectLogsThroughEach = (): Promise<void> =>
       eventually(async () => {
-        for (const { address } of members) {
-          const logs = await cluster.kubectl(
-            `logs app --server=https://${address}:6443 --tls-server-name=kubernetes`,
-          );
-          expect(logs).toContain('hello from the worker');
+        for (const member of members) {
+          expect(await kubectlAt(member, 'logs app')).toContain('hello from the worker');
         }
       });
 
@@ -173,12 +175,11 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
     });
 
     test('members that leave the list lose their connections, and no agent restarts', async () => {
-      await Promise.all([platform().startRole('link'), platform().startRole('kube-gateway')]);
-      let before = '';
-      await eventually(async () => (before = await agentPods()));
+      await startRoles();
+      const before = await kubectlAt(controlPlane, AGENT_PODS);
       await controlPlane.sh('nft delete table ip6 spread');
       const { content } = membersManifest([controlPlane.address]);
-      await eventually(() => cluster.kubectl('apply --validate=false -f -', content));
+      await kubectlAt(controlPlane, 'apply --validate=false -f -', content);
       for (const extra of members.slice(1)) {
         await eventually(() =>
           expect(worker.sh(`ss -Htn state established dst ${extra.address}`)).resolves.toBe(''),
@@ -187,7 +188,7 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
       }
       await worker.shareNat(neighbour);
       await expectDirectAgents();
-      await eventually(async () => expect(await agentPods()).toBe(before));
+      expect(await kubectlAt(controlPlane, AGENT_PODS)).toBe(before);
     });
   });
 }
