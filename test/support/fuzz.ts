@@ -1,4 +1,4 @@
-/** Seeded property tests for stream parsers. The soak test runs every spec that imports this file for much longer. */
+/** Seeded property tests. The soak test runs every spec that imports this file with a new seed and more runs. */
 import fc from 'fast-check';
 
 /** The parameters for `fc.assert`. A failure prints its seed, which FUZZ_SEED repeats. */

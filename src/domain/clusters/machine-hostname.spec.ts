@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { isMachineHostname, machineHostname } from './machine-hostname';
+import { FUZZ } from '../../../test/support/fuzz';
 
 const ID = '01a22f7d-7025-75f2-979f-3497dfb07b44';
 
@@ -23,6 +24,7 @@ test('any valid cluster and set name gives a DNS label that ends with the ID suf
       expect(hostname.endsWith(id.replaceAll('-', '').slice(-12))).toBe(true);
       expect(isMachineHostname(names[0] ?? '', hostname)).toBe(true);
     }),
+    { seed: FUZZ.seed },
   );
 });
 

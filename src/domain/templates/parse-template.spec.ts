@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { parseTemplate, type ParsedTemplate } from './parse-template';
+import { FUZZ } from '../../../test/support/fuzz';
 
 const A = '11111111-1111-1111-1111-111111111111';
 const B = '22222222-2222-2222-2222-222222222222';
@@ -338,7 +339,7 @@ describe('the YAML stream', () => {
           expect(violation.reason && violation.remedy && violation.code).toBeTruthy();
         }
       }),
-      { numRuns: 500 },
+      { seed: FUZZ.seed, numRuns: 500 },
     );
   });
 });

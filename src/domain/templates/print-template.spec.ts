@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import type { ClusterSpec, MachineSetSpec, MachineSource } from '../clusters/cluster-spec';
 import { parseTemplate } from './parse-template';
 import { printTemplate } from './print-template';
+import { FUZZ } from '../../../test/support/fuzz';
 
 const plain = (spec: unknown): unknown => JSON.parse(JSON.stringify(spec));
 
@@ -156,7 +157,7 @@ test('a printed template parses back to the same spec', () => {
     fc.property(cluster, (spec) => {
       expect(readBack(spec)).toEqual(plain(spec));
     }),
-    { numRuns: 150 },
+    { seed: FUZZ.seed, numRuns: 150 },
   );
 });
 

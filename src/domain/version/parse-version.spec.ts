@@ -8,6 +8,7 @@ import {
   readVersion,
   sameVersion,
 } from './parse-version';
+import { FUZZ } from '../../../test/support/fuzz';
 
 test.each([
   ['v1.13.4', '1.13.4', true],
@@ -79,6 +80,7 @@ describe('the order of versions', () => {
         const [low = '', middle = '', high = ''] = [a, b, c].sort(compareVersions);
         expect([sign(low, middle), sign(middle, high), sign(low, high)].every((s) => s <= 0)).toBe(true);
       }),
+      { seed: FUZZ.seed },
     );
   });
 
@@ -91,6 +93,7 @@ describe('the order of versions', () => {
         expect(sameVersion(text, read?.text ?? '')).toBe(true);
         expect(canonicalVersion(canonicalVersion(text))).toBe(canonicalVersion(text));
       }),
+      { seed: FUZZ.seed },
     );
   });
 
@@ -99,6 +102,7 @@ describe('the order of versions', () => {
       fc.property(fc.oneof(fc.string(), fc.stringMatching(/^[v0123.+ax-]*$/)), (text) => {
         expect(['string', 'undefined']).toContain(typeof readVersion(text)?.text);
       }),
+      { seed: FUZZ.seed },
     );
   });
 });

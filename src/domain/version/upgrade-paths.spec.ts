@@ -7,6 +7,7 @@ import { listUpgrades } from './list-upgrades';
 import { compareVersions, minorsUp } from './parse-version';
 import { DEFAULT_VERSION_POLICY } from './version-policy';
 import type { VersionContext, VersionPair } from './version-verdict';
+import { FUZZ } from '../../../test/support/fuzz';
 
 const context = (managed: boolean, allowPrereleases = false): VersionContext => ({
   catalogue: SHIPPED_RELEASES,
@@ -39,6 +40,7 @@ test('any sequence of allowed changes to a managed cluster only upgrades, by at 
       }
       expect(compareVersions(at.talosVersion, start.talosVersion)).toBeGreaterThanOrEqual(0);
     }),
+    { seed: FUZZ.seed },
   );
 });
 
@@ -51,6 +53,7 @@ test('two requests in either order never cause a downgrade', () => {
       expect(compareVersions(end.talosVersion, between.talosVersion)).toBeGreaterThanOrEqual(0);
       expect(compareVersions(end.talosVersion, start.talosVersion)).toBeGreaterThanOrEqual(0);
     }),
+    { seed: FUZZ.seed },
   );
 });
 
@@ -64,6 +67,7 @@ test('the upgrade call refuses every downgrade of a managed machine', () => {
         expect(call).not.toThrow();
       }
     }),
+    { seed: FUZZ.seed },
   );
 });
 
@@ -83,6 +87,6 @@ test('listUpgrades agrees with checkChange, and every intermediate version is li
         }
       }
     }),
-    { numRuns: 50 },
+    { seed: FUZZ.seed, numRuns: 50 },
   );
 });

@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { SHIPPED_RELEASES } from '../releases/shipped-releases';
 import { checkCreate } from './check-versions';
 import { DEFAULT_VERSION_POLICY, effectivePolicy, type PolicyPart } from './version-policy';
+import { FUZZ } from '../../../test/support/fuzz';
 
 const version = fc.constantFrom(...SHIPPED_RELEASES.releases.map((release) => release.version));
 const part = fc.record(
@@ -34,7 +35,7 @@ test('no tier or tenant policy allows a version that the wider policy refuses', 
       expect(!wide || narrow).toBe(true);
       expect(!narrow || refused({ installation, tier, tenant })).toBe(true);
     }),
-    { numRuns: 100 },
+    { seed: FUZZ.seed, numRuns: 100 },
   );
 });
 

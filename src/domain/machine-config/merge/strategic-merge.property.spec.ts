@@ -13,6 +13,7 @@ import {
 } from '../config-document';
 import { mergeDocuments } from './strategic-merge';
 import { toConfigValue } from '../to-config-value';
+import { FUZZ } from '../../../../test/support/fuzz';
 
 const text = fc.oneof(
   fc.constantFrom(
@@ -94,7 +95,7 @@ test('merging is associative', () => {
       const z = namedOnce(c);
       expect(plain(merge(merge(x, y), z))).toEqual(plain(merge(x, merge(y, z))));
     }),
-    { numRuns: 100 },
+    { seed: FUZZ.seed, numRuns: 100 },
   );
 });
 
@@ -112,7 +113,7 @@ test('an empty patch, and the config itself without its lists, change nothing', 
       expect(plain(merge(a, {}))).toEqual(plain(a));
       expect(plain(merge(a, withoutLists(a) as ConfigMap))).toEqual(plain(a));
     }),
-    { numRuns: 100 },
+    { seed: FUZZ.seed, numRuns: 100 },
   );
 });
 
@@ -123,7 +124,7 @@ test('merging modifies neither input', () => {
       merge(a, b);
       expect(JSON.stringify([a, b])).toBe(before);
     }),
-    { numRuns: 100 },
+    { seed: FUZZ.seed, numRuns: 100 },
   );
 });
 
@@ -150,7 +151,7 @@ test('a printed config parses back to the same value with both parsers', () => {
       expect(plain(parseConfigDocuments(printed))).toEqual(plain([document]));
       expect(plain(read(printed).map(toConfigValue))).toEqual(plain([document]));
     }),
-    { numRuns: 100 },
+    { seed: FUZZ.seed, numRuns: 100 },
   );
 });
 
@@ -163,6 +164,6 @@ test('a printed syntax tree parses back as it was written', () => {
       expect(read(printYaml(tree)).map(toConfigValue)).toEqual(tree.map(toConfigValue));
       expect(read(printYaml(read(printYaml(tree)))).map(bare)).toEqual(read(printYaml(tree)).map(bare));
     }),
-    { numRuns: 100 },
+    { seed: FUZZ.seed, numRuns: 100 },
   );
 });
