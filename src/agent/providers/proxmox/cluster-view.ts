@@ -39,7 +39,7 @@ export function readHosts(api: ProxmoxApi): Promise<Host[]> {
     return entries
       .filter(({ type }) => type === 'node')
       .map(({ name, online, ip }) => ({ name, isOnline: online === 1, ip }))
-      .sort((a, b) => a.name.localeCompare(b.name));
+      .sort((a, b) => a.name.localeCompare(b.name, 'en'));
   });
 }
 
@@ -58,10 +58,13 @@ export async function isServiceRunning(api: ProxmoxApi, host: string, service: s
   return state === 'running';
 }
 
+export const readGuests = (api: ProxmoxApi): Promise<Guest[]> =>
+  api.get('/cluster/resources', { type: 'vm' });
+
 /** Proxmox silently omits the VMs that the token may not audit. */
 export async function readView(api: ProxmoxApi): Promise<ClusterView> {
   const hosts = await readHosts(api);
-  const guests = await api.get<Guest[]>('/cluster/resources', { type: 'vm' });
+  const guests = await readGuests(api);
   if ((await readPrivileges(api, '/vms'))['VM.Audit'] !== 1) {
     throw new ProviderError('INVALID_CONFIG', 'the API token needs VM.Audit on /vms, with propagation');
   }

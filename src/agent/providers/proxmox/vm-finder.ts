@@ -1,6 +1,6 @@
 /** Finds VMs by UUID on all hosts. A VM counts as absent only if every VM that it could be was read. */
 import { ProviderError } from '../../sdk/infra-provider';
-import { findViewDoubt, readView, type ClusterView, type Guest, type Host } from './cluster-view';
+import { findViewDoubt, readGuests, readView, type ClusterView, type Guest, type Host } from './cluster-view';
 import { OwnedVm, readConfig, type VmPlace } from './owned-vm';
 import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
@@ -175,13 +175,23 @@ export class VmFinder {
         const reason = `VM ${place.vmid} on ${place.host} is locked for creation; if no task is running for it, unlock and destroy it`;
         return { cause: isInPool ? 'error' : 'creating', reason };
       }
-      return { ...place, isInPool, config, identity: identityOf(config) };
+      const identity = identityOf(config);
+      // Its creation may have ended since the list was read.
+      const hasJoinedPool =
+        !isInPool && identity?.site === this.options.site && (await this.isInPoolNow(api, place));
+      return { ...place, isInPool: isInPool || hasJoinedPool, config, identity };
     } catch (error) {
       if (error instanceof ProxmoxError) {
         return { cause: 'error', reason: error.message };
       }
       throw error;
     }
+  }
+
+  private async isInPoolNow(api: ProxmoxApi, place: VmPlace): Promise<boolean> {
+    return (await readGuests(api)).some(
+      ({ vmid, pool }) => vmid === place.vmid && pool === this.options.pool,
+    );
   }
 
   /** An ACL on one VM or pool can hide a VM from the list, but its ID is still taken. */
