@@ -70,8 +70,8 @@ export async function checkConformance(lab: Lab, link?: string): Promise<void> {
     const agent = new Agent({
       provider:
         link === undefined
-          ? new SimulatedJoins({ ...options, firewallDelayMs: 0 })
-          : new ProxmoxProvider(options),
+          ? new SimulatedJoins({ ...options, firewallDelayMs: 0 }, lab.connect(options))
+          : new ProxmoxProvider(options, lab.connect(options)),
       endpoint: service.endpoint,
       caFile,
       joinToken: service.joinToken,

@@ -6,7 +6,7 @@ import { readHosts } from '../../src/agent/providers/proxmox/cluster-view';
 import { OwnedVm } from '../../src/agent/providers/proxmox/owned-vm';
 import { ProxmoxApi } from '../../src/agent/providers/proxmox/proxmox-api';
 import { ProxmoxConnections } from '../../src/agent/providers/proxmox/proxmox-connection';
-import type { SiteOptions } from '../../src/agent/providers/proxmox/proxmox-options';
+import type { ProxmoxAccess, SiteOptions } from '../../src/agent/providers/proxmox/proxmox-options';
 import { ProxmoxProvider } from '../../src/agent/providers/proxmox/proxmox-provider';
 import { findStorage, readStorages } from '../../src/agent/providers/proxmox/read-host';
 import { GIB, MIB } from '../../src/agent/providers/proxmox/vm-config';
@@ -33,9 +33,10 @@ export class Lab {
     private readonly settings: Settings,
     private readonly imageFactory: string,
     readonly pollMs = 1_000,
+    readonly connect = (access: ProxmoxAccess): ProxmoxConnections => new ProxmoxConnections(access),
   ) {
     this.options = this.optionsWith({});
-    this.connections = new ProxmoxConnections(this.options);
+    this.connections = this.connect(this.options);
     this.provider = this.newProvider();
   }
 
@@ -49,7 +50,8 @@ export class Lab {
 
   /** Another agent, which remembers nothing. */
   newProvider(changes: Settings = {}): ProxmoxProvider {
-    return new ProxmoxProvider({ ...this.optionsWith(changes), pollMs: this.pollMs, firewallDelayMs: 0 });
+    const options = { ...this.optionsWith(changes), pollMs: this.pollMs, firewallDelayMs: 0 };
+    return new ProxmoxProvider(options, this.connect(options));
   }
 
   async hosts(): Promise<string[]> {
@@ -68,7 +70,7 @@ export class Lab {
 
   apiAt(url: string): ProxmoxApi {
     const access = { ...this.options, urls: [url] };
-    return new ProxmoxApi(access, new ProxmoxConnections(access), NEVER, this.pollMs);
+    return new ProxmoxApi(access, this.connect(access), NEVER, this.pollMs);
   }
 
   /** The smallest machine. Its join configuration leads nowhere. */

@@ -1,13 +1,12 @@
 /** The scenarios of `npm run test:proxmox`, on the fake. */
 import { FakeFaults } from '../fakes/proxmox/fake-faults';
 import { FakeProxmox } from '../fakes/proxmox/fake-proxmox';
+import { InProcessConnections } from '../fakes/proxmox/in-process-connections';
 import { checkConformance } from '../proxmox/conformance';
 import { FAULT_SCENARIOS } from '../proxmox/fault-scenarios';
 import { Lab } from '../proxmox/lab';
 import { main } from '../proxmox/run-stage';
 import { SCENARIOS } from '../proxmox/scenarios';
-
-jest.setTimeout(120_000);
 
 let fake: FakeProxmox;
 let lab: Lab;
@@ -16,7 +15,12 @@ beforeEach(async () => {
   const nothing = async (): Promise<void> => undefined;
   fake = await FakeProxmox.start({ start: nothing, stop: nothing, destroy: nothing });
   const PROXMOX_URL = ['pve1', 'pve2'].map((host) => fake.urlOf(host)).join(',');
-  lab = new Lab({ ...fake.settings, PROXMOX_URL }, 'https://factory.example', 5);
+  lab = new Lab(
+    { ...fake.settings, PROXMOX_URL },
+    'https://factory.example',
+    1,
+    (access) => new InProcessConnections(fake, access),
+  );
 });
 afterEach(() => fake.close());
 

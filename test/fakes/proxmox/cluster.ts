@@ -1,6 +1,6 @@
 /** The state of a fake Proxmox VE cluster of three hosts, and what its administrator can do to it. */
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
 export const GIB = 2 ** 30;
 export type Fields = Record<string, string>;
@@ -103,6 +103,15 @@ export const volumesOf = ({ config }: FakeVm): string[] =>
   Object.entries(config)
     .filter(([key]) => /^(scsi|virtio|ide|unused)\d$/.test(key))
     .flatMap(([, value]) => /^[^:,]+:vm-[^,]+/.exec(value)?.[0] ?? []);
+
+/** A call in process takes one turn of the event loop, so a task outlasts as many calls on any host. */
+const TASK_TURNS = 8;
+
+async function taskDelay(): Promise<void> {
+  for (let turn = 0; turn < TASK_TURNS; turn += 1) {
+    await nextTurn();
+  }
+}
 
 export class FakeCluster {
   readonly hosts: FakeHost[] = [1, 2, 3].map((n) => ({
@@ -278,7 +287,7 @@ export class FakeCluster {
     this.taskFailures.delete(type);
     const task: FakeTask = { log: [] };
     this.tasks.set(upid, task);
-    const done = pause(2)
+    const done = taskDelay()
       .then(() => (failure === undefined ? work(task.log) : Promise.reject(new Error(failure))))
       .then(
         () => {

@@ -2,10 +2,11 @@
 import { randomUUID, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, type Server } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { createServer as createHttpsServer } from 'node:https';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { requiredGrants } from '../../../src/agent/providers/proxmox/privileges';
+import type { HttpReply, HttpRequest } from '../../../src/agent/providers/proxmox/proxmox-connection';
 import {
   readProxmoxOptions,
   type ProxmoxOptions,
@@ -34,6 +35,25 @@ export interface LoggedCall {
   data?: unknown;
 }
 
+type Certificate = Readonly<Record<'crt' | 'key' | 'caPem' | 'fingerprint', string>>;
+
+/** All fakes at one address share a certificate. */
+const certificates = new Map<string, Promise<Certificate>>();
+
+async function issueCertificate(address: string): Promise<Certificate> {
+  const now = new Date();
+  const ca = await CertificateAuthority.create({ kind: 'p256', organization: 'Fake Proxmox', now });
+  const authority = await CertificateAuthority.load(ca);
+  const { crt, key } = await authority.issue({
+    commonName: 'pve1',
+    ipAddresses: [address],
+    usage: 'server',
+    now,
+    ttlMs: 86_400_000,
+  });
+  return { crt, key, caPem: ca.crt, fingerprint: new X509Certificate(crt).fingerprint256 };
+}
+
 export class FakeProxmox extends FakeCluster {
   readonly token = `quorate@pve!agent=${randomUUID()}`;
   readonly calls: LoggedCall[] = [];
@@ -41,43 +61,43 @@ export class FakeProxmox extends FakeCluster {
   requests = 0;
   /** Runs before a call takes effect. */
   beforeCall: (call: LoggedCall) => Promise<void> | void = () => undefined;
+  readonly caPem: string;
+  readonly fingerprint: string;
+  private readonly urls: readonly string[];
+  private readonly sockets = new Set<Socket>();
 
   private constructor(
     guests: Guests,
     /** The first is served by any online host, like a load balancer's address. Each other belongs to one host. */
     private readonly servers: readonly Server[],
-    readonly caPem: string,
-    readonly fingerprint: string,
+    { crt, key, caPem, fingerprint }: Certificate,
   ) {
     super(guests);
-    servers.forEach((server, n) =>
-      server.on('request', (request, response) => {
-        const serving = this.hosts[n - 1] ?? this.hosts.find(({ isOnline }) => isOnline);
-        if (serving?.isOnline === true) {
-          void this.respond(serving, request, response);
-        } else {
-          request.socket.destroy();
-        }
-      }),
-    );
+    this.caPem = caPem;
+    this.fingerprint = fingerprint;
+    this.urls = servers.map((server) => {
+      const { address, port } = server.address() as AddressInfo;
+      const url = `https://${address}:${port}`;
+      let https: Server | undefined;
+      server.on('connection', (socket) => {
+        this.sockets.add(socket.once('close', () => this.sockets.delete(socket)));
+        // A TLS context is expensive, and most tests never connect.
+        https ??= createHttpsServer({ cert: crt, key }, (request, response) => {
+          this.serve(url, request, response).catch(() => request.socket.destroy());
+        });
+        https.emit('connection', socket);
+      });
+      return url;
+    });
   }
 
   /** The token has the documented privileges and no others. */
   static async start(guests: Guests, address = '127.0.0.1', port = 0): Promise<FakeProxmox> {
-    const now = new Date();
-    const ca = await CertificateAuthority.create({ kind: 'p256', organization: 'Fake Proxmox', now });
-    const authority = await CertificateAuthority.load(ca);
-    const leaf = {
-      commonName: 'pve1',
-      ipAddresses: [address],
-      usage: 'server',
-      now,
-      ttlMs: 86_400_000,
-    } as const;
-    const { crt, key } = await authority.issue(leaf);
-    const servers = [port, 0, 0, 0].map((one) => createServer({ cert: crt, key }).listen(one, address));
+    const certificate = certificates.get(address) ?? issueCertificate(address);
+    certificates.set(address, certificate);
+    const servers = [port, 0, 0, 0].map((one) => createServer({ noDelay: true }).listen(one, address));
     await Promise.all(servers.map((server) => once(server, 'listening')));
-    const fake = new FakeProxmox(guests, servers, ca.crt, new X509Certificate(crt).fingerprint256);
+    const fake = new FakeProxmox(guests, servers, await certificate);
     for (const { role, path, privileges } of requiredGrants(fake.options())) {
       fake.roles.add(role);
       fake.acl.set(path, privileges);
@@ -90,9 +110,7 @@ export class FakeProxmox extends FakeCluster {
   }
 
   urlOf(host?: string): string {
-    const server = this.servers[this.hosts.findIndex(({ name }) => name === host) + 1];
-    const { address, port } = server?.address() as AddressInfo;
-    return `https://${address}:${port}`;
+    return this.urls[this.hosts.findIndex(({ name }) => name === host) + 1]!;
   }
 
   /** The variables of an agent for this cluster. */
@@ -113,41 +131,56 @@ export class FakeProxmox extends FakeCluster {
 
   async close(): Promise<void> {
     await this.finishTasks();
-    this.servers.forEach((server) => server.close().closeAllConnections());
+    this.servers.forEach((server) => server.close());
+    this.sockets.forEach((socket) => socket.destroy());
   }
 
-  private async respond(
-    serving: FakeHost,
-    request: IncomingMessage,
-    response: ServerResponse,
-  ): Promise<void> {
+  /** Returns nothing if the host closes the connection without an answer. */
+  async respond(request: HttpRequest): Promise<HttpReply | undefined> {
+    const serving =
+      this.hosts[this.urls.indexOf(request.url.origin) - 1] ?? this.hosts.find(({ isOnline }) => isOnline);
+    if (serving?.isOnline !== true) {
+      return undefined;
+    }
     this.requests += 1;
     try {
-      response.end(JSON.stringify({ data: await this.answer(serving, request) }));
+      const data = await this.answer(serving, request);
+      return { statusCode: 200, statusMessage: 'OK', body: JSON.stringify({ data }) };
     } catch (error) {
       // Like Proxmox VE 8, it gives the reason only in the status line.
-      const { status = 500, message, errors } = error as Partial<ApiError>;
-      if (status === HANG_UP) {
-        request.socket.destroy();
-      } else {
-        response.writeHead(status, message).end(JSON.stringify({ data: null, errors }));
-      }
+      const { status = 500, message = '', errors } = error as Partial<ApiError>;
+      const body = JSON.stringify({ data: null, errors });
+      return status === HANG_UP ? undefined : { statusCode: status, statusMessage: message, body };
     }
   }
 
-  private async answer(serving: FakeHost, request: IncomingMessage): Promise<unknown> {
-    const body = await buffer(request);
-    if (request.headers.authorization !== `PVEAPIToken=${this.token}`) {
+  private async serve(origin: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { method = '', url = '', headers } = request;
+    const reply = await this.respond({
+      method,
+      url: new URL(url, origin),
+      headers: { Authorization: headers.authorization ?? '', 'Content-Type': headers['content-type'] ?? '' },
+      body: await buffer(request),
+    });
+    if (reply === undefined) {
+      request.socket.destroy();
+    } else {
+      response.writeHead(reply.statusCode, reply.statusMessage).end(reply.body);
+    }
+  }
+
+  private async answer(serving: FakeHost, { method, url, headers, body }: HttpRequest): Promise<unknown> {
+    if (headers['Authorization'] !== `PVEAPIToken=${this.token}`) {
       throw new ApiError(401, 'Authentication failed');
     }
-    const { pathname, searchParams } = new URL(request.url ?? '', 'https://fake');
-    const line = `${request.method ?? ''} ${pathname}`;
+    const { pathname, searchParams } = url;
+    const line = `${method} ${pathname}`;
     const route = ROUTES.find(({ pattern }) => pattern.test(line));
     if (route === undefined) {
       throw new ApiError(501, `${line} is not implemented`);
     }
     const inPath = Object.entries(route.pattern.exec(line)?.groups ?? {});
-    const { fields, upload } = readBody(request.headers['content-type'] ?? '', body);
+    const { fields, upload } = readBody(headers['Content-Type'] ?? '', body ?? Buffer.alloc(0));
     const given = {
       ...Object.fromEntries(inPath.map(([key, value]) => [key, decodeURIComponent(value)])),
       ...Object.fromEntries(searchParams),

@@ -12,6 +12,7 @@ import type {
 } from '../../../src/agent/sdk/infra-provider';
 import { GIB, uuidOf, type FakeVm, type Fields } from './cluster';
 import { FakeProxmox } from './fake-proxmox';
+import { InProcessConnections } from './in-process-connections';
 import { readDrives, type BootedTalos } from './read-drives';
 
 export const JOIN_SECRET = 'secret-of-one-machine';
@@ -44,6 +45,7 @@ export class ProviderBench {
   provider!: ProxmoxProvider;
   readonly boots: Boot[] = [];
   canJoin = true;
+  private isOnHttps = false;
   private readonly joined = new Set<string>();
   private readonly refs = new Map<string, string>();
 
@@ -58,9 +60,24 @@ export class ProviderBench {
     return bench;
   }
 
+  /** Replaces the provider. It and all later ones reach the fake over HTTPS, and not in process. */
+  useHttps(): void {
+    this.isOnHttps = true;
+    this.provider = this.newProvider();
+  }
+
   newProvider(settings: Fields = {}, changes: Partial<ProxmoxProviderOptions> = {}): ProxmoxProvider {
-    const options = this.fake.options(settings);
-    return new ProxmoxProvider({ ...options, site: 'lab', pollMs: 1, firewallDelayMs: 0, ...changes });
+    const options = {
+      ...this.fake.options(settings),
+      site: 'lab',
+      pollMs: 1,
+      firewallDelayMs: 0,
+      ...changes,
+    };
+    return new ProxmoxProvider(
+      options,
+      this.isOnHttps ? undefined : new InProcessConnections(this.fake, options),
+    );
   }
 
   provision(request: WorkRequest, provider = this.provider, signal = NEVER): Promise<InventoryMachine> {

@@ -36,12 +36,14 @@ describe('a host that is behind the cluster', () => {
   );
 
   it('a host that drops every request hands over to the next URL', async () => {
+    bench.useHttps();
     fake.host('pve1').isOnline = false;
     expect(await through('pve1', 'pve2').list(NEVER)).toEqual([]);
   });
 });
 
 describe('the join ISO for a host to which uploads are passed on too slowly', () => {
+  beforeEach(() => bench.useHttps());
   beforeEach(() => void (fake.host('pve3').hasSlowSsh = true));
 
   it("goes to that host's own URL", async () => {
@@ -117,6 +119,7 @@ it("a start whose cause is only in the task's log is reported as capacity, in th
 });
 
 it('a task that Proxmox gives up before it has begun is started again in the same attempt', async () => {
+  bench.useHttps();
   const refused = new Set<string>();
   fake.beforeCall = ({ route }) => {
     if (route.endsWith('/status/start') && !refused.has(route)) {
@@ -128,6 +131,8 @@ it('a task that Proxmox gives up before it has begun is started again in the sam
 });
 
 describe('a call that Proxmox drops without an answer', () => {
+  beforeEach(() => bench.useHttps());
+
   function dropFirst(dropped: string): void {
     fake.beforeCall = ({ route }) => {
       if (route === dropped) {

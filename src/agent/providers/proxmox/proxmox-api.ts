@@ -1,12 +1,9 @@
 /** Calls of the Proxmox API, and the tasks that they start. */
 import { randomUUID } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
-import { request } from 'node:https';
-import { text } from 'node:stream/consumers';
 import { ProviderError, type ProviderErrorCode } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
 import { limitTime, pause, throwIfAborted, unlessAborted } from '../../sdk/wait';
-import { ConnectError, type ProxmoxConnections } from './proxmox-connection';
+import { ConnectError, type HttpReply, type ProxmoxConnections } from './proxmox-connection';
 import type { ProxmoxAccess } from './proxmox-options';
 
 const CALL_MS = 40_000;
@@ -238,13 +235,18 @@ export class ProxmoxApi {
   private async sendOnce(method: Method, path: string, body?: Body, url?: string): Promise<unknown> {
     throwIfAborted(this.signal);
     const { signal, end } = limitTime(CALL_MS, [this.signal], new Error('the call timed out'));
-    const exchange = (base: string): Promise<IncomingMessage> =>
-      this.exchange(method, new URL(`/api2/json${path}`, base), body, signal);
-    let response: IncomingMessage;
-    let content: string;
+    const headers = {
+      Authorization: `PVEAPIToken=${this.access.token}`,
+      ...(body && { 'Content-Type': body.type, 'Content-Length': String(body.content.length) }),
+    };
+    const exchange = (base: string): Promise<HttpReply> =>
+      this.connections.exchange(
+        { method, url: new URL(`/api2/json${path}`, base), headers, body: body?.content },
+        signal,
+      );
+    let response: HttpReply;
     try {
       response = await unlessAborted(url === undefined ? this.connectToAny(exchange) : exchange(url), signal);
-      content = await text(response);
     } catch (error) {
       throwIfAborted(this.signal);
       const call = error instanceof ConnectError ? '' : `${method} ${path} failed: `;
@@ -253,10 +255,10 @@ export class ProxmoxApi {
     } finally {
       end();
     }
-    return dataOf(`${method} ${path}`, response, content);
+    return dataOf(`${method} ${path}`, response);
   }
 
-  private async connectToAny(exchange: (url: string) => Promise<IncomingMessage>): Promise<IncomingMessage> {
+  private async connectToAny(exchange: (url: string) => Promise<HttpReply>): Promise<HttpReply> {
     const failures: string[] = [];
     for (const url of new Set([this.url, ...this.connections.urls])) {
       try {
@@ -273,33 +275,12 @@ export class ProxmoxApi {
     }
     throw new ConnectError(failures.sort().join('; '));
   }
-
-  private exchange(
-    method: Method,
-    url: URL,
-    body: Body | undefined,
-    signal: AbortSignal,
-  ): Promise<IncomingMessage> {
-    const headers = {
-      Authorization: `PVEAPIToken=${this.access.token}`,
-      ...(body && { 'Content-Type': body.type, 'Content-Length': body.content.length }),
-    };
-    return new Promise((resolve, reject) => {
-      request(url, { method, headers, signal, agent: this.connections }, resolve)
-        .on('error', reject)
-        .end(body?.content);
-    });
-  }
 }
 
 /** An upload runs on the host that received it, so a task's host comes from its ID. */
 const taskPathOf = (id: string): string => `/nodes/${id.split(':')[1] ?? ''}/tasks/${encodeURIComponent(id)}`;
 
-function dataOf(
-  call: string,
-  { statusCode = 0, statusMessage = '' }: IncomingMessage,
-  body: string,
-): unknown {
+function dataOf(call: string, { statusCode, statusMessage, body }: HttpReply): unknown {
   const answer = parse(body);
   if (statusCode === 401) {
     throw new ProxmoxError(401, 'Proxmox rejected the API token; check PROXMOX_TOKEN and its expiry');

@@ -1,9 +1,10 @@
 /** TLS connections to Proxmox. A connection is verified before any request, and so the token, is written to it. */
 import { readFileSync } from 'node:fs';
-import type { ClientRequestArgs } from 'node:http';
-import { Agent } from 'node:https';
+import type { ClientRequestArgs, IncomingMessage } from 'node:http';
+import { Agent, request } from 'node:https';
 import { isIP, isIPv6 } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { ProviderError } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
@@ -18,6 +19,19 @@ export const hostOf = (url: string): string => new URL(url).hostname.replace(/^\
 
 /** A host refused the connection or was not trusted. Nothing was sent, so another host may get the call. */
 export class ConnectError extends Error {}
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly url: URL;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Buffer | undefined;
+}
+
+export interface HttpReply {
+  readonly statusCode: number;
+  readonly statusMessage: string;
+  readonly body: string;
+}
 
 export class ProxmoxConnections extends Agent {
   /** The name of the host behind each URL that has answered. */
@@ -43,6 +57,14 @@ export class ProxmoxConnections extends Agent {
 
   demote(url: string): void {
     this.order = [...this.order.filter((other) => other !== url), url];
+  }
+
+  async exchange({ method, url, headers, body }: HttpRequest, signal: AbortSignal): Promise<HttpReply> {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(url, { method, headers, signal, agent: this }, resolve).on('error', reject).end(body);
+    });
+    const { statusCode = 0, statusMessage = '' } = response;
+    return { statusCode, statusMessage, body: await text(response) };
   }
 
   override createConnection(

@@ -4,9 +4,6 @@ import type { WorkRequest } from '../../sdk/infra-provider';
 
 type Act = (bench: ProviderBench, request: WorkRequest, signal: AbortSignal) => Promise<unknown>;
 
-// One test creates a VM more than twenty times, which takes minutes on a busy machine.
-jest.setTimeout(300_000);
-
 const MOST_CHANGES = 60;
 const provision: Act = (bench, request, signal) => bench.provision(request, bench.provider, signal);
 

@@ -18,6 +18,7 @@ const failure = (code: string, text: string): object => ({ code, message: expect
 
 describe('provisioning', () => {
   it('a request of an older server boots the nocloud image with its join and address, and leaves no ISO in the VM and no secret', async () => {
+    bench.useHttps();
     const request = aRequest();
     const machine = await bench.provision(request);
     const vm = fake.vms.get(8000)!;
@@ -342,6 +343,18 @@ describe('power and removal', () => {
     expect(await bench.provider.list(NEVER)).toHaveLength(1);
   });
 
+  it('a VM whose creation ends between the list of VMs and the read of its config is removed', async () => {
+    const { request, vm } = await bench.create();
+    delete vm.pool;
+    fake.beforeCall = ({ route }) => {
+      if (route.endsWith('/config')) {
+        vm.pool = 'quorate';
+      }
+    };
+    await bench.deprovision(request, bench.newProvider());
+    expect(fake.vms.size).toBe(0);
+  });
+
   it('two VMs with one UUID in the pool are both left alone', async () => {
     const { request, vm } = await bench.create();
     fake.addVm(100, vm.host, vm.config).pool = 'quorate';
@@ -403,6 +416,8 @@ describe('power and removal', () => {
 });
 
 describe('the connection', () => {
+  beforeEach(() => bench.useHttps());
+
   it.each([
     ['another fingerprint', Array(32).fill('AB').join(':'), 'which is not in PROXMOX_FINGERPRINT'],
     ['no fingerprint and a private CA', '', 'set PROXMOX_FINGERPRINT or PROXMOX_CA_FILE'],

@@ -68,14 +68,15 @@ export class ProxmoxProvider implements BaseProvider {
   readonly serviceAddresses: ServiceAddressControl | undefined;
   /** The result of the last inventory. */
   problem: string | undefined;
-  private readonly connections: ProxmoxConnections;
   private readonly finder: VmFinder;
   private readonly isos: IsoStorage;
   private readonly isolation: SiteIsolation;
   private changing: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly options: ProxmoxProviderOptions) {
-    this.connections = new ProxmoxConnections(options);
+  constructor(
+    private readonly options: ProxmoxProviderOptions,
+    private readonly connections: ProxmoxConnections = new ProxmoxConnections(options),
+  ) {
     this.finder = new VmFinder(options);
     this.isos = new IsoStorage(options);
     this.isolation = new SiteIsolation(this.finder, options);
