@@ -288,7 +288,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
     }
     return this.peers(config, self)
       .filter(isPeer)
-      .sort((a, b) => a.record.createdAt.localeCompare(b.record.createdAt));
+      .sort((a, b) => a.record.createdAt.localeCompare(b.record.createdAt, 'en'));
   }
 
   undiscoveredControlPlanes({ clusterId, cluster }: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {

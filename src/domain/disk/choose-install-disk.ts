@@ -86,7 +86,7 @@ function firstEmpty(disks: readonly MachineDisk[]): MachineDisk | undefined {
     empty.find((d) => d.dev_path === DEFAULT_INSTALL_DISK) ??
     empty
       .filter(({ size }) => size >= MIN_BYTES)
-      .sort((a, b) => a.size - b.size || a.dev_path.localeCompare(b.dev_path))[0]
+      .sort((a, b) => a.size - b.size || a.dev_path.localeCompare(b.dev_path, 'en'))[0]
   );
 }
 

@@ -118,7 +118,7 @@ export function totalsCsv({ from, to, totals, workerTotals, serviceAddressTotals
     ...totals.map(({ tenant, tier, hours }) => ({ tenant, kind: 'control-plane', name: tier, hours })),
     ...workerTotals.map(({ tenant, machineClass: name, hours }) => ({ tenant, kind: 'worker', name, hours })),
     ...serviceAddressTotals.map((total) => ({ ...total, kind: 'service-address', name: 'ipv4' })),
-  ].sort((a, b) => a.tenant.localeCompare(b.tenant));
+  ].sort((a, b) => a.tenant.localeCompare(b.tenant, 'en'));
   return [
     'tenant,kind,name,hours,from,to',
     ...rows.map(({ tenant, kind, name, hours }) =>

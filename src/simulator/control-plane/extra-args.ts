@@ -91,5 +91,5 @@ export function filterExtraArgs(
 
 export const toArguments = (flags: Flags): string[] =>
   Object.entries(flags)
-    .sort(([a], [b]) => a.localeCompare(b))
+    .sort(([a], [b]) => a.localeCompare(b, 'en'))
     .flatMap(([flag, values]) => [values].flat().map((value) => `--${flag}=${value}`));

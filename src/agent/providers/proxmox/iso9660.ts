@@ -14,7 +14,7 @@ const PADDING_SECTORS = 150;
 export function writeIso(label: string, files: Readonly<Record<string, string>>): Buffer {
   let next = ROOT + 1;
   const entries = Object.entries(files)
-    .sort(([a], [b]) => a.localeCompare(b))
+    .sort(([a], [b]) => a.localeCompare(b, 'en'))
     .map(([name, text]) => {
       const entry = { name: `${name.toUpperCase()}.;1`, content: Buffer.from(text), sector: next };
       next += Math.ceil(entry.content.length / SECTOR);

@@ -75,7 +75,7 @@ const totalsOf = ({ totals, workerTotals, serviceAddressTotals = [] }: AnyUsage)
     ...totals.map((total) => ({ ...total, resource: `control plane ${total.tier}` })),
     ...workerTotals.map((total) => ({ ...total, resource: `worker ${total.machineClass}` })),
     ...serviceAddressTotals.map((total) => ({ ...total, resource: 'service addresses' })),
-  ].sort((a, b) => a.tenant.localeCompare(b.tenant));
+  ].sort((a, b) => a.tenant.localeCompare(b.tenant, 'en'));
 
 export const report =
   (route: 'usage' | '/fleet/usage') =>
