@@ -31,8 +31,8 @@ import type { LocalProviderService } from '../../src/agent/check/local-provider-
 
 /** What a call is told whose server goes away: the second when it was being answered. */
 const AWAY = new Set<number | undefined>([status.UNAVAILABLE, status.CANCELLED]);
-const OFTEN_MS = 400;
-const AWAY_MS = 50;
+const OFTEN_MS = 1_000;
+const AWAY_MS = 500;
 const CALL_MS = 60_000;
 /** Work for a lease of this length takes longer. */
 export const OUTLASTED_SECONDS = 3;
@@ -250,7 +250,7 @@ export class SmallAgent implements RunningAgent {
     if (expiresAt === undefined || this.has('never renews its certificate')) {
       return;
     }
-    // Earlier than an agent should: here it lasts seconds, and a busy machine stalls for some.
+    // Earlier than an agent should, which keeps each check short.
     await pause((expiresAt.getTime() - Date.now()) / 5, this.over.signal);
     const { keyPem, certificateRequestPem } = await createCertificateRequest('small');
     const { certificatePem } = await this.call(Rpc.renewCertificate, { certificateRequestPem });

@@ -81,7 +81,6 @@ export const identities = new ClientIdentities(now);
 export const talos = new GrpcTalosMachines({
   identities,
   probeTimeoutMs: 30_000,
-  commandTimeoutMs: 4000,
 });
 export const open: { close(): void }[] = [];
 export let secrets: SecretsBundle;

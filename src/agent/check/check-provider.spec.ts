@@ -8,20 +8,21 @@ import { CheckStage, type CheckLimits } from './check-stage';
 import { LocalProviderService } from './local-provider-service';
 import { PROMISE_NAMES, type PromiseName, type Verdict } from './promises';
 import { OUTLASTED_SECONDS, SmallAgent, type Flaw, type Memory } from '../../../test/fakes/small-agent';
+import { LocalAuthority } from './local-authority';
+import { DAY_MS, HOUR_MS } from '../../domain/shared/units';
+import { useIdleClock } from '../../../test/support/idle-clock';
 
-/** Generous timeouts for a busy test machine. A working agent never reaches them. */
+/** Times on the idle clock, on which work takes no time. */
 const LIMITS: CheckLimits = {
-  callMs: 60_000,
+  callMs: 5_000,
   // A claim whose answer is lost holds its request until the lease of 60 seconds has ended.
   machineMs: 75_000,
-  certificateMs: 10_000,
+  certificateMs: 5_000,
   leaseSeconds: 10,
   // The simulated outage lasts longer than the interval between any agent's calls.
   outageMs: 2_000,
   retryMs: 50,
 };
-/** How long to wait for a call that a flawed agent never makes. */
-const NEVER_MS = 5_000;
 
 const BREAKS: readonly (readonly [Flaw, PromiseName])[] = [
   ['speaks another version', 'join'],
@@ -59,13 +60,27 @@ const BREAKS: readonly (readonly [Flaw, PromiseName])[] = [
 let dir: string;
 let cloud: SimulatedDataCenter;
 
+useIdleClock();
+
 beforeAll(async () => {
+  // TLS uses the real date, so each certificate spans it. The service enforces the expiry that it announces.
+  jest.setSystemTime(Date.now() - HOUR_MS);
+  const { signAgent } = LocalAuthority.prototype;
+  jest.spyOn(LocalAuthority.prototype, 'signAgent').mockImplementation(async function (
+    this: LocalAuthority,
+    request,
+    ttlMs,
+  ) {
+    const signed = await signAgent.call(this, request, DAY_MS);
+    return signed && { ...signed, expiresAt: new Date(Date.now() + ttlMs) };
+  });
   dir = mkdtempSync(path.join(tmpdir(), 'quorate-check-'));
   cloud = new SimulatedDataCenter({ stateDir: dir, token: 'token', latencyMs: 0, etcd: 'modelled' });
   await cloud.start();
 });
 
 afterAll(async () => {
+  jest.restoreAllMocks();
   await cloud.stop();
   rmSync(dir, { recursive: true });
 });
@@ -82,17 +97,9 @@ async function check(site: string, flaw?: Flaw): Promise<Verdict[]> {
     memories[state] ??= { begun: new Set(), made: new Map() };
     return new SmallAgent(service, provider, memories[state], flaw);
   };
-  const breaks = BREAKS.find(([one]) => one === flaw)?.[1];
-  let judged = 0;
-  const limits = {
-    ...LIMITS,
-    leaseSeconds: leaseSecondsFor(flaw),
-    get callMs(): number {
-      return PROMISE_NAMES[judged] === breaks ? NEVER_MS : LIMITS.callMs;
-    },
-  };
+  const limits = { ...LIMITS, leaseSeconds: leaseSecondsFor(flaw) };
   try {
-    return await new ProviderCheck(new CheckStage(service, limits, start), () => (judged += 1)).run();
+    return await new ProviderCheck(new CheckStage(service, limits, start)).run();
   } finally {
     service.goAway();
   }
@@ -100,27 +107,25 @@ async function check(site: string, flaw?: Flaw): Promise<Verdict[]> {
 
 const broken = (verdicts: readonly Verdict[]) => verdicts.filter(({ is }) => is === 'broken');
 
-it('a conforming agent passes every check and leaves no machine', async () => {
+it.concurrent('a conforming agent passes every check and leaves no machine', async () => {
   const verdicts = await check('sound');
   expect(verdicts.filter(({ is }) => is !== 'kept')).toEqual([]);
   expect(verdicts.map(({ promise }) => promise)).toEqual(PROMISE_NAMES);
   expect(cloud.list('sound')).toEqual([]);
 });
 
-/** These tests run concurrently, because they mostly wait for calls that never come. */
+/** Jest runs five of these at a time. They mostly wait. */
 describe('an agent that', () => {
-  let found: Map<Flaw, Verdict[]>;
-  beforeAll(async () => {
-    const flaws = BREAKS.map(async ([flaw], n) => [flaw, await check(`flaw-${n}`, flaw)] as const);
-    found = new Map(await Promise.all(flaws));
-  });
+  it.concurrent(
+    'has no power operations, capacity, service addresses or data disks skips their checks',
+    async () => {
+      expect((await check('plain', 'lists once')).filter(({ is }) => is === 'skipped')).toHaveLength(9);
+    },
+  );
 
-  it('has no power operations, capacity, service addresses or data disks skips their checks', () => {
-    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(9);
-  });
-
-  it.each(BREAKS)('has the flaw %s fails only the check: %s', (flaw, promise) => {
-    const reasons = Object.fromEntries(broken(found.get(flaw)!).map((one) => [one.promise, one.seen]));
+  it.concurrent.each(BREAKS)('has the flaw %s fails only the check: %s', async (flaw, promise) => {
+    const verdicts = await check(flaw.replace(/[ _]/g, '-'), flaw);
+    const reasons = Object.fromEntries(broken(verdicts).map((one) => [one.promise, one.seen]));
     expect(reasons).toEqual({ [promise]: expect.any(String) });
   });
 });

@@ -19,6 +19,8 @@ import {
 } from './infra-provider';
 import { LocalProviderService } from '../check/local-provider-service';
 import { pause } from './wait';
+import { MINUTE_MS } from '../../domain/shared/units';
+import { useIdleClock } from '../../../test/support/idle-clock';
 
 /** A provider that creates machines at once, unless a test overrides its methods. */
 class FakeProvider implements InfraProvider {
@@ -95,7 +97,11 @@ async function until(what: () => boolean, seconds = 15): Promise<void> {
 
 const never = (signal: AbortSignal) => pause(60_000, signal);
 
+useIdleClock();
+
 beforeEach(async () => {
+  // TLS checks certificates against the real date.
+  jest.setSystemTime(jest.getRealSystemTime());
   service = await LocalProviderService.create();
   await service.arrive();
   provider = new FakeProvider();
@@ -160,10 +166,17 @@ describe('registration', () => {
   });
 
   it('renews its certificate before it expires', async () => {
-    service.certificateTtlMs = 4_000;
+    const news = (): string[] =>
+      lines.join().match(/registered|certificate renewed|no longer accepted/g) ?? [];
+    // Certificates last an hour, and the first two span the real date.
+    jest.setSystemTime(Date.now() - 50 * MINUTE_MS);
     startAgent();
-    await until(() => service.renewals >= 2);
-    expect(service.registrations).toBe(1);
+    for (const count of [1, 2]) {
+      await until(() => news().length === count);
+      jest.advanceTimersByTime(43 * MINUTE_MS);
+    }
+    await until(() => news().length >= 3);
+    expect(news().slice(0, 3)).toEqual(['registered', 'certificate renewed', 'certificate renewed']);
   });
 });
 

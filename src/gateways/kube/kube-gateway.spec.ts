@@ -7,6 +7,7 @@ import { CertificateAuthority } from '../../infrastructure/pki/certificate-autho
 import { toStandardLabel } from '../../infrastructure/pki/pem-labels';
 import { KubeGateway } from './kube-gateway';
 import { readServerName } from './read-server-name';
+import { useIdleClock } from '../../../test/support/idle-clock';
 
 const noPorts = {
   allowedClients: () => Promise.resolve(new Map<string, string[]>()),
@@ -173,6 +174,8 @@ interface SmallGateway {
 }
 
 describe('an unauthenticated client', () => {
+  useIdleClock();
+
   /** Starts a gateway that allows one connection per cluster, and returns it with a function that stops it. */
   async function small({ unauthenticatedMs = 5000, resolve }: SmallGateway) {
     const options = {

@@ -3,6 +3,7 @@ import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { createCipheriv, randomBytes } from 'node:crypto';
 import { ClusterService, type ClusterServer } from '../../generated/proto/talos/discovery/discovery';
 import { GrpcDiscovery } from './grpc-discovery';
+import { useIdleClock } from '../../../test/support/idle-clock';
 
 const secret = randomBytes(32).toString('base64');
 
@@ -56,6 +57,8 @@ describe('GrpcDiscovery', () => {
       discovery: new GrpcDiscovery({ url: `http://127.0.0.1:${port}/`, timeoutMs: 3000 }),
     };
   }
+
+  useIdleClock();
 
   it('lists affiliates, including unreadable ones', async () => {
     const { affiliates, discovery } = await service();

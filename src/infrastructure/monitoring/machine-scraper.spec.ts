@@ -13,6 +13,7 @@ import { ControlPlaneCredentials } from './control-plane-credentials';
 import { MachineScraper } from './machine-scraper';
 import type { TLSSocket } from 'node:tls';
 import { ClientIdentities } from '../talos/connection/client-identities';
+import { useIdleClock } from '../../../test/support/idle-clock';
 
 const METRICS = `# TYPE apiserver_request_total counter
 apiserver_request_total{code="200",verb="GET"} 1e+02
@@ -24,11 +25,18 @@ apiserver_request_duration_seconds_bucket{verb="WATCH",le="0.1"} 50
 process_start_time_seconds 12
 `;
 type Respond = (response: ServerResponse) => unknown;
-const gzipped =
-  (body: string): Respond =>
-  (response) =>
-    response.setHeader('content-encoding', 'gzip').end(gzipSync(body));
+const plain: Respond = (response) => response.end(METRICS);
+/** It compresses at once, because the server shares its event loop with the scraper. */
+function gzipped(body: string): Respond {
+  const compressed = gzipSync(body, { level: 1 });
+  return (response) => response.setHeader('content-encoding', 'gzip').end(compressed);
+}
 
+/** Longer than a test may take, so that a timeout cannot pass for the refusal of a response. */
+const NEVER_MS = 600_000;
+const GAP = { apiReady: true, certificateExpiresAt: expect.any(Number) };
+
+let timeoutMs: number;
 let server: Server;
 let secrets: SecretsBundle;
 let respond: Respond;
@@ -38,6 +46,7 @@ let requests: { url: string | undefined; socket: TLSSocket; isResumed: boolean }
 beforeEach(() => {
   respondToProbe = (response) => response.end('ok');
   requests = [];
+  timeoutMs = NEVER_MS;
 });
 
 beforeAll(async () => {
@@ -69,7 +78,7 @@ async function read(
   const machines = [{ hostname: 'a', nodeName: 'a', talosEndpoint: endpoint, kubernetesEndpoint: endpoint }];
   const scraper = new MachineScraper(
     new ControlPlaneCredentials({ load: async () => bundle }, identities),
-    3_000,
+    timeoutMs,
   );
   return (
     await scraper.scrape({ clusterId: 'c', tenantId: 't', managed: true, secretsRevision: 0, machines })
@@ -102,16 +111,14 @@ test('a later request for metrics alone resumes its TLS session', async () => {
   respond = gzipped(METRICS);
   const identity = await new ClientIdentities(() => new Date()).kubernetesAdmin(secrets);
   const target = apiServerAt(`127.0.0.1:${(server.address() as AddressInfo).port}`, identity);
-  const readText = async () => text((await requestMetrics(target, AbortSignal.timeout(3_000))).body);
+  const readText = async () => text((await requestMetrics(target, new AbortController().signal)).body);
   expect([await readText(), await readText()]).toEqual([METRICS, METRICS]);
   expect(requests.map(({ isResumed }) => isResumed)).toEqual([false, true]);
 });
 
 test.each<[string, Respond, boolean]>([
   ['fails', (response) => response.writeHead(500).end('[-]etcd failed'), false],
-  ['is never answered', () => undefined, false],
   ['breaks its connection', (response) => response.destroy(), false],
-  ['has a body that never ends', (response) => response.write('ok'), true],
   ['has a huge body', gzipped('ok'.repeat(20_000_000)), true],
   ['closes its connection', (response) => response.setHeader('connection', 'close').end('ok'), true],
 ])('the metrics are still read after a probe that %s', async (_, how, apiReady) => {
@@ -125,7 +132,6 @@ test('a probe whose first connection breaks is tried again, and is no downtime',
 });
 
 test.each<[string, Respond]>([
-  ['never ends', (response) => response.write(METRICS)],
   ['breaks off', (response) => response.write(METRICS, () => response.destroy())],
   ['is truncated', gzipped(METRICS.slice(0, -2))],
   ['is huge', gzipped(METRICS + '# padding\n'.repeat(4_000_000))],
@@ -145,7 +151,26 @@ test.each<[string, Respond]>([
   ['is not gzip', (response) => response.setHeader('content-encoding', 'gzip').end(METRICS)],
   ['is an error', (response) => response.writeHead(500).end(METRICS)],
 ])('a response that %s is a gap, and no downtime', async (_, how) => {
-  expect(await read(how)).toEqual({ apiReady: true, certificateExpiresAt: expect.any(Number) });
+  expect(await read(how)).toEqual(GAP);
+});
+
+describe('at the timeout', () => {
+  useIdleClock();
+  beforeEach(() => {
+    timeoutMs = 3_000;
+  });
+
+  test.each<[string, Respond, boolean]>([
+    ['is never answered', () => undefined, false],
+    ['has a body that never ends', (response) => response.write('ok'), true],
+  ])('the metrics are still read after a probe that %s', async (_, how, apiReady) => {
+    respondToProbe = how;
+    expect(await read(plain)).toMatchObject({ apiReady, api: { requests: 105 } });
+  });
+
+  test('a response that never ends is a gap, and no downtime', async () => {
+    expect(await read((response) => response.write(METRICS))).toEqual(GAP);
+  });
 });
 
 test("another cluster's API server is not trusted", async () => {

@@ -98,7 +98,12 @@ test('a name with an A record is reached although its AAAA query hangs, and an u
     }
   });
   await once(dns, 'listening');
-  const resolver = new Resolver({ timeout: 400, tries: 1 });
+  const resolver = new Resolver();
+  // The queries that hang end once the A record has arrived. A timeout could end them before.
+  const resolve4 = resolver.resolve4.bind(resolver);
+  jest
+    .spyOn(resolver, 'resolve4')
+    .mockImplementation((name) => resolve4(name).finally(() => resolver.cancel()));
   resolver.setServers([`127.0.0.1:${dns.address().port}`]);
   const resolve = resolveInDns(resolver);
   const results = await Promise.all([

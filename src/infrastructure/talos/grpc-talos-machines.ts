@@ -36,7 +36,6 @@ import { talosHas } from '../../domain/version/talos-capabilities';
 export interface GrpcTalosMachinesOptions {
   readonly identities: ClientIdentities;
   readonly probeTimeoutMs?: number;
-  readonly commandTimeoutMs?: number;
   readonly upgradeTimeoutMs?: number;
 }
 
@@ -269,6 +268,6 @@ export class GrpcTalosMachines extends TalosMachines {
   }
 
   private commandDeadline(timeoutMs: number = COMMAND_TIMEOUT_MS): number {
-    return Date.now() + (this.options.commandTimeoutMs ?? timeoutMs);
+    return Date.now() + timeoutMs;
   }
 }

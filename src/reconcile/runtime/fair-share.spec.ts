@@ -1,4 +1,5 @@
 import { FairShare } from './fair-share';
+import { useIdleClock } from '../../../test/support/idle-clock';
 
 /** Creates runs that end only when the test ends them. */
 function slots(count: number, quietMs = 10_000) {
@@ -28,6 +29,8 @@ function slots(count: number, quietMs = 10_000) {
 }
 
 describe('fair share', () => {
+  useIdleClock();
+
   test.each([
     { name: 'half of the slots', given: 4, expect: 2 },
     { name: 'rounded up for an odd number of slots', given: 5, expect: 3 },

@@ -27,6 +27,7 @@ import {
   useTalosMachines,
   version,
 } from '../../../../test/support/talos-machines';
+import { useIdleClock } from '../../../../test/support/idle-clock';
 
 useTalosMachines();
 
@@ -190,28 +191,6 @@ describe('probe', () => {
     expect(facts.error).toContain('ECONNREFUSED');
   });
 
-  it('reports a machine that never responds as unreachable at the timeout', async () => {
-    const sockets: Socket[] = [];
-    const mute = createServer((socket) => sockets.push(socket));
-    const port = await listen(mute);
-    const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 600 });
-    const facts = await hasty.probe(target(`127.0.0.1:${port}`));
-    expect(facts.contact).toBe('unreachable');
-    expect(facts.error).toMatch(/deadline exceeded|timed out/i);
-    hasty.close();
-    sockets.forEach((socket) => socket.destroy());
-    mute.close();
-  });
-
-  it('notices a slow API server behind a dead Talos API when asked to wait for it', async () => {
-    const api = await kubernetesApi(secrets, 'ok', 200, () => setTimeout(600));
-    const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 1000 });
-    const slow = target('127.0.0.1:1', 'control-plane', `127.0.0.1:${api.port}`);
-    open.push(api, hasty);
-    expect(await hasty.probe(slow)).not.toHaveProperty('kubernetesAnswers');
-    expect(await hasty.probe({ ...slow, awaitsSlowApi: true })).toMatchObject({ kubernetesAnswers: true });
-  });
-
   it('detects a switch between maintenance and configured mode at the next probe', async () => {
     const seen: string[] = [];
     let { port, ...fake } = await machine({ answers: { version } });
@@ -245,6 +224,40 @@ describe('probe', () => {
     expect(groups).toEqual(['system:masters']);
   });
 
+  it('does not report the API server of another cluster as ready', async () => {
+    const { endpoint } = await cluster();
+    const { port, close } = await kubernetesApi(foreign, 'ok', 200);
+    const facts = await talos.probe(target(endpoint, 'control-plane', `127.0.0.1:${port}`));
+    close();
+    expect(facts.kubernetesReady).toBe(false);
+  });
+});
+
+describe("a probe's timeout", () => {
+  useIdleClock();
+
+  it('reports a machine that never responds as unreachable at the timeout', async () => {
+    const sockets: Socket[] = [];
+    const mute = createServer((socket) => sockets.push(socket));
+    const port = await listen(mute);
+    const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 600 });
+    const facts = await hasty.probe(target(`127.0.0.1:${port}`));
+    expect(facts.contact).toBe('unreachable');
+    expect(facts.error).toMatch(/deadline exceeded|timed out/i);
+    hasty.close();
+    sockets.forEach((socket) => socket.destroy());
+    mute.close();
+  });
+
+  it('notices a slow API server behind a dead Talos API when asked to wait for it', async () => {
+    const api = await kubernetesApi(secrets, 'ok', 200, () => setTimeout(600));
+    const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 1000 });
+    const slow = target('127.0.0.1:1', 'control-plane', `127.0.0.1:${api.port}`);
+    open.push(api, hasty);
+    expect(await hasty.probe(slow)).not.toHaveProperty('kubernetesAnswers');
+    expect(await hasty.probe({ ...slow, awaitsSlowApi: true })).toMatchObject({ kubernetesAnswers: true });
+  });
+
   it('does not count time spent issuing client certificates towards the timeout', async () => {
     const probeTimeoutMs = 1_500;
     class SlowIdentities extends ClientIdentities {
@@ -266,20 +279,18 @@ describe('probe', () => {
     const probeTimeoutMs = 1_500;
     const hung = new GrpcTalosMachines({ identities, probeTimeoutMs });
     const { endpoint } = await cluster();
-    const hang = [() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, probeTimeoutMs)];
+    const elapsed = performance.now.bind(performance);
+    // In a stall the clock moves on while no timer fires, and the answer comes too late.
+    const stall = (): Promise<void> => {
+      jest.spyOn(performance, 'now').mockImplementation(() => elapsed() + probeTimeoutMs);
+      return setTimeout(2 * probeTimeoutMs);
+    };
+    const hang = [stall];
     const { port, groups, close } = await kubernetesApi(secrets, 'ok', 200, () => hang.pop()?.());
     const facts = await hung.probe(target(endpoint, 'control-plane', `127.0.0.1:${port}`));
     close();
     hung.close();
     expect([facts.kubernetesReady, groups.length]).toEqual([true, 2]);
-  });
-
-  it('does not report the API server of another cluster as ready', async () => {
-    const { endpoint } = await cluster();
-    const { port, close } = await kubernetesApi(foreign, 'ok', 200);
-    const facts = await talos.probe(target(endpoint, 'control-plane', `127.0.0.1:${port}`));
-    close();
-    expect(facts.kubernetesReady).toBe(false);
   });
 });
 
