@@ -1,6 +1,7 @@
-const { availableParallelism } = require('node:os');
+const { availableParallelism, totalmem } = require('node:os');
 const { isOnPath } = require('./tools/ci/programs.cjs');
 const { SUITES } = require('./tools/ci/suites.cjs');
+const { countWorkers } = require('./tools/ci/workers.cjs');
 
 // Jest 30 can require() ES modules only from Node 24.9 on: compile the ESM-only packages to CommonJS instead.
 const esm = [
@@ -29,6 +30,10 @@ const base = {
 const sharedModules = {
   testEnvironment: '<rootDir>/test/support/jest/shared-environment.cjs',
   runtime: '<rootDir>/test/support/jest/shared-runtime.cjs',
+  moduleNameMapper: {
+    '^@prisma/client/runtime/query_compiler_fast_bg.postgresql.js$':
+      '<rootDir>/test/support/jest/shared-query-compiler.cjs',
+  },
 };
 const database = {
   globalSetup: '<rootDir>/test/support/global-setup.mjs',
@@ -39,6 +44,7 @@ const database = {
 const projects = {
   unit: sharedModules,
   integration: { ...database, ...sharedModules },
+  sweeps: { ...database, ...sharedModules },
   scenarios: { ...database, ...sharedModules },
   contract: database,
   services: database,
@@ -61,8 +67,11 @@ const testMatchOf = (project) =>
     .map((folder) => `<rootDir>/${folder}**/*.spec.ts`);
 
 module.exports = {
-  // More workers than cores, because many suites spend most of their time waiting.
-  maxWorkers: availableParallelism() + 1,
+  maxWorkers: countWorkers({
+    cores: availableParallelism(),
+    hostBytes: totalmem(),
+    limitBytes: process.constrainedMemory(),
+  }),
   testSequencer: '<rootDir>/test/support/jest/slowest-first.cjs',
   // Long, so that only hung tests time out on a busy machine. Jest ignores this setting in projects.
   testTimeout: 120_000,

@@ -1,9 +1,16 @@
 // One global object for all suites of a worker, so that they can share loaded modules (see shared-runtime.cjs).
 // It is an ordinary global object: Jest's own is a proxy, which slows down every use of `Object` or `Math`.
+const { AsyncLocalStorage } = require('node:async_hooks');
+const v8 = require('node:v8');
 const vm = require('node:vm');
 const { ModernFakeTimers } = require('@jest/fake-timers');
 const { ModuleMocker } = require('jest-mock');
 const { installCommonGlobals } = require('jest-util');
+
+// Optimizing Prisma's WebAssembly costs more than it saves here.
+v8.setFlagsFromString('--liftoff-only');
+// On a host with much memory, V8 lets the heap grow to four times its live objects before it collects.
+v8.setFlagsFromString('--heap-growing-percent=80');
 
 function createGlobal() {
   const global = vm.createContext(vm.constants.DONT_CONTEXTIFY);
@@ -25,6 +32,17 @@ const deprecations = [];
 process.on('warning', (warning) => {
   if (FORBIDDEN.test(warning.message)) deprecations.push(warning);
 });
+
+/**
+ * Jest creates a storage for each suite and never disables it. Before Node 24, every new promise visits all enabled
+ * storages. A disabled one enables itself at its next `run`.
+ */
+const enabledStorages = new Set();
+const { run } = AsyncLocalStorage.prototype;
+AsyncLocalStorage.prototype.run = function (...args) {
+  enabledStorages.add(this);
+  return run.apply(this, args);
+};
 
 const global = createGlobal();
 const { exit, env } = global.process;
@@ -50,6 +68,12 @@ module.exports = class SharedEnvironment {
   async teardown() {
     this.fakeTimersModern.dispose();
     for (const name of ['EVENT_HANDLERS', 'TEST_TIMEOUT_SYMBOL']) global[Symbol.for(name)] = undefined;
+    // Each suite's state has a new symbol, and holds its tests with all that they refer to.
+    for (const symbol of Object.getOwnPropertySymbols(global)) {
+      if (symbol.description === 'JEST_STATE_SYMBOL') delete global[symbol];
+    }
+    for (const storage of enabledStorages) storage.disable();
+    enabledStorages.clear();
   }
 
   exportConditions() {

@@ -14,6 +14,15 @@ const isShared = (from, name) =>
 /** Never torn down. */
 let shared;
 
+/** The source maps of the current suite's own files. */
+let ownSourceMaps = new Map();
+
+/** One object for all suites, because Jest parses the packages' source maps again for each new one. */
+const sourceMaps = {
+  get: (file) => ownSourceMaps.get(file) ?? shared.getSourceMaps().get(file),
+  [Symbol.iterator]: () => ownSourceMaps.entries(),
+};
+
 module.exports = class SharedRuntime extends Runtime {
   constructor(...args) {
     super(...args);
@@ -31,10 +40,14 @@ module.exports = class SharedRuntime extends Runtime {
       : super.requireModuleOrMock(from, name);
   }
 
+  /** Jest's test runner has a suite's state, and is loaded by its path. The packages that it requires are shared. */
+  requireInternalModule(from, name) {
+    return name === undefined ? super.requireInternalModule(from) : shared.requireInternalModule(from, name);
+  }
+
   /** Jest maps stack traces with the source maps of one runtime. */
   getSourceMaps() {
-    const own = super.getSourceMaps();
-    const get = (file) => own.get(file) ?? shared.getSourceMaps().get(file);
-    return { get, [Symbol.iterator]: () => own.entries() };
+    ownSourceMaps = super.getSourceMaps();
+    return sourceMaps;
   }
 };
