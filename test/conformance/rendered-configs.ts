@@ -32,7 +32,7 @@ export function describeRenderedConfigs(
 ): void {
   let secrets: SecretsBundle;
   beforeAll(async () => {
-    const pool = new RsaKeyPool({ size: 0 });
+    const pool = new RsaKeyPool({ size: 0, modulusLength: 2048 });
     secrets = await generateSecretsBundle('1.13.9', pool, new Date());
     pool.close();
   });

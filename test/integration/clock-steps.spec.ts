@@ -4,7 +4,6 @@ import { BACKUP_TOOLS } from '../../src/app/backup-worker.module';
 import { DAY_MS, HOUR_MS } from '../../src/domain/shared/units';
 import { JobIntervals, PeriodicJobs } from '../../src/infrastructure/bullmq/periodic-jobs';
 import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
-import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
 import { newId } from '../../src/platform/ids';
 import { ClusterReconciler } from '../../src/reconcile/cluster/cluster-reconciler';
 import { BackupFixture } from '../support/backup-fixture';
@@ -87,8 +86,6 @@ describe('a worker, after the clock was set back', () => {
         builder
           .overrideProvider(ClusterReconciler)
           .useValue(reconciler)
-          .overrideProvider(RsaKeyPool)
-          .useValue({ start() {}, close() {} })
           .overrideProvider(BACKUP_TOOLS)
           .useValue({ ...world.tools(), now: () => new Date() }),
     });

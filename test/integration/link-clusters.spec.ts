@@ -25,7 +25,7 @@ const AROUND = {
 
 let world: LinkFixture;
 beforeAll(async () => {
-  world = await createLinkFixture({ IMAGE_FACTORY_URL: 'http://127.0.0.1:1', KEY_POOL_SIZE: '1' });
+  world = await createLinkFixture({ IMAGE_FACTORY_URL: 'http://127.0.0.1:1' });
 });
 afterAll(() => world.close());
 

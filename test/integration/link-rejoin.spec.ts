@@ -32,7 +32,7 @@ let call: AgentCall;
 let clusterId: string;
 
 beforeAll(async () => {
-  world = await createLinkFixture({ KEY_POOL_SIZE: '1' });
+  world = await createLinkFixture();
   const { app, tenantIds } = world.api;
   prisma = app.get(SystemPrisma);
   const work = app.get(TenantUnitOfWork);

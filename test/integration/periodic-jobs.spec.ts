@@ -11,7 +11,6 @@ import { BullmqReconcileQueue } from '../../src/infrastructure/bullmq/bullmq-rec
 import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
 import { HttpImageFactory } from '../../src/infrastructure/image-factory/http-image-factory';
 import { PrismaBackupScheduleRepository } from '../../src/infrastructure/prisma/backups/prisma-backup-schedule.repository';
-import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
 import { askForBackup } from '../../src/database/statements/write-restore';
 import { HistoryPruner } from '../../src/infrastructure/prisma/events/prune-history';
 import { ExclusiveRuns } from '../../src/infrastructure/prisma/reconcile/exclusive-runs';
@@ -115,11 +114,7 @@ function testKind(name: JobName, kind: Kind, site: () => { sql: Client; start: t
 
 /** No cluster is really reconciled here, so no keys are generated either. */
 const withoutClusters = (builder: TestingModuleBuilder): TestingModuleBuilder =>
-  builder
-    .overrideProvider(ClusterReconciler)
-    .useValue(reconciler)
-    .overrideProvider(RsaKeyPool)
-    .useValue({ start() {}, close() {} });
+  builder.overrideProvider(ClusterReconciler).useValue(reconciler);
 
 let world: BackupFixture;
 let env: Record<string, string>;

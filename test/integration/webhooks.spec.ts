@@ -4,7 +4,6 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Webhook } from 'standardwebhooks';
 import type { Notification } from '../../src/domain/notifications/notification';
-import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
 import { recordEvent } from '../../src/database/statements/write-cluster-state';
 import { pruneOutbox } from '../../src/infrastructure/prisma/events/outbox-relay-statements';
 import { NotificationRepository } from '../../src/modules/notifications/notification.repository';
@@ -93,12 +92,7 @@ const newestOnce = (as: Account, isReady: (delivery: Answered['body']) => boolea
 const aWorker = (): Promise<TestingModule> =>
   startWorker(env, {
     intervals: { notifications: 50 },
-    override: (builder) =>
-      builder
-        .overrideProvider(ClusterReconciler)
-        .useValue(new FakeReconciler())
-        .overrideProvider(RsaKeyPool)
-        .useValue({ start() {}, close() {} }),
+    override: (builder) => builder.overrideProvider(ClusterReconciler).useValue(new FakeReconciler()),
   });
 
 describe('the routes', () => {
@@ -412,7 +406,15 @@ test('a worker that is killed during a delivery loses no notification', async ()
   receiver.respond = () => undefined;
   await raise('acme', 'ClusterUnavailable');
   await raise('acme', 'Restored');
-  const settings = { ...env, ROLES: 'worker', LISTEN_HOST: '127.0.0.1', HTTP_PORT: String(await freePort()) };
+  // The worker signs with its clock, so libfaketime must shift it too.
+  const clock = Object.entries(process.env).filter(([name]) => /^LD_PRELOAD$|FAKE/.test(name));
+  const settings = {
+    ...Object.fromEntries(clock),
+    ...env,
+    ROLES: 'worker',
+    LISTEN_HOST: '127.0.0.1',
+    HTTP_PORT: String(await freePort()),
+  };
   const killed = spawn(process.execPath, ['dist/main.js'], { env: settings, stdio: 'inherit' });
   const exited = once(killed, 'exit');
   await eventually('the first request', () => receiver.requests[0], 90_000).finally(() =>

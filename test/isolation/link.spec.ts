@@ -95,7 +95,7 @@ async function serve(service: TunnelService, source: string): Promise<number> {
 }
 
 beforeAll(async () => {
-  world = await createLinkFixture({ KEY_POOL_SIZE: '1' });
+  world = await createLinkFixture();
   reports = new MachineReports(world.links);
   acme = await member('acme');
   globex = await member('globex');

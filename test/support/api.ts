@@ -18,6 +18,7 @@ import { newId } from '../../src/platform/ids';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { Metrics } from '../../src/platform/metrics/metrics';
 import { connectAdmin, createTestDatabase, type TestDatabase } from './database';
+import { withShortKeys } from './short-keys';
 
 /** The name of the hidden provider: no answer to a tenant may hold it. */
 export const HIDDEN_PROVIDER = 'secret-metal-fleet';
@@ -118,7 +119,7 @@ export async function startApi(
   if (!signsKubeconfigs) {
     builder.overrideProvider(KubeconfigIssuer).useClass(FakeKubeconfigIssuer);
   }
-  const testing = await builder.compile();
+  const testing = await withShortKeys(builder).compile();
   const app = testing.createNestApplication<NestFastifyApplication>(createFastifyAdapter(), {
     logger: false,
   });

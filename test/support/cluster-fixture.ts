@@ -12,7 +12,6 @@ import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-c
 import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { newId } from '../../src/platform/ids';
-import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
 import { PollLimit } from '../../src/reconcile/runtime/reconcile-loop';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
@@ -48,15 +47,11 @@ const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
   DATABASE_OWNER_URL: adminUrl,
 });
 
-/** Short polls and keys: a scenario would otherwise wait for timers, and spend a second on each key. */
+/** Short polls: a scenario would otherwise wait for timers. */
 const WORKER_OPTIONS = {
   modules: [DiscoveryModule],
   override: (builder: TestingModuleBuilder) =>
-    builder
-      .overrideProvider(PollLimit)
-      .useValue({ longestPollMs: 2_000 })
-      .overrideProvider(RsaKeyPool)
-      .useValue(new RsaKeyPool({ size: 0, modulusLength: 2048 })),
+    builder.overrideProvider(PollLimit).useValue({ longestPollMs: 2_000 }),
 };
 
 export class ClusterFixture {

@@ -18,7 +18,7 @@ export async function createTestDatabase(template = 'quorate_template'): Promise
   const name = `t_${randomBytes(6).toString('hex')}`;
   const admin = new Client(base);
   await admin.connect();
-  await admin.query(`CREATE DATABASE ${name} TEMPLATE ${template}`);
+  await admin.query(`CREATE DATABASE ${name} TEMPLATE ${template} STRATEGY file_copy`);
   await admin.end();
   const url = (user?: string, password?: string): string => {
     const u = new URL(base);

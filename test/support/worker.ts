@@ -7,6 +7,7 @@ import { JobIntervals } from '../../src/infrastructure/bullmq/periodic-jobs';
 import { loadConfig } from '../../src/platform/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { Metrics } from '../../src/platform/metrics/metrics';
+import { withShortKeys } from './short-keys';
 
 /** Only the jobs that tests wait for are frequent, because every tick costs CPU. */
 const SHORT: Partial<JobIntervals> = {
@@ -29,7 +30,7 @@ export async function startWorker(
   { modules = [], intervals, override = (builder) => builder }: WorkerOptions = {},
 ): Promise<TestingModule> {
   const imports = [PlatformModule.withConfig(loadConfig(env), new Metrics()), WorkerModule, ...modules];
-  const worker = await override(Test.createTestingModule({ imports }))
+  const worker = await override(withShortKeys(Test.createTestingModule({ imports })))
     .overrideProvider(JobIntervals)
     .useValue(Object.assign(new JobIntervals(), SHORT, intervals))
     .compile();

@@ -11,7 +11,7 @@ test('limits pending lookups while the database hangs', async () => {
   const directory = new PrismaEndpointRepository({ $queryRaw } as unknown as SystemPrisma);
   const answers = Array.from({ length: 5_010 }, (_, index) => directory.resolve(`${index}.test`));
   const ended = Promise.allSettled(answers);
-  await jest.advanceTimersByTimeAsync(2_000);
+  jest.advanceTimersByTime(2_000);
   expect((await ended).every(({ status }) => status === 'rejected')).toBe(true);
   expect(asked).toBe(5_000);
   jest.useRealTimers();
