@@ -135,6 +135,16 @@ const SUITES = [
     slow: { 'test/integration/cluster-life.spec.ts': 45 },
   },
   {
+    // Every combination of some inputs. `npm test` has a sample of each sweep.
+    name: 'sweeps',
+    stage: 'scenarios',
+    tier: 'default',
+    files: ['test/sweeps/'],
+    projects: ['sweeps'],
+    covers: [...DEPENDENCIES, ...DATABASE],
+    seconds: 60,
+  },
+  {
     // Clusters on simulated machines.
     name: 'scenarios',
     stage: 'scenarios',
