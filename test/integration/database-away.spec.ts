@@ -1,6 +1,6 @@
 /** Tests the errors that callers get when the database is unavailable, with the real driver. */
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import type { Client } from 'pg';
+import { connect, createServer, type AddressInfo, Socket } from 'node:net';
+import { Client } from 'pg';
 import { AppPrisma, SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { clientOf, PrismaTenantUnitOfWork } from '../../src/database/prisma/prisma-tenant-unit-of-work';
 import { SignInRepository } from '../../src/modules/identity/sign-in.repository';
@@ -85,6 +85,7 @@ async function quietWay(login: string) {
   return {
     url: url.href,
     fallSilent: () => sockets.forEach((socket) => socket.unpipe().pause()),
+    disconnect: () => sockets.forEach((socket) => socket.destroy()),
     close: () => {
       sockets.forEach((socket) => socket.destroy());
       way.close();
@@ -92,38 +93,77 @@ async function quietWay(login: string) {
   };
 }
 
+/** No test waits this long. Each shortens the limit once the host is silent, so that it ends no slow connection. */
+const SILENCE_MS = 654_320;
+
+/** The sockets on which `open` sets that limit. */
+async function socketsWithLimit(open: () => Promise<unknown>): Promise<Socket[]> {
+  const timeouts = jest.spyOn(Socket.prototype, 'setTimeout');
+  try {
+    await open();
+    const { contexts, calls } = timeouts.mock;
+    return (contexts as Socket[]).filter((_, at) => calls[at]?.[0] === SILENCE_MS);
+  } finally {
+    timeouts.mockRestore();
+  }
+}
+
 test('connections to an unresponsive database host time out and are replaced', async () => {
   const { url, fallSilent, close } = await quietWay(database.appUrl);
-  const options = { url, poolSize: 1, silenceMs: 500 };
+  const options = { url, poolSize: 1, silenceMs: SILENCE_MS };
   const requests = new AppPrisma(options);
   const workers = new ReconcilePool(options);
   const ask = {
     requests: () => new PrismaTenantUnitOfWork(requests).run(NOBODY, (tx) => clientOf(tx).tenant.count()),
     workers: () => workers.query('SELECT'),
   };
-  await ask.requests();
-  await ask.workers();
+  const watched = await socketsWithLimit(() => Promise.all([ask.requests(), ask.workers()]));
+  expect(watched).toHaveLength(2);
+  const sent = watched.map(({ bytesWritten }) => bytesWritten);
   fallSilent();
   const unanswered = [ask.requests(), ask.workers()];
-  await expect(unanswered[0]).rejects.toMatchObject(UNAVAILABLE);
-  await expect(unanswered[1]).rejects.toThrow('the database is not responding');
+  await eventually('both have asked', () => watched.every((one, at) => one.bytesWritten !== sent[at]));
+  watched.forEach((socket) => socket.setTimeout(1));
+  await Promise.all([
+    expect(unanswered[0]).rejects.toMatchObject(UNAVAILABLE),
+    expect(unanswered[1]).rejects.toThrow('the database is not responding'),
+  ]);
   await Promise.all([ask.requests(), ask.workers()]);
   await Promise.all([requests.$disconnect(), workers.end()]);
   close();
 });
 
 test('a leader whose connection stops responding steps down, and a leader is elected again', async () => {
-  const { url, fallSilent, close } = await quietWay(database.systemUrl);
-  const options = { url, log: silent, retryMs: 50, silentMs: 300 };
+  const { url, fallSilent, disconnect, close } = await quietWay(database.systemUrl);
+  const options = { url, log: silent, retryMs: 50, silentMs: SILENCE_MS / 2 };
   const [leader, follower] = [0, 1].map(() => new ReconcileLeader(options, { lead: keepBusy }));
-  await leader?.start();
-  await follower?.start();
+  const watched = await socketsWithLimit(async () => {
+    await leader?.start();
+    await follower?.start();
+  });
   expect([leader?.leads, follower?.leads]).toEqual([true, false]);
   fallSilent();
+  watched.forEach((socket) => socket.setTimeout(1));
   await eventually('the old leader knows', () => leader?.leads === false);
+  // PostgreSQL ends an idle session, as outbox-relay.spec.ts shows.
+  disconnect();
   await eventually('there is one again', () => leader?.leads !== follower?.leads);
   await Promise.all([leader?.stop(), follower?.stop()]);
   close();
+});
+
+test('a replica whose session ends as it is granted the lock does not lead', async () => {
+  // A process that has stalled reads the answer and the session's end together.
+  const query = jest.spyOn(Client.prototype, 'query').mockImplementationOnce(function (this: Client) {
+    this.emit('error', new Error('terminating connection due to idle-session timeout'));
+    return Promise.resolve({ rows: [{ mine: true }] }) as never;
+  });
+  const lead = jest.fn(() => () => undefined);
+  const replica = new ReconcileLeader({ url: database.systemUrl, log: silent }, { lead });
+  await replica.start();
+  query.mockRestore();
+  await replica.stop();
+  expect(lead).not.toHaveBeenCalled();
 });
 
 /** As the relay: what it says keeps its session, and an answer that does not come is waited for. */

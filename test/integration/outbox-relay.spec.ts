@@ -147,7 +147,7 @@ describe('outbox relay', () => {
     const hanging = new ReconcileLeader(options, { lead: () => () => undefined });
     world.onClose(() => hanging.stop());
     await hanging.start();
-    expect(hanging.leads).toBe(true);
+    await eventually('the first leads', () => hanging.leads);
     const { leader } = await replica();
     await eventually('the other leads', () => leader.leads);
     await eventually('the first knows', () => !hanging.leads);

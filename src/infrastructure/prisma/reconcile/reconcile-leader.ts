@@ -62,7 +62,8 @@ export class ReconcileLeader {
     try {
       const session = this.session ?? (await this.connect());
       const { rows } = await session.query<{ mine: boolean }>(LOCK);
-      if (rows[0]?.mine === true) {
+      // The end of the session can arrive together with the answer.
+      if (rows[0]?.mine === true && this.session === session) {
         this.options.log.info({}, 'elected leader for the outbox relay');
         this.resign = this.duty.lead(session);
         return;
