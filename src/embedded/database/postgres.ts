@@ -73,7 +73,8 @@ function initdb(bin: string, { data, passwordFile, marker, user }: Storage): voi
     fs.chownSync(data, user.uid, user.gid);
     fs.chownSync(passwordCopy, user.uid, user.gid);
   }
-  const locale = ['-E', 'UTF8', '--locale-provider=builtin', '--locale=C.UTF-8'];
+  // PostgreSQL's own C.UTF-8 sorts and folds case. The system's locale is C, because macOS before 15 has no C.UTF-8.
+  const locale = ['-E', 'UTF8', '--locale=C', '--locale-provider=builtin', '--builtin-locale=C.UTF-8'];
   const auth = ['-U', 'postgres', `--pwfile=${passwordCopy}`, '-A', 'scram-sha-256'];
   const result = spawnSync(path.join(bin, 'initdb'), ['-D', data, ...auth, ...locale, '--no-sync'], {
     ...user,
@@ -119,6 +120,8 @@ async function launch(storage: Storage, options: PostgresOptions): Promise<{ pid
   const child = spawn(path.join(bin, 'postgres'), ['-D', storage.data, ...listen, ...(options.flags ?? [])], {
     ...storage.user,
     cwd: '/',
+    // Without a valid locale, macOS starts a thread to look one up, and PostgreSQL then refuses to run.
+    env: { ...process.env, LC_ALL: 'C' },
     detached: true, // Ctrl-C must not reach the database, which is stopped last.
     stdio: ['ignore', 'ignore', 'pipe'],
   });
