@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { FakeApiServer, fakeOperation } from '../../test/fakes/api-server';
+import { describeOnLinux } from '../../test/support/on-linux';
 
 const QUORATE = path.resolve(__dirname, '../../bin/quorate.mjs');
 const COLUMNS = 60;
@@ -73,49 +74,55 @@ const widest = (text: string): number =>
       .map((line) => line.length),
   );
 
-test('Ctrl-C leaves the operation running, prints how to resume, and preserves the terminal state', async () => {
-  const { text, exitCode } = await interrupt('cluster delete shop --yes --wait', /\u001b\[2A/);
-  expect(exitCode).toBe(130);
-  expect(text).toMatch(
-    /\^C\nStopped watching; the operation continues\nNext: quorate operation watch op-1\n$/,
+const NEEDS = { programs: ['script'], because: "it uses util-linux's options of script" };
+
+describeOnLinux('on a terminal', NEEDS, () => {
+  test('Ctrl-C leaves the operation running, prints how to resume, and preserves the terminal state', async () => {
+    const { text, exitCode } = await interrupt('cluster delete shop --yes --wait', /\u001b\[2A/);
+    expect(exitCode).toBe(130);
+    expect(text).toMatch(
+      /\^C\nStopped watching; the operation continues\nNext: quorate operation watch op-1\n$/,
+    );
+    expect(text).toContain('\u001b[36m●'); // progress, in color
+    expect(text).not.toContain('\u001b[?'); // no cursor is hidden, no other screen entered
+    expect(widest(text)).toBe(COLUMNS);
+    expect(server.asked.filter(({ method }) => method !== 'GET')).toHaveLength(1);
+  });
+
+  test('with NO_COLOR progress has no colors', async () => {
+    const { text } = await interrupt('operation watch op-1', /\u001b\[2A/, { NO_COLOR: '1' });
+    expect(text).toContain('● Destroying machines');
+    expect(text).not.toMatch(/\u001b\[\d*m/);
+  });
+
+  test('TERM=dumb gets no escape sequences', async () => {
+    const { text } = await interrupt('operation watch op-1', /Destroying machines: running/, {
+      TERM: 'dumb',
+    });
+    expect(text).not.toContain('\u001b');
+  });
+
+  test.each([
+    { answer: 'the name', typed: 'shop\r', deletions: 1, said: /: shop\s+delete shop: Running/ },
+    { answer: 'another name', typed: 'shot\r', deletions: 0, said: /: shot\s+Error: nothing was changed/ },
+    { answer: 'Ctrl-D', typed: '\u0004', deletions: 0, said: /: \s+Error: nothing was changed/ },
+  ])(
+    'the delete prompt deletes only on the cluster name (input: $answer)',
+    async ({ typed, deletions, said }) => {
+      const { text } = await press(typed, 'cluster delete shop', /to continue: $/);
+      expect(text).toMatch(said);
+      expect(server.asked.filter(({ method }) => method === 'DELETE')).toHaveLength(deletions);
+    },
   );
-  expect(text).toContain('\u001b[36m●'); // progress, in color
-  expect(text).not.toContain('\u001b[?'); // no cursor is hidden, no other screen entered
-  expect(widest(text)).toBe(COLUMNS);
-  expect(server.asked.filter(({ method }) => method !== 'GET')).toHaveLength(1);
-});
 
-test('with NO_COLOR progress has no colors', async () => {
-  const { text } = await interrupt('operation watch op-1', /\u001b\[2A/, { NO_COLOR: '1' });
-  expect(text).toContain('● Destroying machines');
-  expect(text).not.toMatch(/\u001b\[\d*m/);
-});
+  test('Ctrl-C ends list --watch with 130 and no error', async () => {
+    const { text, exitCode } = await interrupt('cluster list --watch', /No clusters/);
+    expect(exitCode).toBe(130);
+    expect(text).not.toContain('Error');
+  });
 
-test('TERM=dumb gets no escape sequences', async () => {
-  const { text } = await interrupt('operation watch op-1', /Destroying machines: running/, { TERM: 'dumb' });
-  expect(text).not.toContain('\u001b');
-});
-
-test.each([
-  { answer: 'the name', typed: 'shop\r', deletions: 1, said: /: shop\s+delete shop: Running/ },
-  { answer: 'another name', typed: 'shot\r', deletions: 0, said: /: shot\s+Error: nothing was changed/ },
-  { answer: 'Ctrl-D', typed: '\u0004', deletions: 0, said: /: \s+Error: nothing was changed/ },
-])(
-  'the delete prompt deletes only on the cluster name (input: $answer)',
-  async ({ typed, deletions, said }) => {
-    const { text } = await press(typed, 'cluster delete shop', /to continue: $/);
-    expect(text).toMatch(said);
-    expect(server.asked.filter(({ method }) => method === 'DELETE')).toHaveLength(deletions);
-  },
-);
-
-test('Ctrl-C ends list --watch with 130 and no error', async () => {
-  const { text, exitCode } = await interrupt('cluster list --watch', /No clusters/);
-  expect(exitCode).toBe(130);
-  expect(text).not.toContain('Error');
-});
-
-test('control characters in an error reach the real terminal escaped', async () => {
-  const { text } = await press('', `'a\u001b[2J\u202eb'`, /Error/);
-  expect(text).toContain('a\\u001b[2J\\u202eb');
+  test('control characters in an error reach the real terminal escaped', async () => {
+    const { text } = await press('', `'a\u001b[2J\u202eb'`, /Error/);
+    expect(text).toContain('a\\u001b[2J\\u202eb');
+  });
 });

@@ -18,6 +18,7 @@ import { createTestDatabase, type TestDatabase } from '../support/database';
 import { freePort } from '../support/free-port';
 import { eventually } from '../support/reconcile-fixture';
 import { HealthRegistry } from '../../src/platform/health/health-registry';
+import { describeOnLinux } from '../support/on-linux';
 
 const CLUSTER = newId();
 const SET = newId();
@@ -142,7 +143,7 @@ test('a probe request marks the serving machines and wakes the reconciler, once 
   expect(await hints()).toBe(2);
 });
 
-describe('with authorized networks', () => {
+describeOnLinux('with authorized networks', { because: 'its clients bind 127.0.0.2 and higher' }, () => {
   const allow = (networks?: string[]) =>
     sql.query('UPDATE clusters SET spec = $1', [{ features: { authorizedNetworks: networks } }]);
   const reaches = async (...client: Parameters<typeof ask>) => (await ask(...client)) !== '';

@@ -1,5 +1,5 @@
 /** Tests the Talos API proxy with a client that sends the same bytes as talosctl. test/contract runs talosctl itself. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
 import { compressionAlgorithms, type ServiceError } from '@grpc/grpc-js';
 import { Data } from '../../src/generated/proto/talos/common/common';
@@ -9,6 +9,7 @@ import { FUTURE, MACHINE } from '../support/raw-machine';
 import { eventually } from '../support/reconcile-fixture';
 import { TalosProxyFixture, type MachineName } from '../support/talos-proxy-fixture';
 import { contextOf, describe as words, TalosconfigClient, type Sent } from '../support/talosconfig-client';
+import { describeOnLinux } from '../support/on-linux';
 
 const fail = (): never => {
   throw new Error('nothing was refused');
@@ -297,22 +298,20 @@ describe('the Talos API proxy', () => {
     await eventually('the machine hears of it', () => world.machines['worker-2'].following.size === 0);
   });
 
-  test('enables TCP keepalive on client connections', async () => {
-    if (!existsSync('/proc/net/tcp')) {
-      process.stderr.write('NOT RUN: only Linux shows the timers of its connections\n');
-      return;
-    }
-    await operator.call(VERSION, { node: 'worker-1' });
-    const port = Number(contextOf(talosconfig).endpoints[0]?.split(':').at(-1));
-    const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
-    // Of an established connection (01) the kernel waits for the time of a probe (02).
-    const isProbed = (): boolean =>
-      ['tcp', 'tcp6']
-        .flatMap((kind) => readFileSync(`/proc/net/${kind}`, 'utf8').split('\n'))
-        .map((line) => line.trim().split(/\s+/))
-        .some(
-          ([, own, , state, , timer]) => own?.endsWith(local) && state === '01' && timer?.startsWith('02:'),
-        );
-    await eventually('a probe is due', isProbed);
+  describeOnLinux('with the kernel', { because: 'it reads /proc/net/tcp' }, () => {
+    test('enables TCP keepalive on client connections', async () => {
+      await operator.call(VERSION, { node: 'worker-1' });
+      const port = Number(contextOf(talosconfig).endpoints[0]?.split(':').at(-1));
+      const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+      // Of an established connection (01) the kernel waits for the time of a probe (02).
+      const isProbed = (): boolean =>
+        ['tcp', 'tcp6']
+          .flatMap((kind) => readFileSync(`/proc/net/${kind}`, 'utf8').split('\n'))
+          .map((line) => line.trim().split(/\s+/))
+          .some(
+            ([, own, , state, , timer]) => own?.endsWith(local) && state === '01' && timer?.startsWith('02:'),
+          );
+      await eventually('a probe is due', isProbed);
+    });
   });
 });

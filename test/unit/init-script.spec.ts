@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { createLocalCa } from '../../src/infrastructure/pki/local-ca';
 import { loadConfig } from '../../src/platform/config/config';
 import { unusableAddresses } from '../../src/platform/config/public-addresses';
+import { describeOnLinux } from '../support/on-linux';
 
 const DOCKER = `#!/bin/sh
 case $1 in
@@ -60,88 +61,90 @@ const settings = (): Record<string, string> =>
 const fingerprint = (): string =>
   new X509Certificate(ca.crt).fingerprint256.replaceAll(':', '').toLowerCase();
 
-test('an IP address gives valid, private settings with a local CA, and no example secret or demo tenant', () => {
-  expect(init('192.0.2.1').stdout).toContain(`--ca-fingerprint ${fingerprint()}`);
-  const { values } = loadConfig(settings());
-  expect(values).toMatchObject({
-    PUBLIC_URL: 'https://192.0.2.1',
-    LINK_URL: 'https://192.0.2.1',
-    TLS_ROOT_CERT: ca.crt.trim(),
-    SIGN_IN_LINKS: false,
-    KUBERNETES_RELEASES_URL: 'https://dl.k8s.io/release',
+describeOnLinux('init.sh', { because: 'it sets up a Linux host, with sha256sum' }, () => {
+  test('an IP address gives valid, private settings with a local CA, and no example secret or demo tenant', () => {
+    expect(init('192.0.2.1').stdout).toContain(`--ca-fingerprint ${fingerprint()}`);
+    const { values } = loadConfig(settings());
+    expect(values).toMatchObject({
+      PUBLIC_URL: 'https://192.0.2.1',
+      LINK_URL: 'https://192.0.2.1',
+      TLS_ROOT_CERT: ca.crt.trim(),
+      SIGN_IN_LINKS: false,
+      KUBERNETES_RELEASES_URL: 'https://dl.k8s.io/release',
+    });
+    expect(unusableAddresses(values)).toEqual([]);
+    expect(settings()).toMatchObject({ TLS_MODE: 'local', TLS_ROOT_KEY: ca.key, DEMO_TOKEN: '' });
+    expect(envFile()).not.toContain('change-me');
+    expect(statSync(join(dir, '.env')).mode & 0o777).toBe(0o600);
   });
-  expect(unusableAddresses(values)).toEqual([]);
-  expect(settings()).toMatchObject({ TLS_MODE: 'local', TLS_ROOT_KEY: ca.key, DEMO_TOKEN: '' });
-  expect(envFile()).not.toContain('change-me');
-  expect(statSync(join(dir, '.env')).mode & 0o777).toBe(0o600);
-});
 
-test("a name in any case gets Let's Encrypt, and no fingerprint", () => {
-  expect(init('Quorate.Example.com').stdout).not.toContain('fingerprint');
-  expect(settings()).toMatchObject({
-    TLS_MODE: 'acme',
-    PUBLIC_ADDRESS: 'quorate.example.com',
-    TLS_ROOT_CERT: '',
+  test("a name in any case gets Let's Encrypt, and no fingerprint", () => {
+    expect(init('Quorate.Example.com').stdout).not.toContain('fingerprint');
+    expect(settings()).toMatchObject({
+      TLS_MODE: 'acme',
+      PUBLIC_ADDRESS: 'quorate.example.com',
+      TLS_ROOT_CERT: '',
+    });
   });
-});
 
-test('a root that was saved on Windows gives the same certificate', () => {
-  writeFileSync(join(dir, 'root.crt'), `\uFEFF${ca.crt.replaceAll('\n', '\r\n')}`);
-  expect(init('q.lan', '--acme-directory', 'https://ca.lan/dir', '--root', 'root.crt').stdout).toContain(
-    fingerprint(),
+  test('a root that was saved on Windows gives the same certificate', () => {
+    writeFileSync(join(dir, 'root.crt'), `\uFEFF${ca.crt.replaceAll('\n', '\r\n')}`);
+    expect(init('q.lan', '--acme-directory', 'https://ca.lan/dir', '--root', 'root.crt').stdout).toContain(
+      fingerprint(),
+    );
+    expect(settings()['TLS_ROOT_CERT']).toBe(ca.crt);
+  });
+
+  test.each([
+    [['192.0.2.1'], 0, ''],
+    [['192.0.2.9'], 1, 'has the address 192.0.2.1'],
+    [['192.0.2.1', '--tls', 'acme'], 1, 'has another TLS_MODE'],
+  ])('a second run with %j changes nothing, and exits with %i', (args, status, stderr) => {
+    init('192.0.2.1');
+    const before = envFile();
+    expect(init(...args)).toMatchObject({ status, stderr: expect.stringContaining(stderr) });
+    expect(envFile()).toBe(before);
+  });
+
+  test.each(['PUBLIC_ADDRESS=q.example.com # our name', "export PUBLIC_ADDRESS='q.example.com' "])(
+    'an .env with the line %j has that address, and is told that its feed is off',
+    (line) => {
+      writeFileSync(join(dir, '.env'), `${line}\n`);
+      expect(init('q.example.com')).toMatchObject({ status: 0, stdout: expect.stringContaining('is off') });
+    },
   );
-  expect(settings()['TLS_ROOT_CERT']).toBe(ca.crt);
-});
 
-test.each([
-  [['192.0.2.1'], 0, ''],
-  [['192.0.2.9'], 1, 'has the address 192.0.2.1'],
-  [['192.0.2.1', '--tls', 'acme'], 1, 'has another TLS_MODE'],
-])('a second run with %j changes nothing, and exits with %i', (args, status, stderr) => {
-  init('192.0.2.1');
-  const before = envFile();
-  expect(init(...args)).toMatchObject({ status, stderr: expect.stringContaining(stderr) });
-  expect(envFile()).toBe(before);
-});
+  test('an address that comes from another variable is refused by its name', () => {
+    writeFileSync(join(dir, '.env'), 'HOST=q.example.com\nPUBLIC_ADDRESS=${HOST}\n');
+    expect(init('q.example.com').stderr).toContain('line 2 (PUBLIC_ADDRESS) has a $');
+  });
 
-test.each(['PUBLIC_ADDRESS=q.example.com # our name', "export PUBLIC_ADDRESS='q.example.com' "])(
-  'an .env with the line %j has that address, and is told that its feed is off',
-  (line) => {
-    writeFileSync(join(dir, '.env'), `${line}\n`);
-    expect(init('q.example.com')).toMatchObject({ status: 0, stdout: expect.stringContaining('is off') });
-  },
-);
+  test('an .env of an earlier release is left as it is', () => {
+    writeFileSync(join(dir, '.env'), 'SECRETS_KEY=old\n');
+    expect(init('192.0.2.1').stderr).toContain('was not written by this script');
+    expect(envFile()).toBe('SECRETS_KEY=old\n');
+  });
 
-test('an address that comes from another variable is refused by its name', () => {
-  writeFileSync(join(dir, '.env'), 'HOST=q.example.com\nPUBLIC_ADDRESS=${HOST}\n');
-  expect(init('q.example.com').stderr).toContain('line 2 (PUBLIC_ADDRESS) has a $');
-});
+  test('a database whose .env is missing gets no new secrets', () => {
+    writeFileSync(join(dir, 'volume'), '');
+    expect(init('192.0.2.1').stderr).toContain('Put its .env back');
+    expect(existsSync(join(dir, '.env'))).toBe(false);
+  });
 
-test('an .env of an earlier release is left as it is', () => {
-  writeFileSync(join(dir, '.env'), 'SECRETS_KEY=old\n');
-  expect(init('192.0.2.1').stderr).toContain('was not written by this script');
-  expect(envFile()).toBe('SECRETS_KEY=old\n');
-});
-
-test('a database whose .env is missing gets no new secrets', () => {
-  writeFileSync(join(dir, 'volume'), '');
-  expect(init('192.0.2.1').stderr).toContain('Put its .env back');
-  expect(existsSync(join(dir, '.env'))).toBe(false);
-});
-
-test.each([
-  [['https://q.example.com'], 'without a scheme or a port'],
-  [['q.example.com:443'], 'without a scheme or a port'],
-  [['192.0.2.256'], 'is not supported'],
-  [['2001:db8::1'], 'is not supported'],
-  [['q.example.com\nLOG_LEVEL=trace'], 'is not supported'],
-  [['localhost'], 'other hosts cannot reach'],
-  [['quorate.lan'], "Let's Encrypt cannot issue"],
-  [['q.example.com', '--tls', 'own'], 'tls/server.crt'],
-  [['q.example.com', '--tls', 'none'], 'must be acme, local or own'],
-  [['q.example.com', '--root', 'missing.crt'], 'is not a certificate'],
-  [[], 'Usage'],
-])('the arguments %j are refused with "%s"', (args, message) => {
-  expect(init(...args).stderr).toContain(message);
-  expect(existsSync(join(dir, '.env'))).toBe(false);
+  test.each([
+    [['https://q.example.com'], 'without a scheme or a port'],
+    [['q.example.com:443'], 'without a scheme or a port'],
+    [['192.0.2.256'], 'is not supported'],
+    [['2001:db8::1'], 'is not supported'],
+    [['q.example.com\nLOG_LEVEL=trace'], 'is not supported'],
+    [['localhost'], 'other hosts cannot reach'],
+    [['quorate.lan'], "Let's Encrypt cannot issue"],
+    [['q.example.com', '--tls', 'own'], 'tls/server.crt'],
+    [['q.example.com', '--tls', 'none'], 'must be acme, local or own'],
+    [['q.example.com', '--root', 'missing.crt'], 'is not a certificate'],
+    [[], 'Usage'],
+  ])('the arguments %j are refused with "%s"', (args, message) => {
+    expect(init(...args).stderr).toContain(message);
+    expect(existsSync(join(dir, '.env'))).toBe(false);
+  });
 });

@@ -94,6 +94,8 @@ describe('the registry of problem codes', () => {
   });
 
   test('matches docs/reference/problems.md', () => {
-    execFileSync('node', [path.resolve(SRC, '../tools/problems.mjs'), '--check'], { stdio: 'pipe' });
+    execFileSync(process.execPath, [path.resolve(SRC, '../tools/problems.mjs'), '--check'], {
+      stdio: 'pipe',
+    });
   });
 });
