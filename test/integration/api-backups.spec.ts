@@ -4,6 +4,7 @@ import path from 'node:path';
 import { MIGRATIONS_DIR } from '../../src/infrastructure/prisma/platform-backups/replay-migrations';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
+import { BackupRepository } from '../../src/modules/backups/backup.repository';
 
 const template = (name: string, more = ''): string =>
   `kind: Cluster\nname: ${name}\nkubernetes:\n  version: v1.35.2\ntalos:\n  version: v1.13.9\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  provider: default\n  size: xs\n${more}`;
@@ -76,14 +77,20 @@ test('a template creates a new cluster from the backup of a deleted one', async 
 
 test('the summary counts good, broken and missing backups for each full day of a cluster', async () => {
   await post('templates:sync', { template: template('calendar') });
+  const now = '2026-06-15T12:00:00Z';
+  const backups = api.app.get(BackupRepository);
+  const summarize = backups.summarize.bind(backups);
+  jest
+    .spyOn(backups, 'summarize')
+    .mockImplementationOnce((tx, cluster) => summarize(tx, cluster, new Date(now)));
   const { rows } = await api.sql.query<{ id: string }>(
-    `UPDATE clusters SET bootstrapped_at = now() - interval '4 days' WHERE name = 'calendar' RETURNING id`,
+    `UPDATE clusters SET bootstrapped_at = timestamptz '${now}' - interval '4 days' WHERE name = 'calendar' RETURNING id`,
   );
   const takenDaysAgo = async (days: number, values = {}): Promise<unknown> =>
-    api.sql.query(`UPDATE etcd_backups SET taken_at = now() - $2 * interval '1 day' WHERE id = $1`, [
-      await stored(rows[0]?.id ?? '', values),
-      days,
-    ]);
+    api.sql.query(
+      `UPDATE etcd_backups SET taken_at = timestamptz '${now}' - $2 * interval '1 day' WHERE id = $1`,
+      [await stored(rows[0]?.id ?? '', values), days],
+    );
   await takenDaysAgo(3);
   await takenDaysAgo(3, { broken: 'changed' });
   await takenDaysAgo(2, { broken: 'changed' });
@@ -102,7 +109,7 @@ test('the summary counts good, broken and missing backups for each full day of a
     { ...nobody, broken: 1, without },
     { ...nobody, missing: 1, without },
     // Which is not over.
-    { ...nobody, day: new Date().toISOString().slice(0, 10) },
+    { ...nobody, day: '2026-06-15' },
   ]);
 });
 

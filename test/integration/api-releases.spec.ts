@@ -5,6 +5,7 @@ import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaReleaseFeed } from '../../src/infrastructure/prisma/releases/prisma-release-feed';
 import { RefreshReleases } from '../../src/modules/releases/refresh-releases';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
+import { fixSupportDate } from '../support/support-date';
 
 const managed = (name: string, talos: string, kubernetes: string, size = 'xs'): string =>
   `kind: Cluster\nname: ${name}\nkubernetes:\n  version: v${kubernetes}\ntalos:\n  version: v${talos}\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: ${size}\n`;
@@ -14,6 +15,7 @@ let operator: string;
 let staff: string;
 beforeAll(async () => {
   api = await createTestApi();
+  fixSupportDate(api);
   operator = await api.token('acme', 'operator');
   staff = await api.token('platform', 'platform-admin');
 });
@@ -231,11 +233,7 @@ describe('upgrade targets of an existing cluster', () => {
     expect([body.talos.current, body.kubernetes.current]).toEqual(['1.12.10', '1.35.0']);
     expect(of('1.14.7')).toMatchObject({ allowed: false, code: 'MINOR_SKIPPED', next: '1.13.11' });
     expect(of('1.13.1')).toMatchObject({ allowed: false, code: 'TALOS_WITHDRAWN', remedy: 'Use v1.13.2.' });
-    // Whether its grace period is over depends on today's date.
-    const warnings = of('1.13.9').warnings.filter(
-      ({ code }: { code: string }) => code !== 'TALOS_END_OF_SUPPORT',
-    );
-    expect({ ...of('1.13.9'), warnings }).toEqual({ version: '1.13.9', allowed: true, warnings: [] });
+    expect(of('1.13.9')).toEqual({ version: '1.13.9', allowed: true, warnings: [] });
     expect(body.kubernetes.targets.map((target: { version: string }) => target.version)).toEqual([
       '1.37.4',
       '1.36.8',

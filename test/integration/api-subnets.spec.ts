@@ -1,5 +1,6 @@
 /** A sync compares a template's subnets with the machines that the platform's provider has reported. */
 import { createTestApi, type TestApi } from '../support/api';
+import { fixSupportDate } from '../support/support-date';
 
 const template = (name: string, pods: string): string =>
   `kind: Cluster\nname: ${name}\nkubernetes: {version: v1.36.8}\ntalos: {version: v1.14.7}\n` +
@@ -13,6 +14,7 @@ const sync = (name: string, pods: string) =>
 
 beforeAll(async () => {
   api = await createTestApi();
+  fixSupportDate(api);
   token = await api.token('acme', 'operator');
   await sync('stored', '192.168.0.0/16');
   const network = { addresses: ['192.168.7.31'], dependsOn: ['172.20.9.1'] };

@@ -1,7 +1,16 @@
 /** A restore drill holds decrypted etcd data. Nothing of it may remain after its worker is killed. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
@@ -12,7 +21,10 @@ let root: string;
 beforeEach(() => {
   root = mkdtempSync(path.join(os.tmpdir(), 'q-'));
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(root, { recursive: true, force: true });
+});
 
 const drills = () => readdirSync(root).filter((name) => name.startsWith('quorate-drill-'));
 
@@ -52,6 +64,8 @@ test('directories left by a power loss are removed, and those of running drills 
   const listenAndDie = `net.createServer().listen('owner', () => process.kill(process.pid, 'SIGKILL'))`;
   spawnSync(process.execPath, ['-e', listenAndDie], { cwd: dead });
   utimesSync(old, 0, 0);
+  // The age of a directory is judged by the file system's clock, which can differ from this process's.
+  jest.spyOn(Date, 'now').mockReturnValue(statSync(starting).mtimeMs);
   await withDrillDirectory(root, async (running) => {
     utimesSync(running, 0, 0);
     await removeAbandonedDrills(root);

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import os from 'node:os';
@@ -20,6 +20,8 @@ let progress: string[];
 
 beforeEach(async () => {
   dir = mkdtempSync(path.join(os.tmpdir(), 'quorate-binaries-'));
+  // The age of a directory is judged by the file system's clock, which can differ from this process's.
+  jest.spyOn(Date, 'now').mockReturnValue(statSync(dir).mtimeMs);
   files = new Map();
   progress = [];
   server = createServer(({ url = '' }, response) => {
@@ -32,6 +34,7 @@ beforeEach(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
 });
 afterEach(() => {
+  jest.restoreAllMocks();
   server.close().closeAllConnections();
   rmSync(dir, { recursive: true });
 });
