@@ -4,10 +4,14 @@ import { createTestApi, type Answered, type TestApi } from '../support/api';
 describe('the rate limit', () => {
   let api: TestApi;
   beforeAll(async () => {
-    // A rate so low that the allowance does not refill during the test.
     api = await createTestApi({ REQUESTS_PER_SECOND: '0.5' });
+    // The clock stands still, so that no allowance refills.
+    jest.spyOn(performance, 'now').mockReturnValue(performance.now());
   });
-  afterAll(() => api.close());
+  afterAll(async () => {
+    jest.restoreAllMocks();
+    await api.close();
+  });
 
   test('applies per tenant across its tokens, and separately to reads and writes', async () => {
     const one = await api.token('acme', 'admin');

@@ -44,7 +44,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     reconciler = new FakeReconciler(),
     quietMs?: number,
   ) {
-    const loop = world.loop({ reconciler, queue }, { leaseMs: 2_000 });
+    const loop = world.loop({ reconciler, queue });
     const worker = new ReconcileWorker({ queue, leases: world.leases, loop, log: silent }, slots, quietMs);
     await worker.start();
     return { reconciler, worker };
@@ -216,12 +216,16 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     };
     await queue.enqueue(crowded.map((cluster) => cluster.key));
     await queue.enqueue([guest.key]);
-    await replica(queue, 4, reconciler, 1_000);
+    // The clock stands still, so that a slow queue does not count as an empty one.
+    const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
     try {
+      await replica(queue, 4, reconciler, 50);
       // Nothing of the crowd ends, so only a slot that it may not take can run the guest.
       await eventually('the guest', () => reconciler.observed.includes(guest.id));
+      clock.mockRestore();
       await eventually('all four slots', () => inside.size === 4);
     } finally {
+      clock.mockRestore();
       open = true; // or the worker could not be closed
       waiting.forEach((go) => go());
     }

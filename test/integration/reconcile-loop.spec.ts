@@ -193,9 +193,14 @@ describe('reconcile loop', () => {
 
   test('the heartbeat keeps the lease of a long reconcile', async () => {
     const { key } = await world.cluster(tenant);
-    const long = await standing(key, { leaseMs: 300 });
-    const end = performance.now() + 900;
-    await eventually('three leases later', () => performance.now() > end);
+    const intervals = jest.spyOn(global, 'setInterval');
+    const long = await standing(key, { leaseMs: 600_000 });
+    const [heartbeat] = intervals.mock.calls.find(([, ms]) => ms === 200_000) ?? [];
+    intervals.mockRestore();
+    await world.sql('UPDATE reconcile_keys SET lease_expires_at = now() WHERE key = $1', [key]);
+    heartbeat?.();
+    const leased = 'SELECT FROM reconcile_keys WHERE key = $1 AND lease_expires_at > now()';
+    await eventually('the lease is renewed', async () => (await world.sql(leased, [key])).length === 1);
     expect(await world.loop({ reconciler: new FakeReconciler() }).run(key)).toBe('busy');
     long.open();
     expect(await long.ended).toBe('settled');

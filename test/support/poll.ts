@@ -15,7 +15,8 @@ export async function poll<T>(
   probe: Probe<T>,
   { withinMs, everyMs, retriesErrors }: Polling,
 ): Promise<T> {
-  const end = performance.now() + withinMs;
+  // Tests may stop `performance.now`.
+  const end = process.uptime() + withinMs / 1000;
   let last = '';
   for (;;) {
     try {
@@ -29,7 +30,7 @@ export async function poll<T>(
       }
       last = ` (${error instanceof Error ? error.message : String(error)})`;
     }
-    if (performance.now() > end) {
+    if (process.uptime() > end) {
       throw new Error(`not within ${withinMs} ms: ${what}${last}`);
     }
     await sleep(everyMs);
