@@ -46,7 +46,7 @@ function settleHostname(documents: readonly ConfigMap[]): ConfigMap | undefined 
 /** An untagged installer would install the latest Talos. */
 function settleInstaller(documents: readonly ConfigMap[], talosVersion: string): ConfigMap | undefined {
   const image = documents.flatMap((document) => installerIn([document]) ?? []).at(-1);
-  return image === undefined || /[:@][^/]*$/.test(image)
+  return image === undefined || /[:@][^/:@]*$/.test(image)
     ? undefined
     : { machine: { install: { image: `${image}:v${talosVersion}` } } };
 }

@@ -7,7 +7,7 @@ import { compareVersions, minorOf, readVersion } from '../version/parse-version'
 export const DEPRECATED_APIS = 'apiserver_requested_deprecated_apis';
 
 const LINE = new RegExp(`^${DEPRECATED_APIS}\\{([^}]*)\\} 1(?:\\.0)?$`, 'gm');
-const LABEL = /(\w+)="([^"]*)"/g;
+const LABEL = /\b(\w+)="([^"]*)"/g;
 
 /**
  * @param metrics API server metrics in Prometheus text format.

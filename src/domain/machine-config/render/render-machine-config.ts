@@ -130,7 +130,7 @@ function withOneHostname(documents: ConfigMap[], hostname: string): ConfigMap[] 
 /** Adds the cluster's Talos version to an untagged installer image, which would otherwise install the latest. */
 function withInstallerTag(documents: ConfigMap[], talosVersion: string): ConfigMap[] {
   const image = installerIn(documents);
-  return image === undefined || /[:@][^/]*$/.test(image)
+  return image === undefined || /[:@][^/:@]*$/.test(image)
     ? documents
     : mergeDocuments(documents, [{ machine: { install: { image: `${image}:v${talosVersion}` } } }]);
 }

@@ -3,7 +3,7 @@ import { REDACTED, secretValues } from './redact-config';
 import { holdsSecret } from './secret-names';
 
 /** Matches the config diff that Talos appends to errors. It shows the running config, which may have other secrets. */
-const DIFF = /\s+diff:\s[\s\S]*/;
+const DIFF = /(?<!\s)\s+diff:\s[\s\S]*/;
 /** Matches the unknown keys that Talos prints with their values. A mistyped key may hold a secret under any name. */
 const UNKNOWN_KEYS = /(unknown keys found during decoding:)([\s\S]*)/;
 /** Matches the first characters of a value, which Go's YAML decoder quotes when the value has the wrong type. */

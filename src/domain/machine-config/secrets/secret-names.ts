@@ -34,7 +34,8 @@ export function isKeyOfKeys(path: readonly string[], text: string): boolean {
 const PEM = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
 /** Matches base64 of a PEM text, which is how machine configs store keys. */
 const BASE64_PEM = /^LS0tLS1CRUdJTi[A-Za-z0-9+/=\s]+$/;
-const URL_PASSWORD = /[a-z][a-z0-9+.-]*:\/\/[^\s/?#@]*:[^\s/?#@]+@/i;
+/** Starts at `://` and looks back, because a search for the scheme would scan a long word again from each letter. */
+const URL_PASSWORD = /:\/\/(?<=[a-z][0-9+.-]*:\/\/)[^\s/?#@:]*:[^\s/?#@]+@/i;
 const NAMED_IN_TEXT = /(?:token|secret|passw(?:or)?d|passphrase|api-?key|auth-?key)=[^\s&]/i;
 const BOOTSTRAP_TOKEN = /(?:^|[^a-z0-9.])[a-z0-9]{6}\.[a-z0-9]{16}(?:$|[^a-z0-9.])/;
 const BEARER = /\b(?:bearer|basic) [A-Za-z0-9+/_.=-]{8,}/i;
