@@ -132,6 +132,14 @@ describe('capacity', () => {
     });
   });
 
+  test('the room of a target named constructor is counted like any other', async () => {
+    await report('rack-two', [aHost('', 3)]);
+    await api.sql.query(`UPDATE providers SET name = 'constructor' WHERE name = 'rack-two'`);
+    const { room } = await preview('action=drain&to=constructor');
+    await api.sql.query(`UPDATE providers SET name = 'rack-two' WHERE name = 'constructor'`);
+    expect(room).toEqual({ fits: false, message: 'constructor has room for only 1 of 2 control planes' });
+  });
+
   test('a full target is named by the previews, and refuses no drain, move or loss', async () => {
     await report('rack-two', [aHost('', 3)]);
     const room = { fits: false, message: 'rack-two has room for only 1 of 2 control planes' };

@@ -166,6 +166,13 @@ describe('diffClusterSpec', () => {
     expect(JSON.stringify(changes)).not.toContain('secret-');
   });
 
+  test.each(['constructor', '__proto__'])('reports a patch named %s as added or removed', (name) => {
+    const without = spec({ patches: [] });
+    const patched = spec({ patches: [{ name, content: '1' }] });
+    expect(diffClusterSpec(without, patched)).toEqual([{ path: `patches.${name}`, change: 'added' }]);
+    expect(diffClusterSpec(patched, without)).toEqual([{ path: `patches.${name}`, change: 'removed' }]);
+  });
+
   test('reports reordered patches', () => {
     const a = { name: 'a', content: '1' };
     const b = { name: 'b', content: '2' };

@@ -17,9 +17,12 @@ export function diffClusterSpec(before: ClusterSpec, after: ClusterSpec): SpecCh
 
 function diff(path: string, before: unknown, after: unknown, isHidden: boolean): SpecChange[] {
   if (isRecord(before) && isRecord(after)) {
-    const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
+    // A key may be a name such as `constructor`, which every object inherits.
+    const was = new Map(Object.entries(before));
+    const is = new Map(Object.entries(after));
+    const keys = [...new Set([...was.keys(), ...is.keys()])].sort();
     return keys.flatMap((key) =>
-      diff(path === '' ? key : `${path}.${key}`, before[key], after[key], HIDDEN.has(key)),
+      diff(path === '' ? key : `${path}.${key}`, was.get(key), is.get(key), HIDDEN.has(key)),
     );
   }
   if (before === after) {
@@ -51,8 +54,8 @@ function reordered(
   left: Record<string, unknown>,
   right: Record<string, unknown>,
 ): SpecChange[] {
-  const kept = Object.keys(left).filter((key) => key in right);
-  const now = Object.keys(right).filter((key) => key in left);
+  const kept = Object.keys(left).filter((key) => Object.hasOwn(right, key));
+  const now = Object.keys(right).filter((key) => Object.hasOwn(left, key));
   return kept.join('\n') === now.join('\n')
     ? []
     : [{ path, change: 'changed', before: kept.join(', '), after: now.join(', ') }];

@@ -141,9 +141,10 @@ export function previewRoom(
   }
   const groups = arriving.flatMap(({ spec: { controlPlane }, machines }): MachineGroup[] => {
     const size = controlPlane.source.kind === 'managed' ? resourcesOf(controlPlane.source) : undefined;
+    const arrived = Object.hasOwn(machines, to) ? machines[to] : undefined;
     return size === undefined
       ? []
-      : [{ shape: size.shape, machines: Math.max(0, size.machines - (machines[to] ?? 0)) }];
+      : [{ shape: size.shape, machines: Math.max(0, size.machines - (arrived ?? 0)) }];
   });
   const fitted = countTakenOver(domains, groups);
   const all = counted(groups.length, 'control plane');
