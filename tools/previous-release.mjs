@@ -6,8 +6,8 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 
-/** Release 0.5.0. */
-const LAST_RELEASE = '33891ec';
+/** Release 0.6.0. */
+const LAST_RELEASE = '34d7588';
 const COMMIT = process.argv[2] ?? LAST_RELEASE;
 const root = path.resolve(import.meta.dirname, '..');
 
