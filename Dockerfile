@@ -9,17 +9,11 @@ FROM $ETCD_3_7_IMAGE AS etcd-3.7
 
 FROM $NODE_IMAGE AS build
 WORKDIR /app
-ENV PRISMA_SCHEMA_ENGINE_BINARY=/usr/local/bin/node
 COPY package.json package-lock.json .npmrc ./
 # Omit the optional embedded PostgreSQL: the image uses an external database.
 RUN npm ci --ignore-scripts --include=dev --no-audit --no-fund
 COPY . .
-RUN node_modules/.bin/prisma generate \
- && node_modules/.bin/buf generate \
- && node_modules/.bin/swc src -d dist --strip-leading-paths --quiet --ignore '**/*.spec.ts' \
- && node tools/bundle-cli.mjs dist \
- && node_modules/.bin/openapi-typescript docs/reference/openapi.json --output=console/src/generated/api.d.ts --default-non-nullable=false \
- && node_modules/.bin/vite build console --logLevel=warn
+RUN node tools/setup.mjs image --skip-install
 
 FROM $NODE_IMAGE AS packages
 WORKDIR /app

@@ -1,22 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
-import { brotliCompressSync, gzipSync } from 'node:zlib';
+import { readFileSync } from 'node:fs';
 import { defineConfig, type Plugin } from 'vite';
 import { sectionsOf } from './src/manual/sections';
-
-/** Precompresses assets at build time. */
-const compress: Plugin = {
-  name: 'compress',
-  apply: 'build',
-  writeBundle({ dir = '' }, files) {
-    for (const name of Object.keys(files).filter((file) => /\.(js|css|svg)$/.test(file))) {
-      const file = path.join(dir, name);
-      const plain = readFileSync(file);
-      writeFileSync(`${file}.br`, brotliCompressSync(plain));
-      writeFileSync(`${file}.gz`, gzipSync(plain, { level: 9 }));
-    }
-  },
-};
 
 /** Imports a page of the manual as its headings (`?headings`), or as its sections with their text (`?sections`). */
 const manual: Plugin = {
@@ -58,7 +42,7 @@ const dialogs: Plugin = {
 };
 
 export default defineConfig({
-  plugins: [manual, dialogs, compress],
+  plugins: [manual, dialogs],
   build: {
     outDir: '../dist-console',
     // These support `light-dark()`. The fallback for older browsers ignores Mantine's color scheme.

@@ -63,7 +63,7 @@ const gates = [
   },
   {
     name: 'ci-types',
-    says: 'tsc, the CI runner',
+    says: 'tsc, the CI runner and the setup',
     run: program(process.execPath, tsc, '--noEmit', '-p', 'tools/ci'),
   },
   {

@@ -1,8 +1,8 @@
 // npm run dev: `npm start`, which also compiles each saved file in src and restarts the processes that run it.
-import { transformFile } from '@swc/core';
 import fs from 'node:fs';
 import path from 'node:path';
 import { load } from './load.mjs';
+import { compile, isCompiled } from './setup/compile.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const SETTLE_MS = 200;
@@ -10,14 +10,6 @@ const SETTLE_MS = 200;
 /** The supervised processes that run a top-level folder, by the start of their names. The server runs all others. */
 const RUN_BY = { simulator: ['simulator'], agent: ['agent-'], cli: [], embedded: [] };
 const processesOf = (file) => RUN_BY[file.split(path.sep)[0]] ?? ['server'];
-
-async function compile(file) {
-  const output = path.join(root, 'dist', file.replace(/\.ts$/, '.js'));
-  const { code, map } = await transformFile(path.join(root, 'src', file), { outputPath: output });
-  fs.mkdirSync(path.dirname(output), { recursive: true });
-  fs.writeFileSync(output, `${code}\n//# sourceMappingURL=${path.basename(output)}.map\n`);
-  fs.writeFileSync(`${output}.map`, map);
-}
 
 /** The supervisor starts a killed child again after a second, without backoff. */
 function restart(prefixes) {
@@ -31,7 +23,7 @@ async function rebuild(files) {
   // dist no longer matches the stamp, even if the edit is undone later.
   fs.rmSync(path.join(root, 'node_modules', '.setup', 'build'), { force: true });
   try {
-    await Promise.all(files.map(compile));
+    await Promise.all(files.map((file) => compile(root, file, 'dist')));
     console.error(`dev: compiled ${files.join(', ')}`);
     restart(files.flatMap(processesOf));
   } catch (error) {
@@ -50,7 +42,7 @@ const folders = fs
   .filter((entry) => entry.isDirectory());
 for (const folder of [source, ...folders.map((entry) => path.join(entry.parentPath, entry.name))]) {
   fs.watch(folder, (_event, name) => {
-    if (!/(?<!\.spec|\.d)\.ts$/.test(name ?? '')) return;
+    if (!isCompiled(name ?? '')) return;
     changed.add(path.relative(source, path.join(folder, name)));
     clearTimeout(timer);
     timer = setTimeout(() => {

@@ -5,7 +5,7 @@ import path from 'node:path';
 const STEPS = [
   ['tools/openapi.mjs'],
   // The clients' types follow from the OpenAPI document.
-  ['tools/setup.mjs'],
+  ['tools/setup.mjs', 'check'],
   ['tools/problems.mjs'],
   ['tools/settings.mjs'],
   ['tools/template-schema.mjs'],

@@ -17,7 +17,9 @@ export function load(name) {
   const file = resolve(`../dist/${name}`);
   if (!existsSync(file) && existsSync(resolve('setup.mjs'))) {
     const { spawnSync } = require('node:child_process');
-    const { status } = spawnSync(process.execPath, [resolve('setup.mjs')], { stdio: ['ignore', 2, 2] });
+    const { status } = spawnSync(process.execPath, [resolve('setup.mjs'), 'start'], {
+      stdio: ['ignore', 2, 2],
+    });
     if (status !== 0) process.exit(1);
   }
   if (!existsSync(file)) {

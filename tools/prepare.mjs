@@ -1,6 +1,5 @@
 // npm's `prepare` hook: builds the package for `npm pack`, and for an install from a git URL or a path.
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 
 const root = path.resolve(import.meta.dirname, '..');
@@ -13,11 +12,8 @@ const isLocalCommand =
   !['pack', 'publish', 'link'].includes(npm_command);
 
 if (!QUORATE_SKIP_PREPARE && !isLocalCommand) {
-  // For a git URL, npm has just installed the build tools.
-  const has = (name) => existsSync(path.join(root, 'node_modules', name));
-  const args = has('.bin/swc') && !has('.setup/install') ? ['--skip-install'] : [];
   // Standard output belongs to `npm pack`, which prints the file name there.
-  const { status } = spawnSync(process.execPath, ['tools/setup.mjs', ...args], {
+  const { status } = spawnSync(process.execPath, ['tools/setup.mjs'], {
     cwd: root,
     stdio: ['ignore', 2, 2],
   });

@@ -44,7 +44,7 @@ build_terraform() {
 }
 
 build_images() {
-  node tools/setup.mjs
+  node tools/setup.mjs server
   node tools/list-images.mjs >"$out/images.txt"
 }
 

@@ -8,14 +8,16 @@ cd "$(dirname "$0")/../.."
 fail() { printf 'test:compose cannot run: %s\nSee test/compose/README.md.\n0 passed, 1 failed\n' "$*" >&2; exit 1; }
 cache=${QUORATE_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/quorate}/compose
 
+LAST_RELEASE=$(sed -nE "s/^const LAST_RELEASE = '(.*)';/\1/p" tools/previous-release.mjs)
+export LAST_RELEASE
+
 if [ "$$" -ne 1 ] || [ "${1:-}" != --inside ]; then
   [ "$(uname)" = Linux ] && [ "$(id -u)" -eq 0 ] || fail 'it needs root on Linux.'
   for program in debootstrap micromamba runc jq iptables ip wg wireguard-go etcd kubectl pebble certutil curl openssl; do
     command -v "$program" >/dev/null || fail "$program is missing."
   done
   bash test/compose/prepare.sh "$cache" || fail 'Docker or the stand-in images could not be prepared.'
-  # This also leaves the release's packages in npm's cache, from which its image is built.
-  node tools/previous-release.mjs >/dev/null || fail 'the last release could not be built.'
+  bash test/compose/cache-packages.sh "$LAST_RELEASE" || fail "the packages of this checkout and of $LAST_RELEASE could not be cached."
   exec setpriv --pdeathsig KILL unshare --net --mount --ipc --uts --pid --mount-proc --kill-child bash test/compose/run.sh --inside "$@"
 fi
 
@@ -60,8 +62,6 @@ for _ in $(seq 60); do docker info >/dev/null 2>&1 && break || sleep 1; done
 docker info >/dev/null || fail "Docker did not start: see $cache/dockerd.log."
 # Compose would run an image of an earlier working tree, which has the same name.
 docker images -q 'quorate*' | sort -u | xargs -r docker rmi -f >/dev/null
-LAST_RELEASE=$(sed -nE "s/^const LAST_RELEASE = '(.*)';/\1/p" tools/previous-release.mjs)
-export LAST_RELEASE
 bash test/compose/support/stand-ins.sh "$cache/root" "$LAST_RELEASE"
 
 if [ -n "${COMPOSE_TEST_COMMAND:-}" ]; then

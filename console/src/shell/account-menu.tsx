@@ -1,9 +1,9 @@
 import { UnstyledButton } from '@mantine/core';
-import { IconSelector } from '@tabler/icons-react';
 import { useId, useState } from 'react';
 import { usePrincipal } from './session-gate';
 import classes from './account-menu.module.css';
 import { AccountSettings } from './account-settings';
+import { IconSelector } from '../ui/icons';
 
 export function AccountMenu() {
   const { name, role } = usePrincipal();

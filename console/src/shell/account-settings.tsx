@@ -1,9 +1,9 @@
 import { Button, SegmentedControl, useMantineColorScheme, type MantineColorScheme } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { IconLogout } from '@tabler/icons-react';
 import { signOut } from '../api/session';
 import { setPreference, usePreferences } from '../theme/preferences';
 import classes from './account-menu.module.css';
+import { IconLogout } from '../ui/icons';
 
 export function AccountSettings() {
   const { colorScheme, setColorScheme } = useMantineColorScheme();

@@ -1,10 +1,10 @@
 import { Button } from '@mantine/core';
-import { IconLifebuoy } from '@tabler/icons-react';
 import { useMutation } from '@tanstack/react-query';
 import { endSupport } from '../api/support';
 import type { Schemas } from '../api/client';
 import { useTimeUntil } from '../ui/time';
 import classes from './inside-support.module.css';
+import { IconLifebuoy } from '../ui/icons';
 
 type Grant = NonNullable<Schemas['Caller']['support']>;
 

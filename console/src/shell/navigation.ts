@@ -1,4 +1,5 @@
 /** Navigation entries, shared by the sidebar and the command palette. */
+import type { Needs } from '../api/permissions';
 import {
   IconAlertTriangle,
   IconArchive,
@@ -21,8 +22,7 @@ import {
   IconTopologyStar3,
   IconVersions,
   type Icon,
-} from '@tabler/icons-react';
-import type { Needs } from '../api/permissions';
+} from '../ui/icons';
 
 export interface Destination {
   readonly label: string;

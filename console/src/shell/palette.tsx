@@ -1,7 +1,6 @@
 import { Modal, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { IconBook2, IconSearch, IconTopologyStar3, type Icon } from '@tabler/icons-react';
 import { useEffect, useId, useRef, useState, type KeyboardEvent } from 'react';
 import { useNavigate, useParams } from 'react-router';
 import { healthLabel } from '../ui/verdict';
@@ -12,6 +11,7 @@ import type { Match } from '../manual/search-index';
 import { useManualSearch } from '../manual/use-manual-search';
 import type { Destinations } from './navigation';
 import classes from './palette.module.css';
+import { IconBook2, IconSearch, IconTopologyStar3, type Icon } from '../ui/icons';
 
 interface Entry {
   readonly label: string;

@@ -1,10 +1,10 @@
 /** The sidebar of the console and of the manual. On a narrow screen it is a header with a menu. */
 import { ActionIcon, Kbd, UnstyledButton } from '@mantine/core';
 import { useHotkeys } from '@mantine/hooks';
-import { IconMenu2, IconSearch, IconX } from '@tabler/icons-react';
 import type { ReactNode } from 'react';
 import { Mark } from './mark';
 import classes from './frame.module.css';
+import { IconMenu2, IconSearch, IconX } from '../ui/icons';
 
 interface SidebarProps {
   readonly title: string;

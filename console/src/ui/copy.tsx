@@ -1,8 +1,8 @@
 import { ActionIcon, UnstyledButton } from '@mantine/core';
 import { useClipboard } from '@mantine/hooks';
-import { IconCheck, IconCopy } from '@tabler/icons-react';
 import { Fragment } from 'react';
 import classes from './copy.module.css';
+import { IconCheck, IconCopy } from './icons';
 
 export function CopyText({ text, shown = text }: { text: string; shown?: string }) {
   const { copy, copied } = useClipboard({ timeout: 1500 });

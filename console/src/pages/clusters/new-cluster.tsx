@@ -1,8 +1,8 @@
 import { Button } from '@mantine/core';
-import { IconPlus } from '@tabler/icons-react';
 import { Link } from 'react-router';
 import { useOptimisticRefusals } from '../../api/permissions';
 import { ActionButton } from '../../ui/forms/action-button';
+import { IconPlus } from '../../ui/icons';
 
 export function NewCluster({ tenant }: { tenant: string }) {
   const refused = useOptimisticRefusals(tenant)('cluster', 'create');

@@ -1,10 +1,10 @@
 /** Saved views: named list URLs, stored in this browser. */
 import { Button, Menu, TextInput } from '@mantine/core';
-import { IconBookmark } from '@tabler/icons-react';
 import { useRef, useState } from 'react';
 import { Link, useLocation } from 'react-router';
 import { setPreference, usePreferences } from '../../theme/preferences';
 import { ConfirmDialog } from '../forms/confirm-dialog';
+import { IconBookmark } from '../icons';
 
 export function SavedViews() {
   const { views } = usePreferences();

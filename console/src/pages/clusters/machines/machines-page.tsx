@@ -1,6 +1,5 @@
 import { ActionIcon, Menu } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { IconDots } from '@tabler/icons-react';
 import { useState } from 'react';
 import { Link } from 'react-router';
 import { api } from '../../../api/client';
@@ -18,6 +17,7 @@ import { useCluster } from '../cluster-context';
 import { Marks } from './machine-marks';
 import { toneOfMachine } from './machine-tone';
 import { PoolActions } from './pool-actions';
+import { IconDots } from '../../../ui/icons';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/machines/{machine}';
 
