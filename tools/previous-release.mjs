@@ -2,13 +2,14 @@
 // for the upgrade test and the benchmark baselines. It exits with 3 if it cannot get the commit.
 //   QUORATE_PREVIOUS_RELEASE_DIR  an existing checkout of that release to use instead
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 
 /** Release 0.6.0. */
 const LAST_RELEASE = '34d7588';
 const COMMIT = process.argv[2] ?? LAST_RELEASE;
+const BUILD_TOOLS = ['@bufbuild/buf', '@swc/core', 'prisma', 'ts-proto', 'typescript', 'vite'];
 const root = path.resolve(import.meta.dirname, '..');
 
 /**
@@ -38,6 +39,21 @@ function readArchive() {
   return archive;
 }
 
+/**
+ * Leaves out the console and the test tools, which take most of a setup's time. This checkout's setup then builds the
+ * server, with the release's own versions of the compiler, the generators and the runtime packages.
+ * @param {string} dir
+ */
+function reduceToServer(dir) {
+  const { devDependencies } = JSON.parse(readFileSync(path.join(dir, 'package.json'), 'utf8'));
+  const unused = Object.keys(devDependencies).filter((name) => !BUILD_TOOLS.includes(name));
+  const flags = ['--package-lock-only', '--prefer-offline', '--ignore-scripts', '--loglevel=error'];
+  execFileSync('npm', ['uninstall', ...flags, ...unused], { cwd: dir, stdio: ['ignore', 2, 2] });
+  for (const name of ['tools/setup.mjs', 'tools/setup']) {
+    cpSync(path.join(root, name), path.join(dir, name), { recursive: true });
+  }
+}
+
 /** @returns {string} the directory with the release's source */
 function extract() {
   const dir = path.join(
@@ -51,10 +67,11 @@ function extract() {
   mkdirSync(path.dirname(dir), { recursive: true });
   const partial = mkdtempSync(`${dir}-`);
   execFileSync('tar', ['-x', '-C', partial], { input: archive });
+  if (COMMIT === LAST_RELEASE) reduceToServer(partial);
   renameSync(partial, dir);
   return dir;
 }
 
 const dir = path.resolve(process.env.QUORATE_PREVIOUS_RELEASE_DIR || extract());
-execFileSync(process.execPath, ['tools/setup.mjs'], { cwd: dir, stdio: ['ignore', 2, 2] });
+execFileSync(process.execPath, ['tools/setup.mjs', 'server'], { cwd: dir, stdio: ['ignore', 2, 2] });
 console.log(dir);
