@@ -13,7 +13,8 @@ describe('the source', () => {
   test('passes go vet', () => expect(inProviderDir('go', 'vet', './...')).resolves.toBe(''));
 
   test('passes the unit tests of its API client', async () => {
-    expect(await inProviderDir('go', 'test', './internal/api')).toMatch(/^ok/);
+    // Its own vet has other flags than the one above, and would analyze every dependency again.
+    expect(await inProviderDir('go', 'test', '-vet=off', './internal/api')).toMatch(/^ok/);
   });
 
   test('is formatted by gofmt and tofu fmt', async () => {

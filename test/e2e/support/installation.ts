@@ -16,8 +16,13 @@ const BOOT_MS = READY_MS - 40_000;
 /** Test installations have these settings by default. `AS_RELEASED` undoes them. */
 export const SAVE_CPU = {
   NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require ${JSON.stringify(join(__dirname, 'save-cpu.cjs'))}`,
+  // With this setting, each start of Node parses all root certificates.
+  NODE_EXTRA_CA_CERTS: undefined,
 };
-export const AS_RELEASED = { NODE_OPTIONS: process.env['NODE_OPTIONS'] };
+export const AS_RELEASED = {
+  NODE_OPTIONS: process.env['NODE_OPTIONS'],
+  NODE_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'],
+};
 
 export interface CliResult {
   readonly code: number;
@@ -151,6 +156,7 @@ export class Installation {
   async cli(...args: string[]): Promise<CliResult> {
     const env = {
       ...process.env,
+      ...SAVE_CPU,
       QUORATE_DATA_DIR: this.dir,
       NO_COLOR: '1',
       XDG_CONFIG_HOME: join(this.dir, 'config'),

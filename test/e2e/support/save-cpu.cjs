@@ -5,6 +5,9 @@ const { setFlagsFromString } = require('node:v8');
 // Optimizing Prisma's WebAssembly takes each process over a second, which a test is too short to win back.
 setFlagsFromString('--liftoff-only');
 
+// Reading the source maps is a quarter of the time that loading takes. Stack traces name the lines in dist instead.
+process.setSourceMapsEnabled(false);
+
 // A service-account key of 4,096 bits takes about two seconds. The pool and its generator process run as usual.
 const script = process.argv[1] ?? '';
 if (script.endsWith(path.join('dist', 'main.js'))) {
