@@ -1,6 +1,5 @@
 // The lint rules that oxlint lacks, and the two with suppressions. None needs types; .oxlintrc.json has all other rules.
 // Each message says what to do instead.
-import reactHooks from 'eslint-plugin-react-hooks';
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 import { maxCodeLines } from './tools/check/max-code-lines.mjs';
@@ -118,11 +117,6 @@ export default defineConfig(
       'src/embedded/**',
     ],
     rules: { 'no-restricted-syntax': restrict(...everywhere) },
-  },
-  {
-    files: ['console/**/*.{ts,tsx}'],
-    plugins: { 'react-hooks': reactHooks },
-    rules: { 'react-hooks/config': 'error', 'react-hooks/gating': 'error' },
   },
   {
     // One table, which is complete only if it is not split.

@@ -1,6 +1,6 @@
 // npm run check: every gate that needs no running system, two at a time. One table at the end; red is non-zero.
 //   node tools/check.mjs [name ...]       only these
-//   node tools/check.mjs --files FILE...  all of them, but lint and format only for these files
+//   node tools/check.mjs --files FILE...  all of them, but the linters and Prettier only for these files
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
@@ -71,9 +71,10 @@ const gates = [
     says: 'knip: unused files, exports, packages',
     run: tool('knip', '--no-config-hints'),
   },
+  { name: 'format', says: 'oxfmt, the code', run: tool('oxfmt', '--check', '--ignore-path=.gitignore') },
   {
-    name: 'format',
-    says: 'prettier',
+    name: 'format-text',
+    says: 'Prettier, all other files',
     run: tool(
       'prettier',
       '--check',

@@ -20,11 +20,8 @@ export class NetworkGaugesModule {
       return byState({ assigned, free: sizeOf(range) - assigned });
     });
     const replicas = new LinkReplicaRepository(prisma);
-    metrics.readGauges(
-      'link_replicas',
-      'Running replicas of the link role, by state.',
-      ['state'],
-      async () => (LINK_URL === undefined ? [] : byState(await replicas.countRunning())),
+    metrics.readGauges('link_replicas', 'Running replicas of the link role, by state.', ['state'], async () =>
+      LINK_URL === undefined ? [] : byState(await replicas.countRunning()),
     );
   }
 }

@@ -11,7 +11,9 @@ const MINUTE = 60_000;
 
 const restoreOf = ({ database }: World, clusterId: string) =>
   database.table('cluster').rows.find((row) => row['id'] === clusterId)?.['restore'] as
-    { readonly by: string; readonly at: string; readonly begunAt?: string } | null | undefined;
+    | { readonly by: string; readonly at: string; readonly begunAt?: string }
+    | null
+    | undefined;
 
 /** A tenant restores the oldest backup. A one-machine control plane is then destroyed before its next backup. */
 export async function restoreOldThenLose(

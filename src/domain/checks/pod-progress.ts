@@ -37,7 +37,8 @@ export interface Probed {
 }
 
 export type PodProgress =
-  ({ readonly kind: 'probed' } & Probed) | ({ readonly kind: 'pending' | 'failed' } & Finding);
+  | ({ readonly kind: 'probed' } & Probed)
+  | ({ readonly kind: 'pending' | 'failed' } & Finding);
 
 const PULL_FAILURES = ['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull'];
 /** Admission errors that clear by themselves in a new cluster. */

@@ -9,7 +9,8 @@ export interface JoinClaim {
   readonly isFresh?: boolean;
   /** The tenant's machine with the claimed UUID, or the request's machine. */
   readonly machine:
-    { readonly id: string; readonly inCluster: boolean; readonly hasConfig: boolean } | undefined;
+    | { readonly id: string; readonly inCluster: boolean; readonly hasConfig: boolean }
+    | undefined;
   readonly link:
     | {
         readonly machineId: string;

@@ -27,7 +27,10 @@ export interface MachineClaim {
 }
 
 export type ClaimRefusal =
-  'MACHINE_OF_OTHER_REQUEST' | 'MACHINE_OF_OTHER_PROVIDER' | 'MACHINE_IN_USE' | 'MACHINE_IDENTITY_CHANGED';
+  | 'MACHINE_OF_OTHER_REQUEST'
+  | 'MACHINE_OF_OTHER_PROVIDER'
+  | 'MACHINE_IN_USE'
+  | 'MACHINE_IDENTITY_CHANGED';
 
 /** The provider reused the reference for a new machine, and the old one never had a request or a cluster. */
 export const isSuperseded = (known: KnownMachine, { ref, machineId }: ReportedMachine): boolean =>

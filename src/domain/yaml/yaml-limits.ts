@@ -41,7 +41,9 @@ export const tooLarge = (reason: string): { code: string; reason: string; remedy
 const STAIRS = new RegExp(`^[ \\t]*(?:[-?:][ \\t]+){${MAX_DEPTH}}`, 'm');
 
 type Parsed =
-  { readonly tokens: CST.Token[] } | { readonly tooDeepAt: number } | { readonly tooManyParts: true };
+  | { readonly tokens: CST.Token[] }
+  | { readonly tooDeepAt: number }
+  | { readonly tooManyParts: true };
 
 /** The concrete syntax tree, or why it was not built. */
 export function parseBounded(text: string, onNewLine: (offset: number) => void): Parsed {

@@ -55,7 +55,8 @@ export interface MachineClassRow {
 
 /** A class requests new machines from a provider, or selects existing ones. */
 export type ClassSource =
-  { readonly provider: string; readonly shape: MachineShape } | { readonly selector: Labels };
+  | { readonly provider: string; readonly shape: MachineShape }
+  | { readonly selector: Labels };
 
 /** How long a machine UUID conflict is shown. A refused machine keeps retrying, so an older conflict is resolved. */
 const CONFLICT_SHOWN_MS = 3_600_000;

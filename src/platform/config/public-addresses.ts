@@ -10,7 +10,10 @@ export function providerAddressOf({ PROVIDER_ADDRESS, PROVIDER_NAMES, PROVIDER_P
 
 const FOR_USERS = ['PUBLIC_URL', 'KUBE_GATEWAY_ADDRESS', 'TALOS_PROXY_ADDRESS'] as const;
 export type AddressSetting =
-  (typeof FOR_USERS)[number] | 'PROVIDER_ADDRESS' | 'LINK_URL' | 'EMBEDDED_DISCOVERY_URL';
+  | (typeof FOR_USERS)[number]
+  | 'PROVIDER_ADDRESS'
+  | 'LINK_URL'
+  | 'EMBEDDED_DISCOVERY_URL';
 
 /** The name or IP address in each of these settings that is set. */
 export function publicHostsOf(values: ConfigValues): (readonly [AddressSetting, string])[] {

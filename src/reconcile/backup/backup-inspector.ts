@@ -8,7 +8,12 @@ import type { StoredBackup } from './backup-schedule.repository';
 import type { BackupTools } from './take-backup';
 
 export type InspectionOutcome =
-  'whole' | 'broken' | 'unread' | 'restores' | 'does-not-restore' | 'drill-skipped';
+  | 'whole'
+  | 'broken'
+  | 'unread'
+  | 'restores'
+  | 'does-not-restore'
+  | 'drill-skipped';
 
 export interface BackupInspectorParts extends Pick<BackupTools, 'repository' | 'archive' | 'keys' | 'now'> {
   /** Runs restore drills; absent if this host has no etcd binary. */

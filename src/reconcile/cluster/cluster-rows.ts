@@ -139,7 +139,8 @@ export interface ClusterRow {
 
 /** The result of registering a schematic with the Image Factory: its ID, or the error. */
 type SchematicAnswer =
-  { readonly id: string } | { readonly failure: { readonly at: Date; readonly message: string } };
+  | { readonly id: string }
+  | { readonly failure: { readonly at: Date; readonly message: string } };
 
 export interface MachineRow extends Presence {
   readonly id: string;

@@ -29,7 +29,8 @@ export function bootFailure(
 
 /** CDI restarts a failing importer forever, so the phase alone does not show a failure. */
 function importFailure({ phase, restartCount = 0, conditions = [] }: Resource['status'] = {}):
-  ProviderError | undefined {
+  | ProviderError
+  | undefined {
   const stopped = conditions.find(({ type, status }) => type === 'Running' && status === 'False');
   const crashed = restartCount > 0 && stopped !== undefined && stopped.reason !== 'Completed';
   return phase === 'Failed' || (crashed && phase !== 'Succeeded')

@@ -26,7 +26,9 @@ export function printForeseen(session: Session, foreseen: Foreseen): Promise<voi
 }
 
 type ChangeRoute =
-  'clusters' | 'templates:sync' | `clusters/{cluster}:${'scale' | 'add-pool' | 'remove-pool'}`;
+  | 'clusters'
+  | 'templates:sync'
+  | `clusters/{cluster}:${'scale' | 'add-pool' | 'remove-pool'}`;
 
 export async function runChange<R extends ChangeRoute>(
   session: Session,

@@ -30,7 +30,8 @@ type Fields<Model> = { readonly [Field in keyof Model]?: unknown };
 export type ClusterFields = Fields<Prisma.ClusterUpdateManyMutationInput>;
 export type MachineFields = Fields<Prisma.MachineUpdateManyMutationInput>;
 type RowChange = { readonly id: string } & (
-  { readonly cluster: ClusterFields } | { readonly machine: MachineFields }
+  | { readonly cluster: ClusterFields }
+  | { readonly machine: MachineFields }
 );
 
 const columnOf = (field: string): string => field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);

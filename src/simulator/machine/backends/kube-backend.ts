@@ -5,7 +5,8 @@ import type { SimulatedNode } from '../../kubernetes/node-objects';
 import type { StopMode } from '../../../platform/supervised-process';
 
 export type BackendChoice =
-  { readonly kind: 'real' } | { readonly kind: 'simulated'; readonly reason: string };
+  | { readonly kind: 'real' }
+  | { readonly kind: 'simulated'; readonly reason: string };
 
 /** Objects by the name of their Manifest resource. */
 export type Manifests = Readonly<Record<string, readonly KubeObject[]>>;
