@@ -18,8 +18,12 @@ export class ArchivedBackupContents extends BackupContents {
     return this.archive !== undefined;
   }
 
-  async secretsKey({ clusterId }: BackupRow): Promise<string> {
-    return (await this.keys.heritage(clusterId)).secretboxEncryptionSecret;
+  async secretsKey({ id, clusterId }: BackupRow): Promise<string> {
+    try {
+      return (await this.keys.heritage(clusterId)).secretboxEncryptionSecret;
+    } catch (error) {
+      throw asRefusal(id, error);
+    }
   }
 
   async open({ id, clusterId }: BackupRow): Promise<AsyncIterable<Uint8Array>> {
@@ -32,12 +36,17 @@ export class ArchivedBackupContents extends BackupContents {
       const first = await parts.next();
       return resume(first, parts);
     } catch (error) {
-      const damage = damageOf(error);
-      throw damage === undefined
-        ? error
-        : new DomainError('refused', 'BACKUP_UNREADABLE', `backup ${id}: ${damage}`, { cause: error });
+      throw asRefusal(id, error);
     }
   }
+}
+
+/** The codes of a damaged backup are internal, and would become a server error. */
+function asRefusal(backupId: string, error: unknown): unknown {
+  const damage = damageOf(error);
+  return damage === undefined
+    ? error
+    : new DomainError('refused', 'BACKUP_UNREADABLE', `backup ${backupId}: ${damage}`, { cause: error });
 }
 
 /** Holds back the last chunk until the archive has verified the backup. */
