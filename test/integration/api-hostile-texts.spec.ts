@@ -1,138 +1,65 @@
-/** Tests that no hostile text in a path, query or body causes an HTTP 5xx. */
-import { createTestApi, type TestApi, managedTemplate } from '../support/api';
-
-interface Parameter {
-  readonly name: string;
-  readonly in: 'path' | 'query' | 'header';
-  readonly schema?: Schema;
-}
-interface Schema {
-  readonly type?: string;
-  readonly properties?: Readonly<Record<string, Schema>>;
-  readonly items?: Schema;
-}
-interface Operation {
-  readonly operationId: string;
-  readonly parameters?: readonly Parameter[];
-  readonly requestBody?: { readonly content: Readonly<Record<string, { readonly schema: Schema }>> };
-}
-type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
-
-const IN_URLS = [
-  '%00',
-  'a%00b',
-  '%ff',
-  '%E0%A4%A',
-  '..%2f..',
-  '%25%30%30',
-  'x'.repeat(400),
-  "'; --",
-  '%F0%9F%92%A9',
-  '0000-01-01T00:00:00Z',
-];
-const IN_BODIES = [
-  '\0',
-  'a\0b',
-  '\ud800',
-  '__proto__',
-  'x'.repeat(100_000),
-  '\u202e',
-  '0000-01-01T00:00:00Z',
-  '',
-];
-const API = '/api/v1/';
-const TEMPLATE = managedTemplate('some-name');
-
-/** A text of ours with a hostile one in it, wherever the schema takes texts: what is refused at once meets no query. */
-const within = (schema: Schema, text: string): unknown =>
-  schema.type === 'array' ? [within(schema.items ?? {}, text)] : `some-name ${text}`;
-
-const titled = (texts: readonly string[]) =>
-  texts.map((text) => [
-    text.length > 40 ? `a text of ${text.length} characters` : JSON.stringify(text),
-    text,
-  ]);
+/** Tests that no hostile text in a path, query or body causes an HTTP 5xx. test/sweeps has every text in every field. */
+import { RouteRegistry } from '../../src/platform/http/route-registry';
+import { FilledApi, TEMPLATE } from '../support/hostile-texts/filled-api';
+import { nameOf, OPERATIONS, type Operation } from '../support/hostile-texts/operations';
+import { isFault, ROUTES_WITH_FIELDS, sweepRoute } from '../support/hostile-texts/route-sweep';
+import { VARIANTS } from '../support/hostile-texts/variants';
 
 describe('hostile texts', () => {
-  let api: TestApi;
-  let tokens: readonly string[];
-  let calls = 0;
-  let operations: readonly { method: Method; path: string; operation: Operation }[];
+  let filled: FilledApi;
   beforeAll(async () => {
-    api = await createTestApi();
-    tokens = [await api.token('platform', 'platform-admin'), await api.token('acme', 'admin')];
-    const { paths } = (await api.send('GET', 'openapi.json')).body as {
-      paths: Record<string, Record<string, Operation>>;
-    };
-    operations = Object.entries(paths).flatMap(([path, methods]) =>
-      Object.entries(methods).map(([method, operation]) => ({
-        method: method.toUpperCase() as Method,
-        path: path.replace(API, ''),
-        operation,
-      })),
-    );
-    const body = { template: TEMPLATE };
-    expect((await api.send('POST', 'tenants/acme/templates:sync', { token: tokens[1], body })).status).toBe(
-      202,
-    );
+    filled = await FilledApi.start();
   });
-  afterAll(() => api.close());
+  afterAll(() => filled.close());
 
-  const fill = (path: string, replaced?: string, text = ''): string =>
-    path.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
-      name === replaced ? text : name === 'tenant' ? 'acme' : 'some-name',
+  async function faults(method: Operation['method'], path: string, body?: object): Promise<string[]> {
+    const { api, operator, admin } = filled;
+    const answers = await Promise.all(
+      [operator, admin].map((token) => api.send(method, path, { token, body })),
     );
-
-  async function faults(method: Method, path: string, body?: unknown): Promise<string[]> {
-    const found: string[] = [];
-    for (const token of tokens) {
-      const answer = await api.send(method, path, {
-        token,
-        ...(method === 'POST' || method === 'PUT' ? { body: body ?? {} } : {}),
-      });
-      const code = answer.status < 400 ? '' : String(answer.body?.code);
-      // A code of ours, or none where nothing was wrong; the framework's own begin with FST_.
-      if (answer.status >= 500 || !/^(?!FST_)[A-Z_]*$/.test(code)) {
-        found.push(`${method} ${path.slice(0, 100)} ${answer.status} ${answer.text.slice(0, 100)}`);
-      }
-    }
-    return found;
+    return answers.filter(isFault).map(({ text }) => text);
   }
 
-  test.each(titled(IN_URLS))('%s in any URL parameter causes no server error', async (_title, text) => {
-    const found: string[] = [];
-    for (const { method, path, operation } of operations) {
-      for (const parameter of operation.parameters ?? []) {
-        if (parameter.in === 'path') {
-          found.push(...(await faults(method, fill(path, parameter.name, text))));
-        } else if (parameter.in === 'query') {
-          found.push(...(await faults(method, `${fill(path)}?${parameter.name}=${text}`)));
-        }
-      }
-    }
-    expect(found).toEqual([]);
+  test('the sweep has every declared route, and its tables name no other', () => {
+    const declared = filled.api.app.get(RouteRegistry).routes.map(({ id }) => id);
+    expect(OPERATIONS.map(({ id }) => id).sort()).toEqual(declared.sort());
+    expect(Object.keys({ ...filled.bodies, ...VARIANTS }).filter((id) => !declared.includes(id))).toEqual([]);
   });
 
-  test.each([2 ** 31, Number.MAX_SAFE_INTEGER, -1])(
-    '%d in any integer query parameter causes no server error',
-    async (value) => {
-      const paths = operations.flatMap(({ method, path, operation }) =>
-        (operation.parameters ?? [])
-          .filter(({ schema }) => schema?.type === 'integer')
-          .map(({ name }) => ({ method, url: `${fill(path)}?${name}=${value}` })),
-      );
-      expect(paths.map(({ url }) => url)).toContain(
-        `tenants/acme/clusters/some-name/template?generation=${value}`,
-      );
-      for (const { method, url } of paths) {
-        expect(await faults(method, url)).toEqual([]);
-      }
+  test.each([
+    ['exportTemplate', 'query.generation', 'integer'],
+    ['scaleCluster', 'body.autoscale.*.min', 'integer'],
+    ['labelMachine', 'the key of body.labels.*', 'string'],
+    ['putTierVersionPolicy', 'body.talosVersions.*', 'string'],
+  ])('the fields of %s include %s', (id, name, type) => {
+    const fields = OPERATIONS.find((one) => one.id === id)?.fields;
+    expect(fields?.find((field) => nameOf(field) === name)?.schema.type).toBe(type);
+  });
+
+  test("each route's valid body passes validation", () => {
+    const { routes } = filled.api.app.get(RouteRegistry);
+    const invalid = routes.filter(
+      ({ id, body }) => body?.safeParse(filled.bodies[id] ?? {}).success === false,
+    );
+    expect(invalid.map(({ id }) => id)).toEqual([]);
+  });
+
+  test.each(ROUTES_WITH_FIELDS)(
+    '%s: a hostile text in each field causes no server error',
+    async (_, operation) => {
+      expect(await sweepRoute(filled, operation, 'sample')).toEqual([]);
     },
   );
 
+  test('the export of a backup that has no key is refused with that reason', async () => {
+    await expect(filled.call('exportBackup')).rejects.toThrow(
+      /BACKUP_UNREADABLE.*its encryption key was destroyed/,
+    );
+  });
+
   test('every integer in a body has an upper limit', () => {
-    const unbounded = operations.filter(({ operation }) =>
-      JSON.stringify(operation.requestBody ?? {}).includes(`"maximum":${Number.MAX_SAFE_INTEGER}`),
+    const unbounded = OPERATIONS.filter(({ fields }) =>
+      fields.some(({ part, schema }) => part === 'body' && schema.maximum === Number.MAX_SAFE_INTEGER),
     );
     expect(unbounded.map(({ path }) => path)).toEqual([]);
   });
@@ -140,10 +67,10 @@ describe('hostile texts', () => {
   test.each(['v1.14.00', '01.14.0', '1.14.99999999999999999999', '1.14.0-01'])(
     'version %s is rejected everywhere',
     async (version) => {
-      const [operator, admin] = tokens;
+      const { api, operator, admin } = filled;
       const reason = 'a test';
       const upgrade = 'tenants/acme/clusters/some-name/upgrade';
-      const requests: [string | undefined, Method, string, object][] = [
+      const requests: [string | undefined, Operation['method'], string, object][] = [
         [operator, 'POST', 'fleet/upgrades', { talosVersion: version, reason }],
         [operator, 'POST', 'fleet/upgrades', { kubernetesVersion: version, reason }],
         [operator, 'POST', `releases/${version}:withdraw`, { use: '1.13.8', reason }],
@@ -152,8 +79,8 @@ describe('hostile texts', () => {
         [operator, 'PUT', 'version-policies/installation', { managedMinimum: version }],
         [admin, 'POST', `${upgrade}:start`, { talosVersion: version }],
         [admin, 'POST', `${upgrade}:start`, { kubernetesVersion: version }],
-        [admin, 'POST', 'tenants/acme/templates:sync', { template: TEMPLATE.replace('v1.8.2', version) }],
-        [admin, 'POST', 'tenants/acme/templates:sync', { template: TEMPLATE.replace('v1.31.1', version) }],
+        [admin, 'POST', 'tenants/acme/templates:sync', { template: TEMPLATE.replace('v1.13.8', version) }],
+        [admin, 'POST', 'tenants/acme/templates:sync', { template: TEMPLATE.replace('v1.36.2', version) }],
       ];
       for (const [token, method, path, body] of requests) {
         const { status, text } = await api.send(method, path, { token, body });
@@ -175,34 +102,4 @@ describe('hostile texts', () => {
       }
     },
   );
-
-  test.each(titled(IN_BODIES))('%s in any body field causes no server error', async (_title, text) => {
-    const found: string[] = [];
-    // Skip the freeze route, which would block all other operations.
-    for (const { method, path, operation } of operations.filter((one) => one.path !== 'freeze')) {
-      const schema = operation.requestBody?.content['application/json']?.schema;
-      const properties = Object.entries(schema?.properties ?? {});
-      for (const [property, kind] of properties) {
-        for (const [role, hostile] of [
-          ['viewer', text],
-          ['viewer', within(kind, text)],
-          ['admin', within(kind, text)],
-        ]) {
-          const valid = {
-            name: `some-name-${(calls += 1)}`,
-            role,
-            template: TEMPLATE,
-            reason: 'they asked for it',
-            clusters: ['some-name'],
-            [property]: hostile,
-          };
-          const body = Object.fromEntries(
-            Object.entries(valid).filter(([name]) => properties.some(([one]) => one === name)),
-          );
-          found.push(...(await faults(method, fill(path), body)));
-        }
-      }
-    }
-    expect(found).toEqual([]);
-  });
 });

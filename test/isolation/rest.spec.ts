@@ -3,7 +3,9 @@ import { findAccessRow } from '../../src/domain/access/access-matrix';
 import { TENANT_ROLES } from '../../src/domain/access/roles';
 import { RouteRegistry } from '../../src/platform/http/route-registry';
 import { newId } from '../../src/platform/ids';
+import { WebhookReceiver } from '../fakes/webhook-receiver';
 import { createTestApi, HIDDEN_PROVIDER, type Answered, type TestApi, managedTemplate } from '../support/api';
+import { validBodies, type Body } from '../support/valid-bodies';
 
 /** Data of tenant globex, which no response to tenant acme may contain. */
 const FOREIGN = {
@@ -20,6 +22,7 @@ const FOREIGN = {
 const CHECK_ID = newId();
 
 interface Operation {
+  readonly id: string;
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   readonly path: string;
   readonly isPublic: boolean;
@@ -27,110 +30,28 @@ interface Operation {
   readonly parameters: readonly string[];
 }
 
-/** A valid body for each POST, so that no request is refused as malformed. Most PUTs accept an empty one. */
-const BODIES: Readonly<Record<string, object>> = {
-  tenants: { name: 'made-by-the-walk' },
-  tokens: { name: 'made-by-the-walk', role: 'viewer' },
-  'machine-classes': {
-    name: 'made-by-the-walk',
-    provider: FOREIGN.provider,
-    cpus: 1,
-    memoryBytes: 2 ** 31,
-    diskBytes: 2 ** 34,
-  },
-  providers: { name: 'made-by-the-walk' },
-  'join-tokens': {},
-  'machine-join-tokens': {},
-  '{machine}:label': { labels: {} },
-  kubeconfig: {},
-  checks: {},
-  '{check}:advance': {},
-  token: { code: 'made-by-the-walk', verifier: 'made-by-the-walk'.repeat(3) },
-  device: {},
-  'device-token': { code: 'made-by-the-walk' },
-  session: { token: 'made-by-the-walk' },
-  'sign-in-links': {},
-  'role-bindings': { issuer: 'corp', group: 'made-by-the-walk', role: 'viewer' },
-  talosconfig: {},
-  '{cluster}:pause': { reason: 'made-by-the-walk' },
-  '{cluster}:resume': {},
-  '{cluster}:protect': {},
-  '{cluster}:unprotect': {},
-  '{cluster}:scale': { size: 'm' },
-  '{cluster}:back-up': {},
-  '{backup}:download': {},
-  '{backup}:export': {},
-  '{cluster}:prepare-export': {},
-  '{tenant}:set-export-policy': { exportPolicy: 'allow' },
-  // This address is refused, so that the test makes no outgoing connection.
-  'backup-bucket': {
-    endpoint: 'http://127.0.0.1:1',
-    region: 'us-east-1',
-    bucket: 'made-by-the-walk',
-    accessKeyId: 'made-by-the-walk',
-    secretAccessKey: 'made-by-the-walk',
-  },
-  webhooks: { name: 'made-by-the-walk', url: 'https://receiver.invalid/' },
-  '{webhook}:test': {},
-  '{cluster}:rotate-ca': { reason: 'made-by-the-walk' },
-  '{cluster}:restore': { backup: 'made-by-the-walk', reason: 'made-by-the-walk' },
-  'remediation-breakers:release': { reason: 'made-by-the-walk' },
-  'upgrade:pause': { reason: 'made-by-the-walk' },
-  'upgrade:resume': {},
-  'upgrade:abort': { reason: 'made-by-the-walk' },
-  'upgrade:retry': {},
-  'maintenance:start': {},
-  'maintenance:postpone': {},
-  'maintenance:override': { reason: 'made-by-the-walk' },
-  'upgrade:plan': { kubernetesVersion: '1.36.3' },
-  'upgrade:start': { kubernetesVersion: '1.36.3' },
-  '{machine}:lock': { reason: 'made-by-the-walk' },
-  '{machine}:unlock': {},
-  '{machine}:keep': { reason: 'made-by-the-walk' },
-  '{machine}:unkeep': {},
-  '{machine}:force-end': { reason: 'made-by-the-walk' },
-  '{machine}:remediate': { reason: 'made-by-the-walk' },
-  '{machine}:restart-kubelet': { reason: 'made-by-the-walk' },
-  '{machine}:reboot': { reason: 'made-by-the-walk' },
-  '{machine}:power-cycle': { reason: 'made-by-the-walk' },
-  '{cluster}:move': { to: 'made-by-the-walk', reason: 'made-by-the-walk' },
-  '{cluster}:defragment': { reason: 'made-by-the-walk' },
-  'standby-pools:force-end': { standby: 'none', machine: 'none', reason: 'made-by-the-walk' },
-  'standby-pools:set': { size: 'xs', count: 1 },
-  '{tier}:retire': {},
-  '{tier}:restore': {},
-  '{version}:withdraw': { reason: 'made-by-the-walk', use: '1.13.8' },
-  '{version}:restore': {},
-  'support-sessions': { reason: 'made-by-the-walk', clusters: [FOREIGN.cluster] },
-  '{name}:rotate': {},
-  '{name}:reissue': { role: 'viewer' },
-  '{operation}:acknowledge': {},
-  '{tenant}:suspend': { reason: 'made-by-the-walk' },
-  '{tenant}:resume': {},
-  '{cluster}:terminate': { reason: 'made-by-the-walk' },
-  invitations: { name: 'made-by-the-walk', role: 'viewer', method: 'token' },
-  'invitations:inspect': { code: 'made-by-the-walk' },
-  'invitations:accept': { code: 'made-by-the-walk' },
-  clusters: { name: 'made-by-the-walk' },
-  '{cluster}:add-pool': { name: 'made-by-the-walk', machineClass: 'made-by-the-walk', size: 0 },
-  '{cluster}:remove-pool': { name: 'made-by-the-walk' },
-  '{session}:elevate': { reason: 'made-by-the-walk', clusters: [FOREIGN.cluster] },
-};
-const bodyOf = ({ method, path }: Operation): object =>
-  BODIES[path.split('/').at(-1) ?? ''] ??
-  (method === 'PUT' ? {} : { template: managedTemplate(FOREIGN.cluster) });
+let bodies: Readonly<Record<string, Body>>;
+const bodyOf = ({ id }: Operation): Body => bodies[id] ?? {};
 const hasBody = ({ method }: Operation): boolean => method === 'POST' || method === 'PUT';
 
 describe('isolation over REST', () => {
   let api: TestApi;
+  let receiver: WebhookReceiver;
   let operations: readonly Operation[];
   let foreignIds: readonly string[];
   beforeAll(async () => {
-    api = await createTestApi();
+    receiver = await WebhookReceiver.start();
+    bodies = validBodies({
+      cluster: FOREIGN.cluster,
+      provider: FOREIGN.provider,
+      machineClass: 'none',
+      url: receiver.url,
+    });
+    api = await createTestApi({ TENANT_BUCKET_NETWORKS: '127.0.0.1/32' });
     foreignIds = await fillGlobex(api);
     operations = await readOperations(api);
   });
-  afterAll(() => api.close());
+  afterAll(() => Promise.all([api.close(), receiver.stop()]));
 
   /** Fills in a route's path with the IDs and names of tenant globex. */
   const urlOf = ({ path }: Operation, tenant: string): string =>
@@ -371,7 +292,7 @@ describe('isolation over REST', () => {
     await api.send('POST', 'tenants/acme/providers', { token, body: { name: 'own-metal' } });
     await api.send('POST', 'tenants/acme/webhooks', {
       token,
-      body: { ...BODIES.webhooks, name: 'own-pager' },
+      body: { ...bodies['createWebhook'], name: 'own-pager' },
     });
     const machine = newId();
     await api.sql.query(
@@ -472,12 +393,18 @@ async function readOperations(api: TestApi): Promise<Operation[]> {
       string,
       Record<
         string,
-        { security?: unknown[]; 'x-access'?: Operation['access']; parameters: { in: string; name: string }[] }
+        {
+          operationId: string;
+          security?: unknown[];
+          'x-access'?: Operation['access'];
+          parameters: { in: string; name: string }[];
+        }
       >
     >;
   };
   return Object.entries(paths).flatMap(([path, item]) =>
     Object.entries(item).map(([method, operation]) => ({
+      id: operation.operationId,
       method: method.toUpperCase() as Operation['method'],
       path,
       isPublic: operation.security !== undefined,
@@ -535,7 +462,7 @@ async function fillGlobex(api: TestApi): Promise<string[]> {
   });
   await api.send('POST', 'tenants/globex/webhooks', {
     token: admin,
-    body: { ...BODIES.webhooks, name: FOREIGN.webhook },
+    body: { ...bodies['createWebhook'], name: FOREIGN.webhook },
   });
   const backup = newId();
   await api.sql.query(
