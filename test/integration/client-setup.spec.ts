@@ -1,12 +1,12 @@
 /** The CLI that the API serves, run as a user runs it: alone in a directory. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createTestApi, type TestApi } from '../support/api';
 
-const dir = mkdtempSync(join(tmpdir(), 'served-cli-'));
+const dir = realpathSync(mkdtempSync(join(tmpdir(), 'served-cli-')));
 const inRepository = (file: string): string => readFileSync(join(__dirname, '../..', file), 'utf8');
 const quorate = (...args: string[]): string =>
   execFileSync(process.execPath, ['quorate', ...args], {
