@@ -10,6 +10,7 @@ import {
 import { InstallationRepository } from '../../src/modules/tenancy/installation.repository';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
+import { checkpoint, installUndoLog } from '../support/undo-log';
 
 const REASON = 'the first rack is on fire';
 const SHAPE = {
@@ -20,6 +21,7 @@ const SHAPE = {
   acceptSharedNetwork: true,
 };
 let api: TestApi;
+let revert: () => Promise<unknown>;
 let operator: string;
 let admin: string;
 let prisma: SystemPrisma;
@@ -69,7 +71,7 @@ async function place(name: string): Promise<void> {
   await api.sql.query(`UPDATE clusters SET state = 'Ready', observed_generation = generation`);
 }
 
-beforeEach(async () => {
+beforeAll(async () => {
   api = await createTestApi();
   prisma = api.app.get(SystemPrisma);
   operator = await api.token('platform', 'platform-admin');
@@ -78,8 +80,14 @@ beforeEach(async () => {
     await asOperator('POST', 'tenants/platform/providers', { name });
   }
   await place('shop');
+  await installUndoLog(api.sql);
+  revert = await checkpoint(api.sql);
 });
-afterEach(() => api.close());
+afterEach(async () => {
+  await revert();
+  await api.sql.query('SET LOCAL session_replication_role = replica; TRUNCATE audit_events, audit_heads');
+});
+afterAll(() => api.close());
 
 test('an alias that is pointed elsewhere places new clusters there, and leaves existing ones', async () => {
   await point('eu', 'rack-two');

@@ -8,7 +8,7 @@ import { WebhookReceiver } from '../../fakes/webhook-receiver';
 import { createTestApi, managedTemplate, type Answered, type TestApi } from '../api';
 import { validBodies, type Body } from '../valid-bodies';
 import { OPERATIONS, type Operation } from './operations';
-import { installUndoLog } from './undo-log';
+import { installUndoLog } from '../undo-log';
 
 /** The name of each object. */
 export const NAME = 'some-name';

@@ -7,7 +7,7 @@ import type { Answered } from '../api';
 import type { ApiRequest, FilledApi } from './filled-api';
 import { nameOf, OPERATIONS, valueAt, withText, type Field, type Operation } from './operations';
 import { textsAfter, textsFor } from './texts';
-import { checkpoint } from './undo-log';
+import { checkpoint } from '../undo-log';
 import { VARIANTS, type Variant } from './variants';
 
 /** A sample has one text for each field: one that the schema accepts, if there is any. */

@@ -1,4 +1,4 @@
-/** Reverts committed changes, so that each request meets the same rows. That is much quicker than a new database. */
+/** Reverts committed changes, so that each test or request meets the same rows. That is much quicker than a new database. */
 import type { Client } from 'pg';
 
 // Triggers fire in the order of their names, and this one must precede those that change other rows.
