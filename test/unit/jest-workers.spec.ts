@@ -27,7 +27,7 @@ test('a finished suite leaves neither its tests nor an enabled storage in its wo
     const data = { storage: new AsyncLocalStorage() };
     test('leaves nothing', () => {
       data.storage.run(1, () => undefined);
-      (globalThis.suites ??= []).push({ data: new WeakRef(data), storage: data.storage });
+      (globalThis.suites ??= []).push({ data: new WeakRef(data), storage: data.storage, promise: Promise.resolve() });
       gc();
       if (suites.length === 4) {
         const { data, storage } = suites[1];

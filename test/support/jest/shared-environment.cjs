@@ -10,7 +10,9 @@ const { installCommonGlobals } = require('jest-util');
 // Optimizing Prisma's WebAssembly costs more than it saves here.
 v8.setFlagsFromString('--liftoff-only');
 // On a host with much memory, V8 lets the heap grow to four times its live objects before it collects.
-v8.setFlagsFromString('--heap-growing-percent=80');
+v8.setFlagsFromString('--heap-growing-percent=60');
+// No test needs the host's CAs, which would triple the time that each child Node takes to start.
+delete process.env.NODE_EXTRA_CA_CERTS;
 
 function createGlobal() {
   const global = vm.createContext(vm.constants.DONT_CONTEXTIFY);
@@ -38,10 +40,13 @@ process.on('warning', (warning) => {
  * storages. A disabled one enables itself at its next `run`.
  */
 const enabledStorages = new Set();
+/** Each timer, socket and promise holds the store of the test or hook that created it, and may outlive the suite. */
+const jestStores = [];
 const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function (...args) {
+AsyncLocalStorage.prototype.run = function (store, ...args) {
   enabledStorages.add(this);
-  return run.apply(this, args);
+  if (store?.test || store?.hook) jestStores.push(store);
+  return run.call(this, store, ...args);
 };
 
 const global = createGlobal();
@@ -74,6 +79,7 @@ module.exports = class SharedEnvironment {
     }
     for (const storage of enabledStorages) storage.disable();
     enabledStorages.clear();
+    for (const store of jestStores.splice(0)) Object.assign(store, { test: undefined, hook: undefined });
   }
 
   exportConditions() {
