@@ -108,9 +108,10 @@ const SUITES = [
     ],
     seconds: 240,
     slow: {
-      'src/agent/check/check-provider.spec.ts': 40,
-      'src/agent/sdk/agent.spec.ts': 30,
-      'test/unit/proxmox-stage.spec.ts': 40,
+      'test/unit/proxmox-stage.spec.ts': 30,
+      'src/agent/check/check-provider.spec.ts': 20,
+      'src/platform/lifecycle/watchdog.spec.ts': 15,
+      'src/platform/http/unread-responses.spec.ts': 10,
     },
   },
   {
@@ -132,7 +133,12 @@ const SUITES = [
       'src/infrastructure/templates/',
     ],
     seconds: 240,
-    slow: { 'test/integration/cluster-life.spec.ts': 45 },
+    slow: {
+      'test/integration/template-files.spec.ts': 80,
+      'test/integration/api-hostile-texts.spec.ts': 45,
+      'test/integration/cluster-life.spec.ts': 30,
+      'test/integration/await-database.spec.ts': 30,
+    },
   },
   {
     // Every combination of some inputs. `npm test` has a sample of each sweep.
@@ -141,8 +147,8 @@ const SUITES = [
     tier: 'default',
     files: ['test/sweeps/'],
     projects: ['sweeps'],
-    covers: [...DEPENDENCIES, ...DATABASE],
-    seconds: 60,
+    covers: [...DEPENDENCIES, ...DATABASE, 'docs/reference/openapi.json', 'src/infrastructure/templates/'],
+    seconds: 200,
   },
   {
     // Clusters on simulated machines.
