@@ -123,8 +123,7 @@ export class Cluster {
 
   /** As a client library does it: by the Service address, with the pod's token and CA. */
   callApiFromPod(): Promise<string> {
-    return this
-      .exec(`curl -sSf -m 10 --cacert ${ACCOUNT}/ca.crt -H "Authorization: Bearer $(cat ${ACCOUNT}/token)" --json '{}' \
+    return this.exec(`curl -sSf -m 10 --cacert ${ACCOUNT}/ca.crt -H "Authorization: Bearer $(cat ${ACCOUNT}/token)" --json '{}' \
       https://$KUBERNETES_SERVICE_HOST/apis/authentication.k8s.io/v1/selfsubjectreviews`);
   }
 

@@ -9,7 +9,14 @@ export type Port = Role | 'lan';
 
 /** `service` is a service address of the first cluster, and `released` one that it had before. */
 export type Address =
-  Port | 'gateway' | 'host' | 'service' | 'released' | 'internet' | 'broadcast' | 'unspecified';
+  | Port
+  | 'gateway'
+  | 'host'
+  | 'service'
+  | 'released'
+  | 'internet'
+  | 'broadcast'
+  | 'unspecified';
 
 export interface Tag {
   readonly type: '802.1Q' | '802.1ad' | 'QinQ';
