@@ -13,9 +13,10 @@ function write(file, content = '') {
 function npmCi() {
   const { '': _project, ...packages } = JSON.parse(fs.readFileSync('package-lock.json', 'utf8')).packages;
   fs.rmSync('node_modules', { recursive: true, force: true });
-  for (const [place, { resolved = 'no URL' }] of Object.entries(packages)) {
+  for (const [place, { version, resolved = 'no URL' }] of Object.entries(packages)) {
     if (process.env.REFUSED_URLS && resolved.match(process.env.REFUSED_URLS)) process.exit(1);
     write(`${place}/url`, resolved);
+    write(`${place}/package.json`, JSON.stringify({ version }));
   }
   write('node_modules/.package-lock.json', JSON.stringify({ packages }));
   for (const name of [
@@ -33,8 +34,16 @@ function npmCi() {
   );
 }
 
+/** Interrupts the setup. Like npm, it survives a signal that it can catch, and rolls back later. */
+function interruptedCi() {
+  process.on('SIGTERM', () => undefined);
+  process.kill(process.ppid, process.env.INTERRUPT_WITH);
+  setTimeout(() => console.error('rolled back'), 60_000);
+}
+
+const ci = process.env.INTERRUPT_WITH ? interruptedCi : npmCi;
 const tools = {
-  npm: () => (process.argv[2] === 'ci' ? npmCi() : console.log('https://packages.test/npm/')),
+  npm: () => (process.argv[2] === 'ci' ? ci() : console.log('https://packages.test/npm/')),
   prisma: () => write('src/generated/prisma/client.ts'),
   buf: () => write('src/generated/proto/talos.ts'),
   'openapi-typescript': () => write('src/generated/api.d.ts'),

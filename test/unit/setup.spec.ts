@@ -133,3 +133,17 @@ test("the user's own npm ci is not repeated, unless it left out packages", () =>
   write('node_modules/.package-lock.json', '{ "packages": {} }');
   expect(setUp('test:quick').steps).toEqual(['install']);
 });
+
+test('a version that npm install --package-lock-only has only recorded is installed', () => {
+  setUp('test:quick');
+  lock('2.0.0');
+  write('node_modules/.package-lock.json', read('package-lock.json'));
+  expect(setUp('test:quick').steps).toContain('install');
+});
+
+test.each(['SIGINT', 'SIGHUP'])('npm does not outlive a setup that %s interrupts', (signal) => {
+  expect(setUp('test:quick', { INTERRUPT_WITH: signal })).toMatchObject({
+    status: 130,
+    stderr: expect.not.stringContaining('rolled back'),
+  });
+});

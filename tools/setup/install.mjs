@@ -37,7 +37,14 @@ const readLock = (file) => JSON.parse(fs.readFileSync(file, 'utf8'));
 const isRequired = ({ optional, os = [], cpu = [], libc }) =>
   !optional || (os.includes(process.platform) && cpu.includes(process.arch) && libc === undefined);
 
+/** @type {(folder: string) => string | undefined} */
+function versionAt(folder) {
+  const file = path.join(folder, 'package.json');
+  return fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, 'utf8')).version : undefined;
+}
+
 /**
+ * The inventory alone is no proof, because `npm install --package-lock-only` updates it too.
  * @param {string} root
  * @returns {boolean} whether node_modules matches the lock file, for example after `npm ci` or `npm install`
  */
@@ -47,7 +54,9 @@ export function isInstalled(root) {
   const { '': _project, ...locked } = readLock(path.join(root, 'package-lock.json')).packages;
   return (
     Object.entries(installed).every(([place, { integrity }]) => integrity === locked[place]?.integrity) &&
-    Object.entries(locked).every(([place, one]) => place in installed || !isRequired(one))
+    Object.entries(locked)
+      .filter(([, one]) => isRequired(one))
+      .every(([place, { version }]) => place in installed && versionAt(path.join(root, place)) === version)
   );
 }
 

@@ -13,7 +13,8 @@ export async function run([command = '', ...args], { cwd, env, stdio = 'pipe' })
     stdio: ['ignore', stdio, stdio],
     env: { ...process.env, ...env },
   });
-  const stop = () => child.kill();
+  // After a milder signal, npm goes on unpacking and then deletes its folder, which the next setup may be filling.
+  const stop = () => child.kill('SIGKILL');
   process.on('exit', stop);
   let stdout = '';
   let stderr = '';
