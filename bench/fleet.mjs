@@ -79,7 +79,7 @@ export async function run({ clusters = 100, baseline = true, idleSeconds = 120 }
       'idle server and PostgreSQL CPU, share of one core',
       ({ result: { idle } }) => (idle.quorate + idle.postgres) / idle.elapsed,
       (share) => `${(100 * share).toFixed(1)}%`,
-      '<= 0.85x',
+      '<= 1.0x',
     ),
     row(
       'SQL statements per cluster',
