@@ -1,7 +1,10 @@
 /** Templates as people have them on disk, through the CLI and the API. */
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { ThreadedTemplateRunner } from '../../src/infrastructure/templates/threaded-template-runner';
+import {
+  TEMPLATE_LIMITS,
+  ThreadedTemplateRunner,
+} from '../../src/infrastructure/templates/threaded-template-runner';
 import { FakeTerminal } from '../fakes/terminal';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { largeManifest, largeTemplate } from '../support/large-template.cjs';
@@ -182,7 +185,7 @@ describe('sizes', () => {
   });
 
   test('a task that runs too long is stopped, and frees its thread', async () => {
-    const limits = { threads: 1, timeoutMs: 1, heapMb: 256 };
+    const limits = { ...TEMPLATE_LIMITS, threads: 1, timeoutMs: 1, heapMb: 256 };
     const runner = new ThreadedTemplateRunner(limits);
     const source = { ...largeTemplate({ name: 'a', kilobytes: 100, machines: 1 }), fileName: 'a' };
     await expect(runner.run('acme', 'compile', source)).rejects.toThrow('needs more than 0.001 seconds');

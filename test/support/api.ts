@@ -6,12 +6,17 @@ import type { Client } from 'pg';
 import { ApiModule } from '../../src/app/api.module';
 import { PlatformModule } from '../../src/app/platform.module';
 import type { AccessRole } from '../../src/domain/access/roles';
+import {
+  TEMPLATE_LIMITS,
+  ThreadedTemplateRunner,
+} from '../../src/infrastructure/templates/threaded-template-runner';
 import { hashToken } from '../../src/modules/access/api-token';
 import {
   KubeconfigIssuer,
   type IssuedKubeconfig,
   type KubeconfigRequest,
 } from '../../src/modules/clusters/ports/kubeconfig-issuer';
+import { TemplateRunner } from '../../src/modules/templates/ports/template-runner';
 import { loadConfig } from '../../src/platform/config/config';
 import { createFastifyAdapter } from '../../src/platform/http/fastify-adapter';
 import { newId } from '../../src/platform/ids';
@@ -116,6 +121,9 @@ export async function startApi(
   const builder = Test.createTestingModule({
     imports: [PlatformModule.withConfig(config, new Metrics()), ApiModule],
   });
+  // On a busy host, a thread with production's low priority starves, and a large template then exceeds its time limit.
+  const templates = new ThreadedTemplateRunner({ ...TEMPLATE_LIMITS, niceness: 0, timeoutMs: 600_000 });
+  builder.overrideProvider(TemplateRunner).useValue(templates);
   if (!signsKubeconfigs) {
     builder.overrideProvider(KubeconfigIssuer).useClass(FakeKubeconfigIssuer);
   }

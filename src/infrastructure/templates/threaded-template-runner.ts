@@ -14,7 +14,7 @@ import { runTask, type TaskRequest } from './run-task';
 
 /** A thread needs compiled code, also when the tests run from source. */
 const THREAD_MAIN = path.resolve(__dirname, '../../../dist/infrastructure/templates/thread-main.js');
-const LIMITS = { threads: 2, timeoutMs: 90_000, heapMb: 1024 };
+export const TEMPLATE_LIMITS = { threads: 2, timeoutMs: 90_000, heapMb: 1024, niceness: 5 };
 const IDLE_MS = 30_000;
 /** Input up to this size runs inline: it takes milliseconds, less than starting or waiting for a thread. */
 const INLINE_CHARACTERS = 12 * 1024;
@@ -29,7 +29,7 @@ export class ThreadedTemplateRunner extends TemplateRunner {
   private readonly waiting: (() => void)[] = [];
   private busy = 0;
 
-  constructor(private readonly limits = LIMITS) {
+  constructor(private readonly limits = TEMPLATE_LIMITS) {
     super();
   }
 
@@ -60,10 +60,11 @@ export class ThreadedTemplateRunner extends TemplateRunner {
   }
 
   private async inThread(request: TaskRequest): Promise<unknown> {
-    const { timeoutMs, heapMb } = this.limits;
+    const { timeoutMs, heapMb, niceness } = this.limits;
     const [spare] = this.idle.keys();
     const worker = this.take(
-      spare ?? new Worker(THREAD_MAIN, { resourceLimits: { maxOldGenerationSizeMb: heapMb } }),
+      spare ??
+        new Worker(THREAD_MAIN, { workerData: niceness, resourceLimits: { maxOldGenerationSizeMb: heapMb } }),
     );
     try {
       worker.postMessage(request);
