@@ -2,6 +2,7 @@
 import type { ClusterSpec, MachineSource } from '../../src/domain/clusters/cluster-spec';
 import { allAt } from '../../src/domain/kubernetes/components';
 import type { EtcdFacts, EtcdMemberFact, MachineFacts } from '../../src/domain/machines/machine-facts';
+import { IN_SERVICE } from '../../src/domain/machines/departure';
 import { failingKinds, OUTAGE_LIMIT_MS, OUTAGE_PROBES } from '../../src/domain/machines/machine-outages';
 import { planPoolNodes } from '../../src/domain/planner/autoscaling/plan-pool-nodes';
 import type {
@@ -14,6 +15,7 @@ import type {
   RemediationView,
   WantedMachineView,
 } from '../../src/domain/planner/model/cluster-snapshot';
+import { readDeparture } from '../../src/domain/planner/observe/supply/read-departure';
 import type { UnregisteredSchematic } from '../../src/domain/schematic/schematic';
 
 export const T0 = new Date('2026-01-01T00:00:00Z');
@@ -174,6 +176,7 @@ export class SnapshotBuilder {
       gone: is === 'gone',
       desiredConfigHash: 'hash',
       locked: false,
+      departure: IN_SERVICE,
       factsAt: this.now,
       firstSeenAt: T0,
       history: {},
@@ -263,7 +266,11 @@ export class SnapshotBuilder {
       remediations,
       affiliatesCleaned,
     };
-    return withSyncedNodes({ cluster, now, sets, requests, machines, wanted, ...rest });
+    const records = { cluster, now, sets, requests, wanted, ...rest };
+    return withSyncedNodes({
+      ...records,
+      machines: machines.map((m) => ({ ...m, departure: readDeparture(records, m) })),
+    });
   }
 }
 

@@ -1,6 +1,7 @@
 /** Turns a cluster's machine requests into the planner's views. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Turnover } from '../../domain/clusters/turnover';
+import type { Departure } from '../../domain/machines/departure';
 import type {
   MachineRequestView,
   RequestPhase,
@@ -38,6 +39,7 @@ export function requestsOf(
     return {
       ...requestOf(r, setId, mustMove || isOutdated(set, supplies, r)),
       ...placement,
+      className: storedClassOf(set, r) ?? supplies.get(setId)?.className,
       providerHealth: evaluateHeartbeat(provider?.lastHeartbeatAt ?? null, now),
       ...endDecisionOf(r, end, cluster.tenantId),
     };
@@ -69,16 +71,17 @@ export function wasReshaped(
   return wanted !== undefined && !isDeepStrictEqual(shape, wanted);
 }
 
+const storedClassOf = (set: SetRecord | undefined, { spec }: RequestRecord): string | undefined =>
+  (spec as { className?: string }).className ?? (set?.turnover as Turnover | null)?.formerClass;
+
 /** A worker is outdated only by the name of its class, which a sync alone changes. */
 function isOutdated(
   set: SetRecord | undefined,
   supplies: ReadonlyMap<string, SetSupply>,
-  { spec }: RequestRecord,
+  request: RequestRecord,
 ): boolean {
-  const { shape, className = (set?.turnover as Turnover | null)?.formerClass } = spec as {
-    shape?: unknown;
-    className?: string;
-  };
+  const { shape } = request.spec as { shape?: unknown };
+  const className = storedClassOf(set, request);
   const wanted = set?.role === 'worker' ? supplies.get(set.id)?.className : undefined;
   return wanted === undefined ? wasReshaped(set, supplies, shape) : (className ?? wanted) !== wanted;
 }
@@ -97,6 +100,7 @@ function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineR
     ...given('machineId', r.machineId),
     ...given('offeredClass', r.offeredClass),
     ...given('deprovisionRequestedAt', r.deprovisionRequestedAt),
+    ...given('storedDeparture', r.departure as Departure | null),
     ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
     ...given('gateOpenedAt', r.gateOpenedAt),
     ...(lastError !== undefined && { lastError }),

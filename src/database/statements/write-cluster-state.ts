@@ -198,7 +198,7 @@ export async function markMachine(
 /** Clears a user's request, and ends its operation. */
 export async function endRequest(
   tx: Tx,
-  cluster: ClusterRow,
+  cluster: Pick<ClusterRow, 'tenantId' | 'id' | 'etcdUpkeep'>,
   { kind, markedId, message, code }: RequestEnd,
 ): Promise<void> {
   const { tenantId, id: clusterId, etcdUpkeep } = cluster;

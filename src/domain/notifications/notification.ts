@@ -14,6 +14,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'upgrade.halted',
   'drain.blocked',
   'drain.timed_out',
+  'workers.stranded',
   'version.support_ending',
   'maintenance_window.overridden',
   'support_session.opened',

@@ -30,7 +30,8 @@ import { planNodeReturn } from './remediation/plan-node-return';
 import { planPowerChecks } from './remediation/plan-power-checks';
 import { planRejoins } from './provision/plan-rejoin';
 import { planSchematics } from './provision/plan-schematics';
-import { planSurplusTeardown } from './teardown/plan-surplus-teardown';
+import { planDepartures } from './departure/plan-departures';
+import { planReturns } from './departure/plan-returns';
 import { planTeardown } from './teardown/plan-teardown';
 import { projectMachines } from './status/project-machines';
 import { freezePlan, withholdPlan } from './disruption/withhold-plan';
@@ -75,13 +76,14 @@ function planFeatures(snapshot: ClusterSnapshot): Contribution {
     planPowerChecks(snapshot),
     planSchematics(snapshot),
     planMove(snapshot),
+    planReturns(snapshot),
     planMachineSupply(snapshot),
     planGatewayPort(snapshot),
     planSecrets(snapshot),
     planRejoins(snapshot),
     planMachineConfigs(snapshot),
     planBootstrap(snapshot),
-    planSurplusTeardown(snapshot),
+    planDepartures(snapshot),
     planUncordon(snapshot),
     planBlockEnd(snapshot),
     planNodeReturn(snapshot),

@@ -9,6 +9,7 @@ import { json } from '../../database/statements/json-columns';
 import { readClusterRecords } from '../../database/statements/read-cluster-records';
 import { rowsOf } from '../../database/statements/read-cluster-state';
 import { recordEvent } from '../../database/statements/write-cluster-state';
+import { writeDeparture } from '../../database/statements/write-departure';
 import type { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clusterChanged, writeOutbox } from '../../database/statements/write-outbox';
 import { readHeadroom } from './headroom.repository';
@@ -73,13 +74,16 @@ export class PoolRepository {
 async function write(
   tx: Tx,
   cluster: { readonly tenantId: string; readonly id: string },
-  { setId, replicas, remove = [], growthLimit, volumeHolders, event }: PoolChange,
+  { setId, replicas, remove = [], departures, growthLimit, volumeHolders, event }: PoolChange,
 ): Promise<void> {
   const version = { increment: 1 };
   await tx.machineRequest.updateMany({
     where: { id: { in: [...remove] }, deprovisionRequestedAt: null },
     data: { deprovisionRequestedAt: new Date(), version },
   });
+  for (const [requestId, transition] of departures ?? []) {
+    await writeDeparture(tx, requestId, transition, new Date());
+  }
   await tx.machineSet.updateMany({
     where: { id: setId },
     data: {

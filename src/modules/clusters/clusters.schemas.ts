@@ -220,7 +220,9 @@ export const ClusterMachineView = z
     message: z.string().describe('Current problems; empty if there are none.'),
     conditions: z
       .array(ConditionView)
-      .describe('Health conditions, plus EtcdLeader on one control plane machine.'),
+      .describe(
+        'Health conditions, plus EtcdLeader on one control plane machine, and Departure on a leaving worker.',
+      ),
     marks: z
       .array(z.strictObject({ kind: z.enum(MARK_KINDS), by: z.string(), at: Time, reason: z.string() }))
       .describe(

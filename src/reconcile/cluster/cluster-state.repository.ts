@@ -1,4 +1,5 @@
 /** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
+import type { Departure, Transition } from '../../domain/machines/departure';
 import type { RotationScope } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { NodeCredentialSync } from '../../domain/rotation/credential-record';
 import type { ServingApproval } from '../../domain/metrics-server/serving-certificates';
@@ -119,6 +120,8 @@ export interface RemediationStart {
   readonly isRequested?: boolean;
   /** The provider is asked to keep the old machine's disks for a day. */
   readonly keepsDataDisk?: true;
+  /** Set for a worker. */
+  readonly departure?: Departure;
 }
 
 export type KnownBackup = NonNullable<BackupView['newest']>;
@@ -261,6 +264,14 @@ export abstract class ClusterStateRepository {
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, cluster: ClusterRow, result: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void>;
+  /** @throws a `stale` error if a command has changed the cluster since `rows` were read. */
+  abstract recordDeparture(
+    lease: Lease,
+    rows: ClusterRows,
+    machine: MachineRow,
+    transition: Transition,
+    at: Date,
+  ): Promise<void>;
   /** Starts removing a machine that the template listed by ID. Repeating the call keeps the time of the first one. */
   abstract markRemoval(lease: Lease, machineId: string, at: Date): Promise<void>;
   /** Records the etcd members that have no machine. Those already recorded keep the time they were first seen. */

@@ -44,6 +44,7 @@ import { endRequest, repairMachine, withdrawPowerCycle } from './remediation/exe
 import { endConfigChange, revertPatches, rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
+import { recordDeparture, returnToService } from './teardown/record-departure';
 import { recordLocalVolumes } from './teardown/record-local-volumes';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
@@ -73,6 +74,9 @@ export async function executeStep(
   const { cluster } = rows;
   const tools = withOperatorPatchHidden(ports, cluster);
   const { store, secrets, now } = tools;
+  if ('transition' in step && step.transition !== undefined) {
+    await recordDeparture(tools, step, step.transition, rows, lease);
+  }
   await warnBefore(tools, step, rows, lease);
   switch (step.type) {
     case 'CreateSecrets':
@@ -212,6 +216,12 @@ export async function executeStep(
       return retryNodeTask(tools, step, rows, lease);
     case 'RemoveTraces':
       return removeTraces(tools, step, rows, lease);
+    // These steps are only their transitions.
+    case 'RecordDeparture':
+    case 'WithdrawRemoval':
+      return;
+    case 'ReturnToService':
+      return returnToService(tools, step, rows, lease);
     case 'ResetMachine':
       return resetMachine(tools, step.machineId, rows, lease);
     case 'UpgradeTalos':

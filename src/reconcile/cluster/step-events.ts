@@ -6,6 +6,12 @@ export const normal = (reason: string, message: string): ClusterEvent => ({
   message,
 });
 
+export const warning = (reason: string, message: string): ClusterEvent => ({
+  type: 'Warning',
+  reason,
+  message,
+});
+
 const MAX_MESSAGE = 500;
 
 /** Cleans a machine's error text for storage and display: one line, without NUL characters. */

@@ -26,6 +26,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'upgrade.halted': 'Upgrade halted',
   'drain.blocked': 'Disruption budget blocks maintenance',
   'drain.timed_out': 'Drain timed out',
+  'workers.stranded': 'A leaving worker is down with its data',
   'version.support_ending': 'Support for a version is ending',
   'maintenance_window.overridden': 'Maintenance window was overridden',
   'support_session.opened': 'Support session was opened',

@@ -19,6 +19,9 @@ export function whyProtected(
   ) {
     return 'it holds a claimed local volume';
   }
+  if (machine.departure.state === 'Returning') {
+    return 'it is returning to service';
+  }
   if (
     isUpgrading(machine) ||
     (machine.drain ?? machine.configChange ?? machine.kubernetes.sent) !== undefined

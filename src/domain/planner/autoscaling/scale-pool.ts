@@ -1,8 +1,10 @@
 /** Decides the autoscaler's calls that change a pool. */
+import type { Transition } from '../../machines/departure';
 import { counted } from '../../shared/counted';
 import { DomainError } from '../../shared/errors';
 import { firstFew } from '../../shared/first-few';
 import type { MachineStorage } from '../../volumes/local-volumes';
+import { beginDeparture } from '../disruption/departure-transitions';
 import type { GrowthLimit } from '../model/autoscaling-view';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { holdsClaim, remainingHolders, whyVolumesKeep } from './keep-volumes';
@@ -15,6 +17,8 @@ export interface PoolChange {
   readonly replicas?: number;
   /** The machine requests to deprovision. */
   readonly remove?: readonly string[];
+  /** How the departures of their machines begin, by request ID. */
+  readonly departures?: ReadonlyMap<string, Transition>;
   /** Null clears it. */
   readonly growthLimit?: GrowthLimit | null;
   readonly volumeHolders?: readonly string[];
@@ -179,16 +183,21 @@ function whyStays(
   );
 }
 
-function shrink({ now }: ClusterSnapshot, { set }: NodeGroup, instances: readonly Instance[]): PoolChange {
+function shrink(snapshot: ClusterSnapshot, { set }: NodeGroup, instances: readonly Instance[]): PoolChange {
   const replicas = set.replicas - instances.length;
   const requests = instances.flatMap(({ request }) => request ?? []);
-  const change = { setId: set.id, replicas, remove: requests.map(({ id }) => id) };
+  const departures = new Map(
+    instances.flatMap(({ request, machine }) =>
+      request && machine ? [[request.id, beginDeparture(snapshot, machine, 'Autoscaler')] as const] : [],
+    ),
+  );
+  const change = { setId: set.id, replicas, remove: requests.map(({ id }) => id), departures };
   const sizes = `from ${set.replicas} to ${counted(replicas, 'worker')}`;
   const unserved = instances.find(
     ({ request, machine }) => request !== undefined && machine === undefined,
   )?.request;
   if (unserved !== undefined) {
-    const growthLimit = { ...failureOf(set, unserved), failedAt: now.toISOString() };
+    const growthLimit = { ...failureOf(set, unserved), failedAt: snapshot.now.toISOString() };
     const message = `${growthLimit.message}; its target drops ${sizes}`;
     return { ...change, growthLimit, event: { type: 'Warning', reason: 'PoolCannotGrow', message } };
   }

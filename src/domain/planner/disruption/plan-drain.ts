@@ -47,6 +47,10 @@ export function drainFirst(
 ): Decision | undefined {
   const { drain, facts } = machine;
   const isServing = facts?.contact === 'configured' && facts.nodeReady === true;
+  // Its drain was for a removal, and ends with its return.
+  if (isServing && machine.departure.state === 'Returning') {
+    return waitingFor(machine.hostname, 'it returns to service first');
+  }
   if (drain?.endedAt !== undefined || !isServing) {
     return undefined;
   }
@@ -171,7 +175,9 @@ const listed = (pods: readonly string[]): string => (pods.length === 0 ? 'the po
 
 /** Uncordons drained machines that are back, or no longer due to go down. */
 export function planUncordon(snapshot: ClusterSnapshot): Contribution {
-  const back = snapshot.machines.filter((m) => m.drain !== undefined && !m.gone && !isToGo(snapshot, m));
+  const back = snapshot.machines.filter(
+    (m) => m.drain !== undefined && !m.gone && m.departure.state === 'InService' && !isToGo(snapshot, m),
+  );
   const peer = back.length === 0 ? undefined : findApiServer(snapshot);
   if (peer === undefined) {
     return NOTHING;

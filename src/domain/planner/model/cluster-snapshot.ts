@@ -3,6 +3,7 @@ import type { AutoscaleRange, ClusterSpec, RepairPolicy } from '../../clusters/c
 import type { Turnover } from '../../clusters/turnover';
 import type { ComponentVersions } from '../../kubernetes/components';
 import type { ConfigChange } from '../../machines/config-change';
+import type { Departure } from '../../machines/departure';
 import type { InstallFailure } from '../../link/install-failure';
 import type { Rejoin } from '../../machines/installation';
 import type { MachineFacts } from '../../machines/machine-facts';
@@ -361,8 +362,13 @@ export interface MachineRequestView {
   /** No provider agent has claimed the machine request, so the provider has nothing to clean up. */
   readonly neverClaimed: boolean;
   readonly machineId?: string;
+  /** The class that a worker was requested with. */
+  readonly className?: string | undefined;
   readonly offeredClass?: string;
+  /** When its removal began. Withdrawing a worker's removal clears it. */
   readonly deprovisionRequestedAt?: Date;
+  /** The input of `readDeparture`. Rules use the machine's `departure`. */
+  readonly storedDeparture?: Departure;
   readonly gateOpenedAt?: Date;
   /** The provider must not destroy the machine while it may be running. */
   readonly onlyIfStopped?: true;
@@ -454,6 +460,8 @@ export interface MachineView extends Presence {
   readonly rejoin?: Rejoin;
   /** The machine would connect to the cluster's own gateway port, and the cluster has none. */
   readonly awaitsGatewayPort?: true;
+  /** The state of a worker's removal. A control-plane machine has `removal` instead, and is always in service here. */
+  readonly departure: Departure;
   readonly removal?: Removal;
   readonly drain?: NodeDrain;
 }
@@ -654,6 +662,9 @@ export const controlPlaneSet = (s: ClusterSnapshot): MachineSetView | undefined 
 /** Whether the cluster is in service, so that disruptions and joins can affect users. */
 export const isInService = ({ cluster }: ClusterSnapshot): boolean =>
   cluster.bootstrappedAt !== undefined && cluster.wasReady;
+
+/** Whether a user has locked the machine, or excluded it from replacement. */
+export const isProtected = ({ locked, kept }: MachineView): boolean => locked || kept !== undefined;
 
 /** Lists the cluster's machines that still exist and are not being removed. */
 export function activeMachines(s: ClusterSnapshot): readonly MachineView[] {

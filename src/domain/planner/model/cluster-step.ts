@@ -3,6 +3,7 @@ import type { RotationScope } from '../../machine-config/secrets/secrets-bundle'
 import type { Renewals } from '../../rotation/credential-record';
 import type { MoveState } from './move-view';
 import type { KubernetesComponent } from '../../kubernetes/components';
+import type { Departure, Transition } from '../../machines/departure';
 import type { Repair } from '../../machines/repair';
 import type { Predecessors } from '../../quota/machine-quotas';
 import type { MachineShape } from '../../sizes/size-tiers';
@@ -23,6 +24,11 @@ export interface WithoutBackup {
 interface WithoutDrain {
   /** Why the machine is removed although it was not drained. It is reported in an event. */
   readonly skippedDrain?: string;
+}
+
+interface Departing {
+  /** The step changes the state of a worker's departure, and has no effect unless that is recorded first. */
+  readonly transition?: Transition;
 }
 
 export interface Wiping {
@@ -167,7 +173,7 @@ export type ClusterStep =
   /** Restarts the workloads in kube-system during a CA rotation, so that their pods load the new CA. */
   | Of<'RestartSystemWorkloads', { readonly viaMachineId: string }>
   | Of<'EndCaRotation'>
-  | Of<'RequestDeprovision', { readonly requestId: string; readonly approvedAt?: Date }>
+  | Of<'RequestDeprovision', { readonly requestId: string; readonly approvedAt?: Date } & Departing>
   /** Starts removing a control-plane machine that the template listed by ID. */
   | Of<'MarkRemoval', { readonly machineId: string }>
   /** Records the etcd members that currently belong to no machine. */
@@ -225,6 +231,8 @@ export type ClusterStep =
         /** A user requested the cluster's rebuild, so it continues even if the old machine returns. */
         readonly isRequested?: true;
         readonly keepsDataDisk?: true;
+        /** The state in which a worker's removal begins. It is stored together with the request for its successor. */
+        readonly departure?: Departure;
       } & Wiping
     >
   /** Rejects a user's request to replace a machine, and fails its operation. */
@@ -238,7 +246,7 @@ export type ClusterStep =
   | Of<'EndRemediation', { readonly remediationId: string; readonly outcome: RemediationOutcome }>
   | Of<
       'DrainNode',
-      { readonly machineId: string; readonly viaMachineId: string; readonly awaitsVolumes?: true }
+      { readonly machineId: string; readonly viaMachineId: string; readonly awaitsVolumes?: true } & Departing
     >
   | Of<'GiveUpDrain', { readonly machineId: string }>
   /** Records that disruption budgets block the platform's work, which then waits. `isRepeat` means that it was reported. */
@@ -251,7 +259,14 @@ export type ClusterStep =
   | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId?: string }>
   /** Tries a refused deletion or uncordon of the target Node again. */
   | Of<'CleanUpNode', { readonly viaMachineId: string }>
-  | Of<'ResetMachine', { readonly machineId: string } & WithoutDrain & Wiping>
+  | Of<'RecordDeparture', Required<Departing>>
+  | Of<'WithdrawRemoval', Required<Departing>>
+  /** Uncordons a worker whose removal was withdrawn. */
+  | Of<
+      'ReturnToService',
+      { readonly machineId: string; readonly viaMachineId: string; readonly afterwards: Transition }
+    >
+  | Of<'ResetMachine', { readonly machineId: string } & WithoutDrain & Wiping & Departing>
   | Of<
       'UpgradeTalos',
       {
@@ -306,10 +321,13 @@ export type ClusterStep =
   | Of<'UpgradeKubeProxy', { readonly machineId: string; readonly version: string }>
   /** Records the outcome of a Kubernetes component's upgrade. `failure` is null on success. */
   | Of<'EndComponent', { readonly machineId: string; readonly failure: ComponentFailure | null }>
-  | Of<'OpenGate', { readonly requestId: string; readonly reason: GateReason } & WithoutDrain & Wiping>
+  | Of<
+      'OpenGate',
+      { readonly requestId: string; readonly reason: GateReason } & WithoutDrain & Wiping & Departing
+    >
   /** Deletes a machine request's record. With `forced`, it does not wait for the provider to destroy the machine. */
   | Of<'ForgetRequest', { readonly requestId: string; readonly forced: boolean }>
-  | Of<'ReleaseMachine', { readonly machineId: string } & WithoutDrain & Wiping>
+  | Of<'ReleaseMachine', { readonly machineId: string } & WithoutDrain & Wiping & Departing>
   | Of<'ForgetMachineSet', { readonly setId: string }>
   | Of<'ApplyManifest', { readonly name: string; readonly viaMachineId: string }>
   | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>

@@ -8,8 +8,12 @@ const stepsWhere = (holds: (rules: StepRules) => boolean) =>
 const needsGuard = ({ effect, secrets, awaitsHealthChecks, wipeWarning }: StepRules) =>
   effect !== 'none' || secrets !== 'none' || awaitsHealthChecks || wipeWarning !== null;
 
-test('only the steps that end a restore or stop the clock of a move run during a hold', () => {
-  expect(stepsWhere(({ runsDuring }) => runsDuring === 'everyHold')).toEqual(['TimeMove', 'WithdrawRestore']);
+test('only the steps that end a restore, stop the clock of a move or record a departure run during a hold', () => {
+  expect(stepsWhere(({ runsDuring }) => runsDuring === 'everyHold')).toEqual([
+    'RecordDeparture',
+    'TimeMove',
+    'WithdrawRestore',
+  ]);
   expect(stepsWhere(({ runsDuring }) => runsDuring === 'platformRestore')).toEqual(['AbandonRestore']);
 });
 

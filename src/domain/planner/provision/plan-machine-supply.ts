@@ -3,6 +3,7 @@ import { describeShortage } from '../../quota/machine-quotas';
 import { counted } from '../../shared/counted';
 import { describeSet } from '../../shared/display-labels';
 import { step, type ClusterStep } from '../model/cluster-step';
+import { withWipeOrder } from '../disruption/departure-transitions';
 import { withDrain } from '../disruption/plan-removal-drain';
 import { planDecidedEnd, planMachineTeardown } from '../disruption/plan-machine-teardown';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
@@ -16,6 +17,7 @@ import { misplacedRequests, mustSuspendMove } from '../observe/supply/observe-mo
 import { findFullQuota, mayRemoveFirst, surgeFor } from '../observe/supply/observe-quota';
 import { maxSurgeOf, poolRequests } from '../observe/supply/observe-turnover';
 import { aliveRequests, wantedRequests } from '../observe/supply/observe-requests';
+import { workersWantedAgain } from '../observe/supply/wanted-again';
 import { chooseUnnamed, planRequestRemoval, wantedWorkers } from './plan-worker-removal';
 
 export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {
@@ -74,13 +76,17 @@ function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribut
     // A listed worker's removal time is not recorded, so its reset deadline counts from when it became unreachable.
     const downSince = m.facts?.contact === 'unreachable' ? m.history.outages?.talos?.since : undefined;
     const since = downSince ?? (m.facts?.contact === 'maintenance' ? m.firstSeenAt : snapshot.now);
-    const end = planMachineTeardown(snapshot, m, undefined, since);
+    const end = withWipeOrder(snapshot, m, planMachineTeardown(snapshot, m, undefined, since));
     return withNodeCleanup(snapshot, m, withDrain(snapshot, m, end));
   });
   return [...ends, { steps: [], waiting }];
 }
 
 function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
+  // The pool's size is judged once those workers count again.
+  if (workersWantedAgain(snapshot).some(({ setId }) => setId === set.id)) {
+    return NOTHING;
+  }
   if (set.awaitsImage === true && set.replicas > aliveRequests(snapshot, set.id).length) {
     return { steps: [], waiting: [{ on: describeSet(set.name), message: 'no installer image yet' }] };
   }

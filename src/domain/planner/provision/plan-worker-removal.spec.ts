@@ -1,4 +1,5 @@
 import { later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { stored } from '../../../../test/support/a-pool';
 import { ago, LATE, living, word } from '../../../../test/support/a-running-control-plane';
 import { listNodeGroups } from '../autoscaling/node-groups';
 import type { ClusterPlan } from '../model/cluster-plan';
@@ -150,7 +151,7 @@ describe('with a quota of three machines of the class small', () => {
     [
       'a pool does not grow while a leaving worker fills it',
       3,
-      pool(3, 'rrr', { supply }).leaving('w2'),
+      pool(3, 'rrr', { supply }).leaving('w2', stored('Wiping')),
       [],
       true,
     ],
@@ -267,6 +268,7 @@ test('workers that a pool no longer lists are drained one at a time', () => {
 describe('a drain that has taken an hour', () => {
   const drain = { startedAt: T0, triedAt: ago(9_000), left: ['default/web'] };
   const blocked = { ...drain, budgets: ['default/web'], blockedAt: drain.triedAt };
+  const rolled = (): SnapshotBuilder => pool(1, 'lr').requested('w0', stored('Draining', { reason: 'Roll' }));
   const isGivenUp = (given: SnapshotBuilder): boolean =>
     planCluster(given.build()).steps.some(({ type }) => type === 'GiveUpDrain');
 
@@ -276,7 +278,7 @@ describe('a drain that has taken an hour', () => {
       pool(0, 'r').leaving('w0').marked('w0', { drain: blocked }),
       true,
     ],
-    ['waits for a budget in a roll', pool(1, 'lr').marked('w0', { drain: blocked }), false],
+    ['waits for a budget in a roll', rolled().marked('w0', { drain: blocked }), false],
     [
       'waits for a budget in a requested replacement',
       pool(1, 'rr').leaving('w0').marked('w0', { drain: blocked, replacementAsked: word }),
@@ -285,16 +287,16 @@ describe('a drain that has taken an hour', () => {
     ['waits for a budget in a swap', swap('r', 1, 'r').leaving('w0').marked('w0', { drain: blocked }), false],
     [
       'gives a pod that a budget has just released its time to stop',
-      pool(1, 'lr').marked('w0', { drain: { ...drain, blockedAt: ago(20_000) } }),
+      rolled().marked('w0', { drain: { ...drain, blockedAt: ago(20_000) } }),
       false,
     ],
-    ['is given up in a roll if a pod merely does not stop', pool(1, 'lr').marked('w0', { drain }), true],
+    ['is given up in a roll if a pod merely does not stop', rolled().marked('w0', { drain }), true],
   ])('%s', (_, given, expected) => {
     expect(isGivenUp(given)).toBe(expected);
   });
 
   test('is listed as stuck in a roll, with the budget', () => {
-    expect(planCluster(pool(1, 'lr').marked('w0', { drain: blocked }).build()).stuck).toContainEqual(
+    expect(planCluster(rolled().marked('w0', { drain: blocked }).build()).stuck).toContainEqual(
       expect.objectContaining({
         name: 'w0',
         waitsFor: 'DisruptionBudget',

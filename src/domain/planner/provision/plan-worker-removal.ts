@@ -2,8 +2,10 @@
  * Chooses the workers whose removal begins now. Old workers leave as new ones become ready, and others at the pace of
  * their pool's `deleteStrategy`. Those with data disks leave one at a time.
  */
+import type { DepartureReason } from '../../machines/departure';
 import { counted } from '../../shared/counted';
 import { describeSet } from '../../shared/display-labels';
+import { beginDeparture } from '../disruption/departure-transitions';
 import type { Contribution } from '../model/cluster-plan';
 import {
   machinesByRequest,
@@ -15,7 +17,9 @@ import {
 } from '../model/cluster-snapshot';
 import { hasDataDisks } from '../observe/supply/observe-data-disks';
 import { mayRemoveFirst } from '../observe/supply/observe-quota';
-import { step } from '../model/cluster-step';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { isNodeDown } from '../observe/health/observe-node';
+import { surplusReasonOf } from '../observe/supply/read-departure';
 import {
   countQueued,
   countReady,
@@ -39,6 +43,7 @@ export function wantedWorkers(snapshot: ClusterSnapshot, set: MachineSetView): n
   const machines = machinesByRequest(snapshot);
   const leaving = snapshot.requests
     .filter((r) => r.setId === set.id && r.deprovisionRequestedAt !== undefined && r.undecided === undefined)
+    .filter((r) => machines.get(r.id)?.departure.state !== 'Stranded')
     .filter((r) => r.outdated || machines.get(r.id)?.replacementAsked !== undefined);
   return set.replicas + Math.min(old.length, maxSurgeOf(set) - leaving.length);
 }
@@ -60,23 +65,42 @@ export function planRequestRemoval(snapshot: ClusterSnapshot, set: MachineSetVie
       isEmptying(snapshot, machines.get(r.id)),
   ).length;
   const queue = surplus.length > 0 ? surplus : old;
-  const unused = queue.filter(({ id }) => isDispensable(machines.get(id)));
+  const urgent = queue.filter(({ id }) => leavesAtOnce(snapshot, machines.get(id)));
   const { count, waiting } =
     surplus.length > 0 ? paceRemoval(snapshot, set, emptying) : paceRoll(snapshot, set, emptying);
-  const remove = ({ id, name, outdated }: MachineRequestView): Contribution['steps'][number] => {
-    const whyOld = outdated
-      ? `${describeSet(set.name)} has another machine class now`
-      : 'its replacement was requested';
-    const because =
-      surplus.length > 0
-        ? `${describeSet(set.name)} has ${counted(surplus.length, 'machine')} more than the desired ${set.replicas}`
-        : whyOld;
-    return step('RequestDeprovision', name, because, { requestId: id });
+  const remove = (request: MachineRequestView): ClusterStep => {
+    const machine = machines.get(request.id);
+    const { reason, because } = whyLeaves(set, surplus.length, machine);
+    return step('RequestDeprovision', request.name, because, {
+      requestId: request.id,
+      ...(machine && { transition: beginDeparture(snapshot, machine, reason) }),
+    });
   };
   return {
-    steps: (unused.length > 0 ? unused : queue.slice(0, count)).map(remove),
-    waiting: unused.length > 0 ? [] : waiting,
+    steps: (urgent.length > 0 ? urgent : queue.slice(0, count)).map(remove),
+    waiting: urgent.length > 0 ? [] : waiting,
   };
+}
+
+/** No pace applies to a worker that runs nothing, or whose removal a person has forced. */
+const leavesAtOnce = (snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean =>
+  isDispensable(machine) ||
+  machine?.drainSkipAsked !== undefined ||
+  (machine?.replacementAsked !== undefined && isNodeDown(snapshot, machine));
+
+function whyLeaves(
+  set: MachineSetView,
+  surplus: number,
+  machine: MachineView | undefined,
+): { readonly reason: DepartureReason; readonly because: string } {
+  const pool = describeSet(set.name);
+  if (surplus > 0) {
+    const because = `${pool} has ${counted(surplus, 'machine')} more than the desired ${set.replicas}`;
+    return { reason: surplusReasonOf(set), because };
+  }
+  return machine?.replacementAsked === undefined
+    ? { reason: 'Roll', because: `${pool} has another machine class now` }
+    : { reason: 'Replacement', because: 'its replacement was requested' };
 }
 
 /** Of the workers that a set no longer lists, those whose removal has begun or begins now. */
@@ -86,7 +110,7 @@ export function chooseUnnamed(
 ): { readonly machines: readonly MachineView[] } & Pick<Contribution, 'waiting'> {
   const all = unnamedWorkers(snapshot, set);
   const queue = queuedWorkers(snapshot, set).filter(
-    (machine) => !isDispensable(machine) && isEmptying(snapshot, machine),
+    (machine) => !leavesAtOnce(snapshot, machine) && isEmptying(snapshot, machine),
   );
   const begun = all.filter((machine) => !queue.includes(machine));
   if (queue.length === 0) {

@@ -8,10 +8,12 @@ import { mayRemove } from '../../quorum/check-membership-change';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { oncePer } from '../../shared/once-per';
 import { announceWipe } from '../disruption/announce-wipe';
+import { beginDeparture } from '../disruption/departure-transitions';
 import { awaitsProbes, describeQuorum, type Objection } from '../disruption/operator-requests';
 import type { Decision } from '../model/cluster-plan';
 import {
   activeMachines,
+  isProtected,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
@@ -199,8 +201,7 @@ const isReplaceable = (
   repair?.enabled !== false &&
   !isTenantControlled &&
   !isOnlyUnreachable(machine) &&
-  !machine.locked &&
-  machine.kept === undefined;
+  !isProtected(machine);
 
 const hasVote = (membership: Membership, { machine }: HealthProblem): boolean =>
   memberOf(membership, machine.id)?.isLearner === false;
@@ -230,6 +231,7 @@ function remediate(
       ...(machine.replacementAsked ? { isRequested: true } : announceWipe(snapshot, machine)),
     }),
     ...(machine.hasDataDisk && machine.replacementAsked === undefined && { keepsDataDisk: true }),
+    ...(set.role === 'worker' && { departure: beginDeparture(snapshot, machine, 'Repair').to }),
     arithmetic: {
       unhealthy,
       maxUnhealthy: maxUnhealthy(set, membership),

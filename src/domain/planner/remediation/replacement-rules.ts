@@ -1,5 +1,4 @@
 /** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
-import { DEFAULT_MAX_UNHEALTHY } from '../../clusters/cluster-spec';
 import { isTalosDown } from '../../machines/machine-outages';
 import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
@@ -16,7 +15,11 @@ import { whyKeepData } from '../observe/etcd/last-copy';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { removalUnderWay, memberOf } from '../observe/etcd/leaving-machines';
 import type { Refusal } from '../model/plan';
-import { healthProblems, type HealthProblem } from '../observe/health/unhealthy-machines';
+import {
+  healthProblems,
+  maxUnhealthyWorkers,
+  type HealthProblem,
+} from '../observe/health/unhealthy-machines';
 import { hasConfig } from '../observe/health/machine-health';
 import { isAvailable } from '../observe/health/is-available';
 import { rebuildSource } from '../observe/etcd/observe-backups';
@@ -36,11 +39,7 @@ export const RETRY_PERIOD_MS = 10 * 60_000;
 /** How many machines of a set may be unhealthy at once. For a control plane, as many as quorum tolerates. */
 export function maxUnhealthy(set: MachineSetView, membership: Membership): number {
   if (set.role === 'worker') {
-    const limit = set.repair?.maxUnhealthy ?? DEFAULT_MAX_UNHEALTHY;
-    return Math.max(
-      1,
-      typeof limit === 'number' ? limit : Math.floor((set.replicas * parseInt(limit, 10)) / 100),
-    );
+    return maxUnhealthyWorkers(set);
   }
   const voters = membership.known ? headcount(membership.members).n : set.replicas;
   return Math.max(1, voters - quorumOf(voters));
@@ -107,7 +106,7 @@ export function refuseReplacement(
 }
 
 /**
- * A working machine with a data disk may wait for its removal without a limit, and no quota holds up a repair. So repairs
+ * A machine with a data disk may wait for its removal without a limit, and no quota holds up a repair. So repairs
  * must not pile up such machines.
  */
 function refuseQueueing(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
@@ -117,9 +116,14 @@ function refuseQueueing(snapshot: ClusterSnapshot, machine: MachineView, no: Say
       mayServeData(snapshot, other) &&
       (mayServeData(snapshot, machine) || isRepairedBeyondQuota(snapshot, other)),
   );
-  return (
-    held && no('MachineBeingDeleted', `${held.machine.hostname}, which has a data disk, is still leaving`)
+  const stranded = snapshot.machines.find(
+    (other) =>
+      other.setId === machine.setId &&
+      other.departure.state === 'Stranded' &&
+      isRepairedBeyondQuota(snapshot, other),
   );
+  const leaving = held?.machine ?? stranded;
+  return leaving && no('MachineBeingDeleted', `${leaving.hostname}, which has a data disk, is still leaving`);
 }
 
 /** Refuses what a user, the template or the circuit breaker has ruled out. */

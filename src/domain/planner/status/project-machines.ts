@@ -1,4 +1,5 @@
 /** Builds the tenant's view of a cluster's machines: their names and status only. */
+import type { BegunDeparture, DepartureReason } from '../../machines/departure';
 import { evaluateMachineConditions } from '../../machines/evaluate-machine-health';
 import { assertNever } from '../../shared/assert-never';
 import type { ConditionDraft } from '../../shared/condition';
@@ -42,6 +43,7 @@ function fromMachine(
     exists('True', 'Exists', 'the machine exists at the provider'),
     ...evaluateMachineConditions(machine.facts, set.role),
   ];
+  const departure = departureCondition(snapshot, machine);
   const ready = !isLeaving && isMachineReady(machine);
   return {
     // Identify the machine by its request's ID, which is the same before and after the provider creates it.
@@ -54,9 +56,44 @@ function fromMachine(
     ready,
     ...(version === undefined ? {} : { talosVersion: version }),
     ...(kubernetesVersion === undefined ? {} : { kubernetesVersion }),
-    message: ready ? '' : (describeInstallTrouble(snapshot, machine) ?? worstOf(conditions)?.message ?? ''),
-    conditions: isLeader(machine) ? [...conditions, LEADS] : conditions,
+    message: ready ? '' : describeUnready(snapshot, machine, departure ?? worstOf(conditions)),
+    conditions: [...conditions, ...(isLeader(machine) ? [LEADS] : []), ...(departure ? [departure] : [])],
   };
+}
+
+const describeUnready = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  cause: ConditionDraft | undefined,
+): string => describeInstallTrouble(snapshot, machine) ?? cause?.message ?? '';
+
+const CAUSES: Readonly<Record<DepartureReason, string>> = {
+  ScaleDown: 'its pool shrinks',
+  Roll: 'workers of another class or pool take its place',
+  Replacement: 'its replacement was requested',
+  Repair: 'it was unhealthy',
+  Autoscaler: 'the autoscaler does not need it',
+};
+
+const STAGES: Readonly<Record<BegunDeparture['state'], string>> = {
+  Waiting: 'waiting to leave',
+  Draining: 'being drained',
+  Stranded: 'down with its data disk, and waiting to leave',
+  Wiping: 'being wiped',
+  Returning: 'returning to service once its Node is Ready',
+};
+
+/** Names the state of a worker's departure. It does not affect the machine's health. */
+function departureCondition(
+  { cluster }: ClusterSnapshot,
+  { departure }: MachineView,
+): ConditionDraft | undefined {
+  if (departure.state === 'InService' || cluster.deleteRequestedAt !== undefined) {
+    return undefined;
+  }
+  const { state, reason } = departure;
+  const cause = state === 'Returning' ? 'its removal was withdrawn' : CAUSES[reason];
+  return { type: 'Departure', status: 'True', reason: state, message: `${STAGES[state]}, because ${cause}` };
 }
 
 /** The machine condition that marks the etcd leader. It does not affect the machine's health. */

@@ -1,49 +1,64 @@
-/** Finds the removals whose drain waits for a disruption budget, a health check or an API server. */
+/** Finds the removals whose drain waits for a disruption budget, a health check, an API server or a worker that is down. */
+import { isLeaving } from '../../machines/departure';
 import { awaitRemovalChecks } from '../disruption/await-turn';
 import { AWAITS_API, blockedBy, DRAIN_LIMIT_MS, drainLimitOf } from '../disruption/plan-drain';
 import { awaitsApiServer, isDrainFailing, isHeldByBudget } from '../disruption/plan-removal-drain';
 import type { StuckObject } from '../model/cluster-plan';
 import { unnamedWorkers, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { DISRUPTION_BUDGET } from '../observe/changes/platform-work';
+import { describeStranding } from '../observe/supply/held-data';
 import { currentDeparture, leavesWithData } from '../observe/supply/observe-data-disks';
 import { adviseOnMachine } from './stuck-advice';
 
 const KUBERNETES_API = 'KubernetesApi';
 export const HEALTH_CHECK = 'HealthCheck';
+const STRANDED_DATA = 'DataDisk';
 
 /** Whether forcing the stuck machine's removal skips only its drain, and what comes before that. */
 export const isForcedBySkippingDrain = (stuck: Pick<StuckObject, 'waitsFor' | 'forceable'>): boolean =>
-  stuck.forceable && [KUBERNETES_API, DISRUPTION_BUDGET, HEALTH_CHECK].includes(stuck.waitsFor);
+  stuck.forceable &&
+  [KUBERNETES_API, DISRUPTION_BUDGET, HEALTH_CHECK, STRANDED_DATA].includes(stuck.waitsFor);
 
 export const stuckDrains = (snapshot: ClusterSnapshot): StuckObject[] =>
   snapshot.cluster.deleteRequestedAt === undefined
-    ? [...heldByBudgets(snapshot), ...heldByChecks(snapshot), ...withoutApi(snapshot)]
+    ? [...stranded(snapshot), ...heldByBudgets(snapshot), ...heldByChecks(snapshot), ...withoutApi(snapshot)]
     : [];
+
+function stranded(snapshot: ClusterSnapshot): StuckObject[] {
+  return snapshot.machines
+    .filter(({ departure, drainSkipAsked }) => departure.state === 'Stranded' && drainSkipAsked === undefined)
+    .map((machine) => ({
+      kind: 'Machine',
+      name: machine.hostname,
+      waitsFor: STRANDED_DATA,
+      since: machine.history.unhealthySince ?? machine.firstSeenAt,
+      message: describeStranding(snapshot, machine),
+      ...offerForce(snapshot, machine, 'The removal goes on when the machine returns.'),
+    }));
+}
 
 /** Reports workers whose replacement a disruption budget has held for longer than a drain may take. */
 function heldByBudgets(snapshot: ClusterSnapshot): StuckObject[] {
   return snapshot.machines.flatMap((machine) => {
-    const { drain, hostname } = machine;
+    const { drain, hostname, departure } = machine;
     const isLate =
+      isLeaving(departure) &&
+      departure.state !== 'Stranded' &&
       drain !== undefined &&
       snapshot.now.getTime() - drain.startedAt.getTime() >= drainLimitOf(snapshot, machine);
     if (!isLate || !drain.budgets?.length || !isHeldByBudget(snapshot, machine)) {
       return [];
     }
     const advice = 'Let the budget allow an eviction, or delete its pods on that Node yourself.';
-    const held = {
+    const what = leavesWithData(snapshot, machine) ? 'removal' : 'replacement';
+    return {
       kind: 'Machine',
       name: hostname,
       waitsFor: DISRUPTION_BUDGET,
       since: drain.startedAt,
-    } as const;
-    return leavesWithData(snapshot, machine)
-      ? {
-          ...held,
-          message: `its removal waits${blockedBy(drain)}`,
-          ...adviseOnData(snapshot, machine, advice),
-        }
-      : { ...held, message: `its replacement waits${blockedBy(drain)}`, action: advice, forceable: false };
+      message: `its ${what} waits${blockedBy(drain)}`,
+      ...offerForce(snapshot, machine, advice),
+    };
   });
 }
 
@@ -59,16 +74,16 @@ function heldByChecks(snapshot: ClusterSnapshot): StuckObject[] {
     return [];
   }
   const message = "its removal waits for the template's health checks";
-  const advice = adviseOnData(snapshot, machine, 'The removal goes on when they pass.');
+  const advice = offerForce(snapshot, machine, 'The removal goes on when they pass.');
   return [{ kind: 'Machine', name: machine.hostname, waitsFor: HEALTH_CHECK, since, message, ...advice }];
 }
 
-const adviseOnData = (
+const offerForce = (
   { cluster }: ClusterSnapshot,
-  { hostname }: MachineView,
+  { hostname, hasDataDisk }: MachineView,
   advice: string,
 ): Pick<StuckObject, 'action' | 'forceable'> => ({
-  action: `${advice} To delete the machine and its data disk now: quorate cluster machine force-delete ${cluster.name} ${hostname} --reason WHY`,
+  action: `${advice} To delete the machine${hasDataDisk ? ' and its data disk' : ''} now: quorate cluster machine force-delete ${cluster.name} ${hostname} --reason WHY`,
   forceable: true,
 });
 

@@ -1,5 +1,6 @@
 /** What the platform's own upgrades and reboots may disrupt: only in the window, and only within disruption budgets. */
 import { A_SPEC, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { stored } from '../../../../test/support/a-pool';
 import { ago, LATE, living, stepsOf, word } from '../../../../test/support/a-running-control-plane';
 import type { ClusterSpec } from '../../clusters/cluster-spec';
 import { WEEKDAYS } from '../../maintenance/maintenance-window';
@@ -129,7 +130,7 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
   const leaving = (minutes: number, limitMs?: number): SnapshotBuilder =>
     withWorker(cluster({}), limitMs)
       .marked('w', drainedFor(minutes + 1))
-      .leaving('w', { neverClaimed: false, deprovisionRequestedAt: ago(1000) });
+      .leaving('w', { neverClaimed: false, ...stored('Draining', { reason: 'Repair' }) });
 
   test.each<[string, SnapshotBuilder, string]>([
     ["the platform's upgrade", upgrading(), 'DeferDrain'],

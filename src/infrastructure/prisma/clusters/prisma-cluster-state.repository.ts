@@ -19,6 +19,7 @@ import type {
 } from '../../../domain/planner/model/cluster-snapshot';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
+import type { Transition } from '../../../domain/machines/departure';
 import type { Repair } from '../../../domain/machines/repair';
 import type {
   ClusterRow,
@@ -79,6 +80,7 @@ import {
   refuseRestore,
   restoreOlder,
 } from '../../../database/statements/write-restore';
+import { recordDeparture } from '../../../database/statements/write-departure';
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
 import {
   cancelRebuild,
@@ -259,6 +261,16 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
 
   requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void> {
     return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at, approvedAt));
+  }
+
+  recordDeparture(
+    lease: Lease,
+    rows: ClusterRows,
+    machine: MachineRow,
+    next: Transition,
+    at: Date,
+  ): Promise<void> {
+    return this.write(lease, (tx) => recordDeparture(tx, rows, machine, next, at));
   }
 
   recordConfigState(

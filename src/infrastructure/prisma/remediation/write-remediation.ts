@@ -65,7 +65,16 @@ export async function remediate(
   tx: Tx,
   cluster: ClusterRow,
   set: MachineSetView,
-  { requestId, at, arithmetic, restoreFrom, isRequested, keepsDataDisk, ...start }: RemediationStart,
+  {
+    requestId,
+    at,
+    arithmetic,
+    restoreFrom,
+    isRequested,
+    keepsDataDisk,
+    departure,
+    ...start
+  }: RemediationStart,
 ): Promise<void> {
   // In an automatic rebuild the lost machine is stopped and cannot be reset, so its provider may destroy it at once.
   const isFenced = restoreFrom !== undefined && isRequested !== true;
@@ -74,6 +83,7 @@ export async function remediate(
     data: {
       deprovisionRequestedAt: at,
       ...(isFenced && { gateOpenedAt: at, gateReason: 'MachineGone' }),
+      ...(departure && { departure: json(departure) }),
       ...(keepsDataDisk && { keepDisk: true }),
       ...NEXT_VERSION,
     },

@@ -1,8 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { decideProtection } from '../../../domain/planner/departure/decide-protection';
 import { DomainError } from '../../../domain/shared/errors';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
-import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { admitToMachine, type Caller } from '../machines/admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow, ClusterRow } from '../cluster-rows';
@@ -10,6 +11,7 @@ import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseLock } from '../evaluate-cluster-actions';
 import { existing, existingMachine } from '../existing-cluster';
+import { ClusterInspector } from '../ports/cluster-inspector';
 
 const VERBS = { lock: ['lock', 'unlock'], keep: ['keep', 'unkeep'] } as const;
 
@@ -35,6 +37,7 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
     private readonly clusters: ClusterRepository,
     private readonly machines: ClusterMachineRepository,
     private readonly operations: ClusterOperations,
+    private readonly inspector: ClusterInspector,
     private readonly audit: AuditLog,
   ) {}
 
@@ -46,11 +49,12 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
       const machine = existingMachine(found, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb }, machine);
       refuseUnlessPossible(cluster, machine, verb);
+      const staying = reason === undefined ? machine : await this.keepInService(tx, cluster, machine);
       if (machine.marks.find((mark) => mark.kind === kind)?.reason === reason) {
-        return machine;
+        return staying;
       }
       const mark = reason === undefined ? null : { by: invocation.actor, at: new Date(), reason };
-      const marked = await this.machines.mark(tx, machine, kind, mark);
+      const marked = await this.machines.mark(tx, staying, kind, mark);
       if (verb === 'unlock') {
         await this.clusters.requestChanges(tx, cluster.id);
       }
@@ -64,6 +68,20 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
       );
       return marked;
     });
+  }
+
+  /** No wipe can be ordered while the cluster's lock is held, so the decision holds until the mark is stored. */
+  private async keepInService(
+    tx: TenantTx,
+    { id, name }: ClusterRow,
+    machine: ClusterMachineRow,
+  ): Promise<ClusterMachineRow> {
+    const { snapshot } = existing(await this.inspector.inspect(id), name);
+    const protection = decideProtection(snapshot, machine.id);
+    if (protection.refusal !== undefined) {
+      throw protection.refusal;
+    }
+    return this.machines.withdrawReplacement(tx, machine, protection);
   }
 }
 

@@ -1,7 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import { withdrawReplacement } from '../../../database/statements/write-departure';
 import type { TenantTx } from '../../../database/tenant-unit-of-work';
 import type { MachineMark, MarkKind } from '../../../domain/machines/machine-marks';
+import type { Protection } from '../../../domain/planner/departure/decide-protection';
 import type { Prisma } from '../../../generated/prisma/client';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import type { ClusterMachineRow, ReplacementRow } from '../cluster-rows';
@@ -65,6 +67,16 @@ export class ClusterMachineRepository {
       update: { isOverride: null, ...mark },
     });
     return { ...machine, marks: [...others, { kind, ...mark }] };
+  }
+
+  async withdrawReplacement(
+    tx: TenantTx,
+    machine: ClusterMachineRow,
+    protection: Protection,
+  ): Promise<ClusterMachineRow> {
+    const cluster = { tenantId: tx.tenantId, id: machine.clusterId };
+    await withdrawReplacement(clientOf(tx), cluster, machine, protection);
+    return { ...machine, marks: machine.marks.filter(({ kind }) => kind !== 'replace') };
   }
 
   /** Whether a machine's replacement was requested, and its removal has not begun. */

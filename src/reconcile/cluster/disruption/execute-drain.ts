@@ -20,13 +20,14 @@ function reasonOf(error: unknown): string {
 /** Drains a Node. The start is recorded first, so that the drain timeout runs even if no API server answers. */
 export async function drainNode(
   tools: StepTools,
-  { machineId, viaMachineId, awaitsVolumes, target: hostname }: StepOf<'DrainNode'>,
+  { machineId, viaMachineId, awaitsVolumes, transition, target: hostname }: StepOf<'DrainNode'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
   const { store, nodes, now } = tools;
   const machine = findMachine(rows, machineId);
-  const before = machine.drain;
+  // A removal begins a drain of its own.
+  const before = transition === undefined ? machine.drain : undefined;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const begun: NodeDrain = { startedAt: now(), left: [], ...before, triedAt: now() };
   const event = {
@@ -102,7 +103,7 @@ export function deferDrain(
 /** Uncordons a Node. A failure blocks nothing, and is retried later. */
 export async function uncordonNode(
   tools: StepTools,
-  { machineId, viaMachineId, target: hostname }: StepOf<'UncordonNode'>,
+  { machineId, viaMachineId, target: hostname }: StepOf<'UncordonNode' | 'ReturnToService'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {

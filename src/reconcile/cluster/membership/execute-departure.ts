@@ -3,8 +3,8 @@ import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
-import type { ClusterEvent } from '../cluster-state.repository';
 import { changeNode } from '../disruption/execute-node-cleanup';
+import { warning } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { findMachine, findSet, targetOf } from '../step-target';
 import { nodeNameOf, reportedHostname } from '../../../domain/machines/reported-names';
@@ -69,6 +69,7 @@ export function remediate(
     .remediate(lease, rows.cluster, findSet(rows, step.setId), {
       ...start,
       ...(step.keepsDataDisk && { keepsDataDisk: true }),
+      ...(step.departure && { departure: step.departure }),
       ...(restoreFrom && { restoreFrom, isRequested: step.isRequested === true }),
     });
 }
@@ -155,5 +156,3 @@ export function forgetRequest(
   const notice = warning('EndForced', `${target}: ${because}; its machine may still exist`);
   return (forced ? store.withEvent(notice) : store).forgetRequest(lease, requestId, forced);
 }
-
-const warning = (reason: string, message: string): ClusterEvent => ({ type: 'Warning', reason, message });

@@ -9,6 +9,7 @@ import type {
   MachineView,
 } from '../../../domain/planner/model/cluster-snapshot';
 import { isRetried } from '../../../domain/planner/observe/changes/config-status';
+import { readDeparture } from '../../../domain/planner/observe/supply/read-departure';
 import { AVAILABLE } from '../../../domain/planner/status/available-condition';
 import type { Hold } from '../../../domain/shared/hold';
 import { STANDBY_TENANT_ID } from '../../../domain/standbys/standby';
@@ -94,7 +95,9 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
     }),
     requests,
     quotas: rows.quotas,
-    machines: rows.machines.flatMap((machine) => viewOf(rows, machine, settings)),
+    machines: rows.machines
+      .flatMap((machine) => viewOf(rows, machine, settings))
+      .map((machine) => ({ ...machine, departure: readDeparture(rows, machine) })),
     wanted: sets.flatMap((set) =>
       set.wantedMachineIds.map((machineId) => ({
         machineId,
@@ -134,7 +137,11 @@ const needsNoWindow = (
   rows.cluster.spec.maintenanceWindow !== undefined &&
   (onlyTogglesAutoscaler(rows, machine, settings, input) || onlyLacksChain(rows, set, machine, settings));
 
-function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings): MachineView[] {
+function viewOf(
+  rows: ClusterRows,
+  machine: MachineRow,
+  settings: ConfigSettings,
+): Omit<MachineView, 'departure'>[] {
   const set = rows.sets.find((s) => s.id === machine.setId);
   if (set === undefined) {
     return [];

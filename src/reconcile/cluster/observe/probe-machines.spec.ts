@@ -1,4 +1,6 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
+import { CHECKED, pool, stepsOf, stored } from '../../../../test/support/a-pool';
+import { LATE } from '../../../../test/support/a-running-control-plane';
 import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { stepTools } from '../../../../test/support/step-tools';
 import type { EtcdMemberFact, MachineFacts } from '../../../domain/machines/machine-facts';
@@ -86,3 +88,39 @@ test.each([
   }
   expect(planRemediation(cluster.build())).toMatchObject(plan);
 });
+
+test.each([
+  ['is NotReady is given up', async () => false, false, 'OpenGate z'],
+  ['was deleted is given up', async () => undefined, false, 'OpenGate z'],
+  ['is NotReady is stranded if a check held it', async () => false, true, 'RecordDeparture z'],
+  ['is Ready waits for its checks', async () => true, true, 'RunHealthChecks z'],
+  [
+    'cannot be read waits for its checks',
+    () => Promise.reject(new Error('timeout')),
+    true,
+    'RunHealthChecks z',
+  ],
+])(
+  'after six minutes of probes, an unreachable leaving worker whose Node %s',
+  async (_, isReady, isHeld, next) => {
+    const given = pool(2).with({ spec: CHECKED }).leaving('z', stored('Waiting', { isHeld }));
+    const tools = stepTools({
+      talos: { probe: async () => ({ contact: 'unreachable' }) },
+      nodes: { isReady },
+    });
+    for (let minute = 1; minute <= 7; minute++) {
+      const now = new Date(LATE.getTime() + minute * 60_000);
+      ['a', 'x', 'y'].forEach((name) => given.marked(name, { factsAt: now }));
+      const { sets, machines } = given.at(now).build();
+      const rows = clusterRows({
+        sets,
+        machines: machines.map((machine) => aMachineRow(machine.id, machine)),
+      });
+      const seen = await probeMachines(tools, rows, { now: () => now, secrets: {} as ProbeTerms['secrets'] });
+      seen.forEach(({ machineId, facts, history }) =>
+        given.marked(machineId, { facts, history, factsAt: now }),
+      );
+    }
+    expect(stepsOf(given).filter((step) => step.endsWith(' z'))).toEqual([next]);
+  },
+);

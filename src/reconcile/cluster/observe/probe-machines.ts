@@ -31,6 +31,12 @@ export interface ProbeTerms {
   readonly outageLimitMs?: number | undefined;
 }
 
+/** A probe's result, with the machine as it was known before. */
+interface Probe extends SeenFacts {
+  readonly machine: MachineRow;
+  readonly role: MachineView['role'];
+}
+
 export async function probeMachines(
   { talos, nodes }: { readonly talos: TalosMachines; readonly nodes: ClusterNodes },
   rows: ClusterRows,
@@ -65,7 +71,7 @@ export async function probeMachines(
         ]
       : [];
   const servingNodes = servingNodesOf(rows);
-  const look = (machines: readonly MachineRow[]): Promise<SeenFacts[]> =>
+  const look = (machines: readonly MachineRow[]): Promise<Probe[]> =>
     Promise.all(
       machines.map(async (machine) => {
         const role = roleOf(machine);
@@ -92,6 +98,8 @@ export async function probeMachines(
         const at = terms.now();
         return {
           machineId: machine.id,
+          machine,
+          role,
           facts,
           history: remember(machine, facts, role, at, terms.outageLimitMs),
           at,
@@ -153,18 +161,17 @@ const expectsMaintenance = ({ facts, configAppliedAt, resetSentAt }: MachineRow)
 function withNodeReadiness(
   nodes: ClusterNodes,
   before: ClusterRows,
-  seen: readonly SeenFacts[],
-  { secrets }: ProbeTerms,
+  seen: readonly Probe[],
+  { secrets, outageLimitMs }: ProbeTerms,
 ): Promise<SeenFacts[]> {
   const { machines } = withFacts(before, seen);
   const peer = machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
   return Promise.all(
-    seen.map(async (one) => {
+    seen.map(async ({ machine, role, ...one }) => {
       const { facts, history, at, machineId } = one;
       const since = history.unhealthySince ?? at;
       const isSilent = isTalosDown(facts) && at.getTime() - since.getTime() >= SILENT_MS;
-      const machine = machines.find((m) => m.id === machineId);
-      if (!isSilent || machine === undefined || peer === undefined || secrets === undefined) {
+      if (!isSilent || peer === undefined || secrets === undefined) {
         return one;
       }
       const via = { ...peer, role: 'control-plane', secrets } as const;
@@ -172,8 +179,17 @@ function withNodeReadiness(
       const known = before.machines.find((m) => m.id === machineId)?.facts;
       const nodeReady = await nodes
         .isReady(via, nodeNameOf(machine))
+        // People often delete the Node of a dead worker.
+        .then(
+          (isReady) => isReady ?? (role === 'worker' && history.healthyAt !== undefined ? false : undefined),
+        )
         .catch(() => (known && isTalosDown(known) && known.nodeReady === true ? true : undefined));
-      return nodeReady === undefined ? one : { ...one, facts: { ...facts, nodeReady } };
+      if (nodeReady === undefined) {
+        return one;
+      }
+      // The history needs Kubernetes's answer too, or it would never confirm the outage of a dead machine's Node.
+      const complete = { ...facts, nodeReady };
+      return { ...one, facts: complete, history: remember(machine, complete, role, at, outageLimitMs) };
     }),
   );
 }

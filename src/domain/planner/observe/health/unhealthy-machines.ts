@@ -1,4 +1,5 @@
 /** Finds a cluster's unhealthy machines, the cause, and whether each has been unhealthy for longer than allowed. */
+import { DEFAULT_MAX_UNHEALTHY } from '../../../clusters/cluster-spec';
 import { evaluateMachineHealth, hasMachineFault } from '../../../machines/evaluate-machine-health';
 import { hasOutageFor } from '../../../machines/machine-outages';
 import { STARTUP_LIMIT_MS } from '../../../machines/startup-progress';
@@ -24,9 +25,15 @@ import { isOutOfSpace } from '../etcd/observe-etcd-space';
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
 
-function unhealthyLimitOf({ sets }: ClusterSnapshot, { setId }: MachineView): number {
+export function unhealthyLimitOf({ sets }: ClusterSnapshot, { setId }: MachineView): number {
   const seconds = sets.find(({ id }) => id === setId)?.repair?.afterSeconds;
   return seconds === undefined ? UNHEALTHY_LIMIT_MS : seconds * 1000;
+}
+
+/** How many of a pool's workers may be unhealthy before its repairs stop. */
+export function maxUnhealthyWorkers({ repair, replicas }: MachineSetView): number {
+  const limit = repair?.maxUnhealthy ?? DEFAULT_MAX_UNHEALTHY;
+  return Math.max(1, typeof limit === 'number' ? limit : Math.floor((replicas * parseInt(limit, 10)) / 100));
 }
 
 export const startupLimitOf = ({ startupLimitMs = STARTUP_LIMIT_MS }: ClusterSnapshot): number =>

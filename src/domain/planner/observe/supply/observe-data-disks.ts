@@ -6,10 +6,10 @@ import { oncePer } from '../../../shared/once-per';
 import type { ClusterSnapshot, MachineSetView, MachineView } from '../../model/cluster-snapshot';
 import { isNodeDown, mayRunPods } from '../health/observe-node';
 
-export interface Departure {
+export interface Turn {
   readonly machine: MachineView;
   readonly requestedAt: Date;
-  /** It works, and its removal has neither begun nor been forced. */
+  /** It works, and its drain has neither begun nor been skipped by force. */
   readonly isQueued: boolean;
 }
 
@@ -20,20 +20,22 @@ export const hasDataDisks = ({ machines }: ClusterSnapshot, { id }: MachineSetVi
 export const mayServeData = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   mayRunPods(snapshot, machine) && !isNodeDown(snapshot, machine);
 
-/** Oldest first. One that has never worked holds no data, and one whose deletion waits for a person holds nobody up. */
-export const dataDiskDepartures = oncePer((snapshot: ClusterSnapshot): readonly Departure[] => {
-  const departures = snapshot.machines.flatMap((machine): Departure[] => {
-    const { hasDataDisk, role, history, requestId, drain, resetAttempts, drainSkipAsked } = machine;
-    const holdsData = hasDataDisk && role === 'worker' && history.healthyAt !== undefined;
-    const request = holdsData ? snapshot.requests.find(({ id }) => id === requestId) : undefined;
+/** A worker that has never worked holds no data. */
+export const holdsData = ({ hasDataDisk, role, history }: MachineView): boolean =>
+  hasDataDisk === true && role === 'worker' && history.healthyAt !== undefined;
+
+/** Oldest first. A worker that is stranded, or whose deletion waits for a person, holds nobody up. */
+export const dataDiskDepartures = oncePer((snapshot: ClusterSnapshot): readonly Turn[] => {
+  const departures = snapshot.machines.flatMap((machine): Turn[] => {
+    const { requestId, departure, drainSkipAsked } = machine;
+    const takesTurn = holdsData(machine) && departure.state !== 'Stranded';
+    const request = takesTurn ? snapshot.requests.find(({ id }) => id === requestId) : undefined;
     if (request?.deprovisionRequestedAt === undefined || request.undecided !== undefined) {
       return [];
     }
-    const { deprovisionRequestedAt: requestedAt, gateOpenedAt } = request;
-    const hasBegun =
-      (drain !== undefined && drain.startedAt >= requestedAt) ||
-      (resetAttempts ?? gateOpenedAt ?? drainSkipAsked) !== undefined;
-    return [{ machine, requestedAt, isQueued: !hasBegun && mayServeData(snapshot, machine) }];
+    const isQueued =
+      departure.state === 'Waiting' && drainSkipAsked === undefined && mayServeData(snapshot, machine);
+    return [{ machine, requestedAt: request.deprovisionRequestedAt, isQueued }];
   });
   return departures.sort(
     (a, b) => a.requestedAt.getTime() - b.requestedAt.getTime() || (a.machine.id < b.machine.id ? -1 : 1),
@@ -46,7 +48,7 @@ export const leavesWithData = (snapshot: ClusterSnapshot, machine: MachineView):
   mayServeData(snapshot, machine);
 
 /** The departure whose turn it is: one that has begun, or else the oldest. */
-export function currentDeparture(snapshot: ClusterSnapshot): Departure | undefined {
+export function currentDeparture(snapshot: ClusterSnapshot): Turn | undefined {
   const departures = dataDiskDepartures(snapshot);
   return departures.find(({ isQueued }) => !isQueued) ?? departures[0];
 }

@@ -1,7 +1,9 @@
 /** Finds the workers that must leave a pool, and how many of them the ready new workers make up for. */
+import { isLeaving } from '../../../machines/departure';
 import { oncePer } from '../../../shared/once-per';
 import {
   activeMachines,
+  isProtected,
   machinesByRequest,
   unnamedWorkers,
   type ClusterSnapshot,
@@ -24,7 +26,7 @@ export const isDispensable = (machine: MachineView | undefined): boolean =>
 
 /** Whether a machine whose removal has begun may still run pods. */
 export function isEmptying(snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean {
-  if (machine === undefined || !mayRunPods(snapshot, machine)) {
+  if (machine === undefined || machine.departure.state === 'Stranded' || !mayRunPods(snapshot, machine)) {
     return false;
   }
   const isDrained = machine.drain?.endedAt !== undefined;
@@ -35,9 +37,12 @@ export function isEmptying(snapshot: ClusterSnapshot, machine: MachineView | und
 export const mayAwaitSuccessor = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.role === 'worker' &&
   machine.requestId !== undefined &&
-  !machine.locked &&
-  machine.kept === undefined &&
-  isWorking(snapshot, machine);
+  !isProtected(machine) &&
+  (isWorking(snapshot, machine) || hasSpareWorker(snapshot, machine));
+
+/** Once a successor is requested, an outage must not lead to a refusal: that would leave the pool with one worker too many. */
+const hasSpareWorker = (snapshot: ClusterSnapshot, { setId }: MachineView): boolean =>
+  snapshot.sets.some(({ id, replicas }) => id === setId && aliveRequests(snapshot, id).length > replicas);
 
 export const awaitsSuccessor = (snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean =>
   machine?.replacementAsked !== undefined && mayAwaitSuccessor(snapshot, machine);
@@ -54,7 +59,7 @@ export interface PoolRequests {
 const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
   const machines = machinesByRequest(snapshot);
   const isHeld = (machine: MachineView | undefined): boolean =>
-    machine?.gone === false && (machine.locked || machine.kept !== undefined);
+    machine?.gone === false && isProtected(machine);
   const ofPool = ({ id, replicas }: MachineSetView): PoolRequests => {
     const alive = aliveRequests(snapshot, id);
     const isOld = (request: MachineRequestView): boolean =>
@@ -82,9 +87,13 @@ export const poolRequests = (snapshot: ClusterSnapshot, { id }: MachineSetView):
 
 /** The workers that a set no longer lists, and whose drain or reset has not begun. */
 export const queuedWorkers = (snapshot: ClusterSnapshot, set: MachineSetView): readonly MachineView[] =>
-  unnamedWorkers(snapshot, set).filter(
-    ({ drain, resetSentAt, resetAttempts }) => (drain ?? resetSentAt ?? resetAttempts) === undefined,
-  );
+  unnamedWorkers(snapshot, set).filter(({ departure }) => departure.state === 'Waiting');
+
+/** Whether a worker that is still in service is to leave, once it has a successor or its pool's pace allows it. */
+export function isQueuedToLeave(snapshot: ClusterSnapshot, { setId, requestId }: MachineView): boolean {
+  const { old, surplus } = requestsByPool(snapshot).get(setId) ?? NO_REQUESTS;
+  return [...old, ...surplus].some(({ id }) => id === requestId);
+}
 
 /** How many of a pool's workers wait for their turn to leave. */
 export function countQueued(snapshot: ClusterSnapshot, set: MachineSetView): number {
@@ -137,11 +146,12 @@ export const observeSwap = oncePer((snapshot: ClusterSnapshot): SwapProgress => 
 /** Whether a new worker takes this one's place. Its drain then keeps to every disruption budget, however long that takes. */
 export function isBeingReplaced(
   { sets, requests }: ClusterSnapshot,
-  { setId, requestId, role, replacementAsked }: MachineView,
+  { setId, requestId, role, replacementAsked, departure }: MachineView,
 ): boolean {
   return (
     role === 'worker' &&
     (replacementAsked !== undefined ||
+      (isLeaving(departure) && departure.reason === 'Roll') ||
       sets.some(({ id, turnover }) => id === setId && turnover?.swap !== undefined) ||
       requests.some(({ id, outdated }) => id === requestId && outdated))
   );

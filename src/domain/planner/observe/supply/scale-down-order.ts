@@ -3,6 +3,7 @@
  * cordoned, in the fullest failure domain, then newest. Other machines that are locked or excluded from replacement go last.
  */
 import {
+  isProtected,
   machinesByRequest,
   type ClusterSnapshot,
   type MachineRequestView,
@@ -33,15 +34,15 @@ export function scaleDownOrder(
   const crowdOf = countByFailureDomain(snapshot, machines);
   const isHeld = ({ id }: MachineRequestView): boolean => {
     const machine = machines.get(id);
-    return machine?.gone === false && (machine.locked || machine.kept !== undefined);
+    return machine?.gone === false && isProtected(machine);
   };
   const chosen = new Set(snapshot.sets.flatMap(({ turnover }) => turnover?.first ?? []));
-  const isChosen = ({ id, name }: MachineRequestView): boolean =>
-    chosen.has(name) ||
-    (machines.get(id)?.role === 'worker' && machines.get(id)?.replacementAsked !== undefined);
+  const isAsked = ({ id }: MachineRequestView): boolean =>
+    machines.get(id)?.role === 'worker' && machines.get(id)?.replacementAsked !== undefined;
   return (a, b) =>
-    Number(isChosen(b)) - Number(isChosen(a)) ||
+    Number(chosen.has(b.name)) - Number(chosen.has(a.name)) ||
     Number(isHeld(a)) - Number(isHeld(b)) ||
+    Number(isAsked(b)) - Number(isAsked(a)) ||
     rankOf(a) - rankOf(b) ||
     crowdOf(b) - crowdOf(a) ||
     b.createdAt.getTime() - a.createdAt.getTime() ||

@@ -1,46 +1,18 @@
-import { A_SPEC, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import { ago, LATE, living } from '../../../../test/support/a-running-control-plane';
+import type { SnapshotBuilder } from '../../../../test/support/a-cluster';
+import {
+  BLOCKED,
+  CHECKED,
+  down,
+  FORCED,
+  pool,
+  stepsOf,
+  stored,
+  stuckOf,
+} from '../../../../test/support/a-pool';
+import { ago, LATE } from '../../../../test/support/a-running-control-plane';
 import { listNodeGroups } from '../autoscaling/node-groups';
-import type { HealthCheckResult, MachineSetView, NodeDrain } from '../model/cluster-snapshot';
+import type { HealthCheckResult } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
-
-const HALF_HOUR_MS = 1_800_000;
-const CHECKED = { ...A_SPEC, healthChecks: [{ name: 'replicas', content: '', intervalSeconds: 30 }] };
-const BLOCKED: NodeDrain = {
-  startedAt: ago(HALF_HOUR_MS),
-  triedAt: ago(6_000),
-  blockedAt: ago(6_000),
-  left: ['s/replica'],
-  budgets: ['s/guard'],
-};
-const FORCED = { drainSkipAsked: { by: 'me', at: LATE, reason: 'lost anyway' } };
-
-/** A pool of the working machines x, y and z. */
-function pool(replicas: number, set: Partial<MachineSetView> = {}, hasDataDisks = true): SnapshotBuilder {
-  const given = living(1).with({ availableSince: T0 });
-  given.set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas, ...set });
-  ['x', 'y', 'z'].forEach((name, index) => {
-    given.machine(name, 'ready', {
-      setId: 'w',
-      history: { healthyAt: T0 },
-      ...(hasDataDisks && { hasDataDisk: true }),
-    });
-    given.seen(name, { nodeReady: true }).requested(name, { createdAt: later(index) });
-  });
-  return given;
-}
-
-const down = (given: SnapshotBuilder, name: string): SnapshotBuilder =>
-  given
-    .seen(name, { contact: 'unreachable', nodeReady: false })
-    .marked(name, { history: { healthyAt: T0, unhealthySince: ago(HALF_HOUR_MS) } });
-
-const stepsOf = (given: SnapshotBuilder): string[] =>
-  planCluster(given.build())
-    .steps.filter(({ type }) => type !== 'SyncPoolNodes')
-    .map(({ type, target }) => `${type} ${target}`);
-const stuckOf = (given: SnapshotBuilder): string[] =>
-  planCluster(given.build()).stuck.map(({ name, waitsFor, forceable }) => `${name} ${waitsFor} ${forceable}`);
 
 /** Stores a result for the round that the plan would start. */
 function withResult(
@@ -74,7 +46,7 @@ describe('a pool that shrinks', () => {
   });
 
   it('lets a machine that is down go first, without health checks, and records its volumes', () => {
-    const given = down(pool(1).with({ spec: CHECKED }).leaving('x').leaving('y'), 'y');
+    const given = down(pool(1).with({ spec: CHECKED }).leaving('x').leaving('y', stored('Waiting')), 'y');
     expect(planCluster(given.build()).steps).toMatchObject([
       { type: 'OpenGate', target: 'y', wipes: { machineId: 'y', viaMachineId: 'a' } },
     ]);
@@ -116,7 +88,9 @@ describe('a disruption budget', () => {
     expect(stepsOf(pool(2, {}, false).leaving('x').marked('x', { drain: BLOCKED }))).toEqual([
       'GiveUpDrain x',
     ]);
-    const given = pool(2).leaving('x').marked('x', { drain: BLOCKED });
+    const given = pool(2)
+      .leaving('x', stored('Draining', { isHeld: true }))
+      .marked('x', { drain: BLOCKED });
     expect([stepsOf(given), stuckOf(given)]).toEqual([['DrainNode x'], ['x DisruptionBudget true']]);
     expect(planCluster(given.marked('x', FORCED).build()).steps).toMatchObject([
       { type: 'ResetMachine', wipes: { machineId: 'x' } },
@@ -124,7 +98,10 @@ describe('a disruption budget', () => {
   });
 
   it('that an upgrade has overridden does not stay overridden for the removal', () => {
-    const given = pool(2).leaving('x', { deprovisionRequestedAt: LATE });
+    const given = pool(2).leaving('x', {
+      deprovisionRequestedAt: LATE,
+      ...stored('Waiting', { isHeld: true }),
+    });
     expect(stepsOf(given.marked('x', { drain: { ...BLOCKED, endedAt: ago(1_000) } }))).toEqual([
       'UncordonNode x',
     ]);

@@ -1,0 +1,130 @@
+/**
+ * Decides a request to protect or lock a machine. It withdraws the machine's replacement, and its successor leaves instead.
+ * It is refused if it could not save the machine, or if a worker other than a successor would have to leave.
+ */
+import { isLeaving } from '../../machines/departure';
+import { DomainError } from '../../shared/errors';
+import {
+  isProtected,
+  machinesByRequest,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineSetView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { isQueuedToLeave, poolRequests } from '../observe/supply/observe-turnover';
+import { scaleDownOrder } from '../observe/supply/scale-down-order';
+import { countVacancies, mayFillVacancy, workersWantedAgain } from '../observe/supply/wanted-again';
+
+export interface Protection {
+  readonly refusal?: DomainError;
+  /** The worker that was to take the machine's place. */
+  readonly successor?: Pick<MachineRequestView, 'name' | 'setId'>;
+}
+
+/** `id` is the machine's ID as its tenant sees it. */
+export function decideProtection(snapshot: ClusterSnapshot, id: string): Protection {
+  const { cluster, requests, machines, sets } = snapshot;
+  if (cluster.deleteRequestedAt !== undefined) {
+    return {
+      refusal: new DomainError('refused', 'CLUSTER_DELETING', `cluster ${cluster.name} is being deleted`),
+    };
+  }
+  const request = requests.find((one) => one.id === id);
+  const machine = machines.find((one) => (one.requestId ?? one.id) === id);
+  const set = sets.find((one) => one.id === machine?.setId);
+  if (machine !== undefined && set?.role === 'worker') {
+    return decideForWorker(snapshot, set, machine, request);
+  }
+  const isRemoved = (request?.deprovisionRequestedAt ?? machine?.removal?.requestedAt) !== undefined;
+  return isRemoved || (request ?? machine) === undefined ? tooLate('it is already being removed') : {};
+}
+
+function decideForWorker(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  machine: MachineView,
+  request: MachineRequestView | undefined,
+): Protection {
+  const { departure } = machine;
+  const isToLeave = isLeaving(departure) || isQueuedToLeave(snapshot, machine);
+  if (!isToLeave || workersWantedAgain(snapshot).includes(machine)) {
+    return {};
+  }
+  if (departure.state === 'Wiping') {
+    return tooLate('its wipe has been ordered');
+  }
+  if (machine.drainSkipAsked !== undefined) {
+    return tooLate('its removal was forced');
+  }
+  const since = request && replacedSince(machine, request);
+  if (since !== undefined && countVacancies(snapshot, set) > 0) {
+    return {};
+  }
+  const successor = since && findSuccessor(snapshot, set, since);
+  return successor ? { successor } : refuseInScaleDown(snapshot, set, machine);
+}
+
+/** From when on a new worker is this one's successor; undefined if it leaves without one. */
+function replacedSince(machine: MachineView, request: MachineRequestView): Date | undefined {
+  const { departure, replacementAsked } = machine;
+  if (isLeaving(departure) ? departure.overridesProtection : isProtected(machine)) {
+    return undefined;
+  }
+  const reason = isLeaving(departure) ? departure.reason : undefined;
+  if (reason === 'ScaleDown' || reason === 'Autoscaler') {
+    return undefined;
+  }
+  // Any worker of the pool's class can stand for one of an earlier class.
+  if (request.outdated) {
+    return new Date(0);
+  }
+  return reason === 'Repair' ? request.deprovisionRequestedAt : replacementAsked?.at;
+}
+
+function findSuccessor(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  since: Date,
+): MachineRequestView | undefined {
+  const { current, surplus } = poolRequests(snapshot, set);
+  const machines = machinesByRequest(snapshot);
+  const isFree = (request: MachineRequestView): boolean => {
+    const machine = machines.get(request.id);
+    const isChosen = surplus.includes(request) || set.turnover?.first?.includes(request.name) === true;
+    return !isChosen && (machine === undefined || !isProtected(machine));
+  };
+  return current
+    .filter((request) => request.createdAt >= since && isFree(request))
+    .sort(scaleDownOrder(snapshot))[0];
+}
+
+const tooLate = (why: string): Protection => ({
+  refusal: new DomainError('refused', 'MACHINE_LEAVING', `it is too late to keep the machine: ${why}`),
+});
+
+function refuseInScaleDown(snapshot: ClusterSnapshot, set: MachineSetView, machine: MachineView): Protection {
+  const message = `machine ${machine.hostname} is leaving, because pool ${set.name} has more workers than it should`;
+  return {
+    refusal: new DomainError('refused', 'MACHINE_LEAVING', message, {
+      help: adviseScalingBack(snapshot, set),
+    }),
+  };
+}
+
+function adviseScalingBack(snapshot: ClusterSnapshot, set: MachineSetView): string {
+  const { name, spec } = snapshot.cluster;
+  const sync = 'quorate template sync -f FILE';
+  if (set.retired) {
+    return `To keep it, first put the pool back in the template: ${sync}`;
+  }
+  if (spec.workers.some((pool) => pool.name === set.name && pool.source.kind === 'machines')) {
+    return `To keep it, first list it in the template again: ${sync}`;
+  }
+  const leaving = snapshot.machines.filter((machine) => machine.setId === set.id && mayFillVacancy(machine));
+  const excess = set.sourceKind === 'machines' ? 0 : -countVacancies(snapshot, set);
+  const size = set.replicas + Math.max(1, excess + leaving.length);
+  return set.autoscale === undefined
+    ? `To keep it, first scale the pool back: quorate cluster pool scale ${name} ${set.name} ${size}`
+    : `To keep it, first raise the pool's minimum: quorate cluster pool autoscale ${name} ${set.name} --min ${size} --max ${Math.max(size, set.autoscale.max)}`;
+}

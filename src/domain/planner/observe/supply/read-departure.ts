@@ -1,0 +1,97 @@
+/** Reads the state of a worker's removal from the cluster's records. */
+import {
+  IN_SERVICE,
+  isLeaving,
+  type BegunDeparture,
+  type Departure,
+  type DepartureReason,
+} from '../../../machines/departure';
+import type {
+  ClusterSnapshot,
+  ClusterView,
+  MachineRequestView,
+  MachineSetView,
+  MachineView,
+} from '../../model/cluster-snapshot';
+
+interface Records extends Pick<ClusterSnapshot, 'sets' | 'requests' | 'remediations'> {
+  readonly cluster: Pick<ClusterView, 'spec'>;
+}
+
+type Machine = Omit<MachineView, 'departure'>;
+
+export function readDeparture(records: Records, machine: Machine): Departure {
+  const set = records.sets.find(({ id }) => id === machine.setId);
+  if (set?.role !== 'worker') {
+    return IN_SERVICE;
+  }
+  if (set.sourceKind === 'machines') {
+    return readListed(set, machine);
+  }
+  const request = records.requests.find(({ id }) => id === machine.requestId);
+  const stored = request?.storedDeparture ?? IN_SERVICE;
+  if (request?.deprovisionRequestedAt === undefined) {
+    return isLeaving(stored) ? IN_SERVICE : stored;
+  }
+  // A server of release 0.6.0 begins and wipes without storing a state.
+  const departure = isLeaving(stored) ? stored : infer(records, set, request, machine);
+  return wasReset(machine) || request.gateOpenedAt !== undefined
+    ? { ...departure, state: 'Wiping' }
+    : departure;
+}
+
+const wasReset = ({ resetSentAt, resetAttempts }: Machine): boolean =>
+  (resetSentAt ?? resetAttempts) !== undefined;
+
+/** Why a pool has more workers than it wants. */
+export const surplusReasonOf = ({ turnover }: MachineSetView): DepartureReason =>
+  turnover?.swap === undefined ? 'ScaleDown' : 'Roll';
+
+/** A worker without a machine request leaves for as long as its pool does not list it. */
+function readListed(set: MachineSetView, machine: Machine): Departure {
+  if (set.wantedMachineIds.includes(machine.id)) {
+    return IN_SERVICE;
+  }
+  const beforeWipe = machine.drain === undefined ? 'Waiting' : 'Draining';
+  const state = wasReset(machine) ? 'Wiping' : beforeWipe;
+  return { state, reason: surplusReasonOf(set), isHeld: false, overridesProtection: true };
+}
+
+function infer(
+  records: Records,
+  set: MachineSetView,
+  request: MachineRequestView,
+  machine: Machine,
+): BegunDeparture {
+  const { drain, hasDataDisk, history } = machine;
+  const reason = inferReason(records, set, request, machine);
+  const isDraining =
+    drain !== undefined && drain.startedAt >= (request.deprovisionRequestedAt ?? request.createdAt);
+  const awaitsChecks =
+    !isDraining && reason !== 'Repair' && Boolean(records.cluster.spec.healthChecks?.length);
+  const hasSuccessor = reason === 'Repair' || reason === 'Replacement' || request.outdated;
+  return {
+    state: isDraining ? 'Draining' : 'Waiting',
+    reason,
+    isHeld: awaitsChecks && hasDataDisk === true && history.healthyAt !== undefined,
+    overridesProtection: !hasSuccessor,
+  };
+}
+
+function inferReason(
+  { remediations }: Records,
+  set: MachineSetView,
+  { id, outdated }: MachineRequestView,
+  { replacementAsked }: Machine,
+): DepartureReason {
+  if (remediations.some(({ requestId }) => requestId === id)) {
+    return 'Repair';
+  }
+  if (replacementAsked !== undefined) {
+    return 'Replacement';
+  }
+  if (outdated) {
+    return 'Roll';
+  }
+  return set.autoscale === undefined ? surplusReasonOf(set) : 'Autoscaler';
+}
