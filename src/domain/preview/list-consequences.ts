@@ -26,6 +26,8 @@ export interface RunningMachine {
   readonly className?: string | undefined;
   /** A user chose it for removal. */
   readonly isChosen?: boolean;
+  /** The change withdraws its removal, so no new machine is needed in its place. */
+  readonly isWantedAgain?: boolean;
 }
 
 export function listConsequences(
@@ -268,7 +270,8 @@ function additions(
     listMachineSets(before).map((set) => [set.name, replicasAfterSync(set, runningIn(set, machines).length)]),
   );
   return listMachineSets(after).flatMap(({ name, replicas }) => {
-    const more = replicas - (counts.get(name) ?? 0);
+    const returning = machines.filter(({ setName, isWantedAgain }) => setName === name && isWantedAgain);
+    const more = replicas - (counts.get(name) ?? 0) - returning.length;
     return more > 0 ? [harmless(`${machinesOf(more)} of ${describeSet(name)} added`)] : [];
   });
 }

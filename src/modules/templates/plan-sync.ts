@@ -10,6 +10,7 @@ import { refuseUnavailableChange } from '../../domain/clusters/refuse-unavailabl
 import { chooseDiscovery } from '../../domain/discovery/choose-discovery';
 import { isExport, warnOfExport } from '../../domain/exports/restore-as-export';
 import { warnOfOpening } from '../../domain/network/authorized-networks';
+import { NO_PENDING_REMOVALS, predictRemovals } from '../../domain/preview/pending-removals';
 import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import { wantedAddresses } from '../../domain/service-addresses/plan-addresses';
 import { DomainError, type Violation } from '../../domain/shared/errors';
@@ -22,6 +23,7 @@ import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { TemplateReferencesRepository } from './template-references.repository';
 import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
+import { ClusterInspector } from '../clusters/ports/cluster-inspector';
 import { checkSource } from '../clusters/restore-source';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
@@ -41,7 +43,7 @@ import {
   type TemplateSource,
   type TemplateVerdict,
 } from './ports/template-compiler';
-import { previewToken } from './preview-sync';
+import { confirmToken, previewToken } from './preview-sync';
 import { SubnetCheck } from './subnet-check';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
@@ -85,6 +87,7 @@ export class SyncPlanner {
     private readonly ports: GatewayPortCheck,
     private readonly subnets: SubnetCheck,
     private readonly addresses: AddressAdmission,
+    private readonly inspector: ClusterInspector,
   ) {}
 
   /** Runs the slow template checks without holding a database connection. */
@@ -134,11 +137,14 @@ export class SyncPlanner {
   async plan(tx: TenantTx, reviewed: ReviewedTemplate, options: SyncOptions): Promise<SyncPlan> {
     const compiled = options.lock ? await this.locked(tx, reviewed) : reviewed;
     const { spec, existing, review } = compiled;
-    const token = previewToken(compiled, existing, options);
-    if (options.previewToken !== undefined && options.previewToken !== token) {
-      const message = `cluster ${spec.name} or its template has changed since the preview; nothing was changed`;
-      throw new DomainError('stale', 'PREVIEW_STALE', message);
-    }
+    const inspected = existing && (await this.inspector.inspect(existing.id));
+    const removals = inspected ? predictRemovals(inspected.snapshot, spec) : NO_PENDING_REMOVALS;
+    const token = confirmToken(
+      previewToken(compiled, existing, options),
+      removals,
+      spec.name,
+      options.previewToken,
+    );
     if (existing === undefined && currentReach() !== undefined) {
       // The error must not reveal whether a cluster outside the token's scope exists.
       const message = `this token's cluster scope does not include ${spec.name}`;
@@ -178,7 +184,7 @@ export class SyncPlanner {
       ...warnOfMaintenance(existing, compiled),
       ...(await this.findAwaited(tx, compiled, existing?.id)),
     ];
-    return { ...found, token, spec, existing, action, growth, warnings: [...warnings, ...others] };
+    return { ...found, token, spec, existing, action, growth, removals, warnings: [...warnings, ...others] };
   }
 
   /** Finds all errors that depend on the tenant's resources or on the stored cluster. */

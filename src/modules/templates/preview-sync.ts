@@ -8,6 +8,11 @@ import {
   type Consequence,
   type RunningMachine,
 } from '../../domain/preview/list-consequences';
+import {
+  NO_PENDING_REMOVALS,
+  pendingConsequences,
+  type PendingRemovals,
+} from '../../domain/preview/pending-removals';
 import type { ConfigGroup } from '../../domain/preview/preview-configs';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterRow } from '../clusters/cluster-rows';
@@ -36,9 +41,11 @@ export function previewSync(
     review: { groups: ofTemplate, objects, isFormatOnly },
   }: { spec: ClusterSpec; existing: ClusterRow | undefined; review: TemplateReview },
   outcome: SyncPlan | DomainError,
-  machines: readonly RunningMachine[],
+  running: readonly RunningMachine[],
 ): SyncPreview {
   const refused = outcome instanceof DomainError;
+  const removals = refused ? NO_PENDING_REMOVALS : outcome.removals;
+  const machines = running.map((one) => ({ ...one, isWantedAgain: removals.withdrawn.includes(one.name) }));
   const groups = withRunningCounts(spec, ofTemplate, machines);
   return {
     spec,
@@ -52,6 +59,7 @@ export function previewSync(
       protectionAfterSync(existing, spec) === existing?.deletionProtection,
     groups,
     consequences: [
+      ...pendingConsequences(removals),
       ...listConsequences(existing?.spec, spec, groups, machines, existing?.hiddenNodes),
       ...objects,
       ...(refused ? [] : outcome.addresses.consequences),
@@ -90,4 +98,27 @@ export function previewToken(
       ]),
     )
     .digest('base64url');
+}
+
+/**
+ * Extends a token by the workers that the preview promises to keep, so that the sync fails if one was wiped meanwhile.
+ * Throws PREVIEW_STALE unless `agreed` is that token, or the plain one of a change that showed no preview.
+ */
+export function confirmToken(
+  plain: string,
+  { withdrawn }: PendingRemovals,
+  name: string,
+  agreed: string | undefined,
+): string {
+  const token =
+    withdrawn.length === 0
+      ? plain
+      : createHash('sha256')
+          .update([plain, ...withdrawn].join())
+          .digest('base64url');
+  if (agreed !== undefined && agreed !== token && agreed !== plain) {
+    const message = `cluster ${name} or its template has changed since the preview; nothing was changed`;
+    throw new DomainError('stale', 'PREVIEW_STALE', message);
+  }
+  return token;
 }

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { SpecChange } from '../../domain/clusters/diff-cluster-spec';
+import type { PendingRemovals } from '../../domain/preview/pending-removals';
 import type { AddressPlan } from '../../domain/service-addresses/plan-addresses';
 import type { Violation } from '../../domain/shared/errors';
 import type { StandbyOffer } from '../../domain/standbys/offer-standby';
@@ -17,6 +18,7 @@ export interface SyncPlan {
   readonly warnings: readonly Violation[];
   readonly embeddedDiscovery: boolean;
   readonly addresses: AddressPlan;
+  readonly removals: PendingRemovals;
   /** The backup that a new cluster is restored from. */
   readonly source?: BackupRow;
   /** In the preview of a creation: the standbys that the sync could claim. */

@@ -101,6 +101,10 @@ export const PreviewView = Check.extend({
     })
     .optional()
     .describe('Only for a new managed cluster, in an installation with standby pools.'),
+  keptWorkers: z
+    .array(z.string())
+    .optional()
+    .describe('The workers whose pending removal the sync withdraws.'),
   token: z.string().nullable().describe('Pass as previewToken to sync; null if the sync would be rejected.'),
 }).meta({ id: 'SyncPreview' });
 
@@ -124,6 +128,7 @@ export function presentPreview(preview: SyncPreview): z.output<typeof PreviewVie
     ...(plan?.standby && {
       standby: { claim: plan.standby.candidates.length > 0, blockedBy: [...plan.standby.blockedBy] },
     }),
+    ...(plan && plan.removals.withdrawn.length > 0 && { keptWorkers: [...plan.removals.withdrawn] }),
     token: plan?.token ?? null,
   };
 }

@@ -98,7 +98,7 @@ function printChanges({ terminal, format }: Session, preview: SyncPreview, flags
  */
 async function confirmChange(
   { terminal }: Session,
-  { consequences, token }: SyncPreview,
+  { consequences, token, keptWorkers = [] }: SyncPreview,
   isRevert: boolean,
   flags: ChangeFlags,
 ): Promise<string | undefined> {
@@ -107,12 +107,13 @@ async function confirmChange(
   }
   const lost = consequences.filter(({ destructive }) => destructive);
   lost.forEach(({ what }) => terminal.err(`Destroys: ${plain(what)}\n`));
+  keptWorkers.forEach((name) => terminal.err(`Keeps: ${plain(name)}, whose removal is withdrawn\n`));
   const mayAsk = flags.previewToken === undefined && shouldAsk(terminal, flags);
   if (mayAsk && (lost.length > 0 || isRevert)) {
     await confirmYes(terminal);
   }
   // With the token, a change fails if another write has since made it one to ask about or to refuse.
-  return mayAsk || lost.length > 0 || flags.destroy === false ? token : undefined;
+  return mayAsk || lost.length + keptWorkers.length > 0 || flags.destroy === false ? token : undefined;
 }
 
 function refuseDestruction(

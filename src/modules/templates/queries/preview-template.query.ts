@@ -60,20 +60,25 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
         running: machines,
       };
     });
-    const losses = await this.dataLosses(compiled, running);
+    const losses = await this.dataLosses(compiled, running, preview.plan?.removals.continued);
     return { ...preview, consequences: [...preview.consequences, ...losses] };
   }
 
-  /** Names the volumes and data disks of the machines that the sync removes. */
+  /** Names the volumes and data disks of the machines that the sync removes, and of those that are still `pending`. */
   private async dataLosses(
     { existing, spec }: ReviewedTemplate,
     machines: readonly RunningMachine[],
+    pending: readonly string[] = [],
   ): Promise<Consequence[]> {
     if (existing === undefined) {
       return [];
     }
     const { names, candidates } = listLeavingMachines(existing.spec, spec, machines);
-    return removalConsequences(await this.volumes.read(existing.id, names), candidates);
+    const storage = await this.volumes.read(existing.id, [...new Set([...pending, ...names])]);
+    return removalConsequences(
+      storage,
+      candidates.filter((name) => !pending.includes(name)),
+    );
   }
 
   /** Warns if the template's authorized networks would shut out the caller. */
