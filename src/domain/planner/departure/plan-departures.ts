@@ -73,7 +73,7 @@ function planHold(snapshot: ClusterSnapshot, machine: MachineView): Contribution
 
 /** Stops the removal of a worker that is down with data that must stay; undefined if the removal may go on. */
 function planOutage(snapshot: ClusterSnapshot, machine: MachineView): Contribution | undefined {
-  const { departure, drain, drainSkipAsked, facts, hostname } = machine;
+  const { departure, drainSkipAsked, facts, hostname } = machine;
   const isDown = !mayServeData(snapshot, machine);
   const isReady = !isDown && facts?.nodeReady === true;
   const mustStay = whyDataStays(snapshot, machine) !== undefined;
@@ -83,15 +83,16 @@ function planOutage(snapshot: ClusterSnapshot, machine: MachineView): Contributi
     }
     return isDown && !mustStay ? undefined : waitingFor(hostname, describeStranding(snapshot, machine));
   }
-  // A budget may let the pods of a Node that is not Ready go, so the end of such a drain does not release the data.
-  const isDrainDoubtful =
-    departure.state === 'Draining' &&
-    drain?.endedAt !== undefined &&
-    !isReady &&
-    isDataHeld(snapshot, machine);
-  return allows(departure, 'strand') && mustStay && (isDown || isDrainDoubtful)
+  return allows(departure, 'strand') && mustStay && (isDown || isDrainDoubtful(snapshot, machine))
     ? record(snapshot, machine, 'strand', describeStranding(snapshot, machine))
     : undefined;
+}
+
+/** A budget may let the pods of a Node that is not Ready go, so the end of such a drain does not release held data. */
+function isDrainDoubtful(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { departure, drain, facts } = machine;
+  const hasEnded = departure.state === 'Draining' && drain?.endedAt !== undefined;
+  return hasEnded && facts?.nodeReady !== true && isDataHeld(snapshot, machine);
 }
 
 function planWipe(

@@ -1,0 +1,52 @@
+import { forgetRequestRows, releaseMachineRow } from '../../../database/statements/write-cluster-state';
+import { recordDeparture } from '../../../database/statements/write-departure';
+import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
+import type { Transition } from '../../../domain/machines/departure';
+import type { NodeDrain, ResetAttempts } from '../../../domain/planner/model/cluster-snapshot';
+import type { GateReason } from '../../../domain/planner/model/cluster-step';
+import type { ClusterRows, MachineRow } from '../../../reconcile/cluster/cluster-rows';
+import type { Lease } from '../../../reconcile/runtime/lease';
+import { FencedClusterWrites } from './fenced-cluster-writes';
+
+/** The writes that drain, wipe and release a machine. */
+export abstract class MachineRemovalWrites extends FencedClusterWrites {
+  requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void> {
+    return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at, approvedAt));
+  }
+
+  recordDeparture(
+    lease: Lease,
+    rows: ClusterRows,
+    machine: MachineRow,
+    next: Transition,
+    at: Date,
+  ): Promise<void> {
+    return this.write(lease, (tx) => recordDeparture(tx, rows, machine, next, at));
+  }
+
+  recordDrain(lease: Lease, machineId: string, drain: NodeDrain | null): Promise<void> {
+    return this.changeMachine(lease, machineId, { drain });
+  }
+
+  /** Also clears the config rejection: a rolled-back config is never retried, so the wiped machine would get none. */
+  recordReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
+    const resetSentAt = resetAttempts.lastAt;
+    return this.changeMachine(lease, machineId, { resetSentAt, resetAttempts, configRejection: null });
+  }
+
+  recordResetAttempt(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
+    return this.changeMachine(lease, machineId, { resetAttempts });
+  }
+
+  openGate(lease: Lease, requestId: string, reason: GateReason, at: Date): Promise<void> {
+    return this.write(lease, (tx) => openGate(tx, lease.id, requestId, reason, at));
+  }
+
+  forgetRequest(lease: Lease, requestId: string, forced: boolean): Promise<void> {
+    return this.write(lease, (tx) => forgetRequestRows(tx, requestId, forced));
+  }
+
+  releaseMachine(lease: Lease, machineId: string): Promise<void> {
+    return this.write(lease, (tx) => releaseMachineRow(tx, lease.id, machineId));
+  }
+}
