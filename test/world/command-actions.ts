@@ -5,16 +5,17 @@
 import type { IncidentKind } from './incidents';
 
 export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]>> = {
-  SyncTemplate: ['resize', 'changeConfig', 'rollPool', 'rollHungPool', 'autoscale'],
-  ScaleCluster: ['resize', 'scaleWorkers'],
+  SyncTemplate: ['resize', 'changeConfig', 'rollPool', 'rollHungPool', 'autoscale', 'changeClass'],
+  ScaleCluster: ['resize', 'scaleWorkers', 'scaleDown', 'scaleBack'],
   StartUpgrade: ['changeTalos', 'changeKubernetes'],
   RetryUpgrade: ['retryUpgrade'],
   SetUpgradeHold: ['holdUpgrade'],
   StartMaintenance: ['blockUpgrade'],
   StartFleetUpgrade: ['platformMaintenance', 'drainProvider'],
-  ReplaceMachine: ['replace', 'replaceWithoutProvider'],
+  ReplaceMachine: ['replace', 'replaceWithoutProvider', 'replaceWorker', 'replaceControlPlaneMachine'],
   RepairMachine: ['repair', 'overridePowerCycle'],
-  MarkMachine: ['protectMachine'],
+  MarkMachine: ['protectMachine', 'protectWorker', 'lockWorker'],
+  ForceEnd: ['forceDeleteWorker'],
   DefragmentEtcd: ['defragment'],
   RestoreCluster: ['restore', 'staffRestore', 'restoreOldThenLose'],
   RotateCa: ['rotateCa', 'rotateIdentity'],
@@ -123,7 +124,6 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'SetStandbyPool',
   ],
   'A person waives the safeguards that a run checks, and a run must converge without that.': [
-    'ForceEnd',
     'ReleaseBreakers',
   ],
 };

@@ -1,4 +1,5 @@
 /** Draws random scenarios. Each layer has its own random numbers, so a new one leaves a seed's other incidents as they are. */
+import { withDepartures } from './departures/draw-departures';
 import { PRESSURES, RACES, TROUBLES, type IncidentKind } from './incidents';
 import { MISLEADING_FAULTS, type MisleadingFault } from './misleading-faults';
 import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
@@ -146,11 +147,11 @@ function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, ...episodes].sort((a, b) => a.at - b.at) };
 }
 
-/** The random scenarios of `count` seeds, from `first` on. Some have moves, an autoscaler or full rotations; the options give all of them one. */
+/** The random scenarios of `count` seeds, from `first` on. Some have moves, an autoscaler, full rotations or held removals; the options give all of them one. */
 export function drawScenarios(
   first: number,
   count: number,
-  { autoscaled = false, moved = false, rotated = false, dataDisks = false } = {},
+  { autoscaled = false, moved = false, rotated = false, dataDisks = false, departures = false } = {},
 ): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
     const seed = first + index;
@@ -166,10 +167,13 @@ export function drawScenarios(
     if (random.chance(0.15) || rotated) {
       scenario = withRotations(scenario);
     }
-    return {
-      name: `seed ${seed}`,
-      scenario: random.chance(0.25) || dataDisks ? { ...scenario, dataDisks: true } : scenario,
-    };
+    if (random.chance(0.25) || dataDisks) {
+      scenario = { ...scenario, dataDisks: true };
+    }
+    if (random.chance(0.25) || departures) {
+      scenario = withDepartures(scenario);
+    }
+    return { name: `seed ${seed}`, scenario };
   });
 }
 

@@ -1,5 +1,6 @@
 /** Incidents in which a person holds work back for a while. */
 import { again, lasting, type IncidentTarget, type LivingCluster } from './incident-target';
+import { listMachines } from './universe/cluster-status';
 
 const MINUTE = 60_000;
 
@@ -38,10 +39,10 @@ export const HOLDS = {
   ),
 
   /** One machine is locked, or excluded from replacement. */
-  protectMachine: forAWhile(({ orders }, { tenant, name }, luck) => (isOn) => {
-    const kind = again(luck) < 0.5 ? 'lock' : 'keep';
-    return orders.mark(tenant, name, [kind, isOn], (all) =>
-      all.filter((_, index) => !isOn || index === Math.floor(luck * all.length)),
-    );
+  protectMachine: forAWhile(({ world, commands }, { name }, luck) => {
+    const machines = listMachines(world, world.clusterNamed(name)?.['id']);
+    const machine = machines[Math.floor(luck * machines.length)];
+    return (isOn) =>
+      machine && commands.mark(machine, again(luck) < 0.5 && !machine.managed ? 'lock' : 'keep', isOn);
   }),
 };

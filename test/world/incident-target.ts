@@ -1,5 +1,6 @@
 /** The part of a simulation run that an incident may act on. */
 import type { Tenant, World } from './universe/world';
+import type { MachineCommands } from './universe/machine-commands';
 import type { Orders } from './universe/orders';
 
 export interface LivingCluster {
@@ -10,8 +11,11 @@ export interface LivingCluster {
 export interface IncidentTarget {
   readonly world: World;
   readonly orders: Orders;
+  readonly commands: MachineCommands;
   readonly clusters: LivingCluster[];
   faultsUntil: number;
+  /** What ends the budgets and health checks that outlast all other faults. */
+  readonly atRelease: (() => void)[];
   /** What happens once the clusters' deletion has been requested. */
   readonly atDeletion: (() => void)[];
 }

@@ -8,6 +8,7 @@ import { rollAtQuota } from './workers/quota';
 import { rollHungPool, rollPool } from './workers/roll-pool';
 import { patched, sized, withWorkers } from './universe/orders';
 import { autoscale } from './workers/autoscaling';
+import { DEPARTURE_INCIDENTS } from './departures/departure-incidents';
 import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
 import { failInstalls, failInstallsAlone } from './failed-installs';
 import { HOLDS } from './holds';
@@ -103,6 +104,7 @@ const EPISODES = {
 
 export const INCIDENTS = {
   ...EPISODES,
+  ...DEPARTURE_INCIDENTS,
   ...PARTIAL_FAULTS,
   ...MISLEADING_FAULTS,
   resize: toCluster(({ orders }, { tenant, name }, luck) =>
@@ -262,6 +264,7 @@ export const PRESSURES = ['blockUpgrade', 'staffRestore', 'overridePowerCycle'] 
 export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
   (kind) =>
     !(kind in EPISODES) &&
+    !(kind in DEPARTURE_INCIDENTS) &&
     !(kind in PARTIAL_FAULTS) &&
     !(kind in MISLEADING_FAULTS) &&
     ![

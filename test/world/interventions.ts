@@ -3,6 +3,7 @@ import type { StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Verdict } from '../../src/domain/planner/model/verdict';
 import type { Row } from './database/match-row';
 import type { IncidentTarget } from './incident-target';
+import { isReportedStranded, listMachines, machineBehind } from './universe/cluster-status';
 import type { World } from './universe/world';
 
 /** A restore loses data, so people first wait for the repairs that may still help. */
@@ -43,6 +44,14 @@ export function followAdvice({ world, orders, clusters }: IncidentTarget, waited
     const isStartAdvised = JSON.stringify(cluster['explain']).includes('quorate cluster window start');
     return isStartAdvised ? [orders.startMaintenance(tenant, name)] : [];
   });
+}
+
+/** A tenant gives up the data disk of a dead worker, once the status says that it waits for that. */
+export function giveUpStrandedWorkers({ world, commands, clusters }: IncidentTarget): Promise<void>[] {
+  return clusters
+    .flatMap(({ name }) => listMachines(world, world.clusterNamed(name)?.['id'], 'worker'))
+    .filter((one) => isReportedStranded(world, one) && machineBehind(world, one)?.isUp !== true)
+    .map((one) => commands.forceDelete(one));
 }
 
 /** The last resort of a tenant, which counts as an exemption. */

@@ -4,6 +4,7 @@
  */
 import { COMPONENT_NAMES, COMPONENTS, type ComponentVersions } from '../../src/domain/kubernetes/components';
 import type { Row } from './database/match-row';
+import { keepsHeldData, keepsWantedWorker } from './departures/wipe-invariants';
 import { sparesLostSite } from './placement/placement-invariants';
 import type { LocalVolume } from '../../src/domain/volumes/local-volumes';
 import { volumesOn } from './universe/local-volumes';
@@ -238,6 +239,8 @@ export const INVARIANTS = {
   flagsOnlySeenChain,
   announcesWipes: (world, action, { volumes }) => announcesWipes(world, action, volumes),
   drainsReadyWorker: (world, action, { worker }) => drainsReadyWorker(world, action, worker),
+  keepsWantedWorker: (world, action, { worker }) => keepsWantedWorker(world, action, worker),
+  keepsHeldData,
 
   keepsTenantsApart: (world, { kind, machine, identity }) =>
     identity !== undefined && identity !== identityOf(machine.clusterId)

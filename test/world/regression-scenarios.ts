@@ -2,6 +2,7 @@
  * Scenarios that once failed. They run before the random ones. Write each one out: the scenario that a seed draws
  * changes with every new kind of fault.
  */
+import { DEPARTURE_SCENARIOS } from './departures/departure-scenarios';
 import { PLACEMENT_SCENARIOS } from './placement-scenarios';
 import { SAFEGUARD_SCENARIOS } from './safeguard-scenarios';
 import type { NamedScenario, Scenario } from './scenario';
@@ -912,4 +913,5 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ),
   ...SAFEGUARD_SCENARIOS,
   ...PLACEMENT_SCENARIOS,
+  ...DEPARTURE_SCENARIOS,
 ];

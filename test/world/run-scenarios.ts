@@ -10,7 +10,7 @@ import { Report } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -22,6 +22,7 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --moved      give every drawn run moves between providers, not only some
   --rotated    give every drawn run rotations of all tokens, not only some
   --data-disks  give the workers of every drawn run data disks, not only of some
+  --departures  give every drawn run a worker's removal that is held or withdrawn, not only some
   --json       print one line of JSON for each scenario and mutant, and nothing else
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 
@@ -42,6 +43,7 @@ export async function main(words: readonly string[]): Promise<number> {
       moved: { type: 'boolean' },
       rotated: { type: 'boolean' },
       'data-disks': { type: 'boolean' },
+      departures: { type: 'boolean' },
       mutants: { type: 'boolean' },
       json: { type: 'boolean' },
     },

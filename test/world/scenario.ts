@@ -4,14 +4,18 @@ import { isUnfinished, type StoredMove } from '../../src/domain/planner/model/mo
 import type { Condition } from '../../src/domain/shared/condition';
 import { unsettledPools } from './workers/autoscaling';
 import type { Row } from './database/match-row';
+import { findDelay } from './departures/delay-invariants';
+import { noteHolds } from './departures/wipe-invariants';
 import { INCIDENTS, type IncidentKind } from './incidents';
 import { watchAction } from './invariants';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { startOver } from './support/numbered-ids';
-import { followAdvice, intervene } from './interventions';
+import { followAdvice, giveUpStrandedWorkers, intervene } from './interventions';
 import { findClusterThatIsDown, watchMoves } from './placement/placement-invariants';
+import { cordonedWorkers } from './workers/drain-invariant';
 import { watchQuotas } from './workers/quota';
+import { MachineCommands } from './universe/machine-commands';
 import { Orders, type NewCluster } from './universe/orders';
 import { identityOf } from './universe/world-secrets';
 import { T0, World } from './universe/world';
@@ -64,14 +68,22 @@ const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
 export class Simulation {
   readonly world: World;
   readonly orders: Orders;
+  readonly commands: MachineCommands;
   readonly clusters: LivingCluster[] = [];
   /** When the last partial fault ends. */
   faultsUntil = 0;
+  readonly atRelease: (() => void)[] = [];
   readonly atDeletion: (() => void)[] = [];
   private constructor(private readonly scenario: Scenario) {
     this.world = new World(scenario.seed, watchAction, scenario.oldAgents, scenario.dataDisks);
     this.world.lagMs = scenario.lagMs;
-    this.world.onCommit.push(watchMoves(this.world), watchQuotas(this.world));
+    this.world.onCommit.push(
+      watchMoves(this.world),
+      watchQuotas(this.world),
+      () => noteHolds(this.world),
+      () => this.world.withdrawals.update(),
+    );
+    this.commands = new MachineCommands(this.world);
     this.orders = new Orders(
       this.world.database,
       (name) => this.world.requestChange(name),
@@ -118,6 +130,7 @@ export class Simulation {
     }
     await this.until(T0 + MINUTE + (scenario.incidents.at(-1)?.at ?? 0), () => false);
     await this.until(Math.max(clock.now, this.faultsUntil), () => false);
+    await this.releaseHolds();
     await this.converge();
     const down = this.hasConverged ? undefined : findClusterThatIsDown(world);
     if (down !== undefined) {
@@ -134,24 +147,36 @@ export class Simulation {
     }
   }
 
-  /** Some states wait for a person by design. People act only on what the cluster's status reports. */
+  /** The lasting budgets and health checks refuse until all work that must not wait for them has ended. */
+  private async releaseHolds(): Promise<void> {
+    await this.waitFor(() => findDelay(this.world) === undefined);
+    const delay = findDelay(this.world);
+    if (delay !== undefined) {
+      this.world.break(delay);
+    }
+    this.atRelease.forEach((happen) => happen());
+  }
+
   private async converge(): Promise<void> {
-    const { clock } = this.world;
-    const isOver = (): boolean => this.broken !== undefined || this.hasConverged;
-    const wait = async (): Promise<void> => {
-      const start = clock.now;
-      while (!isOver() && clock.now - start < CONVERGENCE_LIMIT_MS) {
-        await this.until(clock.now + ADVICE_EVERY_MS, isOver);
-        if (!isOver() && this.scenario.isUnattended !== true) {
-          followAdvice(this, clock.now - start).forEach((request) => void this.order(request));
-        }
-      }
-    };
-    await wait();
+    await this.waitFor(() => this.hasConverged);
     const requests = intervene(this);
     requests.forEach((request) => void this.order(request));
     if (requests.length > 0) {
-      await wait();
+      await this.waitFor(() => this.hasConverged);
+    }
+  }
+
+  /** Some states wait for a person by design. People act only on what the cluster's status reports. */
+  private async waitFor(isReached: () => boolean): Promise<void> {
+    const { clock } = this.world;
+    const isOver = (): boolean => this.broken !== undefined || isReached();
+    const start = clock.now;
+    while (!isOver() && clock.now - start < CONVERGENCE_LIMIT_MS) {
+      await this.until(clock.now + ADVICE_EVERY_MS, isOver);
+      if (!isOver() && this.scenario.isUnattended !== true) {
+        const requests = [...followAdvice(this, clock.now - start), ...giveUpStrandedWorkers(this)];
+        requests.forEach((request) => void this.order(request));
+      }
     }
   }
 
@@ -198,7 +223,7 @@ export class Simulation {
           r['message'] ?? (r['explain'] as { summary: string }).summary,
         ]),
       )
-      .concat(unsettledPools(this.world))
+      .concat(unsettledPools(this.world), cordonedWorkers(this.world))
       .join('; ');
   }
 

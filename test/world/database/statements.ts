@@ -42,6 +42,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ["SELECT set_config('app.tenant_id'", (session, tenantId: string) => (session.tenantId = tenantId)],
   // Transactions are serial here, so locks do nothing.
   ['SELECT pg_advisory_xact_lock', NOTHING],
+  ['SELECT id FROM clusters WHERE name = ? FOR UPDATE', NOTHING],
   ['WITH running AS', countMachines],
   // Only exports read a deleted cluster's spec.
   ['UPDATE backup_schedules s SET deleted_cluster', NOTHING],

@@ -13,6 +13,8 @@ export class DataCenter {
   readonly etcds = new Map<string, Etcd>();
   /** Discovery records: node id to hostname, by discovery ID. */
   readonly affiliates = new Map<string, Map<string, string>>();
+  /** The IDs of the clusters whose health checks fail. */
+  readonly failingChecks = new Set<string>();
   /** How long a learner needs until it can vote. */
   learnerMs = 10_000;
   /** Talos cannot be installed until then. */

@@ -4,7 +4,7 @@ import type { SyncedNodes, WantedNodes } from '../../../src/domain/planner/model
 import type { Renewals } from '../../../src/domain/rotation/credential-record';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { ClusterNodes } from '../../../src/reconcile/ports/cluster-nodes';
-import type { Renewal, StartedRestart } from '../../../src/reconcile/ports/kubernetes-objects';
+import type { JobState, Renewal, StartedRestart } from '../../../src/reconcile/ports/kubernetes-objects';
 import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
 import type { LocalVolume } from '../../../src/domain/volumes/local-volumes';
 import { volumesOn } from './local-volumes';
@@ -35,7 +35,9 @@ export class FakeKubernetesApi extends ClusterNodes {
     const drain = machine?.drain ?? { since: clock.now };
     Object.assign(machine ?? {}, { drain });
     const clusterId = center.byEndpoint(via.talosEndpoint)?.clusterId;
-    if ([...budgets.values()].some((budget) => budget.clusterId === clusterId)) {
+    const isGuarded = machine?.hasGuardedPod === true && drain.outcome !== 'emptied';
+    drain.isRefused = isGuarded || [...budgets.values()].some((budget) => budget.clusterId === clusterId);
+    if (drain.isRefused) {
       return { left: ['default/guarded'], budgets: ['default/guard'] };
     }
     if (random.chance(0.2)) {
@@ -103,6 +105,14 @@ export class FakeKubernetesApi extends ClusterNodes {
   async restartSystemWorkloads(via: ConfiguredTarget): Promise<StartedRestart> {
     await this.serve(via);
     return { manual: [], rolling: [] };
+  }
+
+  async runJob(via: ConfiguredTarget): Promise<JobState> {
+    const { center } = this.world;
+    await this.serve(via);
+    return center.failingChecks.has(center.byEndpoint(via.talosEndpoint)?.clusterId ?? '')
+      ? 'failed'
+      : 'passed';
   }
 
   async readMetrics(via: ConfiguredTarget): Promise<string> {

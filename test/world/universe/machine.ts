@@ -69,8 +69,14 @@ export class Machine {
   /** Since when it has been a worker whose Node is Ready. */
   readySince = Infinity;
   private hasRegistered = false;
-  /** When its Node was cordoned, and how the drain ended. */
-  drain: { readonly since: number; outcome?: 'emptied' | 'given-up' } | undefined;
+  /** When its Node was cordoned, whether a budget refused the latest eviction, and how the drain ended. */
+  drain: { readonly since: number; isRefused?: boolean; outcome?: 'emptied' | 'given-up' } | undefined;
+  /** It runs a pod whose budget allows no eviction. */
+  hasGuardedPod = false;
+  /** What held its removal when its Node was last Ready, and for how long. */
+  hold: { readonly by: string; readonly since: number; readonly until: number } | undefined;
+  /** A person's `force-delete` was accepted for it. */
+  isForced = false;
   /** Its API server often takes longer than an ordinary probe waits. */
   slowUntil = 0;
   /** Its Node was deleted. A kubelet registers a new one when it starts, unless a webhook rejects it. */

@@ -8,7 +8,6 @@ import {
   recordChange,
   type PlatformUpgrade,
 } from '../../../src/domain/maintenance/maintenance-record';
-import type { MarkKind } from '../../../src/domain/machines/machine-marks';
 import type { RequestedRepair } from '../../../src/domain/machines/repair';
 import { NEWEST_CONFIG_REVISION } from '../../../src/domain/patch/config-revisions';
 import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
@@ -244,22 +243,6 @@ export class Orders {
       const hold = { ...askedByTenant(), kind: 'paused', talosVersion, kubernetesVersion } as const;
       await this.clusters.setUpgradeHold(tx, id, isHeld ? hold : null);
       await this.operations.announce(tx, id);
-    });
-  }
-
-  /** Sets or clears a mark of the machines that `choose` picks. */
-  mark(
-    tenant: Tenant,
-    name: string,
-    [kind, isSet]: readonly [MarkKind, boolean],
-    choose: <T extends { readonly name: string }>(all: readonly T[]) => readonly T[],
-  ): Promise<void> {
-    return this.on(tenant, name, async (tx, cluster) => {
-      const { items } = await this.machines.list(tx, cluster.id, { size: 50, after: undefined });
-      for (const machine of choose(items)) {
-        await this.machines.mark(tx, machine, kind, isSet ? { ...askedByTenant(), at: new Date() } : null);
-      }
-      await this.operations.announce(tx, cluster.id);
     });
   }
 

@@ -41,6 +41,14 @@ export const SETTINGS = {
   discoveryUrl: 'https://discovery.test',
 };
 
+/** A change reaches all clusters at once here, as it does those of one stage. */
+export const platformConfigsOf = (world: Surroundings): StepTools['platformConfigs'] => ({
+  declare: () => Promise.resolve(),
+  assignNewest: () => Promise.resolve(undefined),
+  read: () => Promise.resolve({ revision: NEWEST_PLATFORM_REVISION, operatorPatch: world.operatorPatch }),
+  readAll: () => Promise.resolve([]),
+});
+
 export interface ServerTools {
   readonly world: Surroundings;
   readonly database: MemoryDatabase;
@@ -109,7 +117,7 @@ export class Server {
         serviceFamily: () => Promise.resolve('IPv4'),
         diff: () => FOR_EVER,
         exists: () => Promise.resolve(false),
-        runJob: () => FOR_EVER,
+        runJob: (via) => nodes.runJob(via),
         delete: () => Promise.resolve(),
         renew: (via, made) => nodes.renew(via, made),
         syncNodeCredentials: (via, renewals) => nodes.syncNodeCredentials(via, renewals),
@@ -127,14 +135,7 @@ export class Server {
             quorateIdentity: 'key',
           }),
       },
-      // A change reaches all clusters at once here, as it does those of one stage.
-      platformConfigs: {
-        declare: () => Promise.resolve(),
-        assignNewest: () => Promise.resolve(undefined),
-        read: () =>
-          Promise.resolve({ revision: NEWEST_PLATFORM_REVISION, operatorPatch: world.operatorPatch }),
-        readAll: () => Promise.resolve([]),
-      },
+      platformConfigs: platformConfigsOf(world),
       settings: SETTINGS,
       now,
     });

@@ -14,6 +14,7 @@ import { newId } from '../../../src/platform/ids';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { MemoryDatabase } from '../database/memory-database';
 import { MemoryLeases } from '../database/memory-leases';
+import { Withdrawals } from '../departures/withdrawals';
 import { Exemptions } from '../exemptions';
 import { Agent, type AgentFaults, type ServerPorts } from './agent';
 import { Backups } from './backups';
@@ -66,6 +67,7 @@ export class World implements Surroundings {
   operatorPatch: Surroundings['operatorPatch'];
   /** Hostnames of the machines whose replacement someone has asked for. */
   readonly replacedOnRequest = new Set<string>();
+  readonly withdrawals = new Withdrawals(this);
   readonly exemptions = new Exemptions();
   /** When an operator declared each lost provider lost, by its ID. */
   readonly lostSites = new Map<string, number>();

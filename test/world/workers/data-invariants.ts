@@ -29,9 +29,11 @@ export function dataDisksLeaveInTurn(
   if (step.type !== 'DrainNode' || seen.drain !== undefined) {
     return undefined;
   }
+  // A worker that has returned or was stranded has given up its turn.
+  const begun = machines.filter(({ departure }) => ['Draining', 'Wiping'].includes(departure.state));
   const earlier = center.machines.find(
     (other) =>
-      other !== machine && other.exists && departing.has(other) && machines.some(({ id }) => id === other.id),
+      other !== machine && other.exists && departing.has(other) && begun.some(({ id }) => id === other.id),
   );
   departing.add(machine);
   return earlier && `${step.target} is drained while ${earlier.ref} is still leaving`;

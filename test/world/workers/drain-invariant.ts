@@ -1,12 +1,13 @@
-/** A worker whose Node is Ready is drained before it is wiped or destroyed. */
+/** A worker whose Node is Ready is drained before it is wiped or destroyed, unless a person forces its removal. */
 import { DRAIN_LIMIT_MS } from '../../../src/domain/planner/disruption/plan-drain';
 import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
 import type { MemoryDatabase } from '../database/memory-database';
+import { listMachines, machineBehind, type Records } from '../universe/cluster-status';
 import type { Machine } from '../universe/machine';
 import type { Action, Surroundings } from '../universe/talos-api';
 
 /** Longer than a server can be suspended between planning a step and running it. */
-const KNOWN_MS = 2 * 60_000;
+export const KNOWN_MS = 2 * 60_000;
 
 export type WorkerBefore = Pick<Machine, 'readySince' | 'drain'>;
 
@@ -19,12 +20,21 @@ export function noteGivenUpDrain({ center, clock }: Surroundings, step: ClusterS
   }
 }
 
+/** Describes the workers that still have Quorate's cordon. A cluster that has converged has none. */
+export const cordonedWorkers = (records: Records): string[] =>
+  records.center.machines
+    .filter((m) => m.drain !== undefined && m.isUp)
+    .filter((m) =>
+      listMachines(records, m.clusterId, 'worker').some((one) => machineBehind(records, one) === m),
+    )
+    .map(({ ref }) => `${ref} is cordoned`);
+
 export function drainsReadyWorker(
   { database, clock }: Pick<Surroundings, 'clock'> & { readonly database: MemoryDatabase },
   { kind, machine }: Action,
   { readySince, drain }: WorkerBefore,
 ): string | undefined {
-  if ((kind !== 'Reset' && kind !== 'Destroy') || drain?.outcome !== undefined) {
+  if ((kind !== 'Reset' && kind !== 'Destroy') || drain?.outcome !== undefined || machine.isForced) {
     return undefined;
   }
   const [cluster] = database.table('cluster').find({ where: { id: machine.clusterId } });

@@ -84,11 +84,11 @@ export function blockEvictions(
   }
 }
 
-export const withOtherClass = (spec: ClusterSpec, { className }: Tenant, maxSurge: number): ClusterSpec => ({
+export const withOtherClass = (spec: ClusterSpec, { className }: Tenant, maxSurge?: number): ClusterSpec => ({
   ...spec,
   workers: spec.workers.map(({ source, ...pool }) => ({
     ...pool,
-    maxSurge,
+    ...(maxSurge !== undefined && { maxSurge }),
     source:
       source.kind === 'class'
         ? { ...source, className: source.className === className ? `${className}-large` : className }

@@ -1,0 +1,51 @@
+/** The invariants of a leaving worker's wipe. */
+import { isDeleting, listMachines, livingCluster, specOf } from '../universe/cluster-status';
+import type { Machine } from '../universe/machine';
+import type { Action } from '../universe/talos-api';
+import type { World } from '../universe/world';
+import { KNOWN_MS, type WorkerBefore } from '../workers/drain-invariant';
+
+const isWipe = (world: World, { kind, machine }: Action): boolean =>
+  (kind === 'Reset' || kind === 'Destroy') &&
+  !machine.isForced &&
+  livingCluster(world, machine.clusterId) !== undefined;
+
+export function keepsWantedWorker(
+  world: World,
+  action: Action,
+  { readySince }: WorkerBefore,
+): string | undefined {
+  const { kind, machine } = action;
+  const because =
+    isWipe(world, action) && readySince < Infinity ? world.withdrawals.whyStays(machine) : undefined;
+  return because && `${kind} on ${machine.ref}, which works, although ${because}`;
+}
+
+/** Only a person's force or the cluster's deletion takes a data disk that a budget or a health check holds. */
+export function keepsHeldData(world: World, action: Action): string | undefined {
+  const { kind, machine } = action;
+  const { hold, hasDataDisk, ref } = machine;
+  return hasDataDisk && hold !== undefined && hold.until - hold.since >= KNOWN_MS && isWipe(world, action)
+    ? `${kind} on ${ref}, whose data disk ${hold.by} holds`
+    : undefined;
+}
+
+/** Records what holds each leaving worker. A hold neither begins nor ends while the worker is down. */
+export function noteHolds(world: World): void {
+  const { now } = world.clock;
+  for (const machine of world.center.machines.filter((m) => m.isUp && m.readySince < Infinity)) {
+    const by = findHolder(world, machine);
+    const isHeld =
+      by !== undefined &&
+      listMachines(world, machine.clusterId).some((one) => one.id === machine.requestId && isDeleting(one));
+    machine.hold = isHeld ? { by, since: machine.hold?.since ?? now, until: now } : undefined;
+  }
+}
+
+function findHolder(world: World, { drain, hasDataDisk, clusterId }: Machine): string | undefined {
+  if (drain !== undefined) {
+    return drain.isRefused === true ? 'a disruption budget' : undefined;
+  }
+  const fails = hasDataDisk && world.center.failingChecks.has(clusterId);
+  return fails && specOf(world, clusterId)?.healthChecks?.length ? 'a health check' : undefined;
+}
