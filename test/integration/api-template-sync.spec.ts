@@ -62,6 +62,25 @@ describe('a template sync', () => {
     expect(audit.rows).toEqual([{ action: 'cluster.create' }]);
   });
 
+  test('a worker that is no longer listed keeps its own patch, and a listed one loses it', async () => {
+    const id = '22222222-2222-4222-8222-222222222222';
+    const listed = managed('unlisted').replace('machines: []', `machines: [${id}]`);
+    const own = `---\nkind: Machine\nname: ${id}\npatches: [{ name: own, inline: { machine: { nodeLabels: { a: b } } } }]`;
+    await sync(listed + own);
+    await api.sql.query(
+      `INSERT INTO machines (id, tenant_id, provider_machine_ref, cluster_id, machine_set_id, talos_endpoint, kubernetes_endpoint)
+       SELECT $1, s.tenant_id, 'own', c.id, s.id, '', '' FROM machine_sets s JOIN clusters c ON c.id = s.cluster_id
+       WHERE c.name = 'unlisted' AND s.role = 'worker'`,
+      [id],
+    );
+    const patchedMachines = async (): Promise<unknown[]> =>
+      (await rows('config_patches', 'unlisted')).map((patch) => patch['machine_id']);
+    expect((await sync(managed('unlisted'))).status).toBe(202);
+    expect(await patchedMachines()).toContain(id);
+    await sync(listed);
+    expect(await patchedMachines()).not.toContain(id);
+  });
+
   test('locates missing references in a template, and warns of fields without effect', async () => {
     const before = await api.sql.query('SELECT count(*) FROM clusters');
     const unknown = await sync(

@@ -92,7 +92,7 @@ async function readPools(tx: TenantTx, clusterId: string): Promise<StoredPool[]>
 
 /**
  * Replaces a cluster's patches that come from its tenant, but not those of providers or the platform. A pool that left the
- * template keeps its own, because its workers run on until it is their turn.
+ * template keeps its own, because its workers run on until it is their turn. So does a worker that is no longer listed.
  */
 export async function writeTenantPatches(
   tx: TenantTx,
@@ -101,8 +101,10 @@ export async function writeTenantPatches(
   patches: readonly TenantPatchDraft[],
 ): Promise<void> {
   const client = clientOf(tx);
+  const kept = await readUnlistedWorkersPatches(tx, clusterId, patches);
   await client.configPatch.deleteMany({
     where: {
+      id: { notIn: kept },
       clusterId,
       origin: 'tenant',
       OR: [{ machineSetId: null }, { machineSetId: { in: [...setIds.values()] } }],
@@ -121,6 +123,30 @@ export async function writeTenantPatches(
       content,
     })),
   });
+}
+
+/** A leaving worker still gets configs, and may have its address from a patch. Returns the IDs of such patches. */
+async function readUnlistedWorkersPatches(
+  tx: TenantTx,
+  clusterId: string,
+  next: readonly TenantPatchDraft[],
+): Promise<string[]> {
+  const client = clientOf(tx);
+  const stored = await client.configPatch.findMany({
+    where: { clusterId, origin: 'tenant', machineId: { not: null } },
+    select: { id: true, machineId: true },
+  });
+  const dropped = stored.filter(({ machineId }) => !next.some((patch) => patch.machineId === machineId));
+  if (dropped.length === 0) {
+    return [];
+  }
+  const pools = await client.machineSet.findMany({ where: { clusterId, role: 'worker' } });
+  const listed = pools.flatMap(({ source }) => (source as { machineIds?: string[] }).machineIds ?? []);
+  const unlisted = await client.machine.findMany({
+    where: { clusterId, machineSetId: { in: pools.map(({ id }) => id) }, id: { notIn: listed } },
+    select: { id: true },
+  });
+  return dropped.filter(({ machineId }) => unlisted.some(({ id }) => id === machineId)).map(({ id }) => id);
 }
 
 /** Saves a cluster's current patches and features for rollbacks before a template change, if every machine has applied them. */

@@ -36,7 +36,7 @@ import { planTeardown } from './teardown/plan-teardown';
 import { projectMachines } from './status/project-machines';
 import { freezePlan, withholdPlan } from './disruption/withhold-plan';
 import { isTrue, hasHalted } from './status/condition-queries';
-import { stateOf, isConverged, isTooEarlyForService } from './status/cluster-state';
+import { isConverged, isTooEarlyForService, pollsRemoval, stateOf } from './status/cluster-state';
 import { summaryOf, explain } from './status/explain-plan';
 import { IDLE_RESYNC_MS, requeueAfter, requeueDeletion, allowBackoff } from './status/requeue-timing';
 import { awaitsHandshake } from './status/workload-network-condition';
@@ -46,6 +46,7 @@ import { explainNetworkPaths } from './status/network-paths';
 import { judgeHealth } from './status/verdict/judge-health';
 import { judgeWorkers } from './status/verdict/judge-workers';
 import { planPoolNodes } from './autoscaling/plan-pool-nodes';
+import { withholdSecrets } from './observe/changes/leaving-in-rotation';
 
 /** A plan without its diagnosis. */
 type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
@@ -109,16 +110,21 @@ function applyGuards(snapshot: ClusterSnapshot, planned: readonly ClusterStep[])
   let steps = configsAfterGatewayPort(snapshot, planned);
   steps = withoutDataLoss(snapshot, steps);
   steps = skipBootstrapOnRemediated(steps);
+  steps = withholdSecrets(snapshot, steps);
   return awaitJournal(snapshot, steps);
 }
 
 function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: Contribution): DraftPlan {
   const conditions = clusterConditions(snapshot);
   const state = isTooEarlyForService(snapshot, steps) ? 'Provisioning' : stateOf(snapshot, conditions);
-  const complete = state === 'Ready' && steps.length === 0 && isConverged(snapshot, conditions);
+  const complete =
+    state === 'Ready' &&
+    steps.every((one) => pollsRemoval(snapshot, one)) &&
+    isConverged(snapshot, conditions);
   // A cluster is not idle while its upgrade is halted, because the failed machine may still recover.
   const isIdle =
     complete &&
+    steps.length === 0 &&
     !hasHalted(conditions) &&
     waiting.length === 0 &&
     isTrue(conditions, 'DiscoveryClean') &&

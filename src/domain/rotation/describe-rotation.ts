@@ -1,13 +1,17 @@
 /** Says what a rotation ends and what it keeps, before it and after it. docs/how-to/credentials.md has the whole table. */
 import type { RotationScope } from '../machine-config/secrets/secrets-bundle';
-import type { CaRotationView } from '../planner/model/cluster-snapshot';
+import {
+  controlPlaneSet,
+  type CaRotationView,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../planner/model/cluster-snapshot';
 import type { Consequence } from '../preview/list-consequences';
-
-export interface RotationTerms extends RotationScope {
-  /** The API servers present a certificate chain that both CAs accept. */
-  readonly servesChain: boolean;
-  readonly members: number;
-}
+import { isLeaving } from '../machines/departure';
+import { memberMachines } from '../planner/observe/supply/member-machines';
+import { isToLeave } from '../planner/observe/supply/observe-turnover';
+import { offerForce } from '../planner/status/stuck-drains';
+import { chooseScope } from './rotation-scope';
 
 const TRUSTD_KEPT = 'the trustd token, because Talos before 1.14 needs a reboot to change it';
 const DISCOVERY_KEPT = 'the discovery identity, which is replaced only on request';
@@ -31,37 +35,66 @@ const listKept = ({ trustdToken, discoveryIdentity }: RotationScope, isIdentityA
     ALWAYS_KEPT,
   ].join('; ');
 
-export function previewRotation(terms: RotationTerms): Consequence[] {
-  const { servesChain, members, discoveryIdentity } = terms;
+export function previewRotation(snapshot: ClusterSnapshot, isIdentityAsked: boolean): Consequence[] {
+  const scope = chooseScope(snapshot, isIdentityAsked);
+  const servesChain = snapshot.cluster.mayServeChain === true;
+  const leaving = memberMachines(snapshot).filter((machine) => isToLeave(snapshot, machine));
+  const reboots =
+    !isIdentityAsked && leaving.some(mayReboot) ? 'No machine that stays reboots.' : 'No machine reboots.';
   const restarts =
-    members > 1
-      ? 'No machine reboots. The API servers restart several times, one at a time.'
-      : 'No machine reboots. The only API server restarts several times, and is briefly unavailable each time.';
+    (controlPlaneSet(snapshot)?.replicas ?? 1) > 1
+      ? `${reboots} The API servers restart several times, one at a time.`
+      : `${reboots} The only API server restarts several times, and is briefly unavailable each time.`;
   const pods = servesChain
     ? 'Running pods can still connect with the old CA. Restart them when it suits you, so that they stop trusting it.'
     : 'After the switch, pods cannot open new connections to the Kubernetes API until they restart.';
   const traffic =
     "Pods' traffic between machines that only KubeSpan connects is interrupted until all machines have the new discovery identity.";
   return [
-    { what: `Ends ${listEnded(terms)}.`, destructive: true },
-    { what: `Keeps ${listKept(terms)}.`, destructive: false },
+    { what: `Ends ${listEnded(scope)}.`, destructive: true },
+    { what: `Keeps ${listKept(scope)}.`, destructive: false },
     {
       what: 'Anyone who can read Secrets during the rotation can take the new bootstrap token. End that access first, or rotate twice.',
       destructive: false,
     },
     { what: restarts, destructive: false },
     { what: `${pods} Quorate restarts the workloads in kube-system.`, destructive: !servesChain },
-    ...(discoveryIdentity ? [{ what: traffic, destructive: true }] : []),
+    ...(scope.discoveryIdentity ? [{ what: traffic, destructive: true }] : []),
+    ...leaving.map((worker) =>
+      isIdentityAsked ? previewRemoval(snapshot, worker) : previewRecipient(worker),
+    ),
   ];
 }
 
+const mayReboot = ({ departure, configHash, desiredConfigHash }: MachineView): boolean =>
+  isLeaving(departure) && configHash !== desiredConfigHash;
+
+function previewRecipient(worker: MachineView): Consequence {
+  const reboot = mayReboot(worker)
+    ? ' It lacks an earlier config change, and reboots without a drain if that change needs a reboot.'
+    : '';
+  return {
+    what: `The leaving worker ${worker.hostname} gets the new secrets.${reboot} To lock it out instead, replace the discovery identity too.`,
+    destructive: mayReboot(worker),
+  };
+}
+
+function previewRemoval(snapshot: ClusterSnapshot, worker: MachineView): Consequence {
+  const advice = `The leaving worker ${worker.hostname} gets no new secrets. The rotation waits until it is gone, and lets you force its removal meanwhile.`;
+  return { what: offerForce(snapshot, worker, advice).action, destructive: false };
+}
+
 export function describeResult(rotation: CaRotationView | undefined, wasExposed: boolean): string {
-  const { scope, replaceDiscoveryIdentity } = rotation ?? {};
+  const { scope, replaceDiscoveryIdentity, leavingRecipients } = rotation ?? {};
   if (scope === undefined) {
     return 'Ended certificates signed by the old CAs. Kept all tokens, because an earlier release of Quorate began this rotation; rotate again to end them.';
   }
   const exposure = wasExposed
     ? ' Rotate again: for a time, old tokens or kubelet certificates could get certificates of the new CA.'
     : '';
-  return `Ended ${listEnded(scope)}. Kept ${listKept(scope, replaceDiscoveryIdentity)}.${exposure}`;
+  const recipients =
+    leavingRecipients === undefined
+      ? ''
+      : ` These leaving workers got new secrets: ${leavingRecipients.join(', ')}. If you do not trust one, rotate again with a new discovery identity.`;
+  return `Ended ${listEnded(scope)}. Kept ${listKept(scope, replaceDiscoveryIdentity)}.${recipients}${exposure}`;
 }

@@ -237,7 +237,7 @@ export class ClusterRepository {
   }
 
   rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {
-    return updateRow(tx, id, { caRotation: { ...rotation } });
+    return updateRow(tx, id, { caRotation: { ...rotation, rebootsLeavingWorkers: true } });
   }
 
   setDeletionProtection(tx: TenantTx, id: string, deletionProtection: boolean): Promise<ClusterRow> {

@@ -260,6 +260,7 @@ export abstract class ClusterStateRepository {
   /** Starts a CA rotation, which is complete when the cluster's secrets have been through all its phases. */
   abstract beginCaRotation(lease: Lease, cluster: ClusterRow, scope: RotationScope): Promise<void>;
   abstract recordWorkersSwitched(lease: Lease): Promise<void>;
+  abstract recordLeavingRecipients(lease: Lease, hostnames: readonly string[]): Promise<void>;
   abstract recordNodeCredentials(lease: Lease, cluster: ClusterRow, nodes: NodeCredentialSync): Promise<void>;
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, cluster: ClusterRow, result: string): Promise<void>;

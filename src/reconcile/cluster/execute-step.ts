@@ -146,6 +146,8 @@ export async function executeStep(
       return store.beginCaRotation(lease, cluster, step.scope);
     case 'RecordWorkersSwitched':
       return store.recordWorkersSwitched(lease);
+    case 'RecordLeavingRecipients':
+      return store.recordLeavingRecipients(lease, step.hostnames);
     case 'SyncNodeCredentials':
       return syncNodeCredentials(tools, step, rows, lease);
     case 'TurnAuthorities':

@@ -8,10 +8,11 @@ import { nodeNameOf } from '../../machines/reported-names';
 import { sortKeys } from '../../shared/sort-keys';
 import type { PoolNode, PoolNodesRecord, TaintTimes, WantedNodes } from '../model/autoscaling-view';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
 import { whyProtected } from './protect-machine';
+import { memberMachines } from '../observe/supply/member-machines';
 
 /** The delay after a failure, or while no autoscaler runs. */
 const RETRY_MS = 60_000;
@@ -27,7 +28,7 @@ function listNodes(snapshot: ClusterSnapshot): { readonly node: PoolNode; readon
   const pools = new Map(
     snapshot.sets.filter(({ role, retired }) => role === 'worker' && !retired).map((set) => [set.id, set]),
   );
-  return activeMachines(snapshot).flatMap((machine) => {
+  return memberMachines(snapshot).flatMap((machine) => {
     const pool = pools.get(machine.setId);
     if (pool === undefined || machine.configAppliedAt === undefined) {
       return [];

@@ -2,8 +2,9 @@
  * A backup from before a CA rotation brings back the old CA in kube-root-ca.crt. Kubelets hand it to pods until the
  * controller manager publishes the current one again, and the konnectivity agents cannot connect with it.
  */
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { AGENT_NOTICE_MS } from '../observe/changes/await-agents';
+import { memberMachines } from '../observe/supply/member-machines';
 
 /** A broken worker or a disabled controller manager must not keep a restore from ending. */
 export const CURRENT_CA_LIMIT_MS = 10 * 60_000;
@@ -15,7 +16,7 @@ export function whoLacksCurrentCa(snapshot: ClusterSnapshot, { facts }: MachineV
     return 'kube-root-ca.crt';
   }
   const staleAt = Math.max(...machines.map(({ history }) => history.staleRootCaAt?.getTime() ?? 0));
-  const workers = activeMachines(snapshot).filter(
+  const workers = memberMachines(snapshot).filter(
     (m) => m.role === 'worker' && m.facts?.contact === 'configured',
   );
   const wasStale = staleAt > (cluster.restore?.begunAt ?? now).getTime();

@@ -1,7 +1,7 @@
 /** The conditions ConfigAccepted and ConfigUpToDate. Neither is part of Ready: a machine keeps serving with its last good config. */
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import {
   AWAITS_RETRY,
   awaitsRetry,
@@ -26,6 +26,8 @@ import {
   isRebootDeferred,
   upgradeHoldOf,
 } from '../observe/changes/upgrade-hold';
+import { rolloutMachines } from '../observe/supply/member-machines';
+import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
 
 /** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
 export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];
@@ -34,7 +36,7 @@ type Cause = Pick<ConditionDraft, 'reason' | 'message'>;
 
 export function configAccepted(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'ConfigAccepted';
-  const cause = describeRejections(snapshot, activeMachines(snapshot));
+  const cause = describeRejections(snapshot, rolloutMachines(snapshot));
   return cause === undefined
     ? { type, status: 'True', reason: 'NoneRefused', message: 'no machine has rejected its config' }
     : { type, status: 'False', ...cause };
@@ -72,12 +74,13 @@ function describeRejections(snapshot: ClusterSnapshot, machines: readonly Machin
 
 const mayProceed = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   !isHeldByLock(machine) &&
+  !isDeniedSecrets(snapshot, machine) &&
   !haltedRollouts(snapshot).has(machine.setId) &&
   currentRejection(machine) === undefined;
 
 function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
   const inFlight = observeRollout(snapshot).inFlight.filter((m) => m.upgrade?.kind === 'config');
-  const waiting = activeMachines(snapshot).filter(
+  const waiting = rolloutMachines(snapshot).filter(
     (m) => waitsForReboot(m) && mayProceed(snapshot, m) && !inFlight.includes(m),
   );
   const count = inFlight.length + waiting.length;
@@ -102,7 +105,7 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
 
 /** Reports a rollback that is still running, or that cured nothing. Neither is a halt yet. */
 function undoing(snapshot: ClusterSnapshot): Cause | undefined {
-  const machine = activeMachines(snapshot).find(
+  const machine = rolloutMachines(snapshot).find(
     (m) => isRollingBack(snapshot, m) || awaitsRetry(snapshot, m),
   );
   if (machine?.configRejection === undefined) {
@@ -123,7 +126,7 @@ function applying(snapshot: ClusterSnapshot): Cause | undefined {
     mayProceed(snapshot, m) &&
     !isRebootDeferred(snapshot, m) &&
     !awaitsUpgrade(snapshot, m);
-  const open = activeMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m));
+  const open = rolloutMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m));
   if (open.length === 0) {
     return undefined;
   }
@@ -143,7 +146,7 @@ function halted(snapshot: ClusterSnapshot): Cause | undefined {
 }
 
 function locked(snapshot: ClusterSnapshot): Cause | undefined {
-  const names = activeMachines(snapshot)
+  const names = rolloutMachines(snapshot)
     .filter(isHeldByLock)
     .map((m) => m.hostname);
   return names.length === 0

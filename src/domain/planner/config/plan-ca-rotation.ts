@@ -26,6 +26,7 @@ import {
 } from '../observe/changes/observe-rotation';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { areNodeCredentialsSettled, planNodeCredentials } from './plan-node-credentials';
+import { isToLeave } from '../observe/supply/observe-turnover';
 
 export const CA_ROTATION = 'AuthoritiesReplaced';
 
@@ -52,8 +53,34 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
     planNodeCredentials(snapshot),
     caRotation === undefined
       ? NOTHING
-      : (planWorkloadRestart(snapshot) ?? planWorkerSwitch(snapshot) ?? planPhase(snapshot, caRotation)),
+      : (planRecipients(snapshot, caRotation) ??
+        planWorkloadRestart(snapshot) ??
+        planWorkerSwitch(snapshot) ??
+        planPhase(snapshot, caRotation)),
   ]);
+}
+
+/** Records the leaving workers that have new secrets. The result names them, and they may be gone by then. */
+function planRecipients(snapshot: ClusterSnapshot, rotation: CaRotationView): Contribution | undefined {
+  const { leavingRecipients: known = [] } = rotation;
+  const added = snapshot.machines
+    .filter((m) => isToLeave(snapshot, m) && wasSentSecrets(rotation, m) && !known.includes(m.hostname))
+    .map(({ hostname }) => hostname);
+  const because = 'leaving workers have got new secrets';
+  const hostnames = [...known, ...added].sort();
+  return added.length === 0
+    ? undefined
+    : {
+        steps: [step('RecordLeavingRecipients', snapshot.cluster.name, because, { hostnames })],
+        waiting: [],
+      };
+}
+
+/** A machine has also seen a config that it rejected, or that has changed since. */
+function wasSentSecrets({ turnsLeft = Infinity, at }: CaRotationView, machine: MachineView): boolean {
+  const { configHash, configChange, configRejection, desiredConfigHash, configAppliedAt = at } = machine;
+  const hasLatest = [configHash, configChange?.hash, configRejection?.hash].includes(desiredConfigHash);
+  return turnsLeft <= ISSUING && (hasLatest || configAppliedAt > at);
 }
 
 function planPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): Contribution {

@@ -5,7 +5,6 @@
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
-  activeMachines,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
@@ -19,6 +18,9 @@ import { begunFirst, drainFirst } from '../disruption/plan-drain';
 import { haltedRollouts, waitsForReboot } from '../observe/changes/config-status';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { isStuckBooting } from './plan-machine-configs';
+import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
+import { leavingToConfigure } from '../observe/changes/leaving-configs';
+import { isDeniedSecrets, mustLeaveFirst } from '../observe/changes/leaving-in-rotation';
 
 const waitingFor = ({ hostname }: MachineView, message: string): Contribution => ({
   steps: [],
@@ -26,10 +28,11 @@ const waitingFor = ({ hostname }: MachineView, message: string): Contribution =>
 });
 
 export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
-  const open = activeMachines(snapshot).filter(
+  const open = rolloutMachines(snapshot).filter(
     (m) =>
       waitsForReboot(m) &&
       !m.locked &&
+      !isDeniedSecrets(snapshot, m) &&
       !awaitsUpgrade(snapshot, m) &&
       !isRebootDeferred(snapshot, m) &&
       !haltedRollouts(snapshot).has(m.setId) &&
@@ -45,7 +48,7 @@ export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
   const [set] = snapshot.sets
     .filter(({ id }) => open.some((m) => m.setId === id))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
-  return set === undefined ? NOTHING : ofWorkers(snapshot, set, open);
+  return set === undefined ? ofLeavingWorkers(snapshot) : ofWorkers(snapshot, set, open);
 }
 
 function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView): Decision {
@@ -61,7 +64,7 @@ function ofWorkers(
   set: MachineSetView,
   open: readonly MachineView[],
 ): Contribution {
-  const living = activeMachines(snapshot).filter((m) => m.setId === set.id);
+  const living = rolloutMachines(snapshot).filter((m) => m.setId === set.id);
   const waiting = open.filter((m) => m.setId === set.id && (isMachineReady(m) || isRemediable(snapshot, m)));
   const unavailable = living.filter(
     (m) => isUpgrading(m) || m.configChange !== undefined || (!isMachineReady(m) && !waiting.includes(m)),
@@ -79,6 +82,27 @@ function ofWorkers(
             ),
       ),
   );
+}
+
+/** Only a CA rotation reboots a leaving worker, because the new secrets come in one config with the change that it missed. */
+function ofLeavingWorkers(snapshot: ClusterSnapshot): Contribution {
+  if (
+    snapshot.cluster.caRotation?.rebootsLeavingWorkers !== true ||
+    memberMachines(snapshot).some(isUpgrading)
+  ) {
+    return NOTHING;
+  }
+  const [next] = leavingToConfigure(snapshot)
+    .filter(
+      (m) =>
+        waitsForReboot(m) &&
+        !m.locked &&
+        m.configChange === undefined &&
+        m.facts?.contact === 'configured' &&
+        !mustLeaveFirst(snapshot, m),
+    )
+    .sort(byHostname);
+  return next === undefined ? NOTHING : rebootOf(snapshot, next);
 }
 
 function rebootOf(snapshot: ClusterSnapshot, machine: MachineView): Decision {

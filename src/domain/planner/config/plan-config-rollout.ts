@@ -13,8 +13,6 @@ import {
 } from '../model/cluster-plan';
 import {
   isInService,
-  activeMachines,
-  unnamedWorkers,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
@@ -41,13 +39,20 @@ import {
   unreadyApiServer,
 } from '../observe/changes/observe-config-change';
 import { planRevert } from './plan-revert';
+import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
+import { leavingToConfigure } from '../observe/changes/leaving-configs';
+import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
+import { isLeaving } from '../../machines/departure';
 
 /** How long an unhealthy machine keeps an unverified config before a corrected one may replace it. */
 export const SUPERSEDE_AFTER_MS = 2 * 60_000;
 
 export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
-  const living = activeMachines(snapshot);
-  const due = isInService(snapshot) ? living.filter((m) => needsLiveConfig(snapshot, m)) : [];
+  const living = memberMachines(snapshot);
+  const staying = rolloutMachines(snapshot).filter((m) => !isDeniedSecrets(snapshot, m));
+  const due = isInService(snapshot)
+    ? [...staying, ...leavingToConfigure(snapshot)].filter((m) => needsLiveConfig(snapshot, m))
+    : [];
   const outdated = due.filter((m) => !configAwaitsWindow(snapshot, m));
   const free = joinContributions([
     ...living.map((machine) => followUp(snapshot, machine)),
@@ -152,15 +157,12 @@ function planWorkers(
   set: MachineSetView,
   all: readonly MachineView[],
 ): Contribution {
-  const leaving = new Set(unnamedWorkers(snapshot, set));
-  const outdated = all.filter((m) => m.setId === set.id && !leaving.has(m));
+  const outdated = all.filter((m) => m.setId === set.id);
   if (outdated.length === 0) {
     return NOTHING;
   }
   const able = workersAwaitIssuers(snapshot) ? [] : candidates(snapshot, outdated);
-  const changing = activeMachines(snapshot).filter(
-    (m) => m.setId === set.id && m.configChange !== undefined && !awaitsTrustd(snapshot, m),
-  );
+  const changing = memberMachines(snapshot).filter((m) => m.setId === set.id && usesSlot(snapshot, m));
   // During a machine replacement no healthy machine gets a new config: one that cuts it off cannot be rolled back.
   const isRepairing = snapshot.remediations.some((r) => r.setId === set.id && r.endedAt === undefined);
   const agents = whyWorkersAwaitAgents(snapshot);
@@ -176,6 +178,12 @@ function planWorkers(
     outdated.map((m) => (next.has(m) ? { steps: [applyStep(m)], waiting: [] } : wait(m))),
   );
 }
+
+/** A leaving worker that went down with an unverified config is never repaired, so it gives up its place in the rollout. */
+const usesSlot = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  isLeaving(machine.departure)
+    ? isChangeInFlight(snapshot, machine)
+    : machine.configChange !== undefined && !awaitsTrustd(snapshot, machine);
 
 /** Lists the machines to reconfigure, unhealthy first. In a halted set, only the machine that caused the halt is retried. */
 const candidates = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): MachineView[] =>

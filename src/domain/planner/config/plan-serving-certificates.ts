@@ -8,10 +8,12 @@ import {
 import { serviceSubnetsOf } from '../../network/service-subnets';
 import { MINUTE_MS } from '../../shared/units';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
 import { platformAddresses } from '../observe/health/platform-addresses';
+import { memberMachines } from '../observe/supply/member-machines';
+import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
 
 /** The delay after a failure. It also outlasts a probe result that still lists an approved request. */
 const RETRY_MS = MINUTE_MS;
@@ -55,7 +57,9 @@ function judgeRequests(snapshot: ClusterSnapshot, requests: readonly ServingRequ
     ...networks,
     ...serviceSubnetsOf(snapshot.cluster.spec),
   ];
-  const workers = activeMachines(snapshot).filter(({ role }) => role === 'worker');
+  const workers = memberMachines(snapshot).filter(
+    (machine) => machine.role === 'worker' && !isDeniedSecrets(snapshot, machine),
+  );
   return requests.flatMap((request) => {
     const worker = workers.find((machine) => nodeNameOf(machine) === request.node);
     if (worker === undefined) {

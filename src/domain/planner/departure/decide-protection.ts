@@ -12,7 +12,7 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { isQueuedToLeave, poolRequests } from '../observe/supply/observe-turnover';
+import { isToLeave, poolRequests } from '../observe/supply/observe-turnover';
 import { scaleDownOrder } from '../observe/supply/scale-down-order';
 import { countVacancies, mayFillVacancy, workersWantedAgain } from '../observe/supply/wanted-again';
 
@@ -47,8 +47,7 @@ function decideForWorker(
   request: MachineRequestView | undefined,
 ): Protection {
   const { departure } = machine;
-  const isToLeave = isLeaving(departure) || isQueuedToLeave(snapshot, machine);
-  if (!isToLeave || workersWantedAgain(snapshot).includes(machine)) {
+  if (!isToLeave(snapshot, machine) || workersWantedAgain(snapshot).includes(machine)) {
     return {};
   }
   if (departure.state === 'Wiping') {

@@ -3,13 +3,14 @@
  * have passed. Its storage system can then rebuild the replicas in between.
  */
 import { waitingFor, type Contribution } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { findServerForRemoval } from '../observe/health/find-api-server';
 import { currentDeparture, dataDiskDepartures } from '../observe/supply/observe-data-disks';
 import { awaitHealthChecks, runningRound } from './await-health-checks';
 import { AWAITS_API } from './plan-drain';
+import { memberMachines } from '../observe/supply/member-machines';
 
 const ROUND = 'removal';
 
@@ -37,7 +38,7 @@ export function awaitTurn(snapshot: ClusterSnapshot, machine: MachineView): Cont
       `machines with data disks leave one at a time, and ${first.hostname} is first`,
     );
   }
-  const rebooting = activeMachines(snapshot).find((other) => other.hasDataDisk && isUpgrading(other));
+  const rebooting = memberMachines(snapshot).find((other) => other.hasDataDisk && isUpgrading(other));
   return rebooting === undefined
     ? awaitRemovalChecks(snapshot, machine)
     : waitingFor(hostname, `it leaves when ${rebooting.hostname}, which also has a data disk, has rebooted`);

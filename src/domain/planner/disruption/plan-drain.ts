@@ -7,7 +7,6 @@ import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import {
-  activeMachines,
   controlPlaneSet,
   type BlockedDrain,
   type ClusterSnapshot,
@@ -28,6 +27,8 @@ import {
 } from '../observe/changes/platform-work';
 import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/changes/upgrade-hold';
 import { hasTimedOut } from '../observe/health/has-timed-out';
+import { rolloutMachines } from '../observe/supply/member-machines';
+import { isLeaving } from '../../machines/departure';
 
 /** How long a drain may take, unless the machine's set has another limit. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -51,7 +52,8 @@ export function drainFirst(
   if (isServing && machine.departure.state === 'Returning') {
     return waitingFor(machine.hostname, 'it returns to service first');
   }
-  if (drain?.endedAt !== undefined || !isServing) {
+  // A leaving worker's drain belongs to its removal, and giving it up would allow the wipe.
+  if (drain?.endedAt !== undefined || !isServing || isLeaving(machine.departure)) {
     return undefined;
   }
   const end = drain && endDrain(snapshot, machine, drain, reboot);
@@ -157,7 +159,7 @@ export function planBlockEnd(snapshot: ClusterSnapshot): Contribution {
     m.configAppliedAt !== undefined &&
     (m.configHash !== m.desiredConfigHash || m.configChange !== undefined) &&
     (!m.locked || m.desiredConfigHash === block.goal);
-  return activeMachines(snapshot).some(isPending)
+  return rolloutMachines(snapshot).some(isPending)
     ? NOTHING
     : { steps: [step('EndBlockedDrain', name, 'no machine waits for a reboot', {})], waiting: [] };
 }

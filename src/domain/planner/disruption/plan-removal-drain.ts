@@ -8,7 +8,7 @@ import type { ClusterSnapshot, MachineView, NodeDrain } from '../model/cluster-s
 import { step } from '../model/cluster-step';
 import { findServerForRemoval } from '../observe/health/find-api-server';
 import { mayServe } from '../observe/health/is-available';
-import { isNodeDown, mayRunPods } from '../observe/health/observe-node';
+import { isChangingWhileLeaving, isNodeDown, mayRunPods } from '../observe/health/observe-node';
 import { leavesWithData } from '../observe/supply/observe-data-disks';
 import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
 import { isBeingReplaced } from '../observe/supply/observe-turnover';
@@ -18,6 +18,10 @@ import { hasTimedOut } from '../observe/health/has-timed-out';
 /** Puts a machine's drain before `removal`, which is what takes it out of service. */
 export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, removal: Decision): Decision {
   const { id: machineId, hostname, drain } = machine;
+  // A budget may allow the eviction of pods that are down only because of that change.
+  if (isChangingWhileLeaving(snapshot, machine)) {
+    return waitingFor(hostname, 'its removal goes on after its reboot or config change');
+  }
   if (!needsDrain(snapshot, machine) || removal.steps.length + removal.waiting.length === 0) {
     return removal;
   }

@@ -197,6 +197,10 @@ export interface CaRotationView extends Hold {
   readonly scope?: RotationScope;
   /** All workers have the new trustd token and discovery identity, so the control plane may drop the old ones. */
   readonly workersSwitched?: true;
+  /** Absent if a release up to 0.6.0 accepted the request, because its preview promised that no machine reboots. */
+  readonly rebootsLeavingWorkers?: true;
+  /** The hostnames of the workers that got new secrets, and were to leave during the rotation. */
+  readonly leavingRecipients?: readonly string[];
   readonly restart?: WorkloadRestart;
 }
 

@@ -166,6 +166,7 @@ export type ClusterStep =
   | Of<'BeginCaRotation', { readonly scope: RotationScope }>
   /** Lets the control plane drop the old trustd token and discovery identity. */
   | Of<'RecordWorkersSwitched'>
+  | Of<'RecordLeavingRecipients', { readonly hostnames: readonly string[] }>
   /** Deletes other bootstrap tokens and kubelets' open certificate requests, and blocks or allows renewals. */
   | Of<'SyncNodeCredentials', { readonly viaMachineId: string; readonly renewals: Renewals }>
   /** Advances a CA rotation to its next phase, although the `chainless` machines will refuse pods with the old CA. */

@@ -237,6 +237,16 @@ export const STEP_RULES = {
     effect: 'none',
     wipeWarning: null,
   },
+  RecordLeavingRecipients: {
+    deadlineMs: 10 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'none',
+    wipeWarning: null,
+  },
   SyncNodeCredentials: {
     deadlineMs: 60 * SECOND_MS,
     isParallel: false,

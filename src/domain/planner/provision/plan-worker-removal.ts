@@ -65,12 +65,14 @@ export function planRequestRemoval(snapshot: ClusterSnapshot, set: MachineSetVie
       isEmptying(snapshot, machines.get(r.id)),
   ).length;
   const queue = surplus.length > 0 ? surplus : old;
-  const urgent = queue.filter(({ id }) => leavesAtOnce(snapshot, machines.get(id)));
+  const forced = old.filter(({ id }) => machines.get(id)?.drainSkipAsked !== undefined);
+  const urgent =
+    forced.length > 0 ? forced : queue.filter(({ id }) => leavesAtOnce(snapshot, machines.get(id)));
   const { count, waiting } =
     surplus.length > 0 ? paceRemoval(snapshot, set, emptying) : paceRoll(snapshot, set, emptying);
   const remove = (request: MachineRequestView): ClusterStep => {
     const machine = machines.get(request.id);
-    const { reason, because } = whyLeaves(set, surplus.length, machine);
+    const { reason, because } = whyLeaves(set, old.includes(request) ? 0 : surplus.length, machine);
     return step('RequestDeprovision', request.name, because, {
       requestId: request.id,
       ...(machine && { transition: beginDeparture(snapshot, machine, reason) }),

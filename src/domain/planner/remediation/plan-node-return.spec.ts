@@ -3,6 +3,7 @@ import type { MachineFacts } from '../../machines/machine-facts';
 import type { MachineView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { REGISTRATION_GRACE_MS, RESTART_RETRY_MS } from './plan-node-return';
+import { stored } from '../../../../test/support/a-pool';
 
 const FIRST_REGISTRATION_GRACE_MS = 15 * 60_000;
 const kubelet = { state: 'Running', healthy: true, since: 'first start' };
@@ -106,7 +107,11 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
     given: without('w').seen('w', stopped),
     restarted: [],
   },
-  { name: 'a machine that is being removed needs no Node', given: without('w').leaving('w'), restarted: [] },
+  {
+    name: 'a machine that is being wiped needs no Node',
+    given: without('w').leaving('w', stored('Wiping')),
+    restarted: [],
+  },
 ])('$name', ({ given, restarted }) => {
   const { steps } = planCluster(given.build());
   expect(steps.filter(({ type }) => type === 'RestartKubelet').map(({ target }) => target)).toEqual(

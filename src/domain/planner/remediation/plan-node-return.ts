@@ -3,9 +3,10 @@
  * restart brings the Node back. A kubelet that has not registered yet is left alone.
  */
 import type { Contribution } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { startupLimitOf } from '../observe/health/unhealthy-machines';
+import { memberMachines } from '../observe/supply/member-machines';
 
 /** Delay before a kubelet restart that did not bring back its Node is repeated. */
 export const RESTART_RETRY_MS = 60_000;
@@ -15,7 +16,7 @@ export const REGISTRATION_GRACE_MS = 3 * 60_000;
 const FIRST_REGISTRATION_SHARE = 0.75;
 
 export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
-  const missing = activeMachines(snapshot).filter((m) => lacksOnlyNode(m) || wasLeftStopped(m));
+  const missing = memberMachines(snapshot).filter((m) => lacksOnlyNode(m) || wasLeftStopped(m));
   const lost = missing.filter((m) => wasLeftStopped(m) || hasRegistered(snapshot, m));
   const wasJustRestarted = ({ kubernetes: { kubeletRestartedAt: at } }: MachineView): boolean =>
     at !== undefined && snapshot.now.getTime() - at.getTime() < RESTART_RETRY_MS;

@@ -4,9 +4,10 @@ import type { ConditionDraft, ConditionStatus } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { formatTime } from '../../shared/format-time';
 import {
-  controlPlaneSet,
   activeMachines,
+  controlPlaneSet,
   type ClusterSnapshot,
+  type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
 import { backupConditions } from '../backups/backup-conditions';
@@ -34,6 +35,8 @@ import { describeNoSpace } from '../etcd/plan-space-recovery';
 import { isOutOfSpace } from '../observe/etcd/observe-etcd-space';
 import { heldReason, describeHold, talosHoldOf } from '../observe/changes/upgrade-hold';
 import { autoscalingConditions, awaitedWorkers } from '../autoscaling/autoscaling-condition';
+import { leavingMembers } from '../observe/supply/member-machines';
+import { aliveRequests } from '../observe/supply/observe-requests';
 
 const draft = (
   type: ConditionType,
@@ -239,7 +242,8 @@ function controlPlaneCondition(snapshot: ClusterSnapshot): ConditionDraft {
 export function areWorkersComplete(snapshot: ClusterSnapshot): boolean {
   const workerSets = new Set(snapshot.sets.filter((set) => set.role === 'worker').map((set) => set.id));
   const wanted = snapshot.sets.reduce(
-    (sum, set) => sum + (workerSets.has(set.id) ? awaitedWorkers(snapshot, set) : 0),
+    (sum, set) =>
+      sum + (workerSets.has(set.id) ? awaitedWorkers(snapshot, set) - countDeferred(snapshot, set) : 0),
     0,
   );
   const unavailable = snapshot.wanted.filter(
@@ -247,6 +251,15 @@ export function areWorkersComplete(snapshot: ClusterSnapshot): boolean {
   ).length;
   const ready = activeMachines(snapshot).filter((m) => workerSets.has(m.setId) && isMachineReady(m)).length;
   return ready >= wanted - unavailable;
+}
+
+/** Counts the successors that a pool without surge or spare quota can request only after a leaving worker has gone. */
+function countDeferred(snapshot: ClusterSnapshot, set: MachineSetView): number {
+  const leaving = leavingMembers(snapshot).filter((m) => m.setId === set.id && m.requestId !== undefined);
+  return Math.min(
+    leaving.length,
+    Math.max(0, awaitedWorkers(snapshot, set) - aliveRequests(snapshot, set.id).length),
+  );
 }
 
 function workersCondition(snapshot: ClusterSnapshot): ConditionDraft {

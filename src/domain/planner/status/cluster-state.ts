@@ -13,6 +13,7 @@ import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { awaitsManifests } from '../manifests/plan-bootstrap-manifests';
 import type { ConditionDraft } from '../../shared/condition';
 import { isTrue, hasHalted, isDone, UPGRADES } from './condition-queries';
+import { leavingMembers } from '../observe/supply/member-machines';
 
 /** Whether a Kubernetes component is restarting on a machine, whose API server may then be briefly unavailable. */
 export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
@@ -77,6 +78,11 @@ const isReplacing = ({ machines, requests }: ClusterSnapshot): boolean =>
     ({ replacementAsked, requestId }) =>
       replacementAsked !== undefined && requests.find(({ id }) => id === requestId)?.undecided === undefined,
   );
+
+/** Whether the step only asks again if a worker may leave. Such steps can follow each other for weeks. */
+export const pollsRemoval = (snapshot: ClusterSnapshot, { type, target }: ClusterStep): boolean =>
+  (type === 'DrainNode' || type === 'RunHealthChecks') &&
+  leavingMembers(snapshot).some(({ hostname }) => hostname === target);
 
 /** Whether all requested changes to the cluster are done, except for those that wait for a user. */
 export function isConverged(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): boolean {

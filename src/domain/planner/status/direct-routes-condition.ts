@@ -4,10 +4,11 @@ import { nodeNameOf } from '../../machines/reported-names';
 import type { ConditionDraft } from '../../shared/condition';
 import { firstFew } from '../../shared/first-few';
 import { outdatedAgents } from '../manifests/agent-rollout';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
 import { HANDSHAKE_MS } from './workload-network-condition';
+import { memberMachines } from '../observe/supply/member-machines';
 
 export const DIRECT_ROUTES = 'DirectRoutesReady';
 
@@ -16,7 +17,7 @@ type Path = 'up' | 'down' | 'unknown';
 
 /** Present for a managed cluster with a ready worker. */
 export function directRoutesConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
-  const ready = activeMachines(snapshot).filter(isMachineReady);
+  const ready = memberMachines(snapshot).filter(isMachineReady);
   const workers = ready.filter(({ role }) => role === 'worker');
   const members = ready.filter(({ role }) => role === 'control-plane');
   if (!snapshot.cluster.managed || workers.length === 0) {

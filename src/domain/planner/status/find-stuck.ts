@@ -29,6 +29,7 @@ import { stuckDrains } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
 import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
 import { TENANT_FLAG } from './ways-out';
+import { stuckRotation } from './stuck-rotation';
 
 /** How long a machine may take to return to maintenance mode after a reset before it is reported as stuck. */
 export const RESET_LIMIT_MS = 2 * 60_000;
@@ -58,6 +59,7 @@ export function findStuck(
   return [
     ...drafts.map((draft) => ({ ...draft, forceable: false })),
     ...stuckDrains(snapshot),
+    ...stuckRotation(snapshot),
     ...stuckInstallations(snapshot),
     ...unwiped(snapshot),
     ...snapshot.requests.flatMap((r) => stuckRequestOf(snapshot, r) ?? []),

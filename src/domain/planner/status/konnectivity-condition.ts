@@ -2,10 +2,11 @@
 import { AGENT } from '../../konnectivity/konnectivity';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
-import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import { webhookThatBlocks } from '../observe/health/observe-controllers';
 import { EXCLUDE_SYSTEM } from '../../kubernetes/blocking-webhooks';
+import { memberMachines } from '../observe/supply/member-machines';
 
 const type = 'KonnectivityReady';
 const REMEDY =
@@ -16,7 +17,7 @@ export function konnectivityConditions(snapshot: ClusterSnapshot): ConditionDraf
   if (snapshot.cluster.konnectivity !== true) {
     return [];
   }
-  const machines = activeMachines(snapshot);
+  const machines = memberMachines(snapshot);
   const workers = machines.filter((m) => m.role === 'worker' && isMachineReady(m)).length;
   const reports = machines.flatMap(({ facts }) =>
     facts?.lacksAgents === true ? 0 : (facts?.konnectivityAgents ?? []),

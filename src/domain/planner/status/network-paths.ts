@@ -1,13 +1,14 @@
 /** Reports which network path of a machine is broken. See docs/networking.md. */
 import type { ObservedLink } from '../../link/link-state';
 import type { Contribution } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { lacksDiscovery, NO_DISCOVERY } from '../observe/health/observe-discovery';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
 import { agentRolloutConditions } from '../manifests/agent-rollout';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
+import { memberMachines } from '../observe/supply/member-machines';
 
 /** How long a network path must fail before it is reported. Shorter failures are usually an installation or a reboot. */
 const SETTLE_MS = 3 * 60_000;
@@ -20,7 +21,7 @@ const LINK_PROBLEMS: Readonly<Record<Exclude<ObservedLink, 'Connected'>, string>
 };
 
 export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
-  const waiting = activeMachines(snapshot).flatMap((machine) => {
+  const waiting = memberMachines(snapshot).flatMap((machine) => {
     const message = lacksDiscovery(snapshot, machine) ? NO_DISCOVERY : describePath(snapshot, machine);
     return message === undefined ? [] : [{ on: machine.hostname, message }];
   });

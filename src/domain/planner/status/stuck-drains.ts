@@ -13,11 +13,12 @@ import { adviseOnMachine } from './stuck-advice';
 const KUBERNETES_API = 'KubernetesApi';
 export const HEALTH_CHECK = 'HealthCheck';
 const STRANDED_DATA = 'DataDisk';
+export const WORKER_REMOVAL = 'WorkerRemoval';
 
 /** Whether forcing the stuck machine's removal skips only its drain, and what comes before that. */
 export const isForcedBySkippingDrain = (stuck: Pick<StuckObject, 'waitsFor' | 'forceable'>): boolean =>
   stuck.forceable &&
-  [KUBERNETES_API, DISRUPTION_BUDGET, HEALTH_CHECK, STRANDED_DATA].includes(stuck.waitsFor);
+  [KUBERNETES_API, DISRUPTION_BUDGET, HEALTH_CHECK, STRANDED_DATA, WORKER_REMOVAL].includes(stuck.waitsFor);
 
 export const stuckDrains = (snapshot: ClusterSnapshot): StuckObject[] =>
   snapshot.cluster.deleteRequestedAt === undefined
@@ -78,7 +79,7 @@ function heldByChecks(snapshot: ClusterSnapshot): StuckObject[] {
   return [{ kind: 'Machine', name: machine.hostname, waitsFor: HEALTH_CHECK, since, message, ...advice }];
 }
 
-const offerForce = (
+export const offerForce = (
   { cluster }: ClusterSnapshot,
   { hostname, hasDataDisk }: MachineView,
   advice: string,

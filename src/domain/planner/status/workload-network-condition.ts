@@ -9,11 +9,12 @@ import { describeOverlap } from '../../network/subnet-overlap';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ConditionReason } from '../../shared/condition-names';
 import { firstFew } from '../../shared/first-few';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import { subnetOverlapOf } from '../observe/health/observe-subnets';
 import { platformAddresses } from '../observe/health/platform-addresses';
 import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
+import { memberMachines } from '../observe/supply/member-machines';
 
 type Addons = NonNullable<MachineFacts['networkAddons']>;
 
@@ -35,7 +36,7 @@ const draft = (
 
 export function workloadNetworkCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const observed = observedCondition(snapshot);
-  const [overlap] = activeMachines(snapshot).flatMap((machine) => {
+  const [overlap] = memberMachines(snapshot).flatMap((machine) => {
     const found = subnetOverlapOf(snapshot, machine);
     return found === undefined ? [] : [describeOverlap(found, machine.hostname)];
   });
@@ -46,7 +47,7 @@ export function workloadNetworkCondition(snapshot: ClusterSnapshot): ConditionDr
 }
 
 function observedCondition(snapshot: ClusterSnapshot): ConditionDraft {
-  const machines = activeMachines(snapshot);
+  const machines = memberMachines(snapshot);
   const ready = machines.filter(isMachineReady);
   const clash = findClash(snapshot, machines);
   if (clash !== undefined) {
@@ -106,7 +107,7 @@ const hasJustJoined = ({ now }: ClusterSnapshot, { history }: MachineView): bool
 
 /** Whether a machine that has just joined still lacks a path to a peer, so that the condition must be decided again soon. */
 export function awaitsHandshake(snapshot: ClusterSnapshot): boolean {
-  const ready = activeMachines(snapshot).filter(isMachineReady);
+  const ready = memberMachines(snapshot).filter(isMachineReady);
   const isNew = (machine: MachineView): boolean => hasJustJoined(snapshot, machine);
   return ready.some(isNew) && pairsWithoutPath(snapshot, ready).some((pair) => pair.some(isNew));
 }

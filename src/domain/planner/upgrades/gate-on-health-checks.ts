@@ -5,6 +5,7 @@ import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { ClusterStep } from '../model/cluster-step';
 import { STEP_RULES } from '../model/step-rules';
 import { isMachineReady } from '../observe/health/machine-health';
+import { isLeaving } from '../../machines/departure';
 
 type Planner = (snapshot: ClusterSnapshot) => Decision;
 
@@ -37,7 +38,7 @@ export const afterHealthChecks =
     };
   };
 
-/** A drained or unhealthy machine is upgraded without the health checks, because it may be why one fails. */
+/** A drained, leaving or unhealthy machine is upgraded without the health checks, because it may be why one fails. */
 function beginsDisruption({ machines }: ClusterSnapshot, { type, target }: ClusterStep): boolean {
   const machine = STEP_RULES[type].awaitsHealthChecks
     ? machines.find(({ hostname }) => hostname === target)
@@ -45,6 +46,7 @@ function beginsDisruption({ machines }: ClusterSnapshot, { type, target }: Clust
   return (
     machine !== undefined &&
     isMachineReady(machine) &&
+    !isLeaving(machine.departure) &&
     [machine.drain, machine.upgrade, machine.kubernetes.sent].every((begun) => begun === undefined)
   );
 }

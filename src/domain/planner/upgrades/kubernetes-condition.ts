@@ -1,12 +1,13 @@
 /** The condition for Kubernetes upgrade progress. It does not affect Ready. */
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { observeKubernetes } from '../observe/changes/observe-kubernetes';
 import { sentNames } from '../observe/changes/verify-components';
 import { whyDropped } from './prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
 import { heldReason, describeHold, kubernetesHoldOf } from '../observe/changes/upgrade-hold';
+import { memberMachines } from '../observe/supply/member-machines';
 
 const draft = (status: 'True' | 'False', reason: ConditionReason, message: string): ConditionDraft => ({
   type: 'KubernetesUpToDate',
@@ -31,7 +32,7 @@ export function kubernetesUpgradeCondition(snapshot: ClusterSnapshot): Condition
       ? draft('True', 'AllAtVersion', `every machine runs Kubernetes ${target}`)
       : draft('False', 'VersionAhead', `${namesOf(ahead)} runs a newer Kubernetes than ${target}`);
   }
-  const message = `${behind.size} of ${counted(activeMachines(snapshot).length, 'machine')} not yet on Kubernetes ${target}`;
+  const message = `${behind.size} of ${counted(memberMachines(snapshot).length, 'machine')} not yet on Kubernetes ${target}`;
   if (inFlight.length === 0 && open.every(({ machine }) => machine.locked)) {
     return draft('False', 'Locked', message);
   }

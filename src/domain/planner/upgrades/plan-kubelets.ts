@@ -1,15 +1,11 @@
 /** Upgrades worker kubelets set by set, within each set's parallelism, and never past an API server's version. */
 import { joinContributions, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
-import {
-  activeMachines,
-  type ClusterSnapshot,
-  type MachineSetView,
-  type MachineView,
-} from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import type { KubernetesRollout, OpenComponent } from '../observe/changes/observe-kubernetes';
 import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
 import { olderServer } from './version-skew';
+import { rolloutMachines } from '../observe/supply/member-machines';
 
 export function planKubelets(
   snapshot: ClusterSnapshot,
@@ -45,9 +41,9 @@ function ofSet(
   able: readonly OpenComponent[],
   { inFlight, target }: Pick<KubernetesRollout, 'inFlight' | 'target'>,
 ): Contribution {
-  const living = activeMachines(snapshot).filter((m) => m.setId === id);
+  const down = rolloutMachines(snapshot).filter((m) => !isMachineReady(m));
   // Machines that are down for other reasons also count against the set's limit on parallel upgrades.
-  const unavailable = living.filter((m) => inFlight.includes(m) || !isMachineReady(m)).length;
+  const unavailable = [...new Set([...inFlight, ...down])].filter((m) => m.setId === id).length;
   const free = Math.max(0, upgradeParallelism - unavailable);
   const because = `upgrading pool ${name}, ${upgradeParallelism} at a time`;
   return joinContributions(

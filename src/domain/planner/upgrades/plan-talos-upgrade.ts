@@ -9,7 +9,6 @@ import { minorsUp } from '../../version/parse-version';
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
-  activeMachines,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
@@ -30,6 +29,7 @@ import {
 } from '../observe/changes/observe-talos-versions';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasTimedOut } from '../observe/health/has-timed-out';
+import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
 
 /** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;
@@ -41,7 +41,7 @@ const waitingFor = (on: string, message: string): Contribution => ({ steps: [], 
 export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
   const rollout = observeRollout(snapshot);
   // Keep tracking machines whose Talos upgrade failed, because they may still recover.
-  const followed = activeMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
+  const followed = memberMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
   const sent = joinContributions(followed.map((machine) => followUp(snapshot, machine)));
   // A failed machine halts the Talos upgrade until a user retries it or changes the target version.
   const goesOn = rollout.failed.length === 0 && snapshot.cluster.bootstrappedAt !== undefined;
@@ -148,7 +148,7 @@ function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }
 }
 
 function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Rollout): Contribution {
-  const living = activeMachines(snapshot).filter((m) => m.setId === set.id);
+  const living = rolloutMachines(snapshot).filter((m) => m.setId === set.id);
   const waiting = rollout.behind.filter(
     (m) => m.setId === set.id && !m.locked && (isMachineReady(m) || isRemediable(snapshot, m)),
   );

@@ -1,25 +1,22 @@
 import { ROTATION_PHASES } from '../../../domain/machine-config/secrets/rotate-cas';
 import type { RotationScope } from '../../../domain/machine-config/secrets/secrets-bundle';
 import type { NodeCredentialSync } from '../../../domain/rotation/credential-record';
-import type { GateReason, RemediationOutcome, StepOf } from '../../../domain/planner/model/cluster-step';
+import type { RemediationOutcome, StepOf } from '../../../domain/planner/model/cluster-step';
 import type {
   BlockedDrain,
   BootstrapManifests,
   DiscoveryCheck,
-  NodeDrain,
   EtcdUpkeep,
   HealthCheckRound,
   ImageReplacement,
   MachineSetView,
   MembershipChange,
   NodeTask,
-  ResetAttempts,
   SentUpgrade,
   WorkloadRestart,
 } from '../../../domain/planner/model/cluster-snapshot';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
-import type { Transition } from '../../../domain/machines/departure';
 import type { Repair } from '../../../domain/machines/repair';
 import type {
   ClusterRow,
@@ -56,17 +53,15 @@ import { withQuotas } from '../provision/read-machine-quotas';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
 import {
   deleteClusterRows,
-  forgetRequestRows,
   markMachine,
   markStrays,
   putClusterCondition,
   recordEvent,
   endRequest,
   forgetMachineSetRows,
-  releaseMachineRow,
 } from '../../../database/statements/write-cluster-state';
 import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
-import { FencedClusterWrites } from './fenced-cluster-writes';
+import { MachineRemovalWrites } from './machine-removal-writes';
 import { writeKubernetes } from '../../../database/statements/machine-kubernetes-statements';
 import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
 import { putManifest, putNodeTask, putSchematic, putRotationProgress } from './put-cluster-records';
@@ -80,8 +75,6 @@ import {
   refuseRestore,
   restoreOlder,
 } from '../../../database/statements/write-restore';
-import { recordDeparture } from '../../../database/statements/write-departure';
-import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
 import {
   cancelRebuild,
   recordRepair,
@@ -91,7 +84,7 @@ import {
   withdrawPowerCycle,
 } from '../remediation/write-remediation';
 
-export class PrismaClusterStateRepository extends FencedClusterWrites {
+export class PrismaClusterStateRepository extends MachineRemovalWrites {
   withEvent(event: ClusterEvent): ClusterStateRepository {
     return new PrismaClusterStateRepository(this.prisma, this.fenced, event);
   }
@@ -228,6 +221,10 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     });
   }
 
+  recordLeavingRecipients(lease: Lease, leavingRecipients: readonly string[]): Promise<void> {
+    return this.write(lease, (tx) => putRotationProgress(tx, lease.id, { leavingRecipients }));
+  }
+
   recordWorkersSwitched(lease: Lease): Promise<void> {
     return this.write(lease, (tx) => putRotationProgress(tx, lease.id, { workersSwitched: true }));
   }
@@ -257,20 +254,6 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
 
   restoreOlder(lease: Lease, cluster: ClusterRow, broken: string, older: KnownBackup): Promise<void> {
     return this.write(lease, (tx) => restoreOlder(tx, cluster, broken, older));
-  }
-
-  requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void> {
-    return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at, approvedAt));
-  }
-
-  recordDeparture(
-    lease: Lease,
-    rows: ClusterRows,
-    machine: MachineRow,
-    next: Transition,
-    at: Date,
-  ): Promise<void> {
-    return this.write(lease, (tx) => recordDeparture(tx, rows, machine, next, at));
   }
 
   recordConfigState(
@@ -401,20 +384,6 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
     return this.changeCluster(lease, lease.id, { blockedDrain });
   }
 
-  recordDrain(lease: Lease, machineId: string, drain: NodeDrain | null): Promise<void> {
-    return this.changeMachine(lease, machineId, { drain });
-  }
-
-  /** Also clears the config rejection: a rolled-back config is never retried, so the wiped machine would get none. */
-  recordReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
-    const resetSentAt = resetAttempts.lastAt;
-    return this.changeMachine(lease, machineId, { resetSentAt, resetAttempts, configRejection: null });
-  }
-
-  recordResetAttempt(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
-    return this.changeMachine(lease, machineId, { resetAttempts });
-  }
-
   recordImageReplacement(lease: Lease, machineId: string, imageReplacement: ImageReplacement): Promise<void> {
     return this.changeMachine(lease, machineId, { imageReplacement });
   }
@@ -429,18 +398,6 @@ export class PrismaClusterStateRepository extends FencedClusterWrites {
 
   recordKubernetes(lease: Lease, machineId: string, change: KubernetesChange, asked?: string): Promise<void> {
     return this.write(lease, (tx) => writeKubernetes(tx, lease.id, machineId, change, asked));
-  }
-
-  openGate(lease: Lease, requestId: string, reason: GateReason, at: Date): Promise<void> {
-    return this.write(lease, (tx) => openGate(tx, lease.id, requestId, reason, at));
-  }
-
-  forgetRequest(lease: Lease, requestId: string, forced: boolean): Promise<void> {
-    return this.write(lease, (tx) => forgetRequestRows(tx, requestId, forced));
-  }
-
-  releaseMachine(lease: Lease, machineId: string): Promise<void> {
-    return this.write(lease, (tx) => releaseMachineRow(tx, lease.id, machineId));
   }
 
   forgetMachineSet(lease: Lease, machineSetId: string): Promise<void> {

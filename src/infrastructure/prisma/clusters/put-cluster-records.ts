@@ -36,7 +36,7 @@ export async function putNodeTask(tx: Tx, id: string, node: string, task?: NodeT
 export async function putRotationProgress(
   tx: Tx,
   id: string,
-  progress: Pick<CaRotationView, 'restart' | 'workersSwitched'>,
+  progress: Pick<CaRotationView, 'restart' | 'workersSwitched' | 'leavingRecipients'>,
 ): Promise<void> {
   const cluster = await tx.cluster.findUnique({ where: { id }, select: { caRotation: true } });
   if (cluster?.caRotation) {

@@ -1,9 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { controlPlaneSet } from '../../../domain/planner/model/cluster-snapshot';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { previewRotation } from '../../../domain/rotation/describe-rotation';
-import { chooseScope } from '../../../domain/rotation/rotation-scope';
 import { ClusterRepository } from '../cluster.repository';
 import { refuse, refuseCaRotation, refuseNewDiscoveryIdentity } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
@@ -37,10 +35,6 @@ export class PreviewRotationHandler implements IQueryHandler<PreviewRotation> {
     refuse(refuseCaRotation(cluster));
     const { snapshot } = existing(await this.inspector.inspect(cluster.id), name);
     refuse(replaceDiscoveryIdentity ? refuseNewDiscoveryIdentity(snapshot) : undefined);
-    return previewRotation({
-      ...chooseScope(snapshot, replaceDiscoveryIdentity),
-      servesChain: snapshot.cluster.mayServeChain === true,
-      members: controlPlaneSet(snapshot)?.replicas ?? 1,
-    });
+    return previewRotation(snapshot, replaceDiscoveryIdentity);
   }
 }

@@ -3,9 +3,10 @@
  * request is reached through a konnectivity agent, and an agent gets the new CA only from a running kubelet. So the
  * agents must have it first, or neither can ever start.
  */
-import { activeMachines, type ClusterSnapshot } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import { isMachineReady } from '../health/machine-health';
 import { blockingWebhooks, webhookThatBlocks } from '../health/observe-controllers';
+import { memberMachines } from '../supply/member-machines';
 
 /** An agent that has lost its server may count as connected for this long: it restarts, and then fails its probes. */
 export const AGENT_NOTICE_MS = 45_000;
@@ -27,7 +28,7 @@ export function whyWorkersAwaitAgents(snapshot: ClusterSnapshot): string | undef
 
 /** @param switchedAt a time at which the whole control plane already signed with the new CA. */
 function areAgentsConnected(snapshot: ClusterSnapshot, switchedAt: Date | undefined): boolean {
-  const machines = activeMachines(snapshot);
+  const machines = memberMachines(snapshot);
   const workers = machines.filter((m) => m.role === 'worker' && isMachineReady(m)).length;
   return machines
     .filter(({ role }) => role === 'control-plane')

@@ -10,6 +10,7 @@ import {
 import { isMachineReady } from '../health/machine-health';
 import { awaitedWindow } from './observe-window';
 import { awaitsUpgrade } from './upgrade-hold';
+import { rolloutMachines } from '../supply/member-machines';
 
 /** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
 export const CONFIG_SETTLE_MS = 30_000;
@@ -99,7 +100,7 @@ export function describeRejection({ message, rolledBack, failedInstalls }: Confi
 export const haltedRollouts = oncePer(
   (snapshot: ClusterSnapshot): ReadonlyMap<string, MachineView> =>
     new Map(
-      activeMachines(snapshot)
+      rolloutMachines(snapshot)
         .filter((m) => {
           const rejection = currentRejection(m);
           const isInstalled = m.configAppliedAt !== undefined && m.facts?.contact !== 'maintenance';

@@ -2,8 +2,11 @@
 import { COMPONENTS, type KubernetesComponent } from '../../../kubernetes/components';
 import { oncePer } from '../../../shared/once-per';
 import { compareVersions, minorsUp, sameVersion } from '../../../version/parse-version';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { sentComponents, whyNotUpgraded } from './verify-components';
+import { memberMachines } from '../supply/member-machines';
+import { isLeaving } from '../../../machines/departure';
+import { isMachineReady } from '../health/machine-health';
 
 export interface OpenComponent {
   readonly machine: MachineView;
@@ -26,8 +29,10 @@ export interface KubernetesRollout {
 
 export const observeKubernetes = oncePer((snapshot: ClusterSnapshot): KubernetesRollout => {
   // A machine without a config needs no Kubernetes upgrade: it joins with the versions that the others run.
-  const machines = activeMachines(snapshot)
-    .filter((m) => m.configAppliedAt !== undefined)
+  const machines = memberMachines(snapshot)
+    .filter(
+      (m) => m.configAppliedAt !== undefined && (!isLeaving(m.departure) || followsUpgrade(snapshot, m)),
+    )
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
   return {
     target: snapshot.cluster.spec.kubernetesVersion,
@@ -41,6 +46,27 @@ export const observeKubernetes = oncePer((snapshot: ClusterSnapshot): Kubernetes
     ),
   };
 });
+
+/** A leaving worker's kubelet is upgraded, which needs no drain, unless the upgrade would have to wait for it or halt. */
+function followsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { talosVersion, kubernetesVersion } = snapshot.cluster.spec;
+  const { versions, sent, images } = machine.kubernetes;
+  if (sent !== undefined) {
+    return sent.failure === undefined;
+  }
+  // An older minor version of Talos may not support the new kubelet.
+  const isSupported =
+    minorsUp(machine.facts?.talosVersion ?? talosVersion, talosVersion) === 0 &&
+    (minorsUp(versions.kubelet ?? kubernetesVersion, kubernetesVersion) ?? 2) <= 1;
+  const lacksImages = images?.version === kubernetesVersion && images.failure !== undefined;
+  return isSupported && !lacksImages && takesConfig(machine);
+}
+
+const takesConfig = (machine: MachineView): boolean =>
+  isMachineReady(machine) &&
+  !machine.locked &&
+  machine.configHash === machine.desiredConfigHash &&
+  (machine.drainSkipAsked ?? machine.drain?.endedAt) === undefined;
 
 function openPart(
   snapshot: ClusterSnapshot,

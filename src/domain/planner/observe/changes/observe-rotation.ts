@@ -3,6 +3,9 @@ import type { NodeCredentialSync, Renewals } from '../../../rotation/credential-
 import { MINUTE_MS } from '../../../shared/units';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
 import { isMachineReady, mayReturn } from '../health/machine-health';
+import { isLeaving } from '../../../machines/departure';
+import { memberMachines } from '../supply/member-machines';
+import { mustLeaveFirst } from './leaving-in-rotation';
 
 /** The number of rotation phases left just before the new CAs start issuing. */
 export const ISSUING = 2;
@@ -15,15 +18,16 @@ const CHAIN_LIMIT_MS = 5 * MINUTE_MS;
  * wipe. So do those that are only reported as gone: one that returned two phases late would be locked out.
  */
 export function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
-  const living = new Set(activeMachines(snapshot));
+  const living = new Set(memberMachines(snapshot).filter((m) => !mustLeaveFirst(snapshot, m)));
   return snapshot.machines
     .filter((m) => (m.gone ? mayReturn(m) : !(living.has(m) && isSettled(m))))
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
 }
 
+/** Nothing repairs a leaving worker, so it only has to answer. */
 const isSettled = (machine: MachineView): boolean =>
   machine.configHash === machine.desiredConfigHash &&
-  isMachineReady(machine) &&
+  (isLeaving(machine.departure) ? machine.facts?.contact === 'configured' : isMachineReady(machine)) &&
   machine.configChange === undefined;
 
 /** Lists the healthy control-plane machines that are to serve a chain of the newest CA, and have none. */

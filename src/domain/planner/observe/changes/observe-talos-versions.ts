@@ -2,7 +2,8 @@
 import { oncePer } from '../../../shared/once-per';
 import { compareVersions, readVersion } from '../../../version/parse-version';
 import { isMachineReady } from '../health/machine-health';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import { rolloutMachines } from '../supply/member-machines';
 
 /** A machine's Talos version compared with the target. It is `unknown` if not reported since the latest config. */
 export type VersionState = 'current' | 'behind' | 'ahead' | 'unknown';
@@ -61,7 +62,7 @@ function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean 
 
 export const observeRollout = oncePer((snapshot: ClusterSnapshot): Rollout => {
   const target = snapshot.cluster.spec.talosVersion;
-  const living = activeMachines(snapshot);
+  const living = rolloutMachines(snapshot);
   const standing = (wanted: VersionState): MachineView[] =>
     living.filter((m) => talosVersionState(m, target, m.wantedSchematic) === wanted);
   const inFlight = living.filter(isUpgrading);

@@ -2,18 +2,26 @@
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import { observeKubernetes } from './observe-kubernetes';
 import { isUpgrading } from './observe-talos-versions';
+import { isLeaving } from '../../../machines/departure';
+import { mustLeaveFirst } from './leaving-in-rotation';
+import { behind } from './observe-rotation';
 
 export function hasPlannedWork(snapshot: ClusterSnapshot): boolean {
   const { restore, caRotation } = snapshot.cluster;
   const { open, inFlight } = observeKubernetes(snapshot);
   // Members at two providers keep the old discovery identity, so the move must not wait for that rotation in turn.
   const awaitsMove = caRotation?.workersSwitched === true && snapshot.machines.some((m) => m.keepsRetiring);
+  const awaitsRemoval =
+    caRotation?.turnsLeft === undefined &&
+    behind(snapshot).some((m) => mustLeaveFirst(snapshot, m) || m.departure.state === 'Stranded');
   return (
     restore !== undefined ||
-    (caRotation !== undefined && !awaitsMove) ||
+    (caRotation !== undefined && !awaitsMove && !awaitsRemoval) ||
     open.length + inFlight.length > 0 ||
     snapshot.machines.some(
-      (m) => isUpgrading(m) || m.configChange !== undefined || m.repairAsked !== undefined,
+      (m) =>
+        !isLeaving(m.departure) &&
+        (isUpgrading(m) || m.configChange !== undefined || m.repairAsked !== undefined),
     )
   );
 }

@@ -2,14 +2,10 @@
 import { nextAttempt } from '../../../maintenance/maintenance-window';
 import { firstFew } from '../../../shared/first-few';
 import { formatTime } from '../../../shared/format-time';
-import {
-  activeMachines,
-  type BlockedDrain,
-  type ClusterSnapshot,
-  type MachineView,
-} from '../../model/cluster-snapshot';
+import type { BlockedDrain, ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { talosVersionState } from './observe-talos-versions';
 import { isRequested } from './observe-window';
+import { rolloutMachines } from '../supply/member-machines';
 
 export const DISRUPTION_BUDGET = 'DisruptionBudget';
 
@@ -36,7 +32,7 @@ export function currentBlock(
   kind: Kind,
 ): (BlockedDrain & { machine: MachineView }) | undefined {
   const block = snapshot.cluster.maintenance?.blockedDrain;
-  const machine = block && activeMachines(snapshot).find(({ id }) => id === block.machineId);
+  const machine = block && rolloutMachines(snapshot).find(({ id }) => id === block.machineId);
   return machine !== undefined && block?.kind === kind && block.goal === goalOf(snapshot, machine, kind)
     ? { ...block, machine }
     : undefined;
@@ -45,7 +41,7 @@ export function currentBlock(
 /** The block of a reboot in the machine's set, also if the config has changed since. `planBlockEnd` removes it. */
 function rebootBlockOf(snapshot: ClusterSnapshot, { setId }: MachineView): BlockedDrain | undefined {
   const block = snapshot.cluster.maintenance?.blockedDrain;
-  const isInSet = activeMachines(snapshot).some((m) => m.id === block?.machineId && m.setId === setId);
+  const isInSet = rolloutMachines(snapshot).some((m) => m.id === block?.machineId && m.setId === setId);
   return block?.kind === 'config' && isInSet ? block : undefined;
 }
 

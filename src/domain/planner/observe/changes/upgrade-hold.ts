@@ -21,6 +21,7 @@ import {
   isPlatformUpgradeOpen,
   type BudgetHold,
 } from './platform-work';
+import { isLeaving } from '../../../machines/departure';
 
 export type RolloutHold = UpgradeHold | ClosedWindow | BudgetHold;
 
@@ -83,13 +84,16 @@ export const isDeferral = (hold: RolloutHold | undefined): boolean =>
 
 /**
  * Whether the machine gets no config before its Talos upgrade, because it might reject one for the new version. A
- * requested config does not wait for an upgrade that is deferred.
+ * requested config does not wait for an upgrade that is deferred, and a leaving worker is not upgraded.
  */
 export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const state = talosVersionState(machine, snapshot.cluster.spec.talosVersion, machine.wantedSchematic);
   return (
     isUpgrading(machine) ||
-    (state === 'behind' && !observeOrder(snapshot).configsFirst && !needsConfigFirst(machine))
+    (state === 'behind' &&
+      !isLeaving(machine.departure) &&
+      !observeOrder(snapshot).configsFirst &&
+      !needsConfigFirst(machine))
   );
 }
 

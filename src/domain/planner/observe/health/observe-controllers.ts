@@ -2,6 +2,7 @@
 import type { Blocked, BlockingWebhook } from '../../../kubernetes/blocking-webhooks';
 import { MINUTE_MS } from '../../../shared/units';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import { memberMachines } from '../supply/member-machines';
 
 /** A leader that restarts, and agents that reconnect, take less. */
 export const CONTROLLER_OUTAGE_MS = 2 * MINUTE_MS;
@@ -29,7 +30,7 @@ export const stalledControllers = (snapshot: ClusterSnapshot): readonly string[]
 
 /** Whether an API server has stayed without a konnectivity agent, although a worker is Ready. */
 export const isCutOffFromWorkers = (snapshot: ClusterSnapshot): boolean =>
-  activeMachines(snapshot).some(({ role, facts }) => role === 'worker' && facts?.nodeReady === true) &&
+  memberMachines(snapshot).some(({ role, facts }) => role === 'worker' && facts?.nodeReady === true) &&
   servers(snapshot).some((m) => hasLasted(snapshot, m, m.history.agentlessSince));
 
 /** Undefined if no API server has listed the webhooks. */

@@ -2,6 +2,9 @@
 import { hasOutage, OUTAGE_LIMIT_MS } from '../../../machines/machine-outages';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { hasConfig } from './machine-health';
+import { isRevocable } from '../../../machines/departure';
+import { isChangeInFlight } from '../changes/observe-config-change';
+import { isUpgrading } from '../changes/observe-talos-versions';
 
 /** Whether the machine may have a Node with pods. A control-plane machine counts only if it was seen with a Node. */
 export function mayRunPods({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
@@ -14,10 +17,29 @@ export function mayRunPods({ cluster }: ClusterSnapshot, machine: MachineView): 
   return hadKubernetes && hasConfig(machine) && !isWiped && registers;
 }
 
+/** Whether Quorate reboots or reconfigures a leaving worker. Each change has a time limit, and the removal waits for it. */
+export function isChangingWhileLeaving(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const {
+    departure,
+    gone,
+    drainSkipAsked,
+    kubernetes: { sent },
+  } = machine;
+  if (gone || !isRevocable(departure) || drainSkipAsked !== undefined) {
+    return false;
+  }
+  return (
+    isUpgrading(machine) ||
+    isChangeInFlight(snapshot, machine) ||
+    (sent !== undefined && sent.failure === undefined)
+  );
+}
+
 /** Whether the outage of the machine's Node is confirmed. Only a control-plane machine has a second API to probe. */
-export function isNodeDown({ cluster, now }: ClusterSnapshot, machine: MachineView): boolean {
+export function isNodeDown(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { cluster, now } = snapshot;
   const { role, gone, facts, history } = machine;
-  if (facts?.nodeReady === true) {
+  if (facts?.nodeReady === true || isChangingWhileLeaving(snapshot, machine)) {
     return false;
   }
   if (gone || (role === 'control-plane' && hasOutage(machine, 'silence'))) {

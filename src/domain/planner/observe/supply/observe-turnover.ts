@@ -95,6 +95,10 @@ export function isQueuedToLeave(snapshot: ClusterSnapshot, { setId, requestId }:
   return [...old, ...surplus].some(({ id }) => id === requestId);
 }
 
+/** Whether the worker's removal has begun, or waits only for a successor or for its pool's pace. */
+export const isToLeave = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  isLeaving(machine.departure) || isQueuedToLeave(snapshot, machine);
+
 /** How many of a pool's workers wait for their turn to leave. */
 export function countQueued(snapshot: ClusterSnapshot, set: MachineSetView): number {
   const { old, surplus } = poolRequests(snapshot, set);

@@ -1,0 +1,50 @@
+/** Finds the workers that hold up a CA rotation until they are gone. A leak cannot wait, so each is forceable at once. */
+import { isLeaving } from '../../machines/departure';
+import type { StuckObject } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import {
+  describeRejection,
+  finalRejection,
+  isHeldByLock,
+  waitsForReboot,
+} from '../observe/changes/config-status';
+import { mustLeaveFirst } from '../observe/changes/leaving-in-rotation';
+import { behind } from '../observe/changes/observe-rotation';
+import { isToLeave } from '../observe/supply/observe-turnover';
+import { offerForce, WORKER_REMOVAL } from './stuck-drains';
+
+export function stuckRotation(snapshot: ClusterSnapshot): StuckObject[] {
+  const { caRotation, deleteRequestedAt } = snapshot.cluster;
+  if (caRotation === undefined || deleteRequestedAt !== undefined) {
+    return [];
+  }
+  return behind(snapshot).flatMap((machine) => {
+    const { hostname: name, departure, drainSkipAsked } = machine;
+    const isForceable =
+      isToLeave(snapshot, machine) && departure.state !== 'Wiping' && drainSkipAsked === undefined;
+    const why = isForceable ? whyLeftOut(snapshot, machine) : undefined;
+    if (why === undefined) {
+      return [];
+    }
+    const message = `the CA rotation waits for its removal, because ${why}`;
+    const advice = offerForce(snapshot, machine, 'The rotation goes on when the worker is gone.');
+    return { kind: 'Machine', name, waitsFor: WORKER_REMOVAL, since: caRotation.at, message, ...advice };
+  });
+}
+
+function whyLeftOut(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  if (mustLeaveFirst(snapshot, machine)) {
+    return 'a leaving worker must not get the new discovery identity';
+  }
+  if (!isLeaving(machine.departure)) {
+    return undefined;
+  }
+  if (isHeldByLock(machine)) {
+    return 'it is locked against config changes';
+  }
+  if (waitsForReboot(machine) && snapshot.cluster.caRotation?.rebootsLeavingWorkers !== true) {
+    return 'its config needs a reboot, which this rotation did not announce';
+  }
+  const rejection = finalRejection(snapshot, machine);
+  return rejection && `it ${describeRejection(rejection)}`;
+}
