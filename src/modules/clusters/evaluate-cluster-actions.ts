@@ -11,12 +11,9 @@ import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterMachineRow, ClusterOverview } from './cluster-rows';
 import { isHalted, isUpgradeOpen, upgradeHoldOf } from './upgrade-run';
-
-export interface Refusal {
-  readonly code: string;
-  readonly reason: string;
-  readonly retryAfterMs?: number;
-}
+import type { Refusal } from '../../domain/shared/refusal';
+import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
+import { refuseReplacement } from '../../domain/machines/refuse-replacement';
 
 export interface Viewer {
   readonly principal: Principal;
@@ -99,28 +96,12 @@ export function refuseLock({ name, role }: ClusterMachineRow): Refusal | undefin
     : undefined;
 }
 
-export function refuseReplacement({ name, state }: ClusterMachineRow): Refusal | undefined {
-  return state === 'Deleting'
-    ? { code: 'MACHINE_LEAVING', reason: `machine ${name} is already being removed` }
-    : undefined;
-}
-
 /** The planner never sees a request on a machine that does not exist. */
 export function refuseRepair(machine: ClusterMachineRow): Refusal | undefined {
   const isMissing = machine.conditions.some(({ type, status }) => type === 'Exists' && status === 'False');
   return isMissing
     ? { code: 'CLUSTER_NOT_READY', reason: `machine ${machine.name} does not exist at its provider` }
     : refuseReplacement(machine);
-}
-
-export function refuseWhileDeleting({ name, deleteRequestedAt }: ClusterOverview): Refusal | undefined {
-  return deleteRequestedAt === null
-    ? undefined
-    : { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
-}
-
-export function refuseWhilePaused({ name, pause }: ClusterOverview): Refusal | undefined {
-  return pause === null ? undefined : { code: 'CLUSTER_PAUSED', reason: `cluster ${name} is paused` };
 }
 
 export function refuseDeletion({ name, deletionProtection }: ClusterOverview): Refusal | undefined {

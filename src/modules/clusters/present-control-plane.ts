@@ -20,22 +20,16 @@ import { optionalTimeOf } from '../../platform/http/names';
 import { presentBackup } from '../backups/backups.schemas';
 import { isVisibleToStaff, type OperationKind, type OperationRow } from '../operations/operation.repository';
 import { presentOperation } from '../operations/operations.schemas';
-import { refuseMaintenance, refuseSecondReplacement } from './machines/check-machine-end';
 import type { ClusterMachineRow } from './cluster-rows';
 import { presentCluster, presentClusterMachine } from './clusters.schemas';
 import { PLANE_ACTIONS, PLANE_MACHINE_ACTIONS, type ControlPlaneView } from './control-plane.schemas';
-import {
-  judged,
-  refuseBackup,
-  refuseOthersPause,
-  refuseRole,
-  refuseWhileDeleting,
-  type Refusal,
-  type Viewer,
-} from './evaluate-cluster-actions';
+import { judged, refuseBackup, refuseOthersPause, refuseRole, type Viewer } from './evaluate-cluster-actions';
 import { presentExplain } from './explain.schemas';
 import type { ControlPlaneState } from './queries/control-plane.query';
 import { servingMembers } from '../../domain/planner/observe/etcd/observe-etcd-space';
+import { refuseMaintenance, refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
+import { refuseSecondReplacement } from '../../domain/machines/refuse-replacement';
+import type { Refusal } from '../../domain/shared/refusal';
 
 const ACCESS = {
   defragment: { resource: 'control-plane', verb: 'defragment' },

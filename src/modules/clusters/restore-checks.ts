@@ -9,10 +9,11 @@ import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-w
 import { admitToCluster, type Caller } from './machines/admit-to-machine';
 import type { ClusterRow } from './cluster-rows';
 import { ClusterRepository } from './cluster.repository';
-import { refuse, refuseWhileDeleting, refuseWhilePaused } from './evaluate-cluster-actions';
+import { refuse } from './evaluate-cluster-actions';
 import { existing } from './existing-cluster';
 import { ClusterInspector } from './ports/cluster-inspector';
 import { checkSource } from './restore-source';
+import { refuseWhileDeleting, refuseWhilePaused } from '../../domain/clusters/refuse-maintenance';
 
 /** The checks that a restore and its preview share. */
 @Injectable()

@@ -1,7 +1,8 @@
 /** Why planned maintenance cannot be started or postponed. */
 import { formatTime } from '../../domain/shared/format-time';
-import { refuseWhileDeleting, type Refusal } from '../clusters/evaluate-cluster-actions';
 import type { ClusterMaintenance } from './get-maintenance.query';
+import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
+import type { Refusal } from '../../domain/shared/refusal';
 
 export function refuseStart({ cluster, planned, waiting }: ClusterMaintenance): Refusal | undefined {
   if (waiting.length > 0 || planned.some(({ onHold }) => !onHold)) {

@@ -7,13 +7,13 @@ import { admitControlPlanes } from '../../domain/providers/placement';
 import { PlacementRepository } from '../providers/placement.repository';
 import type { Invocation } from '../tenancy/invocation';
 import { admitToCluster, type Caller } from '../clusters/machines/admit-to-machine';
-import { refuseMaintenance } from '../clusters/machines/check-machine-end';
 import { ClusterOperations } from '../clusters/cluster-operations';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { refuse } from '../clusters/evaluate-cluster-actions';
 import { existing } from '../clusters/existing-cluster';
 import { OperatorNotices } from '../clusters/operator-notices';
 import { MoveTargets } from './move-targets';
+import { refuseMaintenance } from '../../domain/clusters/refuse-maintenance';
 
 export interface MoveRequest {
   readonly cluster: string;

@@ -2,13 +2,13 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import type { Caller } from '../machines/admit-to-machine';
-import { admitToForcedEnd, awaitsDrain, refuseUnlessForceable } from '../machines/check-machine-end';
+import { admitToForcedEnd, type Caller } from '../machines/admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing, existingMachine } from '../existing-cluster';
+import { awaitsDrain, refuseUnlessForceable } from '../../../domain/machines/refuse-forced-end';
 
 /**
  * Deletes a stuck machine's record without waiting for its provider; the machine may still exist. With `destroy`, it

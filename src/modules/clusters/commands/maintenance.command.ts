@@ -8,7 +8,6 @@ import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToCluster, admitToMachine, type Caller } from '../machines/admit-to-machine';
-import { refuseMaintenance } from '../machines/check-machine-end';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
@@ -16,6 +15,7 @@ import { refuse, refuseRepair } from '../evaluate-cluster-actions';
 import { existing, existingMachine } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
 import { ClusterInspector } from '../ports/cluster-inspector';
+import { refuseMaintenance } from '../../../domain/clusters/refuse-maintenance';
 
 const REPAIRS: Readonly<Record<RequestedRepair, string>> = {
   'restart-kubelet': 'a kubelet restart on',

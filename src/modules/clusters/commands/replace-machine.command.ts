@@ -4,13 +4,14 @@ import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { admitToMachine, type Caller } from '../machines/admit-to-machine';
-import { refuseUnlessReplaceable } from '../machines/check-machine-end';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing, existingMachine } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
+import { refuseUnlessReplaceable } from '../../../domain/machines/refuse-replacement';
+import { refuse } from '../evaluate-cluster-actions';
 
 /**
  * Requests a machine's replacement. All checks of automatic remediation apply except the health timeout; a refusal
@@ -51,7 +52,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
         return running;
       }
       const isAnyAsked = await this.machines.hasReplacementRequest(tx, cluster.id);
-      refuseUnlessReplaceable(cluster, machine, { running, isAnyAsked });
+      refuse(refuseUnlessReplaceable(cluster, machine, { running, isAnyAsked }));
       await this.machines.mark(tx, machine, 'replace', { by: invocation.actor, at: new Date(), reason });
       const operation = await this.operations.start(tx, cluster, 'remediate', invocation.actor);
       await this.notices.post(tx, caller, cluster.id, `requested the replacement of ${machine.name}`, reason);

@@ -5,8 +5,9 @@ import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
-import { refuse, refuseWhileDeleting } from '../evaluate-cluster-actions';
+import { refuse } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
+import { refuseWhileDeleting } from '../../../domain/clusters/refuse-maintenance';
 
 export class SetDeletionProtection extends Command<ClusterRow> {
   constructor(

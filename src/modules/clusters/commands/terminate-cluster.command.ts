@@ -13,9 +13,10 @@ import type { Caller } from '../machines/admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
-import { refuseDeletion, refuseWhilePaused } from '../evaluate-cluster-actions';
+import { refuseDeletion } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
+import { refuseWhilePaused } from '../../../domain/clusters/refuse-maintenance';
 
 /** A platform operator's deletion of a suspended tenant's cluster. Repeating it returns the same operation. */
 export class TerminateCluster extends Command<OperationRow> {

@@ -4,7 +4,7 @@ import { decideAccess } from '../../../domain/access/decide-access';
 import { isPlatformRole, type AccessRole } from '../../../domain/access/roles';
 import { DomainError } from '../../../domain/shared/errors';
 import type { RequestContext } from '../../../platform/http/request-context';
-import type { ClusterMachineRow, ClusterOverview } from '../cluster-rows';
+import type { ClusterMachineRow, ClusterOverview, ClusterRow } from '../cluster-rows';
 import { refuseOthersPause } from '../evaluate-cluster-actions';
 
 export interface Caller {
@@ -56,4 +56,11 @@ export function admitToMachine(
   throw managed
     ? new DomainError('forbidden', 'MANAGED_RESOURCE', `machine ${name} belongs to the platform`)
     : new DomainError('forbidden', 'FORBIDDEN', `machine ${name} belongs to the tenant`);
+}
+
+/** An offered worker is the tenant's to use, but a deletion by a reused ID could hit any VM of the platform. */
+export function admitToForcedEnd(caller: Caller, { stuck }: ClusterRow, machine: ClusterMachineRow): void {
+  const managed =
+    machine.managed || stuck.some(({ name, ofPlatform }) => name === machine.name && ofPlatform === true);
+  admitToMachine(caller, { resource: 'cluster-machine', verb: 'force-end' }, { ...machine, managed });
 }

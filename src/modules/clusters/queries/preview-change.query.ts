@@ -19,20 +19,22 @@ import type { Consequence } from '../../../domain/preview/list-consequences';
 import { removalConsequences } from '../../../domain/preview/volume-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToCluster, admitToMachine, admitToPause, type Caller } from '../machines/admit-to-machine';
 import {
-  refuseMaintenance,
+  admitToCluster,
   admitToForcedEnd,
-  awaitsDrain,
-  refuseUnlessForceable,
-  refuseUnlessReplaceable,
-} from '../machines/check-machine-end';
+  admitToMachine,
+  admitToPause,
+  type Caller,
+} from '../machines/admit-to-machine';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseRepair } from '../evaluate-cluster-actions';
 import { existing, existingMachine } from '../existing-cluster';
 import { ClusterInspector } from '../ports/cluster-inspector';
 import { ClusterVolumes } from '../ports/cluster-volumes';
+import { refuseMaintenance } from '../../../domain/clusters/refuse-maintenance';
+import { awaitsDrain, refuseUnlessForceable } from '../../../domain/machines/refuse-forced-end';
+import { refuseUnlessReplaceable } from '../../../domain/machines/refuse-replacement';
 
 /** A page size large enough for all machines of a cluster. */
 const ALL = { size: 10_000, after: undefined };
@@ -104,10 +106,12 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
         refuseUnlessForceable(row, found, asked.isOverride);
       } else if (verb === 'remediate') {
         admitToMachine(caller, { resource: 'cluster-machine', verb }, found);
-        refuseUnlessReplaceable(row, found, {
-          running: await this.operations.findUnfinished(tx, row.id, 'remediate'),
-          isAnyAsked: await this.machines.hasReplacementRequest(tx, row.id),
-        });
+        refuse(
+          refuseUnlessReplaceable(row, found, {
+            running: await this.operations.findUnfinished(tx, row.id, 'remediate'),
+            isAnyAsked: await this.machines.hasReplacementRequest(tx, row.id),
+          }),
+        );
       } else {
         admitToMachine(caller, { resource: 'cluster-machine', verb: 'repair' }, found);
         refuse(

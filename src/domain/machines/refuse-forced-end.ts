@@ -1,0 +1,31 @@
+/** Decides a request to force a machine's removal, from what the planner has reported as stuck. */
+import type { StuckObject } from '../planner/model/cluster-plan';
+import { isForcedBySkippingDrain } from '../planner/status/stuck-drains';
+import { DELETION_DECISION } from '../planner/status/stuck-requests';
+import { DomainError } from '../shared/errors';
+
+interface Cluster {
+  readonly stuck: readonly Omit<StuckObject, 'since'>[];
+}
+
+interface Machine {
+  readonly name: string;
+}
+
+/** Forcing such a removal skips only its drain. The machine is still wiped, and destroyed by its provider. */
+export const awaitsDrain = ({ stuck }: Cluster, { name }: Machine): boolean =>
+  stuck.some((one) => one.name === name && isForcedBySkippingDrain(one));
+
+export function refuseUnlessForceable({ stuck }: Cluster, { name }: Machine, destroy: boolean): void {
+  const entries = stuck.filter((one) => one.forceable && one.name === name);
+  if (entries.length === 0) {
+    const message = `the removal of machine ${name} is not waiting for an offline provider, a decision or the Kubernetes API`;
+    throw new DomainError('refused', 'NOT_FORCEABLE', message);
+  }
+  if (destroy && !entries.some(({ waitsFor }) => waitsFor === DELETION_DECISION)) {
+    const message = `the provider of machine ${name} has not asked for an approval of its deletion`;
+    throw new DomainError('refused', 'NOT_FORCEABLE', message, {
+      help: 'Repeat the request without destroy.',
+    });
+  }
+}
