@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 
 const require = createRequire(import.meta.url);
 const fields = require('../dist/domain/templates/template-fields.js');
+const { FEATURE_NAMES, FEATURES, keyOfFeature } = require('../dist/domain/templates/feature-table.js');
 const { BUILT_IN_TIERS } = require('../dist/domain/sizes/size-tiers.js');
 const { DOCUMENT_KINDS, shapeAt } = require('../dist/domain/machine-config/schema/document-fields.js');
 
@@ -52,36 +53,7 @@ const metadata = { labels: typed(['object', 'null']), annotations: typed(['objec
 const entry = { name: text, idOverride: text, file, ...metadata };
 
 const features = {
-  diskEncryption: typed('boolean', 'Encrypts STATE and EPHEMERAL. Needs SideroLink.'),
-  enableWorkloadProxy: typed('boolean', 'Has no effect.'),
-  useEmbeddedDiscoveryService: typed('boolean', 'Moves the cluster to the built-in discovery service.'),
-  disablePublicDiscoveryService: typed('boolean', 'Forbids the public discovery service.'),
-  enableNodeAuditSkip: typed('boolean', 'Has no effect.'),
-  konnectivity: typed('boolean', 'Lets a managed API server reach workers behind NAT.'),
-  deletionProtection: typed('boolean', 'Refuses requests to delete the cluster.'),
-  authorizedNetworks: {
-    ...typed('array', 'The only IP addresses and CIDRs that may reach the Kubernetes API.'),
-    items: text,
-    minItems: 1,
-  },
-  auditLog: {
-    enum: ['changes', 'metadata', 'bodies'],
-    description: 'Collects the Kubernetes audit log of a managed cluster.',
-  },
-  metricsServer: typed(
-    'boolean',
-    'Runs metrics-server in a managed cluster, for kubectl top and pod autoscaling.',
-  ),
-  serviceAddresses: {
-    ...typed(
-      'integer',
-      "How many addresses a managed cluster gets for its load balancers, from its workers' provider.",
-    ),
-    minimum: 0,
-    maximum: 1024,
-  },
-  workloadIdentity: typed('boolean', 'Gives service-account tokens a public issuer. Cannot be turned off.'),
-  backupConfiguration: object({ interval: typed(['string', 'integer'], '5m to 24h, or 0 for no backups.') }),
+  ...Object.fromEntries(FEATURE_NAMES.map((name) => [keyOfFeature(name), FEATURES[name].schema])),
   managedControlPlanes: typed('object', 'Deprecated: use managed in the ControlPlane document.'),
 };
 

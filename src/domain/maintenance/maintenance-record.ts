@@ -8,6 +8,7 @@ import {
   type UpgradedFrom,
   type VersionPart,
 } from '../version/resolve-versions';
+import { pickFeatures } from '../templates/feature-table';
 
 export interface MaintenanceRecord {
   readonly upgradedFrom?: UpgradedFrom;
@@ -105,13 +106,7 @@ export const platformVersionsOf = ({ upgradedFrom }: MaintenanceRecord): Version
 
 /** The parts of a spec that decide what runs on the machines that exist. */
 function machineInputs(spec: ClusterSpec, other: ClusterSpec): string {
-  const {
-    backupIntervalSeconds: _b,
-    deletionProtection: _d,
-    authorizedNetworks: _a,
-    serviceAddresses: _s,
-    ...features
-  } = spec.features;
+  const features = pickFeatures(spec.features, ({ changes }) => changes !== 'nothing');
   const ofSet = ({ name, patches, systemExtensions, kernelArgs }: ClusterSpec['controlPlane']): object => ({
     name,
     patches,

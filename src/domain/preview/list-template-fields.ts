@@ -19,6 +19,7 @@ import { namesBackupInterval } from '../templates/read/read-features';
 import { DRAIN_SECONDS } from '../templates/read/read-machine-set';
 import { printDuration } from '../templates/read/read-seconds';
 import { namedVersion, type VersionPart } from '../version/resolve-versions';
+import { FEATURE_NAMES, FEATURES, type FeatureName, type FeatureWhere } from '../templates/feature-table';
 
 export interface ClusterState {
   readonly spec: ClusterSpec;
@@ -78,27 +79,34 @@ function ofVersion(spec: ClusterSpec, part: VersionPart): FieldValue {
   return { text: named === spec[part] ? `v${named}` : `v${named} (now v${spec[part]})` };
 }
 
+function ofFeature({ features }: ClusterSpec, name: FeatureName): FieldValue | undefined {
+  const { whenAbsent, isExplicit } = FEATURES[name];
+  const value = features[name];
+  if (whenAbsent === null) {
+    return undefined;
+  }
+  if (typeof value === 'object') {
+    return { items: value };
+  }
+  return isExplicit ? orDefault(value, whenAbsent) : given(value ?? whenAbsent);
+}
+
 function ofFeatures({ spec, deletionProtection, konnectivityDefault }: ClusterState): Fields {
-  const { authorizedNetworks, auditLog, konnectivity, backupIntervalSeconds: _, ...flags } = spec.features;
   const seconds = wantedBackupSeconds(spec);
   const interval = seconds === 0 ? 'off' : printDuration(seconds);
-  const isProtectionNamed = flags.deletionProtection !== undefined;
-  const fields: Fields = {
-    ...Object.fromEntries(Object.entries(flags).map(([key, isOn]) => [key, given(isOn)])),
-    workloadIdentity: given(flags.workloadIdentity ?? false),
-    metricsServer: given(flags.metricsServer ?? false),
-    serviceAddresses: given(flags.serviceAddresses ?? 0),
-    disablePublicDiscoveryService: orDefault(flags.disablePublicDiscoveryService, false),
-    konnectivity: orDefault(konnectivity, usesKonnectivity({ spec, konnectivityDefault })),
+  const isProtectionNamed = spec.features.deletionProtection !== undefined;
+  const ofCluster: Record<FeatureWhere<{ whenAbsent: null }>, Fields[string]> = {
+    konnectivity: orDefault(spec.features.konnectivity, usesKonnectivity({ spec, konnectivityDefault })),
     deletionProtection: {
       text: `${String(deletionProtection)}${isProtectionNamed ? '' : ' (not in the template)'}`,
     },
-    authorizedNetworks: authorizedNetworks
-      ? { items: authorizedNetworks }
-      : orDefault(undefined, 'every address'),
-    auditLog: orDefault(auditLog, 'off'),
-    'backupConfiguration.interval': orDefault(namesBackupInterval(spec) ? interval : undefined, interval),
+    backupIntervalSeconds: orDefault(namesBackupInterval(spec) ? interval : undefined, interval),
   };
+  const { backupIntervalSeconds, ...others } = {
+    ...Object.fromEntries(FEATURE_NAMES.map((name) => [name, ofFeature(spec, name)])),
+    ...ofCluster,
+  };
+  const fields: Fields = { ...others, 'backupConfiguration.interval': backupIntervalSeconds };
   return Object.fromEntries(Object.entries(fields).map(([key, value]) => [`features.${key}`, value]));
 }
 

@@ -2,6 +2,7 @@
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { diffClusterSpec } from '../clusters/diff-cluster-spec';
 import { hasAutoscaledPool } from '../autoscaling/autoscale-range';
+import { FEATURE_NAMES, FEATURES } from '../templates/feature-table';
 
 /** The fields of a spec, with all below them, in which a template may differ from a standby. Any other prevents a claim. */
 const MAY_DIFFER: readonly string[] = [
@@ -18,11 +19,7 @@ const MAY_DIFFER: readonly string[] = [
   'manifests',
   'healthChecks',
   'explicitBackupInterval',
-  'features.backupIntervalSeconds',
-  'features.deletionProtection',
-  'features.authorizedNetworks',
-  'features.metricsServer',
-  'features.serviceAddresses',
+  ...FEATURE_NAMES.filter((name) => FEATURES[name].allowsStandby).map((name) => `features.${name}`),
 ];
 
 /** Where the template has the fields of a spec. The first matching prefix applies. */

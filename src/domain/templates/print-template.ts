@@ -4,7 +4,6 @@
  */
 import { Document } from 'yaml';
 import type {
-  ClusterFeatures,
   ClusterSpec,
   HealthCheckSpec,
   MachineSetSpec,
@@ -21,6 +20,7 @@ import { namesBackupInterval } from './read/read-features';
 import { printInterval, printSeconds } from './read/read-seconds';
 import { printWithComments } from './carry-comments';
 import { ContentFiles } from './content-files';
+import { pickFeatures } from './feature-table';
 
 export interface PrintedTemplate {
   readonly template: string;
@@ -171,35 +171,22 @@ const printRepair = (policy: MachineSetSpec['repair']): Fields | undefined =>
   });
 
 function printFeatures(spec: ClusterSpec): Fields | undefined {
-  const {
-    backupIntervalSeconds,
-    disablePublicDiscoveryService,
-    konnectivity,
-    deletionProtection,
-    authorizedNetworks,
-    auditLog,
-    serviceAddresses,
-    ...flags
-  } = spec.features;
+  const isSwitch = ({ isExplicit, whenAbsent }: { isExplicit: boolean; whenAbsent: unknown }): boolean =>
+    !isExplicit && whenAbsent === false;
+  const switches = pickFeatures(spec.features, isSwitch);
+  const { backupIntervalSeconds = 0, ...others } = pickFeatures(spec.features, (rules) => !isSwitch(rules));
   return unlessEmpty(
     withoutAbsent({
-      ...onlyTrue(flags),
-      disablePublicDiscoveryService,
-      konnectivity,
-      deletionProtection,
-      authorizedNetworks,
-      auditLog,
-      serviceAddresses,
+      ...Object.fromEntries(
+        Object.entries(spec.features).filter(([name, value]) => name in switches && value === true),
+      ),
+      ...others,
       backupConfiguration: namesBackupInterval(spec)
         ? { interval: printInterval(backupIntervalSeconds) }
         : undefined,
     }),
   );
 }
-
-const onlyTrue = (
-  flags: Omit<ClusterFeatures, 'backupIntervalSeconds' | 'disablePublicDiscoveryService'>,
-): Fields => Object.fromEntries(Object.entries(flags).filter(([, isOn]) => isOn));
 
 const printPatches = (patches: readonly PatchSpec[], files: ContentFiles): Fields[] | undefined =>
   unlessEmpty(

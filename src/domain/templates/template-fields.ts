@@ -1,5 +1,6 @@
 /** The fields of the cluster template format: Omni's, plus `managed` on the control plane. Everything else is refused. */
 import type { Known } from '../yaml/fields';
+import { FEATURE_NAMES, keyOfFeature } from './feature-table';
 
 const METADATA = ['labels', 'annotations'];
 const CONTENT = ['patches', 'systemExtensions', 'kernelArgs'];
@@ -80,24 +81,7 @@ export const MANAGED_FIELDS: Known = {
   hints: { enable: 'Did you mean managed.enabled?', tier: 'Use managed.size.' },
 };
 
-export const FEATURE_FIELDS: Known = {
-  keys: [
-    'diskEncryption',
-    'enableWorkloadProxy',
-    'useEmbeddedDiscoveryService',
-    'disablePublicDiscoveryService',
-    'konnectivity',
-    'deletionProtection',
-    'authorizedNetworks',
-    'auditLog',
-    'workloadIdentity',
-    'metricsServer',
-    'serviceAddresses',
-    'enableNodeAuditSkip',
-    'backupConfiguration',
-    'managedControlPlanes',
-  ],
-};
+export const FEATURE_FIELDS: Known = { keys: [...FEATURE_NAMES.map(keyOfFeature), 'managedControlPlanes'] };
 
 export const WINDOW_FIELDS: Known = { keys: ['days', 'start', 'timeZone', 'duration', 'excludedDates'] };
 

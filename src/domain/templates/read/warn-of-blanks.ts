@@ -2,24 +2,17 @@
 import { join, type Spot } from '../../yaml/fields';
 import type { Report } from '../../yaml/report';
 import { isNull } from '../../yaml/yaml-tree';
+import { FEATURE_NAMES, FEATURES, keyOfFeature } from '../feature-table';
 
 const ONE_AT_A_TIME = 'machines change one at a time';
 const INHERITED = 'the list of the set or the cluster applies, or else the machines keep their image';
 const NO_DISK = 'no install disk is chosen here';
 
 /** By key, or by parent and key. Any other key is ignored if it has no value. */
-const MEANINGS: Readonly<Record<string, string>> = {
+const MEANINGS: Readonly<Record<string, string | null>> = {
   features: 'every feature has its default, and every address may connect to the Kubernetes API',
-  diskEncryption: 'disks are not encrypted',
-  konnectivity: 'the default from the creation of the cluster applies',
-  deletionProtection: 'the template does not protect the cluster from deletion',
-  auditLog: 'no audit log is collected',
-  workloadIdentity: 'workload identity is off',
-  metricsServer: 'Quorate does not run metrics-server',
-  serviceAddresses: 'the cluster has no service addresses, and any that it had are released',
-  backupConfiguration: 'the default backup interval applies, which is off for your own control plane',
-  'backupConfiguration.interval':
-    'the default backup interval applies, which is off for your own control plane',
+  ...Object.fromEntries(FEATURE_NAMES.map((name) => [keyOfFeature(name), FEATURES[name].whenBlank])),
+  'backupConfiguration.interval': FEATURES.backupIntervalSeconds.whenBlank,
   maintenanceWindow: 'there is no window, and maintenance may start at any time',
   days: 'the window opens every day',
   duration: 'the window lasts 4h',
