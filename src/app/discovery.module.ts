@@ -2,7 +2,7 @@
 import { Inject, Logger, Module, type OnModuleInit } from '@nestjs/common';
 import { startDiscoveryServer } from '../gateways/discovery/discovery-server';
 import { DiscoveryService } from '../gateways/discovery/discovery-service';
-import { SWEEP_PERIOD_MS } from '../gateways/discovery/serving-time';
+import { SWEEP_PERIOD_MS } from '../domain/discovery/serving-time';
 import type { Listener } from '../gateways/link/listeners';
 import {
   DISCOVERY_CHANNEL,

@@ -9,7 +9,7 @@ import { AffiliateFeed, toMessage, type Watch } from './affiliate-feed';
 import type { AffiliateChanges, AffiliateRepository } from './affiliate.repository';
 import { clientAddress } from './client-address';
 import { KnownClusters } from './known-clusters';
-import { ServingTime } from './serving-time';
+import { ServingTime } from '../../domain/discovery/serving-time';
 
 export interface DiscoveryParts {
   readonly affiliates: AffiliateRepository;

@@ -1,23 +1,18 @@
 import { z } from 'zod';
+import { isAgentSettling } from '../../domain/konnectivity/agent-settling';
 import { AGENT } from '../../domain/konnectivity/konnectivity';
 import { callKubernetes, type KubernetesTarget } from './kubernetes-call';
 import { listItems } from './list-items';
-
-/** Longer than the agents' `minReadySeconds`, and than an agent takes to reconnect and pass its probe. */
-const SETTLING_MS = 45_000;
 
 const PODS = `/api/v1/namespaces/${AGENT.namespace}/pods`;
 const Condition = z.object({ type: z.string(), lastTransitionTime: z.string().nullish() });
 const Pod = z.object({ status: z.object({ conditions: z.array(Condition).default([]) }).optional() });
 
-/**
- * Whether no konnectivity agent has just gained or lost its connection. A time in the far future comes from a worker
- * with a wrong clock, and does not count.
- */
+/** Whether no konnectivity agent has just gained or lost its connection. */
 export async function haveAgentsSettled(get: (path: string) => Promise<string>, now: Date): Promise<boolean> {
   for await (const { status } of listItems(get, PODS, Pod, { labelSelector: `k8s-app=${AGENT.name}` })) {
     const changedAt = status?.conditions.find(({ type }) => type === 'Ready')?.lastTransitionTime;
-    if (Math.abs(now.getTime() - Date.parse(changedAt ?? '')) < SETTLING_MS) {
+    if (changedAt && isAgentSettling(new Date(changedAt), now)) {
       return false;
     }
   }

@@ -14,6 +14,7 @@ import {
   type TargetRoom,
 } from '../../domain/moves/preview-provider-action';
 import { admitDrain, admitLoss, nothingToMove } from '../../domain/moves/provider-drain';
+import { hasAgent, warnOfLoss, warnOfTarget } from '../../domain/moves/provider-warnings';
 import { evaluateHeartbeat, type ProviderHealth } from '../../domain/providers/evaluate-heartbeat';
 import { admitControlPlanes, admitDeletion, type ProviderUse } from '../../domain/providers/placement';
 import { counted } from '../../domain/shared/counted';
@@ -129,7 +130,7 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
         }
       },
       summary: `${count(clusters, 'move')} of ${counted(clusters.length, 'control plane')} can move to ${to}.`,
-      warnings: warnOfTarget(scene, to),
+      warnings: warnOfTarget(to, healthOf(scene, to)),
       room: previewRoom(to, domainsOf(scene, to), arriving(clusters)),
       clusters,
     };
@@ -142,21 +143,12 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
     const clusters = await this.foresee(source.id, async (one) =>
       previewLossOf(one, handover, await this.isDown(one)),
     );
-    const serving = clusters.filter(({ verdict }) => isServing(verdict)).length;
-    const answers = ['Healthy', 'Degraded'].includes(healthOf(scene, source.name));
-    const agent = answers ? '' : ` The agent of ${source.name} does not answer.`;
+    const health = healthOf(scene, source.name);
+    const agent = hasAgent(health) ? '' : ` The agent of ${source.name} does not answer.`;
     return {
       admit: () => admitLoss(source, target),
       summary: `${count(clusters, 'restore')} of ${counted(clusters.length, 'cluster')} will be restored at ${to}.${agent}`,
-      warnings: [
-        ...(answers ? [`The agent of ${source.name} still answers, so the site may not be lost.`] : []),
-        ...(serving > 0
-          ? [
-              `${counted(serving, 'cluster still serves', 'clusters still serve')}. A move would keep all data.`,
-            ]
-          : []),
-        ...warnOfTarget(scene, to),
-      ],
+      warnings: [...warnOfLoss(source.name, health, clusters), ...warnOfTarget(to, healthOf(scene, to))],
       room: previewRoom(to, domainsOf(scene, to), arriving(clusters)),
       clusters,
     };
@@ -186,7 +178,7 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
     return {
       admit: () => admitControlPlanes(source),
       summary: `New clusters and standbys that name ${alias} are created at ${source.name}.`,
-      warnings: warnOfTarget(scene, source.name),
+      warnings: warnOfTarget(source.name, healthOf(scene, source.name)),
       room: await this.roomForNew(source.name, domainsOf(scene, source.name)),
       clusters: staying.filter(
         ({ spec: { controlPlane } }) =>
@@ -261,12 +253,6 @@ const healthOf = ({ providers, now }: Scene, name: string): ProviderHealth =>
 function domainsOf({ providers, now }: Scene, name: string): readonly DomainCapacity[] | undefined {
   const provider = providers.find((one) => one.name === name);
   return provider && usableDomains(provider, now);
-}
-
-function warnOfTarget(scene: Scene, name: string): string[] {
-  return ['Offline', 'NeverSeen'].includes(healthOf(scene, name))
-    ? [`No agent of ${name} answers, so it creates no machine now.`]
-    : [];
 }
 
 function refusalOf(admit: Effects['admit']): ProviderPreview['refusal'] {

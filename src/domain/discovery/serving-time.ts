@@ -3,7 +3,7 @@
  * expired during an outage would cost the first machine to return its KubeSpan tunnels. A cluster's records therefore
  * expire only after this process has served the cluster without a break for as long as a record lives.
  */
-import { MAX_TTL_MS } from '../../domain/discovery/affiliate';
+import { MAX_TTL_MS } from './affiliate';
 
 export const SWEEP_PERIOD_MS = 60_000;
 /** A longer time between sweeps means that the database was unavailable, the process frozen or the clock stepped. */
