@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import { A_SPEC } from '../../../test/support/a-cluster';
 import { autoscalerManifest } from '../autoscaling/autoscaler-manifest';
 import { konnectivityManifests } from '../konnectivity/agent-manifests';
@@ -107,4 +108,11 @@ test('a kind in another case is told the right spelling', () => {
   expect(checkOperatorPatch(operatorPatch(IMAGES.replace('PlatformImages', 'platformimages')))).toEqual([
     expect.stringContaining('Write kind: PlatformImages.'),
   ]);
+});
+
+// A quadratic search takes many minutes, and Jest's timeout cannot interrupt it.
+test('an image with a million colons is left unchanged in linear time', () => {
+  const owned = { content: JSON.stringify({ image: `${':'.repeat(1_000_000)}/a` }) };
+  const override = (): unknown => withImageOverrides(owned, read(IMAGES).images);
+  expect(runInNewContext('override()', { override }, { timeout: 60_000 })).toEqual(owned);
 });

@@ -9,7 +9,10 @@ import { openFields, type Fields } from '../yaml/fields';
 import { readYaml } from '../yaml/read-yaml';
 import type { Report } from '../yaml/report';
 
-const withoutTag = (image: string): string => image.replace(/[:@][^/]*$/, '');
+function withoutTag(image: string): string {
+  const nameAt = image.lastIndexOf('/') + 1;
+  return image.slice(0, nameAt) + image.slice(nameAt).replace(/[:@].*/s, '');
+}
 
 const REPOSITORIES: Readonly<Record<string, string>> = {
   konnectivityServer: withoutTag(KONNECTIVITY_IMAGES.server),

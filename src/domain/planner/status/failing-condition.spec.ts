@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import { DomainError } from '../../shared/errors';
 import { failingCondition } from './failing-condition';
 
@@ -37,4 +38,10 @@ test('shows only the class of an unexpected error', () => {
   const { message } = failingCondition(new TypeError('secret of 10.0.0.1'));
   expect(message).toContain('an internal error (TypeError)');
   expect(message).not.toContain('secret');
+});
+
+// A quadratic search takes many minutes, and Jest's timeout cannot interrupt it.
+test.each(['a.', 'a-'])('a message with a million times %j is redacted in linear time', (part) => {
+  const redact = (): string => messageOf(`s3://site-a/key ${part.repeat(1_000_000)}`);
+  expect(runInNewContext('redact()', { redact }, { timeout: 60_000 })).toContain('UNREACHABLE: (address) ');
 });

@@ -6,11 +6,14 @@ import { hideIpAddresses } from '../../shared/hide-ip-addresses';
 export const FAILING = 'Reconciling';
 const LIMIT = 200;
 
-/** Errors from machines and services can contain addresses, IDs and keys that a tenant must not see. */
+/**
+ * Errors from machines and services can contain addresses, IDs and keys that a tenant must not see. The lookbehinds keep
+ * a long name from being scanned again after each of its dots.
+ */
 const HIDDEN: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN[\s\S]*?(?:-----END[^-]*-----|$)/g, '(hidden)'],
-  [/\b[a-z][a-z+.-]*:\/\/\S+/gi, '(address)'],
-  [/\b[\w.-]+:\d{2,5}\b/g, '(address)'],
+  [/(?<![\w+.-])[\w+.-]+:\/\/\S+/g, '(address)'],
+  [/(?<![\w.-])(?:[\w.-]+:\d{2,5}\b)+/g, '(address)'],
   [/\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/gi, '(id)'],
   [/[\w+/=-]{24,}/g, '(hidden)'],
 ];
