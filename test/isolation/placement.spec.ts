@@ -85,7 +85,8 @@ beforeAll(async () => {
 });
 afterEach(async () => {
   await revert();
-  await api.sql.query('SET LOCAL session_replication_role = replica; TRUNCATE audit_events, audit_heads');
+  // A background write locks the tables in this order. The reverse could deadlock with it.
+  await api.sql.query('SET LOCAL session_replication_role = replica; TRUNCATE audit_heads, audit_events');
 });
 afterAll(() => api.close());
 
