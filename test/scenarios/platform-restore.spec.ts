@@ -9,6 +9,7 @@ import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { startApi } from '../support/api';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { platformAdmin } from '../support/platform-admin';
+import { poll } from '../support/poll';
 import { eventually } from '../support/reconcile-fixture';
 
 const SETTINGS = '/api/v1/namespaces/default/configmaps/settings';
@@ -113,16 +114,23 @@ async function loseDatabase(...args: string[]): Promise<string> {
   return output.join('\n');
 }
 
-/** Waits until the clusters on hold are listed as expected, because their machines are probed first. */
+/**
+ * Waits until the clusters on hold are listed as expected, because their machines are probed first. Each listing opens
+ * the platform in the process that also runs the probes and the machines, so it is repeated only after a status changes.
+ */
 async function expectHeld(...expected: RegExp[]): Promise<void> {
-  const list = async (): Promise<string> => (await admin('clusters')).join('\n');
-  await eventually(
-    'listed',
-    async () => list().then((text) => expected.every((one) => one.test(text))),
-    30_000,
-  ).catch(() => undefined);
-  const text = await list();
-  expected.forEach((one) => expect(text).toMatch(one));
+  let listedStatus = '';
+  let text = '';
+  const check = async (): Promise<true> => {
+    const status = JSON.stringify(await select('SELECT conditions, explain FROM clusters ORDER BY id'));
+    if (status !== listedStatus) {
+      listedStatus = status;
+      text = (await admin('clusters')).join('\n');
+    }
+    expected.forEach((one) => expect(text).toMatch(one));
+    return true;
+  };
+  await poll('the clusters are listed', check, { withinMs: 30_000, everyMs: 200, retriesErrors: true });
 }
 
 beforeAll(async () => {
