@@ -50,6 +50,8 @@ const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
 /** Short polls: a scenario would otherwise wait for timers. */
 const WORKER_OPTIONS = {
   modules: [DiscoveryModule],
+  // These then share the sweep's tick. A scenario is long, and waits for few of them.
+  intervals: { backups: 1_000, fleetUpgrades: 1_000 },
   override: (builder: TestingModuleBuilder) =>
     builder.overrideProvider(PollLimit).useValue({ longestPollMs: 2_000 }),
 };
@@ -66,7 +68,7 @@ export class ClusterFixture {
   reportsAbsent = false;
   /** The provider destroys the machines that it is asked to. */
   destroys = true;
-  private busy = Promise.resolve();
+  private busy: Promise<void> | undefined;
   private provider: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -164,8 +166,9 @@ export class ClusterFixture {
 
   private startProvider(): void {
     this.provider = setInterval(() => {
-      this.busy = this.busy.then(() => this.provide());
-    }, 50);
+      // A busy host skips ticks. Queued ones would run without a pause.
+      this.busy ??= this.provide().then(() => (this.busy = undefined));
+    }, 200);
   }
 
   /** What a template sync writes. */

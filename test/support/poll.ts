@@ -2,8 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 export type Probe<T> = () => Promise<T | undefined | false> | T | undefined | false;
 
+/** The pause grows with the wait, because frequent probes take CPU time from the work that they wait for. */
+const SHARE_OF_WAIT = 0.1;
+const MAX_PAUSE_MS = 200;
+
 interface Polling {
   readonly withinMs: number;
+  /** The pause between the first probes. */
   readonly everyMs: number;
   /** Whether an error of the probe means "not yet". Otherwise it ends the wait. */
   readonly retriesErrors: boolean;
@@ -16,7 +21,7 @@ export async function poll<T>(
   { withinMs, everyMs, retriesErrors }: Polling,
 ): Promise<T> {
   // Tests may stop `performance.now`.
-  const end = process.uptime() + withinMs / 1000;
+  const started = process.uptime();
   let last = '';
   for (;;) {
     try {
@@ -30,9 +35,10 @@ export async function poll<T>(
       }
       last = ` (${error instanceof Error ? error.message : String(error)})`;
     }
-    if (process.uptime() > end) {
+    const waitedMs = (process.uptime() - started) * 1000;
+    if (waitedMs > withinMs) {
       throw new Error(`not within ${withinMs} ms: ${what}${last}`);
     }
-    await sleep(everyMs);
+    await sleep(Math.max(everyMs, Math.min(MAX_PAUSE_MS, waitedMs * SHARE_OF_WAIT)));
   }
 }
