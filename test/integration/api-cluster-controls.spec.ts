@@ -153,6 +153,11 @@ describe('actions on a cluster', () => {
           [api.tenantIds.acme, id, name, role, isManaged],
         );
       }
+      await api.sql.query(
+        `INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec)
+         SELECT id, tenant_id, cluster_id, id, id, name, '{}' FROM cluster_machines WHERE cluster_id = $1`,
+        [id],
+      );
       const staff = await api.token('platform', 'platform-admin');
       const ask = (machine: string, verb: string, token = operator): Promise<Answered> =>
         api.send('POST', `tenants/acme/clusters/marked/machines/${machine}:${verb}`, {

@@ -1,4 +1,5 @@
 /** Commands against the planner's transitions, in both orders. The machines are only rows. */
+import { randomUUID } from 'node:crypto';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
 import { rowsOf } from '../../src/database/statements/read-cluster-state';
@@ -91,6 +92,39 @@ describe('during a replacement', () => {
       expect(marks).toMatchObject([{ kind: verb }]);
       expect(sets[1]!.turnover?.first).toEqual([requests.find(({ name }) => name !== worker)!.name]);
       expect(operations.map(({ kind }) => kind)).not.toContain('remediate');
+    },
+  );
+
+  it.each([
+    ['a control-plane machine', 'control-plane', 'DisruptionBudget'],
+    ['a worker beside a stranded one', 'worker', 'DataDisk'],
+  ])(
+    '%s can be replaced too, and a withdrawal fails only its own operation',
+    async (_what, role, waitsFor) => {
+      const { tenantId } = planned.cluster;
+      const other = await prisma.clusterMachine.create({
+        data: {
+          id: randomUUID(),
+          tenantId,
+          clusterId: id,
+          setName: 's',
+          name: 'other',
+          role,
+          managed: false,
+          state: 'Running',
+          ready: true,
+        },
+      });
+      await prisma.cluster.update({
+        where: { id },
+        data: { stuck: [{ name: worker, waitsFor, since: new Date() }] },
+      });
+      const replaced = async (): Promise<string[]> =>
+        (await read()).operations.flatMap(({ machineId }) => machineId ?? []);
+      expect((await post('/machines/other:remediate', { reason: 'a test' })).status).toBe(202);
+      expect(await replaced()).toHaveLength(2);
+      await command('keep');
+      expect(await replaced()).toEqual([other.id]);
     },
   );
 

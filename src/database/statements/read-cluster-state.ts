@@ -98,9 +98,10 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
         conditions: conditions as unknown as ProjectionRow['conditions'],
       }),
     ),
-    operations: operations.map(({ id, kind, generation, state, steps, message, createdAt }) => ({
+    operations: operations.map(({ id, kind, generation, state, steps, message, createdAt, machineId }) => ({
       id,
       kind,
+      ...given('machineId', machineId),
       generation,
       state,
       steps: steps as unknown as OperationRow['steps'],

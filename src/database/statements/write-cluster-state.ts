@@ -218,9 +218,22 @@ export async function endRequest(
     }
     await writeOutbox(tx, tenantId, [{ kind: 'ClusterMachine', objectId: markedId, change: 'updated' }]);
   }
-  await (code === undefined
-    ? endOperations(tx, cluster, kind, { state: 'Succeeded', message })
-    : failOperations(tx, cluster, kind, { code, message }));
+  const which =
+    kind === 'remediate' && markedId !== undefined ? await replacementOf(tx, cluster, markedId) : {};
+  const outcome = code === undefined ? { state: 'Succeeded' } : { state: 'Failed', error: { code, message } };
+  await endOperations(tx, cluster, { kind, ...which }, { ...outcome, message });
+}
+
+/** Selects the machine's own operation, or else the one of a release up to 0.6.0, which names no machine. */
+async function replacementOf(
+  tx: Tx,
+  { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
+  machineId: string,
+): Promise<Prisma.OperationWhereInput> {
+  const own = await tx.operation.count({
+    where: { tenantId, clusterId, machineId, state: { in: ['Pending', 'Running'] } },
+  });
+  return { machineId: own > 0 ? machineId : null };
 }
 
 type OperationError = { readonly code: string; readonly message: string };
@@ -230,17 +243,17 @@ export const failOperations = (
   cluster: Pick<ClusterRow, 'tenantId' | 'id'>,
   kind: string,
   error: OperationError,
-): Promise<void> => endOperations(tx, cluster, kind, { state: 'Failed', message: error.message, error });
+): Promise<void> => endOperations(tx, cluster, { kind }, { state: 'Failed', message: error.message, error });
 
 async function endOperations(
   tx: Tx,
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
-  kind: string,
+  which: Prisma.OperationWhereInput,
   outcome: { readonly state: string; readonly message: string; readonly error?: OperationError },
 ): Promise<void> {
   const now = new Date();
   const operations = await tx.operation.updateManyAndReturn({
-    where: { tenantId, clusterId, kind, state: { in: ['Pending', 'Running'] } },
+    where: { ...which, tenantId, clusterId, state: { in: ['Pending', 'Running'] } },
     data: { ...outcome, finishedAt: now, updatedAt: now, version: { increment: 1 } },
     select: { id: true },
   });

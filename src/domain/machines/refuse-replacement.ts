@@ -1,23 +1,57 @@
 /** The checks of a requested replacement that need no probe. The planner makes the others. */
 import { refuseWhileDeleting } from '../clusters/refuse-maintenance';
 import type { Refusal } from '../shared/refusal';
+import type { StuckObject } from '../planner/model/cluster-plan';
+import { STRANDED_DATA } from '../planner/status/stuck-drains';
 
 interface Cluster {
   readonly name: string;
   readonly deleteRequestedAt: Date | null;
+  readonly stuck: readonly Pick<StuckObject, 'name' | 'waitsFor'>[];
 }
 
 interface Machine {
+  readonly id: string;
   readonly name: string;
+  readonly role: string;
   readonly state: string;
   readonly ready: boolean;
 }
 
-/** A cluster's requested replacements. */
+interface Operation {
+  readonly id: string;
+  readonly machineId?: string | null;
+}
+
+/** A cluster's unfinished replacements, and the machines that still have such a request. */
 export interface Replacements {
-  readonly running: object | undefined;
-  /** Whether a machine's replacement was requested, and its removal has not begun. */
-  readonly isAnyAsked: boolean;
+  readonly running: readonly Operation[];
+  readonly asked: readonly Machine[];
+}
+
+/** An operation of a release up to 0.6.0 names no machine, and stands for every request. */
+export const isReplacementOf = ({ machineId }: Operation, id: string): boolean => (machineId ?? id) === id;
+
+/**
+ * Finds the replacements that cannot run beside the machine's. A worker may wait for its tenant without a limit, so it
+ * holds up no control-plane machine, and no other worker once it is stranded.
+ */
+export function findCompeting(
+  { stuck }: Cluster,
+  { role }: Machine,
+  { running, asked }: Replacements,
+): Replacements {
+  const isStranded = ({ name }: Machine): boolean =>
+    stuck.some((one) => one.name === name && one.waitsFor === STRANDED_DATA);
+  const competes = (other: Machine): boolean =>
+    other.role !== 'worker' || (role === 'worker' && !isStranded(other));
+  return {
+    running: running.filter((operation) => {
+      const own = asked.filter(({ id }) => isReplacementOf(operation, id));
+      return own.length === 0 || own.some(competes);
+    }),
+    asked: asked.filter(competes),
+  };
 }
 
 export const refuseUnlessReplaceable = (
@@ -30,14 +64,16 @@ export const refuseUnlessReplaceable = (
   refuseSecondReplacement(cluster, machine, replacements);
 
 /** A replacement ends only when all machines are ready, so a machine that is not ready cannot wait for its end. */
-export const refuseSecondReplacement = (
-  { name }: Cluster,
-  { ready }: Machine,
-  { running, isAnyAsked }: Replacements,
-): Refusal | undefined =>
-  running !== undefined && (ready || isAnyAsked)
-    ? { code: 'REPLACEMENT_PENDING', reason: `another machine of cluster ${name} is being replaced` }
+export function refuseSecondReplacement(
+  cluster: Cluster,
+  machine: Machine,
+  replacements: Replacements,
+): Refusal | undefined {
+  const { running, asked } = findCompeting(cluster, machine, replacements);
+  return running.length > 0 && (machine.ready || asked.some(({ state }) => state !== 'Deleting'))
+    ? { code: 'REPLACEMENT_PENDING', reason: `another machine of cluster ${cluster.name} is being replaced` }
     : undefined;
+}
 
 export function refuseReplacement({ name, state }: Machine): Refusal | undefined {
   return state === 'Deleting'

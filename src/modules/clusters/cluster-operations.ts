@@ -3,6 +3,7 @@ import {
   MAINTENANCE_KINDS,
   OPERATION_KINDS,
   OperationRepository,
+  type OperationChoice,
   type OperationKind,
   type OperationRow,
 } from '../operations/operation.repository';
@@ -14,16 +15,10 @@ import { awaitingWindow } from './upgrade-run';
 /** Maintenance and CA rotations run alongside other operations. */
 const CONCURRENT_KINDS: readonly OperationKind[] = [...MAINTENANCE_KINDS, 'rotate-ca'];
 
-/**
- * Lists the operation kinds that a new operation supersedes: all for a deletion, the earlier replacement for a
- * replacement, and older changes for a template change.
- */
+/** Lists the operation kinds that a new operation supersedes: all for a deletion, and older changes for a template change. */
 function supersededBy(kind: OperationKind): readonly OperationKind[] {
   if (kind === 'delete') {
     return OPERATION_KINDS;
-  }
-  if (kind === 'remediate') {
-    return [kind];
   }
   return CONCURRENT_KINDS.includes(kind)
     ? []
@@ -33,7 +28,6 @@ function supersededBy(kind: OperationKind): readonly OperationKind[] {
 const SUPERSEDING: Partial<Record<OperationKind, string>> = {
   delete: 'the deletion of the cluster',
   restore: 'the restore of a backup',
-  remediate: 'the replacement of another machine',
 };
 
 @Injectable()
@@ -60,12 +54,36 @@ export class ClusterOperations {
     requestedBy: string,
     what = SUPERSEDING[kinds[0]] ?? 'a newer template',
   ): Promise<OperationRow> {
-    const now = new Date();
-    const message = `superseded by ${what}`;
-    for (const id of await this.operations.supersede(tx, cluster.id, supersededBy(kinds[0]), message, now)) {
+    await this.supersede(tx, cluster, { kinds: supersededBy(kinds[0]) }, what);
+    return this.create(tx, cluster, kinds, requestedBy);
+  }
+
+  /** Starts the operation of a machine's replacement, in place of the operations with the IDs in `supersedes`. */
+  async startReplacement(
+    tx: TenantTx,
+    cluster: ClusterRow,
+    { machineId, supersedes }: { readonly machineId: string; readonly supersedes: readonly string[] },
+    requestedBy: string,
+  ): Promise<OperationRow> {
+    await this.supersede(tx, cluster, { ids: supersedes }, 'the replacement of another machine');
+    return this.create(tx, cluster, ['remediate'], requestedBy, machineId);
+  }
+
+  private async supersede(
+    tx: TenantTx,
+    cluster: ClusterRow,
+    which: OperationChoice,
+    what: string,
+  ): Promise<void> {
+    for (const id of await this.operations.supersede(
+      tx,
+      cluster.id,
+      which,
+      `superseded by ${what}`,
+      new Date(),
+    )) {
       await this.outbox.append(tx, { kind: 'Operation', objectId: id, change: 'updated' });
     }
-    return this.create(tx, cluster, kinds, requestedBy);
   }
 
   private async create(
@@ -73,10 +91,11 @@ export class ClusterOperations {
     { id: clusterId, name: clusterName, generation }: ClusterRow,
     [kind, ...later]: readonly [OperationKind, ...OperationKind[]],
     requestedBy: string,
+    machineId: string | null = null,
   ): Promise<OperationRow> {
     const now = new Date();
     const begin = async (one: OperationKind): Promise<OperationRow> => {
-      const draft = { clusterId, clusterName, kind: one, generation, requestedBy };
+      const draft = { clusterId, clusterName, kind: one, generation, requestedBy, machineId };
       const begun = await this.operations.create(tx, draft, now);
       await this.outbox.append(tx, { kind: 'Operation', objectId: begun.id, change: 'created' });
       return begun;

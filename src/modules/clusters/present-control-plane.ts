@@ -1,11 +1,7 @@
 /** Converts a managed control plane to its API form, with the verdict on each action. */
 import { confirmedPower } from '../../domain/machines/machine-presence';
 import type { Objection } from '../../domain/planner/disruption/operator-requests';
-import {
-  activeMachines,
-  type ClusterSnapshot,
-  type MachineView,
-} from '../../domain/planner/model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../../domain/planner/model/cluster-snapshot';
 import { isLeader } from '../../domain/planner/observe/health/machine-health';
 import { observeMembership } from '../../domain/planner/observe/etcd/observe-membership';
 import {
@@ -116,12 +112,7 @@ function presentMachine(
       ) ??
       (isRepair
         ? refuseMaintenance(row, running(state, 'repair'))
-        : refuseSecondReplacement(row, machine, {
-            running: running(state, 'remediate'),
-            isAnyAsked: activeMachines(snapshot).some(
-              ({ replacementAsked }) => replacementAsked !== undefined,
-            ),
-          }))
+        : refuseSecondReplacement(row, machine, state.requestedReplacements))
     );
   });
   return {

@@ -1,8 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { WAITS_FOR_DISCOVERY } from '../../domain/planner/observe/health/observe-discovery';
 import { REBUILD_ACTOR } from '../../domain/planner/observe/etcd/observe-restore';
-import { DISRUPTION_BUDGET } from '../../domain/planner/observe/changes/platform-work';
-import { HEALTH_CHECK } from '../../domain/planner/status/stuck-drains';
+import { TENANT_WAITS } from '../../domain/planner/status/stuck-drains';
 import { NOT_MACHINE_FAULT } from '../../domain/planner/remediation/replacement-rules';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
@@ -11,6 +10,11 @@ import type { ClusterGroup } from '../clusters/cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
+
+/** A JSON path filter for the stuck objects that do not wait for their tenant. */
+const CONCERNS_OPERATOR = [NOT_MACHINE_FAULT, ...TENANT_WAITS]
+  .map((wait) => `@.waitsFor != "${wait}"`)
+  .join(' && ');
 
 /** Reasons why a cluster needs attention. The reconcile runtime's signals come last. */
 export const FLEET_SIGNALS = [
@@ -161,7 +165,7 @@ const FLEET = Prisma.sql`
            'inquorate', CASE WHEN ${MUST_SERVE} THEN ${since('@.type == "EtcdHealthy" && (@.reason == "QuorumLost" || @.reason == "Lost" || @.reason == "MembershipUnknown")')} END,
            'no-discovery', jsonb_path_query_first(c.stuck, ${`$[*] ? (@.waitsFor == "${WAITS_FOR_DISCOVERY}")`}::jsonpath) ->> 'since',
            'not-backed-up', ${since('@.reason == "BackupMissed"')},
-           'stuck', jsonb_path_query_first(c.stuck, ${`$[*] ? (@.waitsFor != "${NOT_MACHINE_FAULT}" && @.waitsFor != "${DISRUPTION_BUDGET}" && @.waitsFor != "${HEALTH_CHECK}")`}::jsonpath) ->> 'since',
+           'stuck', jsonb_path_query_first(c.stuck, ${`$[*] ? (${CONCERNS_OPERATOR})`}::jsonpath) ->> 'since',
            'failing', ${since('@.type == "Reconciling"')},
            'unpublished', backlog.since,
            'due', CASE WHEN k.due_at <= now() AND (k.owner IS NULL OR k.lease_expires_at < now()) THEN k.due_at END,

@@ -49,6 +49,7 @@ export interface OperationRow {
   readonly createdAt: Date;
   readonly finishedAt: Date | null;
   readonly awaitsAcknowledgement: boolean;
+  readonly machineId: string | null;
 }
 
 /** Platform operators see only what one of them requested. Tenants can request neither repairs nor defragmentations. */
@@ -61,6 +62,7 @@ export const operationNotFound = (id: string): DomainError =>
   new DomainError('not-found', 'OPERATION_NOT_FOUND', `there is no operation ${id}`);
 
 export interface NewOperation {
+  readonly machineId: string | null;
   readonly clusterId: string;
   readonly clusterName: string;
   readonly kind: OperationKind;
@@ -74,6 +76,10 @@ export interface OperationFilter {
   readonly clusterId?: string;
   readonly kinds?: readonly OperationKind[];
 }
+
+export type OperationChoice =
+  | { readonly kinds: readonly OperationKind[] }
+  | { readonly ids: readonly string[] };
 
 const UNFINISHED = { in: ['Pending', 'Running'] };
 const NEWEST_FIRST: Prisma.OperationOrderByWithRelationInput[] = [{ createdAt: 'desc' }, { id: 'desc' }];
@@ -133,16 +139,28 @@ export class OperationRepository {
     return newest(tx, { clusterId, kind, state: UNFINISHED });
   }
 
-  /** Marks pending and running operations of those kinds as Superseded, and returns their IDs. */
+  async listUnfinished(tx: TenantTx, clusterId: string, kind: OperationKind): Promise<OperationRow[]> {
+    const where = { clusterId, kind, state: UNFINISHED };
+    return (await clientOf(tx).operation.findMany({
+      where,
+      orderBy: NEWEST_FIRST,
+    })) as unknown as OperationRow[];
+  }
+
+  /** Marks pending and running operations of those kinds, or with those IDs, as Superseded, and returns their IDs. */
   async supersede(
     tx: TenantTx,
     clusterId: string,
-    kinds: readonly OperationKind[],
+    which: OperationChoice,
     message: string,
     now: Date,
   ): Promise<readonly string[]> {
     const rows = await clientOf(tx).operation.updateManyAndReturn({
-      where: { clusterId, kind: { in: [...kinds] }, state: UNFINISHED },
+      where: {
+        clusterId,
+        state: UNFINISHED,
+        ...('ids' in which ? { id: { in: [...which.ids] } } : { kind: { in: [...which.kinds] } }),
+      },
       data: { state: 'Superseded', message, finishedAt: now, updatedAt: now, version: { increment: 1 } },
       select: { id: true },
     });

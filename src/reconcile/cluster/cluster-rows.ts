@@ -186,6 +186,8 @@ export interface OperationRow {
   readonly generation: number;
   readonly state: string;
   readonly steps: readonly TimedStage[];
+  /** The machine to replace, as its tenant sees its ID. */
+  readonly machineId?: string;
   readonly message: string;
   readonly createdAt: Date;
 }

@@ -3,9 +3,10 @@ import { stored } from '../../../../test/support/a-pool';
 import { ago, LATE, living, word } from '../../../../test/support/a-running-control-plane';
 import { listNodeGroups } from '../autoscaling/node-groups';
 import type { ClusterPlan } from '../model/cluster-plan';
-import type { MachineSetView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineSetView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { isConverged } from '../status/cluster-state';
+import { awaitsOldMachine } from '../status/awaited-removals';
 
 /**
  * Adds a pool with a machine for each letter, named after the pool and its place: `r` is ready, `s` is starting, `o` is
@@ -205,6 +206,10 @@ test('the autoscaler cannot empty a pool for which old workers wait', () => {
 });
 
 describe('a request to replace the worker w0', () => {
+  const marks = [{ kind: 'replace', machineId: 'request-w0' }];
+  const isReplaced = (snapshot: ClusterSnapshot): boolean =>
+    isConverged(snapshot, planCluster(snapshot).conditions) &&
+    !awaitsOldMachine({ id: 'o', machineId: 'request-w0' }, { ...snapshot, marks });
   const asked = (given: SnapshotBuilder): SnapshotBuilder => given.marked('w0', { replacementAsked: word });
   const typesOf = (given: SnapshotBuilder): string[] =>
     planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`);
@@ -237,13 +242,13 @@ describe('a request to replace the worker w0', () => {
     ["ends once its deletion waits for an operator's decision", { undecided: { ofPlatform: true } }, true],
   ])('%s', (_, request, isOver) => {
     const snapshot = asked(pool(1, 'rr').leaving('w0', { gateOpenedAt: LATE, ...request })).build();
-    expect(isConverged(snapshot, planCluster(snapshot).conditions)).toBe(isOver);
+    expect(isReplaced(snapshot)).toBe(isOver);
   });
 
   test('says so when no successor can come', () => {
     const given = asked(pool(1, 'r').request('w1', { setId: 'w', phase: 'Failed', givenUp: true }));
-    const { explain, complete } = planCluster(given.build());
-    expect(complete).toBe(false);
+    const { explain } = planCluster(given.build());
+    expect(isReplaced(given.build())).toBe(false);
     expect(explain.waiting).toEqual(
       expect.arrayContaining([
         { on: 'pool w', message: expect.stringMatching(/1 worker is to be replaced.*maxSurge: 0/) },

@@ -72,13 +72,6 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
   return requests.length === 0 && machines.length === 0 ? 'Pending' : 'Provisioning';
 }
 
-/** A replacement ends when its old machine is gone, or when that machine's deletion waits for a person. */
-const isReplacing = ({ machines, requests }: ClusterSnapshot): boolean =>
-  machines.some(
-    ({ replacementAsked, requestId }) =>
-      replacementAsked !== undefined && requests.find(({ id }) => id === requestId)?.undecided === undefined,
-  );
-
 /** Whether the step only asks again if a worker may leave. Such steps can follow each other for weeks. */
 export const pollsRemoval = (snapshot: ClusterSnapshot, { type, target }: ClusterStep): boolean =>
   (type === 'DrainNode' || type === 'RunHealthChecks') &&
@@ -89,7 +82,6 @@ export function isConverged(snapshot: ClusterSnapshot, conditions: readonly Cond
   return (
     snapshot.cluster.restore === undefined &&
     areWorkersComplete(snapshot) &&
-    !isReplacing(snapshot) &&
     isDone(conditions, 'ConfigUpToDate') &&
     (hasHalted(conditions) ||
       (UPGRADES.every((type) => isDone(conditions, type)) && !awaitsManifests(snapshot))) &&

@@ -11,14 +11,16 @@ import { currentDeparture, leavesWithData } from '../observe/supply/observe-data
 import { adviseOnMachine } from './stuck-advice';
 
 const KUBERNETES_API = 'KubernetesApi';
-export const HEALTH_CHECK = 'HealthCheck';
-const STRANDED_DATA = 'DataDisk';
+const HEALTH_CHECK = 'HealthCheck';
+export const STRANDED_DATA = 'DataDisk';
 export const WORKER_REMOVAL = 'WorkerRemoval';
+
+/** The waits of a removal that only the tenant can end. */
+export const TENANT_WAITS: readonly string[] = [DISRUPTION_BUDGET, HEALTH_CHECK, WORKER_REMOVAL];
 
 /** Whether forcing the stuck machine's removal skips only its drain, and what comes before that. */
 export const isForcedBySkippingDrain = (stuck: Pick<StuckObject, 'waitsFor' | 'forceable'>): boolean =>
-  stuck.forceable &&
-  [KUBERNETES_API, DISRUPTION_BUDGET, HEALTH_CHECK, STRANDED_DATA, WORKER_REMOVAL].includes(stuck.waitsFor);
+  stuck.forceable && [KUBERNETES_API, STRANDED_DATA, ...TENANT_WAITS].includes(stuck.waitsFor);
 
 export const stuckDrains = (snapshot: ClusterSnapshot): StuckObject[] =>
   snapshot.cluster.deleteRequestedAt === undefined

@@ -10,7 +10,11 @@ import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing, existingMachine } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
-import { refuseUnlessReplaceable } from '../../../domain/machines/refuse-replacement';
+import {
+  findCompeting,
+  isReplacementOf,
+  refuseUnlessReplaceable,
+} from '../../../domain/machines/refuse-replacement';
 import { refuse } from '../evaluate-cluster-actions';
 
 /**
@@ -47,14 +51,23 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
       const found = await this.machines.findByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb: 'remediate' }, machine);
-      const running = await this.repository.findUnfinished(tx, cluster.id, 'remediate');
+      const replacements = {
+        running: await this.repository.listUnfinished(tx, cluster.id, 'remediate'),
+        asked: await this.machines.listToReplace(tx, cluster.id),
+      };
+      const running = replacements.running.find((one) => isReplacementOf(one, machine.id));
       if (running !== undefined && isAsked(machine)) {
         return running;
       }
-      const isAnyAsked = await this.machines.hasReplacementRequest(tx, cluster.id);
-      refuse(refuseUnlessReplaceable(cluster, machine, { running, isAnyAsked }));
+      refuse(refuseUnlessReplaceable(cluster, machine, replacements));
       await this.machines.mark(tx, machine, 'replace', { by: invocation.actor, at: new Date(), reason });
-      const operation = await this.operations.start(tx, cluster, 'remediate', invocation.actor);
+      const supersedes = findCompeting(cluster, machine, replacements).running.map(({ id }) => id);
+      const operation = await this.operations.startReplacement(
+        tx,
+        cluster,
+        { machineId: machine.id, supersedes },
+        invocation.actor,
+      );
       await this.notices.post(tx, caller, cluster.id, `requested the replacement of ${machine.name}`, reason);
       await this.audit.allowed(
         tx,

@@ -7,6 +7,7 @@ import type { Protection } from '../../../domain/planner/departure/decide-protec
 import type { Prisma } from '../../../generated/prisma/client';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import type { ClusterMachineRow, ReplacementRow } from '../cluster-rows';
+import type { Replacements } from '../../../domain/machines/refuse-replacement';
 
 const REPLACEMENTS_SHOWN = 20;
 
@@ -79,12 +80,11 @@ export class ClusterMachineRepository {
     return { ...machine, marks: machine.marks.filter(({ kind }) => kind !== 'replace') };
   }
 
-  /** Whether a machine's replacement was requested, and its removal has not begun. */
-  async hasReplacementRequest(tx: TenantTx, clusterId: string): Promise<boolean> {
+  /** Lists the machines whose replacement was requested. */
+  async listToReplace(tx: TenantTx, clusterId: string): Promise<Replacements['asked']> {
     const client = clientOf(tx);
     const marks = await client.machineMark.findMany({ where: { clusterId, kind: 'replace' } });
-    const where = { id: { in: marks.map(({ machineId }) => machineId) }, state: { not: 'Deleting' } };
-    return (await client.clusterMachine.count({ where })) > 0;
+    return client.clusterMachine.findMany({ where: { id: { in: marks.map(({ machineId }) => machineId) } } });
   }
 
   /** The Talos versions that the cluster's machines last reported, without the `v` prefix. */

@@ -15,6 +15,7 @@ import { ClusterMachineRepository } from '../machines/cluster-machine.repository
 import { existing } from '../existing-cluster';
 import { ClusterInspector, type InspectedCluster } from '../ports/cluster-inspector';
 import type { ExplainedCluster } from './clusters.query';
+import type { Replacements } from '../../../domain/machines/refuse-replacement';
 
 const first = (size: number): PageRequest => ({ size, after: undefined });
 
@@ -22,6 +23,7 @@ export interface ControlPlaneState extends ExplainedCluster, InspectedCluster {
   readonly machines: readonly ClusterMachineRow[];
   /** The latest replacements, repairs, defragmentations and restores, newest first. */
   readonly operations: readonly OperationRow[];
+  readonly requestedReplacements: Replacements;
   readonly backups: readonly ListedBackup[];
 }
 
@@ -63,6 +65,10 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
         replacements: await this.machines.lastReplacements(tx, row.id),
         machines: machines.items.filter(({ managed }) => managed),
         operations: operations.items,
+        requestedReplacements: {
+          running: await this.operations.listUnfinished(tx, row.id, 'remediate'),
+          asked: await this.machines.listToReplace(tx, row.id),
+        },
         // A deleted cluster of the same name may have left backups.
         backups: backups.items.filter(({ clusterId }) => clusterId === row.id),
       };

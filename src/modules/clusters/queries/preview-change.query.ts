@@ -108,8 +108,8 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
         admitToMachine(caller, { resource: 'cluster-machine', verb }, found);
         refuse(
           refuseUnlessReplaceable(row, found, {
-            running: await this.operations.findUnfinished(tx, row.id, 'remediate'),
-            isAnyAsked: await this.machines.hasReplacementRequest(tx, row.id),
+            running: await this.operations.listUnfinished(tx, row.id, 'remediate'),
+            asked: await this.machines.listToReplace(tx, row.id),
           }),
         );
       } else {

@@ -1,4 +1,9 @@
-import { anOperationRow, clusterRows, type RowValues } from '../../../../test/support/cluster-rows';
+import {
+  aMachineRow,
+  anOperationRow,
+  clusterRows,
+  type RowValues,
+} from '../../../../test/support/cluster-rows';
 import type { ClusterPlan } from '../../../domain/planner/model/cluster-plan';
 import { failingCondition } from '../../../domain/planner/status/failing-condition';
 import { step } from '../../../domain/planner/model/cluster-step';
@@ -8,6 +13,9 @@ import type { ClusterRow, ClusterRows } from '../cluster-rows';
 import { statusWrite } from './status-write';
 import { NOT_PROBED } from '../../../domain/planner/model/verdict';
 import { NONE_RUNNING } from '../../../domain/version/running-versions';
+import { pool, stored } from '../../../../test/support/a-pool';
+import { later } from '../../../../test/support/a-cluster';
+import { mergeProgress } from '../../../domain/planner/status/merge-progress';
 
 const T0 = new Date('2026-01-01T00:00:00Z');
 const failing = { ...failingCondition(new TypeError('x')), lastTransitionTime: T0.toISOString() };
@@ -262,4 +270,44 @@ test.each([
   const cluster = { ...given.cluster, move, ...(isRequested && { restore }) };
   const written = statusWrite({ ...given, cluster }, plan({ complete: false }), T0);
   expect(written?.operations.map(({ state }) => state)).toEqual([is]);
+});
+
+describe('while a budget holds the worker x', () => {
+  const held = {
+    kind: 'Machine',
+    name: 'x',
+    waitsFor: 'DisruptionBudget',
+    since: T0,
+    message: '',
+    action: '',
+    forceable: true,
+  } as const;
+  const removal = { name: REMOVAL_STAGE, state: 'running', message: '' } as const;
+  const steps = mergeProgress([], [removal], T0);
+
+  it.each([
+    ['its replacement stays open', 'remediate', { machineId: 'request-x' }, 'Replacement', 'Running'],
+    ['a replacement that names no machine stays open', 'remediate', {}, 'Replacement', 'Running'],
+    ["another machine's replacement ends", 'remediate', { machineId: 'other' }, 'Replacement', 'Succeeded'],
+    ['a rotation ends', 'rotate-ca', {}, 'Replacement', 'Succeeded'],
+    ['a restore ends', 'restore', {}, 'Replacement', 'Succeeded'],
+    [
+      'a sync from before its replacement ends',
+      'update',
+      { steps, createdAt: T0 },
+      'Replacement',
+      'Succeeded',
+    ],
+    ['the sync that removes it stays open', 'update', { steps, createdAt: T0 }, 'ScaleDown', 'Running'],
+    ['a later sync ends', 'update', { steps, createdAt: later(1) }, 'ScaleDown', 'Succeeded'],
+  ] as const)('%s', (_what, kind, more, reason, state) => {
+    const given = rows([], {
+      operations: [anOperationRow(kind, { state: 'Pending', ...more })],
+      requests: pool(2).leaving('x', stored('Draining', { reason })).build().requests,
+      machines: [aMachineRow('x', { requestId: 'request-x' })],
+      marks: [{ kind: 'replace', machineId: 'request-x', by: 'ada', at: T0, reason: '' }],
+    });
+    const write = statusWrite(given, plan({ complete: true, progress: [removal], stuck: [held] }), T0);
+    expect(write?.operations).toMatchObject([{ state }]);
+  });
 });

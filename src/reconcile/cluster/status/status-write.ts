@@ -19,6 +19,7 @@ import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
 import { followRequest, isOperatorRequest } from './follow-request';
 import { recordVerdict, workerEvents } from '../../../domain/planner/status/verdict/record-verdict';
 import { runningVersions } from '../../../domain/version/running-versions';
+import { awaitsOldMachine, isHeldByOtherRemoval } from '../../../domain/planner/status/awaited-removals';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
@@ -32,7 +33,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
       ? followRequest(op, rows, plan)
       : advance(
           op,
-          ownProgress(op, progressOfOperation(op, kinds, shown, cluster), plan.stuck.length > 0),
+          ownProgress(op, progressOfOperation(op, kinds, shown, cluster), rows, plan.stuck),
           cluster,
           now,
         ),
@@ -146,10 +147,19 @@ function progressOfOperation(
   return { ...plan, progress, complete, begun: !waits };
 }
 
-/** An operation that removes workers ends only when they are gone. */
-function ownProgress(operation: OperationRow, plan: OperationProgress, isStuck: boolean): OperationProgress {
-  const progress = stagesOf(operation, plan.progress, isStuck);
-  const isRemoving = progress.some(({ name, state }) => name === REMOVAL_STAGE && state !== 'done');
+/** An operation that removes or replaces machines ends only when they are gone. */
+function ownProgress(
+  operation: OperationRow,
+  plan: OperationProgress,
+  rows: ClusterRows,
+  stuck: ClusterPlan['stuck'],
+): OperationProgress {
+  const progress = stagesOf(operation, plan.progress, stuck.length > 0);
+  const isRemoving =
+    operation.kind === 'remediate'
+      ? awaitsOldMachine(operation, rows)
+      : progress.some(({ name, state }) => name === REMOVAL_STAGE && state !== 'done') &&
+        !isHeldByOtherRemoval(operation.createdAt, rows, stuck);
   return { ...plan, progress, complete: plan.complete && !isRemoving };
 }
 

@@ -1,0 +1,49 @@
+/** Decides which removals an operation waits for. A removal can be held for weeks, and must keep no other operation open. */
+import { IN_SERVICE, isLeaving } from '../../machines/departure';
+import { isReplacementOf } from '../../machines/refuse-replacement';
+import type { StuckObject } from '../model/cluster-plan';
+import type { MachineRequestView, MachineView } from '../model/cluster-snapshot';
+import { isForcedBySkippingDrain } from './stuck-drains';
+
+interface Records {
+  readonly requests: readonly MachineRequestView[];
+  readonly machines: readonly Pick<MachineView, 'id' | 'requestId' | 'hostname'>[];
+  readonly marks: readonly { readonly machineId: string; readonly kind: string }[];
+}
+
+/** A replacement ends when its old machine is gone, or when that machine's deletion waits for a person. */
+export function awaitsOldMachine(
+  operation: { readonly id: string; readonly machineId?: string },
+  { marks, machines, requests }: Records,
+): boolean {
+  const remains = (machineId: string): boolean =>
+    machines.some(({ id, requestId = id }) => requestId === machineId) &&
+    requests.find(({ id }) => id === machineId)?.undecided === undefined;
+  return marks.some(
+    ({ kind, machineId }) =>
+      kind === 'replace' && isReplacementOf(operation, machineId) && remains(machineId),
+  );
+}
+
+/** Whether a removal is stuck, and the template change at `changedAt` began neither that one nor another that remains. */
+export function isHeldByOtherRemoval(
+  changedAt: Date,
+  { machines, requests }: Records,
+  stuck: readonly StuckObject[],
+): boolean {
+  const held = stuck.filter(isForcedBySkippingDrain);
+  // Only its wait tells when the removal of a worker without a request began.
+  const listed = held.filter(({ name }) =>
+    machines.some(({ hostname, requestId }) => hostname === name && requestId === undefined),
+  );
+  const starts = [
+    ...listed.map(({ since }) => since),
+    ...requests
+      .filter(mayFollowTemplate)
+      .flatMap(({ deprovisionRequestedAt }) => deprovisionRequestedAt ?? []),
+  ];
+  return held.length > 0 && starts.every((at) => at < changedAt);
+}
+
+const mayFollowTemplate = ({ storedDeparture = IN_SERVICE }: MachineRequestView): boolean =>
+  !isLeaving(storedDeparture) || storedDeparture.reason === 'ScaleDown' || storedDeparture.reason === 'Roll';
