@@ -47,6 +47,9 @@ import * as protection from '../../src/domain/planner/autoscaling/protect-machin
 import * as scaling from '../../src/domain/planner/autoscaling/scale-pool';
 import * as operatorRestore from '../../src/domain/planner/backups/operator-restore';
 import * as platformWork from '../../src/domain/planner/observe/changes/platform-work';
+import * as protectionRequest from '../../src/domain/planner/departure/decide-protection';
+import * as heldData from '../../src/domain/planner/observe/supply/held-data';
+import * as wantedAgain from '../../src/domain/planner/observe/supply/wanted-again';
 
 interface Change {
   readonly module: object;
@@ -304,6 +307,9 @@ export const MUTANTS = {
       },
     },
   ],
+  removalNeverWithdrawn: [{ module: wantedAgain, by: { workersWantedAgain: () => [] } }],
+  protectionNeverRefused: [{ module: protectionRequest, by: { decideProtection: () => ({}) } }],
+  outageReleasesData: [{ module: heldData, by: { whyDataStays: () => undefined } }],
   secondBootstrap: [
     {
       module: bootstrap,

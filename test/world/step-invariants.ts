@@ -100,11 +100,13 @@ const STEP_INVARIANTS = {
   leavesOneToken,
   switchesWorkersFirst,
 
-  /** A surplus in an autoscaled pool would cost a machine that the autoscaler did not drain. Only a roll may take one. */
-  leavesRemovalsToAutoscaler: (_world, step, { cluster, sets, requests }) => {
+  /** A surplus in an autoscaled pool would cost a machine that the autoscaler did not drain. Only a roll or a person may take one. */
+  leavesRemovalsToAutoscaler: (_world, step, { cluster, sets, requests, machines }) => {
     const request = requests.find(({ id }) => step.type === 'RequestDeprovision' && id === step.requestId);
     return cluster.deleteRequestedAt === undefined &&
       request?.outdated !== true &&
+      !machines.some(({ hostname, replacementAsked }) => hostname === step.target && replacementAsked) &&
+      !sets.some(({ turnover }) => turnover?.first?.includes(step.target)) &&
       sets.some(({ id, autoscale }) => id === request?.setId && autoscale !== undefined)
       ? `${step.type} on ${step.target}, which the autoscaler did not name`
       : undefined;

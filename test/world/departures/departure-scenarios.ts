@@ -29,7 +29,7 @@ export const DEPARTURE_SCENARIOS: readonly NamedScenario[] = [
   ]),
   scenario('A worker was wiped although its protection was accepted during a scale-down', [
     [4, 'guardPods'],
-    [5, 'scaleDown'],
+    [5, 'scaleDown', 0.9],
     [6, 'protectWorker'],
   ]),
   scenario('A worker that a budget held was wiped although its pool was scaled back', [
