@@ -46,7 +46,7 @@ const projects = {
   integration: { ...database, ...sharedModules },
   sweeps: { ...database, ...sharedModules },
   scenarios: { ...database, ...sharedModules },
-  contract: database,
+  contract: { ...database, ...sharedModules },
   services: database,
   e2e: {},
   browser: {},

@@ -12,14 +12,6 @@ import { CHART, type HostCluster } from '../helm/host-cluster';
 import { environmentOf, type Container } from '../helm/pod-process';
 import { Controllers, NAMESPACE } from './controllers';
 
-// Jest cannot require an ES module before Node 24, and compiling this one is slow. Node's own loader can.
-jest.mock('@kubernetes/client-node', (): unknown => {
-  const vm = jest.requireActual<{ runInThisContext(code: string): NodeJS.Process }>('node:vm');
-  return vm.runInThisContext('process').getBuiltinModule('module').createRequire(__filename)(
-    '@kubernetes/client-node',
-  );
-});
-
 export const { signal } = new AbortController();
 
 export function work(id: string = randomUUID(), changes: Partial<WorkRequest> = {}): Work {
