@@ -133,7 +133,7 @@ test('a drain cordons the Node, and evicts budgeted pods only once the budget al
   expect(kept.map((pod) => pod.replace(/-.{10}-.{5}$/, ''))).toEqual(Array(2).fill('kube-system/coredns'));
   expect([await isCordoned(), (await pods()).length]).toEqual([true, 7]);
   await registry.remove(kind, 'kube-system', 'dns');
-  expect(await nodes.drain(via, 'cp-1')).toEqual({ left: [], budgets: [] });
+  expect(await nodes.drain(via, 'cp-1')).toMatchObject({ left: [], budgets: [] });
   expect((await pods()).filter((name) => name.startsWith('coredns'))).toEqual([]);
   await nodes.uncordon(via, 'cp-1');
   expect(await isCordoned()).toBe(false);
@@ -170,7 +170,7 @@ test('a drain that awaits volumes reports pods first, and then the attached volu
   expect((await nodes.drain(via, 'db-1', true)).left).toEqual(['default/db']);
 
   await registry.remove(budgets, 'default', 'db');
-  expect(await nodes.drain(via, 'db-1', true)).toEqual({ left: [`volume ${VOLUME}`], budgets: [] });
+  expect(await nodes.drain(via, 'db-1', true)).toMatchObject({ left: [`volume ${VOLUME}`], budgets: [] });
   expect((await nodes.drain(via, 'db-1', true)).left).toEqual([`volume ${VOLUME}`]);
   expect((await nodes.drain(via, 'db-1')).left).toEqual([]);
 

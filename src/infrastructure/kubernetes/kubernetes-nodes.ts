@@ -23,14 +23,21 @@ import { listLocalVolumes, VOLUMES_TIMEOUT_MS } from './volumes/list-local-volum
 
 /** Marks our own cordon, so that it is recognized after a crash. */
 const CORDONED = 'quorate.dev/cordoned';
+/** cluster-autoscaler sets this taint with its cordon, and leaves both on a Node whose removal was accepted. */
+const AUTOSCALER_TAINT = 'ToBeDeletedByClusterAutoscaler';
 const MIRROR = 'kubernetes.io/config.mirror';
 const TIMEOUT_MS = 20_000;
 /** The API server serializes evictions, so more concurrency is not faster. */
 const AT_ONCE = 10;
 
 const Node = z.object({
-  metadata: Metadata,
-  spec: z.object({ unschedulable: z.boolean().default(false) }).default({ unschedulable: false }),
+  metadata: Metadata.extend({ resourceVersion: z.string().optional() }),
+  spec: z
+    .object({
+      unschedulable: z.boolean().default(false),
+      taints: z.array(z.looseObject({ key: z.string() })).nullish(),
+    })
+    .default({ unschedulable: false }),
   status: z
     .object({
       conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
@@ -56,7 +63,19 @@ export class KubernetesNodes extends ClusterNodes {
     return nodes.map(({ name }) => name);
   }
 
-  async drain(via: ConfiguredTarget, name: string, awaitsVolumes = false): Promise<DrainResult> {
+  async listCordoned(via: ConfiguredTarget): Promise<readonly string[]> {
+    const nodes = await listMetadata((call) => this.call(via, call), '/api/v1/nodes', {
+      where: ({ annotations }) => annotations[CORDONED] !== undefined,
+    });
+    return nodes.map(({ name }) => name);
+  }
+
+  async drain(
+    via: ConfiguredTarget,
+    name: string,
+    awaitsVolumes = false,
+    earlier?: string,
+  ): Promise<DrainResult> {
     const node = await this.find(via, name);
     if (node === undefined) {
       return { left: [], budgets: [] };
@@ -66,17 +85,27 @@ export class KubernetesNodes extends ClusterNodes {
       await this.patch(via, name, { metadata, spec: { unschedulable: true } });
     }
     const pods = await this.podsOn(via, name);
-    const budgets = new Set<string>();
-    for (let at = 0; at < pods.length; at += AT_ONCE) {
-      const refusals = await Promise.all(pods.slice(at, at + AT_ONCE).map((pod) => this.evict(via, pod)));
-      refusals.flatMap((budget) => budget ?? []).forEach((budget) => budgets.add(budget));
-    }
-    const left = pods.length === 0 ? [] : await this.podsOn(via, name);
+    // A Node that was uncordoned meanwhile may have taken ordinary pods.
+    const newestPodAt = (node.spec.unschedulable ? earlier : undefined) ?? newestOf(pods);
+    const hasReturned = ({ creationTimestamp = '' }: Listed): boolean =>
+      newestPodAt !== undefined && creationTimestamp > newestPodAt;
+    const refused = await this.evictAll(
+      via,
+      pods.filter((pod) => !hasReturned(pod)),
+      false,
+    );
+    const remaining = pods.length === 0 ? [] : await this.podsOn(via, name);
+    const budgets = new Map([...refused, ...(await this.evictAll(via, remaining.filter(hasReturned), true))]);
+    const left = remaining.filter((pod) => !hasReturned(pod) || budgets.has(nameOf(pod))).map(nameOf);
     if (left.length === 0 && awaitsVolumes) {
       const { volumesAttached } = (pods.length === 0 ? node : await this.find(via, name))?.status ?? {};
-      return { left: (volumesAttached ?? []).map((volume) => `volume ${volume.name}`), budgets: [] };
+      return {
+        left: (volumesAttached ?? []).map((volume) => `volume ${volume.name}`),
+        budgets: [],
+        newestPodAt,
+      };
     }
-    return { left: left.map((pod) => `${pod.namespace}/${pod.name}`).sort(), budgets: [...budgets].sort() };
+    return { left: left.sort(), budgets: [...new Set(budgets.values())].sort(), newestPodAt };
   }
 
   async listLocalVolumes(via: ConfiguredTarget): Promise<readonly LocalVolume[]> {
@@ -85,8 +114,14 @@ export class KubernetesNodes extends ClusterNodes {
 
   async uncordon(via: ConfiguredTarget, name: string): Promise<void> {
     const node = await this.find(via, name);
-    if (node?.metadata.annotations[CORDONED] !== undefined) {
-      const metadata = { annotations: { [CORDONED]: null } };
+    const metadata = { annotations: { [CORDONED]: null } };
+    if (node?.spec.taints?.some(({ key }) => key === AUTOSCALER_TAINT)) {
+      // A patch replaces the whole list of taints, so it must not cross another write.
+      await this.patch(via, name, {
+        metadata: { ...metadata, resourceVersion: node.metadata.resourceVersion },
+        spec: { unschedulable: null, taints: node.spec.taints.filter(({ key }) => key !== AUTOSCALER_TAINT) },
+      });
+    } else if (node?.metadata.annotations[CORDONED] !== undefined) {
       await this.patch(via, name, { metadata, spec: { unschedulable: null } });
     }
   }
@@ -131,6 +166,25 @@ export class KubernetesNodes extends ClusterNodes {
     });
   }
 
+  /** Returns the budget that refused each eviction, by pod. */
+  private async evictAll(
+    via: ConfiguredTarget,
+    pods: readonly Listed[],
+    isDryRun: boolean,
+  ): Promise<[string, string][]> {
+    const refusals: [string, string][] = [];
+    const evict = async (pod: Listed): Promise<void> => {
+      const budget = await this.evict(via, pod, isDryRun);
+      if (budget !== undefined) {
+        refusals.push([nameOf(pod), budget]);
+      }
+    };
+    for (let at = 0; at < pods.length; at += AT_ONCE) {
+      await Promise.all(pods.slice(at, at + AT_ONCE).map(evict));
+    }
+    return refusals;
+  }
+
   /**
    * A refusal never aborts the drain: the pod stays on the list and is tried again. Kubernetes answers 429 for an exhausted
    * PodDisruptionBudget, 500 for a pod under two budgets and 403 in a terminating namespace; a webhook may answer anything.
@@ -139,11 +193,12 @@ export class KubernetesNodes extends ClusterNodes {
   private async evict(
     via: ConfiguredTarget,
     { namespace, name, deletionTimestamp }: Listed,
+    isDryRun: boolean,
   ): Promise<string | undefined> {
     if (deletionTimestamp !== undefined) {
       return undefined;
     }
-    const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}/eviction`;
+    const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}/eviction${isDryRun ? '?dryRun=All' : ''}`;
     const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
     const response = await this.send(via, { method: 'POST', path, type: 'application/json', body });
     return blockingBudget(response, namespace, name);
@@ -171,6 +226,15 @@ export class KubernetesNodes extends ClusterNodes {
     });
   }
 }
+
+const nameOf = ({ namespace, name }: Listed): string => `${namespace}/${name}`;
+
+/** The API server's times are in UTC, so they can be compared as text. */
+const newestOf = (pods: readonly Listed[]): string | undefined =>
+  pods
+    .flatMap(({ creationTimestamp }) => creationTimestamp ?? [])
+    .sort()
+    .at(-1);
 
 const pathOf = (node: string): string => `/api/v1/nodes/${encodeURIComponent(node)}`;
 

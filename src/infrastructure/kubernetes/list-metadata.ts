@@ -11,7 +11,7 @@ export const Metadata = z.object({
   ownerReferences: z.array(z.object({ kind: z.string() })).default([]),
 });
 export type ObjectMetadata = z.output<typeof Metadata>;
-export type Listed = Pick<ObjectMetadata, 'name' | 'namespace' | 'deletionTimestamp'>;
+export type Listed = Pick<ObjectMetadata, 'name' | 'namespace' | 'creationTimestamp' | 'deletionTimestamp'>;
 
 export const METADATA_ONLY =
   'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
@@ -32,8 +32,8 @@ export async function listMetadata(
     (await send({ method: 'GET', path, accept: METADATA_ONLY })).body;
   for await (const { metadata } of listItems(get, collection, z.object({ metadata: Metadata }), selectors)) {
     if (where(metadata)) {
-      const { name, namespace, deletionTimestamp } = metadata;
-      found.push({ name, namespace, deletionTimestamp });
+      const { name, namespace, creationTimestamp, deletionTimestamp } = metadata;
+      found.push({ name, namespace, creationTimestamp, deletionTimestamp });
     }
   }
   return found;

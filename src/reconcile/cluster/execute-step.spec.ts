@@ -93,7 +93,7 @@ test.each([
       },
       endRestore: async () => void told.push(/are lost(.*)/.exec(event)?.[1]),
     },
-    nodes: { listOlder: async () => [], delete: () => Promise.reject(refused) },
+    nodes: { listCordoned: async () => [], listOlder: async () => [], delete: () => Promise.reject(refused) },
     now: () => NOW,
   });
   const begunAt = new Date(NOW.getTime() - minutes * 60_000);
@@ -113,6 +113,7 @@ test("a restore of a claimed cluster deletes stale Nodes with either of its name
   const tools = stepTools({
     store: { askForBackup: async () => undefined, endRestore: async () => undefined },
     nodes: {
+      listCordoned: async () => [],
       listOlder: async () => [...stale, 'edge-0123456789ab'],
       delete: async (_via, node) => void deleted.push(node),
     },

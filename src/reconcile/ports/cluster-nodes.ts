@@ -8,6 +8,8 @@ export interface DrainResult {
   readonly left: readonly string[];
   /** The PodDisruptionBudgets that refused an eviction, as `namespace/name`. */
   readonly budgets: readonly string[];
+  /** The value for the next attempt of this drain. */
+  readonly newestPodAt?: string | undefined;
 }
 
 /**
@@ -21,13 +23,25 @@ export abstract class ClusterNodes {
   /** Names of the Nodes registered before `than`. */
   abstract listOlder(via: ConfiguredTarget, than: Date): Promise<readonly string[]>;
 
-  /** Cordons the Node and evicts its pods, within disruption budgets. With `awaitsVolumes`, attached volumes are left too. */
-  abstract drain(via: ConfiguredTarget, name: string, awaitsVolumes?: boolean): Promise<DrainResult>;
+  /** Names of the Nodes that have Quorate's cordon. */
+  abstract listCordoned(via: ConfiguredTarget): Promise<readonly string[]>;
+
+  /**
+   * Cordons the Node and evicts its pods, within disruption budgets. With `awaitsVolumes`, attached volumes are left too.
+   * A pod that was created after `newestPodAt` has returned despite the cordon. It is not evicted, and is left only
+   * while a budget protects it.
+   */
+  abstract drain(
+    via: ConfiguredTarget,
+    name: string,
+    awaitsVolumes?: boolean,
+    newestPodAt?: string,
+  ): Promise<DrainResult>;
 
   /** The PersistentVolumes that are tied to one Node, also to a deleted one. */
   abstract listLocalVolumes(via: ConfiguredTarget): Promise<readonly LocalVolume[]>;
 
-  /** Uncordons the Node, unless someone else cordoned it. */
+  /** Uncordons the Node, unless someone else than Quorate or its autoscaler cordoned it. */
   abstract uncordon(via: ConfiguredTarget, name: string): Promise<void>;
 
   /** Gives these Nodes their labels, taints, provider IDs and protection, and lifts Quorate's protection from all others. */

@@ -24,7 +24,9 @@ export async function evictPod(
       causes: [{ reason: 'DisruptionBudget', message: cause }],
     });
   }
-  await registry.remove(kind, namespace, name);
+  if (!call.url.searchParams.has('dryRun')) {
+    await registry.remove(kind, namespace, name);
+  }
   return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success' };
 }
 

@@ -45,6 +45,7 @@ export function describeNodes(cluster: TestCluster): void {
     await cluster.apply(doc('v1 Node empty', `spec: {unschedulable: ${before}}`));
     expect(await nodes.drain(cluster.via, 'empty')).toEqual({ left: [], budgets: [] });
     expect(await cluster.get('/api/v1/nodes/empty', 'spec.unschedulable')).toBe(true);
+    expect(await nodes.listCordoned(cluster.via)).toEqual(before ? [] : ['empty']);
     await nodes.uncordon(cluster.via, 'empty');
     expect(await cluster.get('/api/v1/nodes/empty', 'spec.unschedulable')).toBe(after);
   });
@@ -106,17 +107,45 @@ export function describeNodes(cluster: TestCluster): void {
         status: { phase: 'Running', ...READY },
       });
     }
-    expect(await nodes.drain(cluster.via, 'busy')).toEqual({
+    expect(await nodes.drain(cluster.via, 'busy')).toMatchObject({
       left: ['busy/one', 'busy/slow', 'busy/two'],
       budgets: ['busy/a', 'of pod busy/two'],
     });
     expect(await cluster.get('/api/v1/namespaces/busy/pods', 'items')).toHaveLength(5);
   });
 
+  test('a pod that returns to a cordoned Node is not evicted, and holds the drain only under a budget', async () => {
+    const path = '/api/v1/namespaces/back/pods/agent';
+    await cluster.apply(nodeWithNamespace('back'));
+    await nodes.drain(cluster.via, 'back');
+    await cluster.apply(pod('back', 'agent', 'labels: {app: agent}'));
+    await cluster.server.admin.call('PATCH', `${path}/status`, { status: { phase: 'Running', ...READY } });
+    const again = () => nodes.drain(cluster.via, 'back', false, '2000-01-01T00:00:00Z');
+    expect(await again()).toMatchObject({ left: [], budgets: [] });
+    expect(await cluster.get(path, 'status.conditions')).toMatchObject(READY.conditions);
+    await cluster.apply(
+      doc(
+        'policy/v1 PodDisruptionBudget back/a',
+        'spec: {minAvailable: 1, selector: {matchLabels: {app: agent}}}',
+      ),
+    );
+    expect(await again()).toMatchObject({ left: ['back/agent'], budgets: ['back/a'] });
+  });
+
+  test("an uncordon lifts the autoscaler's cordon and taint, and keeps other taints", async () => {
+    const taints =
+      '[{key: ToBeDeletedByClusterAutoscaler, effect: NoSchedule}, {key: mine, effect: NoSchedule}]';
+    await cluster.apply(doc('v1 Node unneeded', `spec: {unschedulable: true, taints: ${taints}}`));
+    await nodes.uncordon(cluster.via, 'unneeded');
+    const spec = JSON.stringify(await cluster.get('/api/v1/nodes/unneeded', 'spec'));
+    expect(spec).toContain('mine');
+    expect(spec).not.toMatch(/ToBeDeleted|"unschedulable"/);
+  });
+
   test('a pod in a terminating namespace is waited for', async () => {
     await cluster.apply(nodeWithNamespace('closing') + pod('closing', 'web', '', 30));
     await cluster.server.admin.call('DELETE', '/api/v1/namespaces/closing');
-    expect(await nodes.drain(cluster.via, 'closing')).toEqual({ left: ['closing/web'], budgets: [] });
+    expect(await nodes.drain(cluster.via, 'closing')).toMatchObject({ left: ['closing/web'], budgets: [] });
   });
 
   test('lists more metadata than fits in one response', async () => {

@@ -23,6 +23,10 @@ export class FakeKubernetesApi extends ClusterNodes {
     return (await this.serve(via)).find((m) => m.config?.hostname === name && !m.lacksNode)?.isUp;
   }
 
+  async listCordoned(via: ConfiguredTarget): Promise<readonly string[]> {
+    return this.answer(via).flatMap(({ drain, config }) => (drain && config ? config.hostname : []));
+  }
+
   async listOlder(via: ConfiguredTarget): Promise<readonly string[]> {
     await this.serve(via);
     return [];

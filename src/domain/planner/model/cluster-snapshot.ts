@@ -232,6 +232,8 @@ export interface HealthCheckResult {
   readonly message: string;
   readonly startedAt: number;
   readonly checkedAt: number;
+  /** When the check last passed in this round, unless it has failed since. */
+  readonly passedAt?: number | undefined;
 }
 
 /** A change of a Node that the Kubernetes API refused, for example because of a broken webhook. Times are ISO 8601. */
@@ -513,6 +515,8 @@ export interface NodeDrain {
   readonly left: readonly string[];
   /** The PodDisruptionBudgets that refused the latest evictions, as `namespace/name`. */
   readonly budgets?: readonly string[];
+  /** The creation time of the newest pod that the drain found at first, by the API server's clock. */
+  readonly newestPodAt?: string | undefined;
   /** When a budget last refused an eviction. */
   readonly blockedAt?: Date;
   /** When an attempt last failed. */

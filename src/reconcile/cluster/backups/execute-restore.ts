@@ -15,7 +15,7 @@ import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { ClusterEvent, KnownBackup } from '../cluster-state.repository';
-import { changeNode } from '../disruption/execute-node-cleanup';
+import { changeNode, liftRestoredCordons } from '../disruption/execute-node-cleanup';
 import type { StepTools, RestoreTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
@@ -210,6 +210,7 @@ export async function endRestore(
       left.push(`Node ${name}`);
     }
   }
+  await liftRestoredCordons(tools, via, rows, lease);
   const others = left.length === 0 ? '' : `; not removed yet: ${firstFew(left)}`;
   const oldCa = lacksCa === undefined ? '' : `; ${lacksCa} may still have an old CA`;
   const isInPlace = cluster.restore?.clusterId === cluster.id;

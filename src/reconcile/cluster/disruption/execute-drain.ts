@@ -36,7 +36,9 @@ export async function drainNode(
     message: `${hostname}: draining the node`,
   } as const;
   await (before === undefined ? store.withEvent(event) : store).recordDrain(lease, machineId, begun);
-  const result = await nodes.drain(via, nodeNameOf(machine), awaitsVolumes).catch(reasonOf);
+  const result = await nodes
+    .drain(via, nodeNameOf(machine), awaitsVolumes, begun.newestPodAt)
+    .catch(reasonOf);
   const { startedAt, triedAt, failedAt } = begun;
   const blockedAt = typeof result !== 'string' && result.budgets.length > 0 ? triedAt : begun.blockedAt;
   const drain =

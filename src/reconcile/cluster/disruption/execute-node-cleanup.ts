@@ -27,6 +27,19 @@ export async function changeNode(
   }
 }
 
+/** A backup that was taken during a drain brings its cordon back. Only a drain that is still recorded keeps it. */
+export async function liftRestoredCordons(
+  tools: StepTools,
+  via: ConfiguredTarget,
+  { machines }: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const undrained = new Set(machines.filter(({ drain }) => drain === undefined).map(nodeNameOf));
+  for (const node of (await tools.nodes.listCordoned(via)).filter((name) => undrained.has(name))) {
+    await changeNode(tools, { via, node, action: 'uncordon' }, lease);
+  }
+}
+
 export async function retryNodeTask(
   tools: StepTools,
   { target: node, viaMachineId }: StepOf<'CleanUpNode'>,
