@@ -47,6 +47,8 @@ import { judgeHealth } from './status/verdict/judge-health';
 import { judgeWorkers } from './status/verdict/judge-workers';
 import { planPoolNodes } from './autoscaling/plan-pool-nodes';
 import { withholdSecrets } from './observe/changes/leaving-in-rotation';
+import { findCheckedPool, planShrinkChecks } from './autoscaling/check-before-shrinking';
+import { FRESH_MS } from './disruption/await-health-checks';
 
 /** A plan without its diagnosis. */
 type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
@@ -94,6 +96,7 @@ function planFeatures(snapshot: ClusterSnapshot): Contribution {
     planBootstrapManifests(snapshot),
     planCaRotation(snapshot),
     planPoolNodes(snapshot),
+    planShrinkChecks(snapshot),
     planServingCertificates(snapshot),
     chooseDisruption(snapshot, snapshot.cluster.standby && snapshot.cluster.wasReady ? [] : DISRUPTIONS),
     explainNetworkPaths(snapshot),
@@ -135,7 +138,7 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
     state,
     explain: explain(summaryOf(state, conditions, waiting), steps, waiting, refused),
     requeueAfterMs: steps.length > 0 ? 0 : requeueAfter(snapshot, conditions, waiting),
-    ...(isIdle && { watchedForMs: IDLE_RESYNC_MS }),
+    ...(isIdle && { watchedForMs: findCheckedPool(snapshot) ? FRESH_MS : IDLE_RESYNC_MS }),
     complete,
     progress: progressOf(snapshot, conditions),
     machines: projectMachines(snapshot),

@@ -14,6 +14,7 @@ import { nodeNameOf } from '../../machines/reported-names';
 import { dataDiskDepartures, hasDataDisks } from '../observe/supply/observe-data-disks';
 import { countQueued, poolRequests, poolsGivingWayTo } from '../observe/supply/observe-turnover';
 import { whyHeld } from './protect-machine';
+import { doChecksAllowShrinking } from './check-before-shrinking';
 
 /** How many more machines a tenant may have. */
 export interface Headroom {
@@ -76,13 +77,14 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
 const successorsNeeded = (snapshot: ClusterSnapshot, set: MachineSetView): number =>
   poolsGivingWayTo(snapshot, set).length > 0 ? Math.min(1, set.replicas) : 0;
 
-/** Machines with data disks leave one at a time, so the autoscaler must not drain a second one. */
+/** Machines with data disks leave one at a time and after the health checks, which must hold the autoscaler's drain too. */
 function dataDisksNeeded(snapshot: ClusterSnapshot, set: MachineSetView): number {
   if (!hasDataDisks(snapshot, set)) {
     return 0;
   }
   const staying = activeMachines(snapshot).filter(({ setId }) => setId === set.id).length;
-  return Math.min(set.replicas, staying) - (dataDiskDepartures(snapshot).length === 0 ? 1 : 0);
+  const mayLoseOne = dataDiskDepartures(snapshot).length === 0 && doChecksAllowShrinking(snapshot);
+  return Math.min(set.replicas, staying) - (mayLoseOne ? 1 : 0);
 }
 
 /** A machine that has not started within this time no longer keeps its pool from growing. */

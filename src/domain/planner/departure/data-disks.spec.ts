@@ -131,3 +131,27 @@ test('the autoscaler may remove one machine with a data disk, and none while one
   expect(minSizeOf(pool(3, { autoscale }))).toBe(2);
   expect(minSizeOf(pool(2, { autoscale }).leaving('x'))).toBe(2);
 });
+
+describe('an autoscaled pool with data disks and health checks', () => {
+  const checked = (min = 0): SnapshotBuilder =>
+    pool(3, { autoscale: { min, max: 5 } }).with({ spec: CHECKED });
+
+  it("runs them while it could shrink, but not over a rollout's round", () => {
+    expect(stepsOf(checked())).toEqual(['RunHealthChecks w']);
+    expect(stepsOf(checked(3))).toEqual([]);
+    expect(stepsOf(withResult(checked(), 'passed', '1 Talos y '))).toEqual([]);
+  });
+
+  it.each([
+    ['have failed', 3, 'failed', undefined],
+    ['have passed', 2, 'passed', 1],
+    ['run again after a pass', 2, 'running', 6],
+    ['last passed 20 minutes ago', 3, 'running', 20],
+  ] as const)('when they %s has a minimum of %i', (_, minSize, state, minutes) => {
+    const { round, results } = withResult(checked(), state).build().cluster.healthChecks!;
+    const passedAt = minutes && ago(minutes * 60_000).getTime();
+    const given = checked().with({ healthChecks: { round, results: [{ ...results[0]!, passedAt }] } });
+    const room = { isSuspended: false, machines: 9, classes: new Map() };
+    expect(listNodeGroups(given.build(), room)).toMatchObject([{ minSize }]);
+  });
+});

@@ -6,7 +6,7 @@ import { findApiServer } from '../observe/health/find-api-server';
 
 const POLL_MS = 3_000;
 /** How long a passed health check stays valid. While other checks still run, its age counts up to their latest run. */
-const FRESH_MS = 5 * 60_000;
+export const FRESH_MS = 5 * 60_000;
 /** A round whose next run is this late has been abandoned. */
 const ABANDONED_MS = 2 * 60_000;
 

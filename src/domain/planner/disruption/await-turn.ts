@@ -49,16 +49,21 @@ export function awaitRemovalChecks(
   snapshot: ClusterSnapshot,
   { hostname }: MachineView,
 ): Contribution | undefined {
-  const { generation, spec } = snapshot.cluster;
-  if (!spec.healthChecks?.length) {
+  if (!snapshot.cluster.spec.healthChecks?.length) {
     return undefined;
   }
   // A rollout has priority: two rounds would overwrite each other's results.
   if (runningRound(snapshot)?.startsWith(ROUND) === false) {
     return waitingFor(hostname, 'it leaves after the health checks, which a rollout is running now');
   }
-  // A result does not outlast the arrival or the loss of another data disk.
-  const arrivals = snapshot.machines.flatMap((m) => (m.hasDataDisk ? m.firstSeenAt.getTime() : []));
-  const round = [ROUND, generation, hostname, arrivals.length, Math.max(...arrivals)].join(' ');
-  return awaitHealthChecks(snapshot, round, { target: hostname, type: 'its removal' });
+  return awaitHealthChecks(snapshot, removalRound(snapshot, hostname), {
+    target: hostname,
+    type: 'its removal',
+  });
+}
+
+/** Names a round of checks before a removal. Its results do not outlast the arrival or the loss of a data disk. */
+export function removalRound({ cluster, machines }: ClusterSnapshot, subject: string): string {
+  const arrivals = machines.flatMap((m) => (m.hasDataDisk ? m.firstSeenAt.getTime() : []));
+  return [ROUND, cluster.generation, subject, arrivals.length, Math.max(...arrivals)].join(' ');
 }

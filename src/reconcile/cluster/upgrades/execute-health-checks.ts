@@ -33,12 +33,10 @@ export async function runHealthChecks(
     due.map(async (check): Promise<HealthCheckResult> => {
       const last = before.get(check.name);
       const startedAt = last?.state === 'running' ? last.startedAt : tools.now().getTime();
-      return {
-        name: check.name,
-        startedAt,
-        ...(await runCheck(tools, via, check, String(startedAt))),
-        checkedAt: tools.now().getTime(),
-      };
+      const { state, message } = await runCheck(tools, via, check, String(startedAt));
+      const checkedAt = tools.now().getTime();
+      const passedAt = { passed: checkedAt, running: last?.passedAt, failed: undefined }[state];
+      return { name: check.name, startedAt, state, message, checkedAt, passedAt };
     }),
   );
   const failed = fresh.find(({ state }) => state === 'failed');
