@@ -256,7 +256,12 @@ export class SnapshotBuilder {
           ? m
           : { ...m, facts: { ...m.facts, etcd: { ...m.facts.etcd, members } } },
       );
-    const { now, sets, requests, wanted, remediations, affiliatesCleaned } = this;
+    // The pools' claims have just been listed, unless the test says otherwise.
+    const claims = { holders: [], triedAt: this.now.getTime() };
+    const sets = this.sets.map((one) =>
+      one.role === 'worker' ? { ...one, turnover: { claims, ...one.turnover } } : one,
+    );
+    const { now, requests, wanted, remediations, affiliatesCleaned } = this;
     const { talosVersion, kubernetesVersion } = this.cluster.spec;
     const bootstrapManifests = { talosVersion, kubernetesVersion, at: now, kept: [] };
     const cluster = { bootstrapManifests, ...this.cluster };

@@ -97,7 +97,7 @@ export function declareScaleCommands(cluster: Command): void {
       ...POOL_WORKERS('number of workers, in place of the argument'),
       option(
         '--remove <names>',
-        'the machines to remove (default: unhealthy ones, then cordoned ones, then the newest)',
+        'the machines to remove (default: unhealthy ones, then cordoned ones, then the newest; those with claimed local volumes last)',
       ),
       ...CHANGE(),
     ],

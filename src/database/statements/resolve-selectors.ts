@@ -24,12 +24,14 @@ export function resolveSelectors(records: ClusterRecords): ClusterRecords {
       return isDropped ? { ...set, sourceKind: 'machines' } : set;
     }
     const isUnlimited = size === 'unlimited';
+    const { first, claims } = (set.turnover ?? {}) as Turnover;
     const machineIds = selectMachines(
       selector as Labels,
       isUnlimited ? Infinity : set.replicas,
       members as LabelledMachine[],
       records.matching.filter(({ id }) => !taken.has(id)) as LabelledMachine[],
-      (set.turnover as Turnover | null)?.first,
+      first,
+      claims?.holders,
     );
     machineIds.forEach((id) => taken.add(id));
     return {

@@ -42,7 +42,9 @@ export async function recordDeparture(
   if (transition.to.state === 'Returning') {
     // A machine has one remediation at most, and may need another.
     await tx.remediation.deleteMany({ where: { clusterId, requestId } });
-    await changeChosen(tx, machine.setId, (names) => names.filter((name) => name !== machine.hostname));
+    await changeTurnover(tx, machine.setId, ({ first }) => ({
+      first: first?.filter((name) => name !== machine.hostname),
+    }));
   }
 }
 
@@ -115,7 +117,7 @@ export async function withdrawReplacement(
   { successor }: Protection,
 ): Promise<void> {
   if (successor !== undefined) {
-    await changeChosen(tx, successor.setId, (names) => [...names, successor.name]);
+    await changeTurnover(tx, successor.setId, ({ first = [] }) => ({ first: [...first, successor.name] }));
   }
   const message = `the replacement of ${machine.name} was withdrawn, because the machine was protected or locked`;
   await endRequest(tx, cluster, {
@@ -126,16 +128,16 @@ export async function withdrawReplacement(
   });
 }
 
-/** Changes which of a pool's workers leave first. */
-async function changeChosen(
+/** Changes some fields of a pool's turnover. The first update locks the row, so that no sync's change is lost. */
+export async function changeTurnover(
   tx: Tx,
   id: string,
-  change: (names: readonly string[]) => string[],
+  change: (before: Turnover) => Turnover,
 ): Promise<void> {
-  const set = await tx.machineSet.findUnique({ where: { id } });
-  const turnover = (set?.turnover ?? {}) as Turnover;
+  const [set] = await tx.machineSet.updateManyAndReturn({ where: { id }, data: NEXT_VERSION });
+  const before = (set?.turnover ?? {}) as Turnover;
   await tx.machineSet.updateMany({
     where: { id },
-    data: { turnover: json({ ...turnover, first: change(turnover.first ?? []) }), ...NEXT_VERSION },
+    data: { turnover: json({ ...before, ...change(before) }) },
   });
 }

@@ -10,6 +10,17 @@ export interface Turnover {
   /** The machines that a user chose for removal. */
   readonly first?: readonly string[] | undefined;
   readonly swap?: Swap | undefined;
+  readonly claims?: Claims | undefined;
+}
+
+/** The latest listing of the pool's claimed local volumes. */
+export interface Claims {
+  /** The hostnames of the workers that had one. */
+  readonly holders: readonly string[];
+  /** When the latest attempt ended, in epoch milliseconds. A sync clears it. */
+  readonly triedAt?: number;
+  /** How many attempts in a row have failed. */
+  readonly failures?: number;
 }
 
 /** A sync removed workers of this pool and added others, so each old worker waits for a new one. */
@@ -101,6 +112,7 @@ export function turnoverAfterSync(
         parallelism: is === undefined ? earlier.parallelism : is.deleteParallelism,
         formerClass: earlier.formerClass ?? formerClassOf(was, is),
         first: leaving > 0 && chosen?.length ? chosen : undefined,
+        claims: earlier.claims && { holders: earlier.claims.holders },
         swap: isSwap ? { leaving, successors } : undefined,
       };
       return [name, turnover];

@@ -6,11 +6,14 @@ export interface LabelledMachine {
   readonly id: string;
   readonly labels: Labels;
   readonly hostname?: string | null;
+  /** Set once its wipe has been ordered. */
+  readonly resetAttempts?: unknown;
 }
 
 /**
  * A machine stays in its set when its labels change, because leaving wipes it. A shrinking set first drops the machines
- * that a user chose, then those that no longer match. The order is stable, so every reconcile drops the same machines.
+ * that a user chose or that are being wiped, then those that no longer match. The `holders` of claimed local volumes go
+ * last. The order is stable, so every reconcile drops the same machines.
  */
 export function selectMachines(
   selector: Labels,
@@ -18,14 +21,17 @@ export function selectMachines(
   members: readonly LabelledMachine[],
   free: readonly LabelledMachine[],
   chosen: readonly string[] = [],
+  holders: readonly string[] = [],
 ): string[] {
   const matches = ({ labels }: LabelledMachine): boolean =>
     Object.entries(selector).every(([key, value]) => labels[key] === value);
-  const others = members.filter(({ hostname }) => !chosen.includes(hostname ?? ''));
+  const isDropped = ({ hostname, resetAttempts }: LabelledMachine): boolean =>
+    chosen.includes(hostname ?? '') || Boolean(resetAttempts);
+  const withClaims = members.filter((m) => !isDropped(m) && holders.includes(m.hostname ?? ''));
+  const others = members.filter((m) => !isDropped(m) && !withClaims.includes(m));
   return [
-    others.filter(matches),
-    others.filter((m) => !matches(m)),
-    members.filter((m) => !others.includes(m)),
+    ...[withClaims, others].flatMap((group) => [group.filter(matches), group.filter((m) => !matches(m))]),
+    members.filter(isDropped),
     free.filter(matches),
   ]
     .flatMap((group) => group.map(({ id }) => id).sort())

@@ -167,7 +167,7 @@ function candidates(running: readonly RunningMachine[], count: number): string {
     return `: ${namesOf(count === chosen.length ? chosen : running)}`;
   }
   const first = chosen.length > 0 ? `${namesOf(chosen)} first, then unhealthy ones` : 'unhealthy first';
-  return `, chosen from ${namesOf(running)} (${first}, then cordoned ones, then by failure domain and age)`;
+  return `, chosen from ${namesOf(running)} (${first}, then cordoned ones, then by failure domain and age; those with claimed local volumes last)`;
 }
 
 /** The workers that a change of each pool's class replaces. When a change is reverted, those that still have the old class stay. */

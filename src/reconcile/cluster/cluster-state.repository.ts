@@ -45,6 +45,7 @@ import type {
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-view';
+import type { Claims } from '../../domain/clusters/turnover';
 
 export interface Reissue {
   readonly requestId: string;
@@ -265,6 +266,7 @@ export abstract class ClusterStateRepository {
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, cluster: ClusterRow, result: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void>;
+  abstract recordClaims(lease: Lease, setId: string, claims: Claims): Promise<void>;
   /** @throws a `stale` error if a command has changed the cluster since `rows` were read. */
   abstract recordDeparture(
     lease: Lease,

@@ -45,7 +45,7 @@ import { endConfigChange, revertPatches, rollBackConfig } from './config/execute
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
 import { recordDeparture, returnToService } from './teardown/record-departure';
-import { recordLocalVolumes } from './teardown/record-local-volumes';
+import { listClaims, recordLocalVolumes } from './teardown/record-local-volumes';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import { withOperatorPatchHidden } from './config/hide-operator-patch';
@@ -218,6 +218,8 @@ export async function executeStep(
       return retryNodeTask(tools, step, rows, lease);
     case 'RemoveTraces':
       return removeTraces(tools, step, rows, lease);
+    case 'ListClaims':
+      return listClaims(tools, step, rows, lease);
     // These steps are only their transitions.
     case 'RecordDeparture':
     case 'WithdrawRemoval':

@@ -260,6 +260,8 @@ export type ClusterStep =
   | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId?: string }>
   /** Tries a refused deletion or uncordon of the target Node again. */
   | Of<'CleanUpNode', { readonly viaMachineId: string }>
+  /** Records which of a pool's workers hold claimed local volumes. */
+  | Of<'ListClaims', { readonly setId: string; readonly viaMachineId: string }>
   | Of<'RecordDeparture', Required<Departing>>
   | Of<'WithdrawRemoval', Required<Departing>>
   /** Uncordons a worker whose removal was withdrawn. */

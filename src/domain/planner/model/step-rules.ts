@@ -767,6 +767,16 @@ export const STEP_RULES = {
     effect: 'none',
     wipeWarning: 'the machine is then wiped and destroyed',
   },
+  ListClaims: {
+    deadlineMs: 30 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'none',
+    wipeWarning: 'a worker of the pool is then wiped',
+  },
   RecordDeparture: {
     deadlineMs: 10 * SECOND_MS,
     isParallel: false,

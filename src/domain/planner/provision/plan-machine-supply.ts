@@ -71,7 +71,7 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution
 
 /** Removes workers that a set no longer lists by ID. Control-plane machines are removed by `planScaleDown`. */
 function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribution[] {
-  const { machines, waiting } = chooseUnnamed(snapshot, set);
+  const { machines, ...choice } = chooseUnnamed(snapshot, set);
   const ends = machines.map((m) => {
     // A listed worker's removal time is not recorded, so its reset deadline counts from when it became unreachable.
     const downSince = m.facts?.contact === 'unreachable' ? m.history.outages?.talos?.since : undefined;
@@ -79,7 +79,7 @@ function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribut
     const end = withWipeOrder(snapshot, m, planMachineTeardown(snapshot, m, undefined, since));
     return withNodeCleanup(snapshot, m, withDrain(snapshot, m, end));
   });
-  return [...ends, { steps: [], waiting }];
+  return [...ends, choice];
 }
 
 function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {

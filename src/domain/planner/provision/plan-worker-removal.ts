@@ -30,6 +30,7 @@ import {
   poolRequests,
   queuedWorkers,
 } from '../observe/supply/observe-turnover';
+import { awaitClaims } from './await-claims';
 
 const NO_SURGE = 'To remove an old worker first, set maxSurge: 0';
 
@@ -78,10 +79,13 @@ export function planRequestRemoval(snapshot: ClusterSnapshot, set: MachineSetVie
       ...(machine && { transition: beginDeparture(snapshot, machine, reason) }),
     });
   };
-  return {
-    steps: (urgent.length > 0 ? urgent : queue.slice(0, count)).map(remove),
-    waiting: urgent.length > 0 ? [] : waiting,
-  };
+  if (urgent.length > 0) {
+    return { steps: urgent.map(remove), waiting: [] };
+  }
+  const next = queue.slice(0, count);
+  const hasChoice = surplus.length > 0 ? set.replicas > 0 : old.length > next.length;
+  const chosen = hasChoice ? next.flatMap(({ id }) => machines.get(id) ?? []) : [];
+  return awaitClaims(snapshot, set, chosen) ?? { steps: next.map(remove), waiting };
 }
 
 /** No pace applies to a worker that runs nothing, or whose removal a person has forced. */
@@ -109,18 +113,23 @@ function whyLeaves(
 export function chooseUnnamed(
   snapshot: ClusterSnapshot,
   set: MachineSetView,
-): { readonly machines: readonly MachineView[] } & Pick<Contribution, 'waiting'> {
+): { readonly machines: readonly MachineView[] } & Contribution {
   const all = unnamedWorkers(snapshot, set);
   const queue = queuedWorkers(snapshot, set).filter(
     (machine) => !leavesAtOnce(snapshot, machine) && isEmptying(snapshot, machine),
   );
   const begun = all.filter((machine) => !queue.includes(machine));
   if (queue.length === 0) {
-    return { machines: begun, waiting: [] };
+    return { machines: begun, steps: [], waiting: [] };
   }
   const emptying = begun.filter((machine) => isEmptying(snapshot, machine));
   const { count, waiting } = paceRemoval(snapshot, set, emptying.length);
-  return { machines: [...begun, ...queue.slice(0, count)], waiting };
+  const next = queue.slice(0, count);
+  const selectsByLabel = snapshot.cluster.spec.workers.some(
+    ({ name, source }) => name === set.name && source.kind === 'class',
+  );
+  const listing = awaitClaims(snapshot, set, selectsByLabel && set.replicas > 0 ? next : []);
+  return listing ? { machines: begun, ...listing } : { machines: [...begun, ...next], steps: [], waiting };
 }
 
 interface Pace extends Pick<Contribution, 'waiting'> {

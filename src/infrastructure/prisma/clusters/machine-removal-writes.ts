@@ -1,6 +1,7 @@
 import { forgetRequestRows, releaseMachineRow } from '../../../database/statements/write-cluster-state';
-import { recordDeparture } from '../../../database/statements/write-departure';
+import { changeTurnover, recordDeparture } from '../../../database/statements/write-departure';
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
+import type { Claims } from '../../../domain/clusters/turnover';
 import type { Transition } from '../../../domain/machines/departure';
 import type { NodeDrain, ResetAttempts } from '../../../domain/planner/model/cluster-snapshot';
 import type { GateReason } from '../../../domain/planner/model/cluster-step';
@@ -12,6 +13,10 @@ import { FencedClusterWrites } from './fenced-cluster-writes';
 export abstract class MachineRemovalWrites extends FencedClusterWrites {
   requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void> {
     return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at, approvedAt));
+  }
+
+  recordClaims(lease: Lease, setId: string, claims: Claims): Promise<void> {
+    return this.write(lease, (tx) => changeTurnover(tx, setId, () => ({ claims })));
   }
 
   recordDeparture(

@@ -1,11 +1,11 @@
-/** Records the local volumes that are about to be wiped. An API server that fails does not hold up the removal. */
+/** Records workers' local volumes, before one is chosen for removal and before its wipe. A failed listing fails no step. */
 import { nodeNameOf } from '../../../domain/machines/reported-names';
-import type { Wiping } from '../../../domain/planner/model/cluster-step';
+import type { StepOf, Wiping } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import { describeVolumes, type LocalVolume } from '../../../domain/volumes/local-volumes';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
-import { findMachine, targetOf } from '../step-target';
+import { findMachine, findSet, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 
 export async function recordLocalVolumes(
@@ -24,6 +24,25 @@ export async function recordLocalVolumes(
     const message = `${machine.hostname}: wiping its local volumes: ${describeVolumes(volumes)}`;
     await tools.store.recordEvent(lease, { type: 'Warning', reason: 'LocalVolumesWiped', message });
   }
+}
+
+export async function listClaims(
+  tools: StepTools,
+  { setId, viaMachineId }: StepOf<'ListClaims'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const volumes = await tryToList(tools, rows, viaMachineId);
+  const triedAt = tools.now().getTime();
+  if (volumes === undefined) {
+    const { holders = [], failures = 0 } = findSet(rows, setId).turnover?.claims ?? {};
+    return tools.store.recordClaims(lease, setId, { holders, triedAt, failures: failures + 1 });
+  }
+  const nodes = new Set(volumes.flatMap(({ node, claim }) => (claim === undefined ? [] : node)));
+  const holders = rows.machines
+    .filter((machine) => machine.setId === setId && nodes.has(nodeNameOf(machine)))
+    .map(({ hostname }) => hostname);
+  return tools.store.recordClaims(lease, setId, { holders, triedAt });
 }
 
 async function tryToList(

@@ -1,6 +1,7 @@
 /**
  * The order in which a shrinking machine set removes machines: chosen by a user, unclaimed, failed, not joined, unhealthy,
- * cordoned, in the fullest failure domain, then newest. Other machines that are locked or excluded from replacement go last.
+ * cordoned, in the fullest failure domain, then newest. Working machines with claimed local volumes come after
+ * those, and machines that are locked or excluded from replacement go last.
  */
 import {
   isProtected,
@@ -9,6 +10,7 @@ import {
   type MachineRequestView,
   type MachineView,
 } from '../../model/cluster-snapshot';
+import { worksWithClaims } from './observe-claims';
 
 function rank(request: MachineRequestView, machine: MachineView | undefined): number {
   if (request.neverClaimed) {
@@ -39,10 +41,12 @@ export function scaleDownOrder(
   const chosen = new Set(snapshot.sets.flatMap(({ turnover }) => turnover?.first ?? []));
   const isAsked = ({ id }: MachineRequestView): boolean =>
     machines.get(id)?.role === 'worker' && machines.get(id)?.replacementAsked !== undefined;
+  const hasClaims = ({ id }: MachineRequestView): boolean => worksWithClaims(snapshot, machines.get(id));
   return (a, b) =>
     Number(chosen.has(b.name)) - Number(chosen.has(a.name)) ||
     Number(isHeld(a)) - Number(isHeld(b)) ||
     Number(isAsked(b)) - Number(isAsked(a)) ||
+    Number(hasClaims(a)) - Number(hasClaims(b)) ||
     rankOf(a) - rankOf(b) ||
     crowdOf(b) - crowdOf(a) ||
     b.createdAt.getTime() - a.createdAt.getTime() ||
