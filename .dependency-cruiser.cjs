@@ -37,13 +37,13 @@ module.exports = {
     {
       name: 'domain-is-pure',
       comment:
-        'Domain code is pure: it imports only domain code and semver, luxon, yaml, diff, zod or @bufbuild/cel. Do the I/O in an adapter and pass the result (and the time) in.',
+        'Domain code is pure: it imports only domain code and semver, luxon, yaml, diff, zod, ipaddr.js or @bufbuild/cel. Do the I/O in an adapter and pass the result (and the time) in.',
       severity: 'error',
       from: { path: '^src/domain/', pathNot: TEST },
       to: {
         pathNot: [
           '^src/domain/',
-          '^node_modules/(semver|luxon|yaml|diff|zod|@bufbuild/cel)/',
+          '^node_modules/(semver|luxon|yaml|diff|zod|ipaddr\\.js|@bufbuild/cel)/',
           '^node_modules/@types/(semver|luxon)/',
         ],
       },
@@ -136,6 +136,7 @@ module.exports = {
         pathNot: [
           '^src/agent/',
           '^src/generated/proto/',
+          '^src/domain/shared/ipv4\\.ts$',
           '^src/platform/(supervised-process|serve-unary)',
           '^src/domain/yaml/',
           BLOCKED_PORTS,

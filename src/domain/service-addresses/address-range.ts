@@ -1,5 +1,5 @@
 /** The range from which a provider's service addresses are assigned. */
-import { parseAddress } from '../shared/ip-address';
+import { ipv4ToNumber, numberToIpv4 } from '../shared/ipv4';
 
 export const MAX_SERVICE_ADDRESSES = 1024;
 
@@ -8,24 +8,16 @@ export interface AddressRange {
   readonly last: string;
 }
 
-/** NaN unless the text is an IPv4 address. */
-function toNumber(address: string): number {
-  const bytes = parseAddress(address);
-  return bytes?.length === 4 ? bytes.reduce((sum, byte) => sum * 256 + byte, 0) : NaN;
-}
+export const isIpv4 = (address: string): boolean => !Number.isNaN(ipv4ToNumber(address));
 
-const toAddress = (value: number): string => [24, 16, 8, 0].map((shift) => (value >>> shift) & 255).join('.');
-
-export const isIpv4 = (address: string): boolean => !Number.isNaN(toNumber(address));
-
-const sizeOf = ({ first, last }: AddressRange): number => toNumber(last) - toNumber(first) + 1;
+const sizeOf = ({ first, last }: AddressRange): number => ipv4ToNumber(last) - ipv4ToNumber(first) + 1;
 
 export const isInRange = ({ first, last }: AddressRange, address: string): boolean =>
-  toNumber(address) >= toNumber(first) && toNumber(address) <= toNumber(last);
+  ipv4ToNumber(address) >= ipv4ToNumber(first) && ipv4ToNumber(address) <= ipv4ToNumber(last);
 
 export function listAddresses(range: AddressRange): string[] {
-  const first = toNumber(range.first);
-  return Array.from({ length: sizeOf(range) }, (_, n) => toAddress(first + n));
+  const first = ipv4ToNumber(range.first);
+  return Array.from({ length: sizeOf(range) }, (_, n) => numberToIpv4(first + n));
 }
 
 export interface AddressUsers {

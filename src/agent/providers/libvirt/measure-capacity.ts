@@ -1,11 +1,9 @@
 /** Measures the host's room by the rules of `requireRoom`. */
+import { ipv4ToNumber } from '../../../domain/shared/ipv4';
 import type { DomainCapacity, ResourceCapacity } from '../../sdk/infra-provider';
 import { SHARE_FOR_MACHINES } from './host-room';
 import type { Addresses, LibvirtHost } from './libvirt-host';
 import type { MachineFiles } from './machine-files';
-
-const toNumber = (address: string): number =>
-  address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 
 /** @param taken the network's leases and reservations. */
 export async function measureCapacity(
@@ -33,10 +31,10 @@ export async function measureCapacity(
 }
 
 function countAddresses(ranges: readonly (readonly [string, string])[], taken: Addresses): ResourceCapacity {
-  const bounds = ranges.map(([first, last]) => ({ first: toNumber(first), last: toNumber(last) }));
+  const bounds = ranges.map(([first, last]) => ({ first: ipv4ToNumber(first), last: ipv4ToNumber(last) }));
   const total = bounds.reduce((sum, { first, last }) => sum + last - first + 1, 0);
   const promised = [...new Set(taken.values())]
-    .map(toNumber)
+    .map(ipv4ToNumber)
     .filter((address) => bounds.some(({ first, last }) => address >= first && address <= last)).length;
   return { total, promised, available: total - promised };
 }

@@ -1,5 +1,6 @@
 /** The IPv4 addresses that machines get. */
 import { isIPv4 } from 'node:net';
+import { ipv4ToNumber, numberToIpv4 } from '../../../domain/shared/ipv4';
 
 export const MAX_ADDRESSES = 1024;
 
@@ -8,11 +9,6 @@ export interface AddressRange {
   readonly prefixLength: number;
 }
 
-const toNumber = (address: string): number =>
-  address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
-
-const toAddress = (value: number): string => [24, 16, 8, 0].map((shift) => (value >>> shift) & 255).join('.');
-
 /** Parses `FIRST-LAST/PREFIX`. Returns undefined unless all addresses are host addresses of one subnet. */
 export function parseAddressRange(text: string): AddressRange | undefined {
   const [, from = '', to = '', bits] = /^([\d.]+)-([\d.]+)\/(\d{1,2})$/.exec(text) ?? [];
@@ -20,15 +16,15 @@ export function parseAddressRange(text: string): AddressRange | undefined {
   if (!isIPv4(from) || !isIPv4(to) || prefixLength < 8 || prefixLength > 30) {
     return undefined;
   }
-  const first = toNumber(from);
-  const last = toNumber(to);
+  const first = ipv4ToNumber(from);
+  const last = ipv4ToNumber(to);
   const size = 2 ** (32 - prefixLength);
   const network = first - (first % size);
   if (first === network || last < first || last >= network + size - 1 || last - first >= MAX_ADDRESSES) {
     return undefined;
   }
   return {
-    addresses: Array.from({ length: last - first + 1 }, (_, n) => toAddress(first + n)),
+    addresses: Array.from({ length: last - first + 1 }, (_, n) => numberToIpv4(first + n)),
     prefixLength,
   };
 }
@@ -36,13 +32,13 @@ export function parseAddressRange(text: string): AddressRange | undefined {
 /** Clears the host bits of an IPv4 CIDR. */
 export function networkOf(cidr: string): string {
   const [address = '', bits] = cidr.split('/');
-  const value = toNumber(address);
-  return `${toAddress(value - (value % 2 ** (32 - Number(bits))))}/${Number(bits)}`;
+  const value = ipv4ToNumber(address);
+  return `${numberToIpv4(value - (value % 2 ** (32 - Number(bits))))}/${Number(bits)}`;
 }
 
 /** Whether an address lies in the range's subnet, but not in the range, as a gateway does. */
 export function isBeside({ addresses, prefixLength }: AddressRange, address: string): boolean {
-  const subnetOf = (one: string): number => toNumber(one) >>> (32 - prefixLength);
+  const subnetOf = (one: string): number => ipv4ToNumber(one) >>> (32 - prefixLength);
   return (
     isIPv4(address) && subnetOf(address) === subnetOf(addresses[0] ?? '') && !addresses.includes(address)
   );
