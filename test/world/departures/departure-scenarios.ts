@@ -42,6 +42,14 @@ export const DEPARTURE_SCENARIOS: readonly NamedScenario[] = [
     [5, 'changeClass'],
     [9, 'changeClass'],
   ]),
+  scenario(
+    'The end of a restore lifted the cordon of a drain that had just begun',
+    [
+      [6, 'restore'],
+      [10.75, 'scaleDown', 0.9],
+    ],
+    { dataDisks: false, seed: 2, lagMs: 5_000 },
+  ),
   scenario('A worker that a budget held blocked a CA rotation', [
     [4, 'guardPods'],
     [5, 'scaleDown'],

@@ -20,7 +20,12 @@ const task = (action: NodeTask['action'], agoMs = 0): NodeTask => ({
 /** Runs one step against an API server that refuses or accepts every change of a Node. */
 async function run(
   planned: Parameters<typeof executeStep>[1],
-  given: { tasks?: Record<string, NodeTask>; machine?: Partial<MachineRow>; refuses?: true },
+  given: {
+    tasks?: Record<string, NodeTask>;
+    machine?: Partial<MachineRow>;
+    sincePlan?: Partial<MachineRow>;
+    refuses?: true;
+  },
 ) {
   const seen = {
     calls: [] as string[],
@@ -35,6 +40,7 @@ async function run(
   };
   const tools = stepTools({
     store: {
+      load: async () => ({ ...rows, machines: workers.map((one) => ({ ...one, ...given.sincePlan })) }),
       recordEvent: async () => undefined,
       recordDrain: async (_lease, _id, drain) => void (seen.drain = drain),
       recordNodeTask: async (_lease, node, one) => void (seen.tasks[node] = one),
@@ -82,6 +88,13 @@ test.each<[string, NodeTask['action'], Parameters<typeof run>[1], string[], bool
     'is dropped during a new drain',
     'uncordon',
     { machine: { drain: { startedAt: T0, triedAt: T0, left: [] } } },
+    [],
+    false,
+  ],
+  [
+    'is dropped if an earlier step of its plan began a drain',
+    'uncordon',
+    { machine: {}, sincePlan: { drain: { startedAt: T0, triedAt: T0, left: [] } } },
     [],
     false,
   ],

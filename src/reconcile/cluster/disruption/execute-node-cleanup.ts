@@ -27,15 +27,23 @@ export async function changeNode(
   }
 }
 
+/** Reads the machines again, because an earlier step of the same plan may have begun a drain. */
+const currentMachines = async (
+  { store }: StepTools,
+  { cluster }: ClusterRows,
+): Promise<ClusterRows['machines']> => (await store.load(cluster.id))?.machines ?? [];
+
 /** A backup that was taken during a drain brings its cordon back. Only a drain that is still recorded keeps it. */
 export async function liftRestoredCordons(
   tools: StepTools,
   via: ConfiguredTarget,
-  { machines }: ClusterRows,
+  rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
+  const cordoned = await tools.nodes.listCordoned(via);
+  const machines = cordoned.length === 0 ? [] : await currentMachines(tools, rows);
   const undrained = new Set(machines.filter(({ drain }) => drain === undefined).map(nodeNameOf));
-  for (const node of (await tools.nodes.listCordoned(via)).filter((name) => undrained.has(name))) {
+  for (const node of cordoned.filter((name) => undrained.has(name))) {
     await changeNode(tools, { via, node, action: 'uncordon' }, lease);
   }
 }
@@ -47,7 +55,8 @@ export async function retryNodeTask(
   lease: Lease,
 ): Promise<void> {
   const action = rows.cluster.nodeCleanup?.[node]?.action;
-  const machine = rows.machines.find((one) => nodeNameOf(one) === node);
+  const machines = action === 'uncordon' ? await currentMachines(tools, rows) : rows.machines;
+  const machine = machines.find((one) => nodeNameOf(one) === node);
   // Another machine may have taken the Node's name, or a new drain may need the cordon.
   const isOutdated = action === undefined || (action === 'delete' ? machine : machine?.drain) !== undefined;
   if (isOutdated) {
