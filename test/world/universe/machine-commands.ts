@@ -17,7 +17,7 @@ import { OperatorNotices } from '../../../src/modules/clusters/operator-notices'
 import { EventRepository } from '../../../src/modules/events/event.repository';
 import { OperationRepository } from '../../../src/modules/operations/operation.repository';
 import type { Invocation } from '../../../src/modules/tenancy/invocation';
-import type { ListedMachine } from './cluster-status';
+import { hasMark, type ListedMachine } from './cluster-status';
 import { platformConfigsOf, SETTINGS } from './server';
 import type { World } from './world';
 
@@ -54,11 +54,16 @@ export class MachineCommands {
   }
 
   async mark(machine: ListedMachine, kind: MarkMachine['kind'], isSet: boolean): Promise<void> {
+    const isUnlock = kind === 'lock' && !isSet && hasMark(this.world, machine.id, kind);
     const answer = await this.send(isSet ? kind : `un${kind}`, machine, (...address) =>
       this.marks.execute(new MarkMachine(...address, kind, isSet ? 'asked' : undefined)),
     );
     if (answer === ACCEPTED && isSet) {
       this.world.withdrawals.noteProtection(machine);
+    }
+    // An unlock starts the pending work, whatever the window.
+    if (answer === ACCEPTED && isUnlock) {
+      this.world.requestChange(this.clusterNameOf(machine.clusterId));
     }
   }
 
@@ -82,6 +87,10 @@ export class MachineCommands {
     }
   }
 
+  private clusterNameOf(id: string): string {
+    return String(this.world.database.table('cluster').find({ where: { id } })[0]?.['name']);
+  }
+
   /** The machine's owner sends the command. */
   private async send(
     verb: string,
@@ -89,13 +98,12 @@ export class MachineCommands {
     execute: (...address: Address) => Promise<unknown>,
   ): Promise<string> {
     const actor = managed ? 'operator' : 'tenant';
-    const [cluster] = this.world.database.table('cluster').find({ where: { id: clusterId } });
     let answer = ACCEPTED;
     try {
       await execute(
         { tenantId, actor, requestId: 'world' },
         managed ? OPERATOR : TENANT,
-        String(cluster?.['name']),
+        this.clusterNameOf(clusterId),
         name,
       );
     } catch (error) {
