@@ -22,6 +22,9 @@ const MOUNT = `patches:
         minSize: 512MiB
         grow: true
 `;
+const NEEDS_REBOOT = `  - name: proxy
+    inline: { machine: { env: { no_proxy: example.test } } }
+`;
 const FAILING_CHECK = `kubernetes:
   version: v1.34.3
   healthchecks:
@@ -84,6 +87,34 @@ test('Talos is installed beside a data disk that is smaller and listed first', a
   expect(
     (await events()).match(/shop-storage-\w+: config applied; installing Talos to \/dev\/vdb/g),
   ).toHaveLength(2);
+});
+
+test('a worker that a budget holds goes through a CA rotation and its reboot, and returns with its data disk', async () => {
+  await runWorkload();
+  await sh(`kubectl patch pdb web --type=merge -p '{"spec":{"minAvailable":3}}'`);
+  const node = await sh('kubectl get pods -l app=web -o jsonpath={.items[0].spec.nodeName}');
+  const machines = (await workers()).map(({ machineId }) => ({ machineId, dataDiskBytes: 8 * 2 ** 30 }));
+  await sh(`quorate cluster pool scale shop storage 1 --remove ${node} --yes`);
+  await untilStuck(/its removal waits.*default\/web/);
+
+  const reboot = `${node}: rebooting to apply the config`;
+  await sync(storage(1) + NEEDS_REBOOT, '--wait');
+  expect(await events()).not.toContain(reboot);
+  const rotate = 'quorate cluster rotate-ca shop --reason leak';
+  expect(await sh(`${rotate} --dry-run 2>&1`)).toContain(`worker ${node} gets the new secrets`);
+  expect(await sh(`${rotate} --yes --wait --timeout 12m 2>&1`)).toContain(`got new secrets: ${node}.`);
+  await expect(sh('kubectl get nodes')).rejects.toThrow(/must be logged in|unknown authority/);
+  await sh('quorate cluster kubeconfig shop > kubeconfig');
+  expect(await events()).toContain(reboot);
+  expect(await sh(`kubectl get node ${node}`)).toContain('SchedulingDisabled');
+
+  await sh('quorate cluster pool scale shop storage 2 --yes --wait');
+  expect(await sh(`kubectl get node ${node} --no-headers`)).toMatch(/ Ready /);
+  expect(await workers()).toMatchObject(machines);
+  expect(await events()).not.toMatch(/DrainSkipped|WorkerStranded/);
+  // The next test begins without the patch and the budget.
+  await sh('kubectl delete pdb web');
+  await sync(storage(2), '--wait');
 });
 
 test('a scale-down names the volume, waits for a health check and a budget, and ends when it is forced', async () => {
