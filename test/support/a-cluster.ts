@@ -17,6 +17,7 @@ import type {
 } from '../../src/domain/planner/model/cluster-snapshot';
 import { readDeparture } from '../../src/domain/planner/observe/supply/read-departure';
 import type { UnregisteredSchematic } from '../../src/domain/schematic/schematic';
+import { UNSET_CLUSTER_VIEW, UNSET_MACHINE_VIEW } from './unset-facts';
 
 export const T0 = new Date('2026-01-01T00:00:00Z');
 export const later = (ms: number): Date => new Date(T0.getTime() + ms);
@@ -53,6 +54,22 @@ export const A_SPEC: ClusterSpec = {
 
 export const A_CONFIG_CHANGE = { hash: 'hash', sentAt: T0, baseline: { passing: [], components: {} } };
 
+const A_CLUSTER: ClusterView = {
+  ...UNSET_CLUSTER_VIEW,
+  id: 'cluster',
+  name: 'demo',
+  managed: true,
+  generation: 1,
+  spec: A_SPEC,
+  hasSecrets: true,
+  wasReady: false,
+  strays: [],
+  unprotectedUpgrade: false,
+  konnectivity: false,
+  hiddenNodes: false,
+  mayServeChain: false,
+};
+
 type MachineIs =
   | 'new'
   | 'maintenance'
@@ -67,17 +84,7 @@ type MachineIs =
 
 /** A control plane of machines a, b, c ... with a state for each. */
 export class SnapshotBuilder {
-  private readonly cluster: { -readonly [K in keyof ClusterView]: ClusterView[K] } = {
-    id: 'cluster',
-    name: 'demo',
-    managed: true,
-    generation: 1,
-    spec: A_SPEC,
-    hasSecrets: true,
-    wasReady: false,
-    strays: [],
-    unprotectedUpgrade: false,
-  };
+  private readonly cluster: Partial<ClusterView> = {};
   private now = T0;
   private readonly sets: MachineSetView[] = [];
   private readonly requests: MachineRequestView[] = [];
@@ -168,6 +175,7 @@ export class SnapshotBuilder {
     const role = values.setId === undefined ? 'control-plane' : 'worker';
     const facts = role === 'control-plane' ? factsOf(name, is) : workerFacts(factsOf(name, is));
     this.machines.push({
+      ...UNSET_MACHINE_VIEW,
       id: name,
       setId: 'cps',
       role,
@@ -262,9 +270,9 @@ export class SnapshotBuilder {
       one.role === 'worker' ? { ...one, turnover: { claims, ...one.turnover } } : one,
     );
     const { now, requests, wanted, remediations, affiliatesCleaned } = this;
-    const { talosVersion, kubernetesVersion } = this.cluster.spec;
+    const { talosVersion, kubernetesVersion } = this.cluster.spec ?? A_SPEC;
     const bootstrapManifests = { talosVersion, kubernetesVersion, at: now, kept: [] };
-    const cluster = { bootstrapManifests, ...this.cluster };
+    const cluster = { ...A_CLUSTER, bootstrapManifests, ...this.cluster };
     const rest = {
       unregistered: this.unregistered,
       manifests: this.manifests,
@@ -272,20 +280,18 @@ export class SnapshotBuilder {
       affiliatesCleaned,
     };
     const records = { cluster, now, sets, requests, wanted, ...rest };
-    return withSyncedNodes({
+    const snapshot = {
       ...records,
       machines: machines.map((m) => ({ ...m, departure: readDeparture(records, m) })),
-    });
+    };
+    return 'poolNodes' in this.cluster ? snapshot : withSyncedNodes(snapshot);
   }
 }
 
-/** The workers' Nodes have their labels, unless the test gives a record or an autoscaled pool. */
+/** The workers' Nodes have their labels, unless the test gives an autoscaled pool. */
 function withSyncedNodes(snapshot: ClusterSnapshot): ClusterSnapshot {
   const { cluster, sets, now } = snapshot;
-  const [step] =
-    'poolNodes' in cluster || sets.some(({ autoscale }) => autoscale)
-      ? []
-      : planPoolNodes({ ...snapshot }).steps;
+  const [step] = sets.some(({ autoscale }) => autoscale) ? [] : planPoolNodes({ ...snapshot }).steps;
   if (step?.type !== 'SyncPoolNodes') {
     return snapshot;
   }

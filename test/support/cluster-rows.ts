@@ -7,10 +7,12 @@ import type {
   OperationRow,
 } from '../../src/reconcile/cluster/cluster-rows';
 import { A_SPEC, T0 } from './a-cluster';
+import { UNSET_CLUSTER_ROW, UNSET_MACHINE_ROW } from './unset-facts';
 
 const SET_ID = 's';
 
 export const aClusterRow = (values: Partial<ClusterRow> = {}): ClusterRow => ({
+  ...UNSET_CLUSTER_ROW,
   id: 'c',
   tenantId: 'tenant',
   name: 'demo',
@@ -25,7 +27,6 @@ export const aClusterRow = (values: Partial<ClusterRow> = {}): ClusterRow => ({
   spec: A_SPEC,
   state: 'Ready',
   conditions: [],
-  explain: undefined,
   stuck: [],
   endpointHost: 'demo.test',
   hasSecrets: true,
@@ -53,6 +54,7 @@ export const aSetRow = (values: Partial<MachineSetView> = {}): MachineSetView =>
 
 /** A machine of the default set, whose hostname is its ID. */
 export const aMachineRow = (id: string, values: Partial<MachineRow> = {}): MachineRow => ({
+  ...UNSET_MACHINE_ROW,
   id,
   tenantId: 'tenant',
   setId: SET_ID,

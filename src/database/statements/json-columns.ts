@@ -8,17 +8,15 @@ import type {
   BootstrapManifests,
   CaRotationView,
   DiscoveryCheck,
-  NodeDrain,
   EtcdUpkeep,
   MaintenanceView,
   MembershipChange,
   RecoveryView,
-  Removal,
-  ResetAttempts,
   RestoreView,
   StrayMember,
   UpgradeHold,
-} from '../../domain/planner/model/cluster-snapshot';
+} from '../../domain/planner/model/cluster-view';
+import type { NodeDrain, Removal, ResetAttempts } from '../../domain/planner/model/machine-view';
 import {
   carriedConfigOf,
   platformVersionsOf,

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Prisma } from '../../generated/prisma/client';
 import { spanOf } from '../../domain/kubernetes/components';
-import type { MachineKubernetes } from '../../domain/planner/model/cluster-snapshot';
+import type { MachineKubernetes } from '../../domain/planner/model/machine-view';
 import { DomainError } from '../../domain/shared/errors';
 import type { KubernetesChange } from '../../reconcile/cluster/cluster-state.repository';
 

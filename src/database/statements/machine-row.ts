@@ -4,11 +4,7 @@ import { isGone, type Presence } from '../../domain/machines/machine-presence';
 import type { InstallFailure } from '../../domain/link/install-failure';
 import type { Rejoin } from '../../domain/machines/installation';
 import type { Repair } from '../../domain/machines/repair';
-import type {
-  ConfigRejection,
-  ImageReplacement,
-  SentUpgrade,
-} from '../../domain/planner/model/cluster-snapshot';
+import type { ConfigRejection, ImageReplacement, SentUpgrade } from '../../domain/planner/model/machine-view';
 import type { MachinePower, PowerAction, PowerState } from '../../domain/providers/power';
 import type { MachineRow } from '../../reconcile/cluster/cluster-rows';
 import { hasDataDisk } from './has-data-disk';
@@ -16,8 +12,10 @@ import { kubernetesFrom } from './machine-kubernetes-statements';
 import type { ClusterRecords } from './read-cluster-records';
 import { drainFrom, given, historyFrom, removalFrom, resetAttemptsFrom } from './json-columns';
 
+type MachineRecord = ClusterRecords['machines'][number];
+
 export function machineOf(
-  m: ClusterRecords['machines'][number],
+  m: MachineRecord,
   { cluster, requests, providers, breakers }: ClusterRecords,
 ): MachineRow {
   const request = requests.find((r) => r.id === m.requestId);
@@ -28,9 +26,9 @@ export function machineOf(
   const breakerIds = m.providerId === null ? [] : breakerIdsOf({ ...m, providerId: m.providerId });
   const presence: Presence = {
     history: historyFrom(m.history),
-    ...(request?.phase === 'Deprovisioned' && { destroyed: true }),
-    ...(m.goneAt !== null && { unlisted: true }),
-    ...(request !== undefined && canAsk && { power: powerOf(request) }),
+    destroyed: request?.phase === 'Deprovisioned' || undefined,
+    unlisted: m.goneAt !== null || undefined,
+    power: request !== undefined && canAsk ? powerOf(request) : undefined,
   };
   return {
     ...presence,
@@ -42,43 +40,61 @@ export function machineOf(
     talosEndpoint: m.talosEndpoint,
     kubernetesEndpoint: m.kubernetesEndpoint,
     addresses: m.addresses as string[],
-    ...given('requestId', m.requestId),
-    ...given('failureDomain', m.failureDomain),
-    ...given('hasDataDisk', hasDataDisk(request) ? (true as const) : null),
-    ...(m.factsAt !== null && {
-      facts: m.facts as unknown as NonNullable<MachineRow['facts']>,
-      factsAt: m.factsAt,
-    }),
-    ...given('configHash', m.configHash),
-    ...given('configAppliedAt', m.configAppliedAt),
-    ...given('resetSentAt', m.resetSentAt),
-    ...(m.resetAttempts !== null && { resetAttempts: resetAttemptsFrom(m.resetAttempts) }),
-    ...(m.upgrade !== null && { upgrade: withSentAt(m.upgrade) as SentUpgrade }),
-    ...(m.imageReplacement !== null && { imageReplacement: withAt(m.imageReplacement) as ImageReplacement }),
-    ...(m.kubernetes !== null && { kubernetes: kubernetesFrom(m.kubernetes) }),
-    ...(m.configRejection !== null && { configRejection: withAt(m.configRejection) as ConfigRejection }),
-    ...(m.configChange !== null && { configChange: withSentAt(m.configChange) as ConfigChange }),
-    ...(m.linkAddress !== null && { linked: true }),
+    requestId: m.requestId ?? undefined,
+    failureDomain: m.failureDomain ?? undefined,
+    hasDataDisk: hasDataDisk(request) || undefined,
+    ...probesOf(m),
+    ...configOf(m),
+    ...upgradesOf(m),
+    linked: m.linkAddress !== null || undefined,
     ...installationOf(m, request, m.tenantId !== cluster.tenantId),
-    ...given('eventAt', m.eventAt),
-    ...(breakers.some(({ id }) => breakerIds.includes(id)) && { remediationPaused: true }),
+    remediationPaused: breakers.some(({ id }) => breakerIds.includes(id)) || undefined,
     firstSeenAt: m.firstSeenAt,
-    ...(m.repair !== null && { repair: withAt(m.repair) as Repair }),
-    ...(m.removal !== null && { removal: removalFrom(m.removal) }),
-    ...(m.drain !== null && { drain: drainFrom(m.drain) }),
+    repair: m.repair === null ? undefined : (withAt(m.repair) as Repair),
+    ...removalOf(m),
   };
 }
 
+const configOf = (
+  m: MachineRecord,
+): Pick<MachineRow, 'configHash' | 'configAppliedAt' | 'configRejection' | 'configChange'> => ({
+  configHash: m.configHash ?? undefined,
+  configAppliedAt: m.configAppliedAt ?? undefined,
+  configRejection: m.configRejection === null ? undefined : (withAt(m.configRejection) as ConfigRejection),
+  configChange: m.configChange === null ? undefined : (withSentAt(m.configChange) as ConfigChange),
+});
+
+const upgradesOf = (m: MachineRecord): Pick<MachineRow, 'upgrade' | 'imageReplacement' | 'kubernetes'> => ({
+  upgrade: m.upgrade === null ? undefined : (withSentAt(m.upgrade) as SentUpgrade),
+  imageReplacement:
+    m.imageReplacement === null ? undefined : (withAt(m.imageReplacement) as ImageReplacement),
+  kubernetes: m.kubernetes === null ? undefined : kubernetesFrom(m.kubernetes),
+});
+
+const removalOf = (
+  m: MachineRecord,
+): Pick<MachineRow, 'removal' | 'drain' | 'resetSentAt' | 'resetAttempts'> => ({
+  removal: m.removal === null ? undefined : removalFrom(m.removal),
+  drain: m.drain === null ? undefined : drainFrom(m.drain),
+  resetSentAt: m.resetSentAt ?? undefined,
+  resetAttempts: m.resetAttempts === null ? undefined : resetAttemptsFrom(m.resetAttempts),
+});
+
+const probesOf = (m: MachineRecord): Pick<MachineRow, 'facts' | 'factsAt' | 'eventAt'> => ({
+  facts: m.factsAt === null ? undefined : (m.facts as unknown as MachineRow['facts']),
+  factsAt: m.factsAt ?? undefined,
+  eventAt: m.eventAt ?? undefined,
+});
+
 function installationOf(
-  { installFailure }: ClusterRecords['machines'][number],
+  { installFailure }: MachineRecord,
   request: ClusterRecords['requests'][number] | undefined,
   ofPlatform: boolean,
 ): Pick<MachineRow, 'installFailure' | 'rejoin'> {
   return {
-    ...(installFailure !== null && {
-      installFailure: { ...(withAt(installFailure) as InstallFailure), ofPlatform },
-    }),
-    ...(request?.canRejoin === true && { rejoin: rejoinOf(request) }),
+    installFailure:
+      installFailure === null ? undefined : { ...(withAt(installFailure) as InstallFailure), ofPlatform },
+    rejoin: request?.canRejoin === true ? rejoinOf(request) : undefined,
   };
 }
 

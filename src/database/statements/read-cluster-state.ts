@@ -4,12 +4,8 @@ import type { MarkKind } from '../../domain/machines/machine-marks';
 import { aliasesOf } from '../../domain/providers/placement';
 import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import { resourcesOf, type ChosenSize, type MachineShape } from '../../domain/sizes/size-tiers';
-import type {
-  HealthCheckRound,
-  MachineSetView,
-  RemediationView,
-  SetSupply,
-} from '../../domain/planner/model/cluster-snapshot';
+import type { MachineSetView, RemediationView, SetSupply } from '../../domain/planner/model/cluster-snapshot';
+import type { HealthCheckRound } from '../../domain/planner/model/cluster-view';
 import type {
   ClusterRow,
   ClusterRows,
@@ -56,18 +52,8 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
   const { cluster: record, sets, requestSets, machines, operations, projections, patches } = records;
   const marks = records.marks.map(markOf);
   const supplies = suppliesOf(records);
-  const move = moveOf(records);
   return {
-    cluster: {
-      ...clusterOf(record, records.secretsRevision),
-      ...backupOf(records),
-      ...(move && { move }),
-      ...given('abandoned', record.abandoned as AbandonedMachines | null),
-      affiliatesCleaned: records.affiliatesCleaned,
-      ...given('providerCaRevision', records.providerCaRevision || null),
-      ...(records.secretsPending === true && { secretsPending: true }),
-      ...(records.freezes[0] && { freeze: records.freezes[0] }),
-    },
+    cluster: clusterOf(records),
     sets: sets.map((set) =>
       setOf(
         set,
@@ -111,27 +97,26 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
   };
 }
 
-function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<ClusterRow, 'affiliatesCleaned'> {
+function clusterOf(records: ClusterRecords): ClusterRow {
+  const { cluster: r, secretsRevision } = records;
   return {
     hasSecrets: secretsRevision !== null,
     secretsRevision: secretsRevision ?? 0,
+    secretsPending: records.secretsPending === true || undefined,
+    providerCaRevision: records.providerCaRevision || undefined,
     id: r.id,
     tenantId: r.tenantId,
     name: r.name,
-    ...given('talosName', r.talosName),
+    talosName: r.talosName ?? undefined,
     managed: r.managed,
     hiddenNodes: r.hiddenNodes,
     konnectivityDefault: r.konnectivityDefault,
-    ...given('configRevision', r.configRevision),
-    ...given('goodConfigRevision', r.goodConfigRevision),
-    ...given('platformConfigId', r.platformConfigId),
-    ...given('observedPlatformConfigId', r.observedPlatformConfigId),
+    ...configOf(r),
+    ...lastGoodOf(r),
     embeddedDiscovery: r.embeddedDiscovery,
     healthChecks: (r.healthChecks ?? undefined) as HealthCheckRound | undefined,
-    nodeCleanup: (r.nodeCleanup ?? undefined) as ClusterRow['nodeCleanup'],
-    servingApproval: (r.servingApproval ?? undefined) as ClusterRow['servingApproval'],
+    ...nodesOf(r),
     credentials: (r.credentials ?? undefined) as ClusterRow['credentials'],
-    poolNodes: (r.poolNodes ?? undefined) as ClusterRow['poolNodes'],
     maintenance: maintenanceFrom(r),
     createdWithTalos: r.createdWithTalos,
     unprotectedUpgrade: r.unprotectedUpgrade,
@@ -142,49 +127,103 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     conditions: r.conditions as unknown as ClusterRow['conditions'],
     explain: r.explain as unknown as ClusterRow['explain'],
     stuck: stuckFrom(r.stuck),
-    ...given('verdict', r.verdict as StoredVerdict | null),
-    ...given('runningVersions', r.runningVersions as RunningVersions | null),
+    verdict: (r.verdict as StoredVerdict | null) ?? undefined,
+    runningVersions: (r.runningVersions as RunningVersions | null) ?? undefined,
     endpointHost: r.endpointHost,
-    ...given('gatewayPort', r.gatewayPort),
-    ...given('gatewayPortTriedAt', r.gatewayPortTriedAt),
-    ...(r.gatewayPortOnDemand && { gatewayPortOnDemand: true }),
-    ...given('issuer', r.issuer),
-    ...given('deleteRequestedAt', r.deleteRequestedAt),
-    ...given('teardownStartedAt', r.teardownStartedAt),
-    ...given('bootstrapMachineId', r.bootstrapMachineId),
-    ...given('bootstrapSentAt', r.bootstrapSentAt),
-    ...given('bootstrapBootId', r.bootstrapBootId),
-    ...given('bootstrapRefusedAt', r.bootstrapRefusedAt),
-    ...given('upgradeRetriedAt', r.upgradeRetriedAt),
-    ...(r.pause !== null && { pause: holdFrom(r.pause) }),
-    ...(r.upgradeHold !== null && { upgradeHold: upgradeHoldFrom(r.upgradeHold) }),
-    ...given('bootstrappedAt', r.bootstrappedAt),
-    ...(r.goodPatches !== null && {
-      goodPatches: (r.goodPatches as unknown as ClusterRecords['patches']).map(patchOf),
-    }),
-    ...given('goodFeatures', r.goodFeatures as ConfigFeatures | null),
-    ...(r.revertedSets !== null && { revertedSets: revertedFrom(r.revertedSets) }),
+    ...networkOf(r),
+    issuer: r.issuer ?? undefined,
+    deleteRequestedAt: r.deleteRequestedAt ?? undefined,
+    teardownStartedAt: r.teardownStartedAt ?? undefined,
+    ...bootstrapOf(r),
+    ...holdsOf(r),
+    backup: backupOf(records),
+    move: moveOf(records),
+    abandoned: (r.abandoned as AbandonedMachines | null) ?? undefined,
+    affiliatesCleaned: records.affiliatesCleaned,
+    freeze: records.freezes[0],
     strays: straysFrom(r.strayMembers),
     schematics: schematicsFrom(r.schematics),
     manifests: manifestsFrom(r.manifests),
-    ...(r.bootstrapManifests !== null && { bootstrapManifests: madeFrom(r.bootstrapManifests) }),
-    ...(r.discovery !== null && { discovery: discoveryCheckFrom(r.discovery) }),
-    ...(r.restore !== null && { restore: restoreFrom(r.restore) }),
-    ...(r.etcdUpkeep !== null && { etcdUpkeep: etcdUpkeepFrom(r.etcdUpkeep) }),
-    ...(r.defragmentRequest !== null && { defragmentRequest: holdFrom(r.defragmentRequest) }),
-    ...(r.recovery !== null && { recovery: recoveryFrom(r.recovery) }),
-    ...(r.caRotation !== null && { caRotation: caRotationFrom(r.caRotation, secretsRevision ?? 0) }),
-    ...(r.membershipChange !== null && { membershipChange: changeFrom(r.membershipChange) }),
+    ...etcdOf(r),
+    caRotation: r.caRotation === null ? undefined : caRotationFrom(r.caRotation, secretsRevision ?? 0),
   };
 }
 
+const configOf = (
+  r: ClusterRecord,
+): Pick<ClusterRow, 'configRevision' | 'platformConfigId' | 'observedPlatformConfigId'> => ({
+  configRevision: r.configRevision ?? undefined,
+  platformConfigId: r.platformConfigId ?? undefined,
+  observedPlatformConfigId: r.observedPlatformConfigId ?? undefined,
+});
+
+const lastGoodOf = (
+  r: ClusterRecord,
+): Pick<ClusterRow, 'goodConfigRevision' | 'goodPatches' | 'goodFeatures' | 'revertedSets'> => ({
+  goodConfigRevision: r.goodConfigRevision ?? undefined,
+  goodPatches:
+    r.goodPatches === null ? undefined : (r.goodPatches as unknown as ClusterRecords['patches']).map(patchOf),
+  goodFeatures: (r.goodFeatures as ConfigFeatures | null) ?? undefined,
+  revertedSets: r.revertedSets === null ? undefined : revertedFrom(r.revertedSets),
+});
+
+const networkOf = (
+  r: ClusterRecord,
+): Pick<ClusterRow, 'gatewayPort' | 'gatewayPortTriedAt' | 'gatewayPortOnDemand' | 'discovery'> => ({
+  gatewayPort: r.gatewayPort ?? undefined,
+  gatewayPortTriedAt: r.gatewayPortTriedAt ?? undefined,
+  gatewayPortOnDemand: r.gatewayPortOnDemand || undefined,
+  discovery: r.discovery === null ? undefined : discoveryCheckFrom(r.discovery),
+});
+
+const bootstrapOf = (
+  r: ClusterRecord,
+): Pick<
+  ClusterRow,
+  | 'bootstrapMachineId'
+  | 'bootstrapSentAt'
+  | 'bootstrapBootId'
+  | 'bootstrapRefusedAt'
+  | 'bootstrappedAt'
+  | 'bootstrapManifests'
+> => ({
+  bootstrapMachineId: r.bootstrapMachineId ?? undefined,
+  bootstrapSentAt: r.bootstrapSentAt ?? undefined,
+  bootstrapBootId: r.bootstrapBootId ?? undefined,
+  bootstrapRefusedAt: r.bootstrapRefusedAt ?? undefined,
+  bootstrappedAt: r.bootstrappedAt ?? undefined,
+  bootstrapManifests: r.bootstrapManifests === null ? undefined : madeFrom(r.bootstrapManifests),
+});
+
+const holdsOf = (
+  r: ClusterRecord,
+): Pick<ClusterRow, 'pause' | 'upgradeHold' | 'upgradeRetriedAt' | 'recovery'> => ({
+  pause: r.pause === null ? undefined : holdFrom(r.pause),
+  upgradeHold: r.upgradeHold === null ? undefined : upgradeHoldFrom(r.upgradeHold),
+  upgradeRetriedAt: r.upgradeRetriedAt ?? undefined,
+  recovery: r.recovery === null ? undefined : recoveryFrom(r.recovery),
+});
+
+const etcdOf = (
+  r: ClusterRecord,
+): Pick<ClusterRow, 'restore' | 'etcdUpkeep' | 'defragmentRequest' | 'membershipChange'> => ({
+  restore: r.restore === null ? undefined : restoreFrom(r.restore),
+  etcdUpkeep: r.etcdUpkeep === null ? undefined : etcdUpkeepFrom(r.etcdUpkeep),
+  defragmentRequest: r.defragmentRequest === null ? undefined : holdFrom(r.defragmentRequest),
+  membershipChange: r.membershipChange === null ? undefined : changeFrom(r.membershipChange),
+});
+
+const nodesOf = (r: ClusterRecord): Pick<ClusterRow, 'nodeCleanup' | 'servingApproval' | 'poolNodes'> => ({
+  nodeCleanup: (r.nodeCleanup ?? undefined) as ClusterRow['nodeCleanup'],
+  servingApproval: (r.servingApproval ?? undefined) as ClusterRow['servingApproval'],
+  poolNodes: (r.poolNodes ?? undefined) as ClusterRow['poolNodes'],
+});
+
 /** A cluster's first backup gives it a backup status as soon as it starts. */
-function backupOf({ cluster, runningBackups: [running] }: ClusterRecords): Pick<ClusterRow, 'backup'> {
+function backupOf({ cluster, runningBackups: [running] }: ClusterRecords): ClusterRow['backup'] {
   return cluster.backup === null && running === undefined
-    ? {}
-    : {
-        backup: { ...backupFrom(cluster.backup ?? {}), ...given('runningSince', running?.startedAt ?? null) },
-      };
+    ? undefined
+    : { ...backupFrom(cluster.backup ?? {}), ...given('runningSince', running?.startedAt ?? null) };
 }
 
 const patchOf = (p: ClusterRecords['patches'][number]): PatchRow => ({

@@ -9,7 +9,7 @@ import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { replicasAfterSync, type MachineSetDraft } from '../../domain/clusters/list-machine-sets';
 import type { TenantPatchDraft } from '../../domain/clusters/list-tenant-patches';
-import type { BlockedDrain } from '../../domain/planner/model/cluster-snapshot';
+import type { BlockedDrain } from '../../domain/planner/model/cluster-view';
 import { configFeaturesOf } from '../../domain/patch/config-features';
 import type { Condition } from '../../domain/shared/condition';
 import type { TenantTx } from '../tenant-unit-of-work';

@@ -5,7 +5,7 @@ import { mergeConditions, type Condition, type ConditionDraft } from '../../doma
 import { REQUESTED_REPAIRS } from '../../domain/machines/repair';
 import type { MachineHistory } from '../../domain/machines/machine-history';
 import type { AbandonedMachines } from '../../domain/moves/lost-site';
-import type { Removal } from '../../domain/planner/model/cluster-snapshot';
+import type { Removal } from '../../domain/planner/model/machine-view';
 import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';
 import type { ClusterEvent, RequestEnd, StatusWrite } from '../../reconcile/cluster/cluster-state.repository';
 import { newId } from '../../platform/ids';
@@ -198,7 +198,7 @@ export async function markMachine(
 /** Clears a user's request, and ends its operation. */
 export async function endRequest(
   tx: Tx,
-  cluster: Pick<ClusterRow, 'tenantId' | 'id' | 'etcdUpkeep'>,
+  cluster: Pick<ClusterRow, 'tenantId' | 'id'> & Partial<Pick<ClusterRow, 'etcdUpkeep'>>,
   { kind, markedId, message, code }: RequestEnd,
 ): Promise<void> {
   const { tenantId, id: clusterId, etcdUpkeep } = cluster;

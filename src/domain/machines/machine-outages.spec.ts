@@ -56,6 +56,12 @@ test.each([
       { unlisted: true, history: {} },
     );
     const power = { report: { state: 'absent', at: known.factsAt as Date } } as const;
-    expect([isGone(known), isGone({ ...known, power })]).toEqual([gone, gone]);
+    const machine = {
+      history: known.history,
+      unlisted: known.unlisted,
+      destroyed: undefined,
+      power: undefined,
+    };
+    expect([isGone(machine), isGone({ ...machine, power })]).toEqual([gone, gone]);
   },
 );

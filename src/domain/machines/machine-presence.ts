@@ -6,11 +6,11 @@ import { hasOutage } from './machine-outages';
 export interface Presence {
   readonly history: MachineHistory;
   /** The provider destroyed the machine at our request. */
-  readonly destroyed?: true;
+  readonly destroyed: true | undefined;
   /** The provider's inventory no longer lists the machine. */
-  readonly unlisted?: true;
-  /** The machine's power status; absent if the provider has no power operations. */
-  readonly power?: MachinePower;
+  readonly unlisted: true | undefined;
+  /** The machine's power status; undefined if the provider has no power operations. */
+  readonly power: MachinePower | undefined;
 }
 
 /** The power state that the provider reported after the machine became unreachable. */

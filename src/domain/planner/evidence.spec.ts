@@ -5,7 +5,8 @@ import { probed, UNREACHABLE, type Phase } from '../../../test/support/probe-his
 import type { MachineFacts } from '../machines/machine-facts';
 import type { RepairAction } from '../machines/repair';
 import { RUNNING_LIMIT_MS } from './disruption/await-backup';
-import type { BackupView, MachineView } from './model/cluster-snapshot';
+import type { MachineView } from './model/cluster-snapshot';
+import type { BackupView } from './model/cluster-view';
 import { planCluster } from './plan-cluster';
 
 const MINUTE = 60_000;

@@ -1,11 +1,7 @@
 /** Says what a rotation ends and what it keeps, before it and after it. docs/how-to/credentials.md has the whole table. */
 import type { RotationScope } from '../machine-config/secrets/secrets-bundle';
-import {
-  controlPlaneSet,
-  type CaRotationView,
-  type ClusterSnapshot,
-  type MachineView,
-} from '../planner/model/cluster-snapshot';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../planner/model/cluster-snapshot';
+import type { CaRotationView } from '../planner/model/cluster-view';
 import type { Consequence } from '../preview/list-consequences';
 import { isLeaving } from '../machines/departure';
 import { memberMachines } from '../planner/observe/supply/member-machines';
@@ -37,7 +33,7 @@ const listKept = ({ trustdToken, discoveryIdentity }: RotationScope, isIdentityA
 
 export function previewRotation(snapshot: ClusterSnapshot, isIdentityAsked: boolean): Consequence[] {
   const scope = chooseScope(snapshot, isIdentityAsked);
-  const servesChain = snapshot.cluster.mayServeChain === true;
+  const servesChain = snapshot.cluster.mayServeChain;
   const leaving = memberMachines(snapshot).filter((machine) => isToLeave(snapshot, machine));
   const reboots =
     !isIdentityAsked && leaving.some(mayReboot) ? 'No machine that stays reboots.' : 'No machine reboots.';

@@ -7,7 +7,7 @@ import type { MaintenanceRecord } from '../../domain/maintenance/maintenance-rec
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { RemediationOutcome } from '../../domain/planner/model/cluster-step';
 import type { Explain } from '../../domain/planner/model/plan';
-import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
+import type { UpgradeHold } from '../../domain/planner/model/cluster-view';
 import type { Condition } from '../../domain/shared/condition';
 import type { Hold } from '../../domain/shared/hold';
 import type { StoredVerdict, VerdictStatus } from '../../domain/planner/model/verdict';

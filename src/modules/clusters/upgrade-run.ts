@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
-import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
+import type { UpgradeHold } from '../../domain/planner/model/cluster-view';
 import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/changes/upgrade-hold';
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { Condition } from '../../domain/shared/condition';

@@ -12,31 +12,35 @@ import type { InstallFailure } from '../../domain/link/install-failure';
 import type { Rejoin } from '../../domain/machines/installation';
 import type { Repair } from '../../domain/machines/repair';
 import type {
+  MachineRequestView,
+  MachineSetView,
+  ManifestView,
+  RemediationView,
+} from '../../domain/planner/model/cluster-snapshot';
+import type {
   BackupView,
   BootstrapManifests,
   CaRotationView,
-  ConfigRejection,
   DiscoveryCheck,
-  NodeDrain,
   EtcdUpkeep,
   HealthCheckRound,
-  ImageReplacement,
-  MachineKubernetes,
-  MachineRequestView,
-  MachineSetView,
   MaintenanceView,
-  ManifestView,
   MembershipChange,
   NodeCleanup,
   RecoveryView,
-  RemediationView,
-  Removal,
-  ResetAttempts,
   RestoreView,
-  SentUpgrade,
   StrayMember,
   UpgradeHold,
-} from '../../domain/planner/model/cluster-snapshot';
+} from '../../domain/planner/model/cluster-view';
+import type {
+  ConfigRejection,
+  NodeDrain,
+  ImageReplacement,
+  MachineKubernetes,
+  Removal,
+  ResetAttempts,
+  SentUpgrade,
+} from '../../domain/planner/model/machine-view';
 import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';
@@ -57,27 +61,27 @@ export interface ClusterRow {
   readonly tenantId: string;
   readonly name: string;
   /** The neutral name that a cluster from a standby pool keeps in its machine configs. */
-  readonly talosName?: string;
+  readonly talosName: string | undefined;
   readonly managed: boolean;
   /** The cluster's control-plane kubelets do not register as Nodes. */
   readonly hiddenNodes: boolean;
   readonly konnectivityDefault: boolean;
-  /** The revision of its config fixes; absent if it has none. */
-  readonly configRevision?: number | undefined;
-  readonly platformConfigId?: string | undefined;
+  /** The revision of its config fixes; undefined if it has none. */
+  readonly configRevision: number | undefined;
+  readonly platformConfigId: string | undefined;
   /** The platform config that the status is about. */
-  readonly observedPlatformConfigId?: string;
+  readonly observedPlatformConfigId: string | undefined;
   /** What that ID stands for in a managed cluster. Set by `withPlatformConfig`. */
   readonly platformConfig?: PlatformConfig;
   readonly embeddedDiscovery: boolean;
   /** The Talos version that the cluster was created with, without the `v` prefix. */
   readonly createdWithTalos: string;
   readonly unprotectedUpgrade: boolean;
-  readonly upgradeRetriedAt?: Date;
-  readonly pause?: Hold;
-  readonly freeze?: Hold;
-  readonly upgradeHold?: UpgradeHold;
-  readonly maintenance?: MaintenanceView;
+  readonly upgradeRetriedAt: Date | undefined;
+  readonly pause: Hold | undefined;
+  readonly freeze: Hold | undefined;
+  readonly upgradeHold: UpgradeHold | undefined;
+  readonly maintenance: MaintenanceView | undefined;
   readonly generation: number;
   readonly observedGeneration: number;
   readonly spec: ClusterSpec;
@@ -85,55 +89,55 @@ export interface ClusterRow {
   readonly conditions: readonly Condition[];
   readonly explain: Explain | undefined;
   readonly stuck: readonly StuckObject[];
-  readonly verdict?: StoredVerdict;
-  readonly runningVersions?: RunningVersions;
+  readonly verdict: StoredVerdict | undefined;
+  readonly runningVersions: RunningVersions | undefined;
   readonly endpointHost: string;
-  readonly gatewayPort?: number;
-  readonly gatewayPortTriedAt?: Date;
-  readonly gatewayPortOnDemand?: true;
+  readonly gatewayPort: number | undefined;
+  readonly gatewayPortTriedAt: Date | undefined;
+  readonly gatewayPortOnDemand: true | undefined;
   /** The issuer of the cluster's service-account tokens. */
-  readonly issuer?: string;
+  readonly issuer: string | undefined;
   readonly hasSecrets: boolean;
   /** How many times the cluster's secrets were replaced by a CA rotation phase. */
   readonly secretsRevision: number;
   /** No journal record has that revision yet. */
-  readonly secretsPending?: true;
-  /** How often the CA of the autoscaler's gateway was replaced; absent if never. */
-  readonly providerCaRevision?: number;
+  readonly secretsPending: true | undefined;
+  /** How often the CA of the autoscaler's gateway was replaced; undefined if never. */
+  readonly providerCaRevision: number | undefined;
   readonly affiliatesCleaned: boolean;
-  readonly deleteRequestedAt?: Date;
-  readonly teardownStartedAt?: Date;
-  readonly bootstrapMachineId?: string;
-  readonly bootstrapSentAt?: Date;
-  readonly bootstrapBootId?: string;
-  readonly bootstrapRefusedAt?: Date;
-  readonly bootstrappedAt?: Date;
-  readonly membershipChange?: MembershipChange;
+  readonly deleteRequestedAt: Date | undefined;
+  readonly teardownStartedAt: Date | undefined;
+  readonly bootstrapMachineId: string | undefined;
+  readonly bootstrapSentAt: Date | undefined;
+  readonly bootstrapBootId: string | undefined;
+  readonly bootstrapRefusedAt: Date | undefined;
+  readonly bootstrappedAt: Date | undefined;
+  readonly membershipChange: MembershipChange | undefined;
   readonly strays: readonly StrayMember[];
-  readonly discovery?: DiscoveryCheck;
+  readonly discovery: DiscoveryCheck | undefined;
   /** The Image Factory's response to each of the cluster's schematics, by the key that `wantedImage` computes. */
   readonly schematics: Readonly<Record<string, SchematicAnswer>>;
-  readonly backup?: BackupView;
-  readonly restore?: RestoreView;
-  readonly etcdUpkeep?: EtcdUpkeep;
-  readonly defragmentRequest?: Hold;
-  readonly move?: MoveView;
-  readonly abandoned?: AbandonedMachines;
-  readonly recovery?: RecoveryView;
-  readonly caRotation?: CaRotationView;
-  readonly credentials?: CredentialRecord | undefined;
-  readonly bootstrapManifests?: BootstrapManifests;
-  readonly healthChecks?: HealthCheckRound | undefined;
-  readonly nodeCleanup?: NodeCleanup | undefined;
-  readonly servingApproval?: ServingApproval | undefined;
-  readonly poolNodes?: PoolNodesRecord | undefined;
+  readonly backup: BackupView | undefined;
+  readonly restore: RestoreView | undefined;
+  readonly etcdUpkeep: EtcdUpkeep | undefined;
+  readonly defragmentRequest: Hold | undefined;
+  readonly move: MoveView | undefined;
+  readonly abandoned: AbandonedMachines | undefined;
+  readonly recovery: RecoveryView | undefined;
+  readonly caRotation: CaRotationView | undefined;
+  readonly credentials: CredentialRecord | undefined;
+  readonly bootstrapManifests: BootstrapManifests | undefined;
+  readonly healthChecks: HealthCheckRound | undefined;
+  readonly nodeCleanup: NodeCleanup | undefined;
+  readonly servingApproval: ServingApproval | undefined;
+  readonly poolNodes: PoolNodesRecord | undefined;
   /** The tenant's patches before their last change, kept for rollbacks. */
-  readonly goodPatches?: readonly PatchRow[];
-  readonly goodFeatures?: ConfigFeatures;
+  readonly goodPatches: readonly PatchRow[] | undefined;
+  readonly goodFeatures: ConfigFeatures | undefined;
   /** The revision of the config fixes that went with `goodPatches`. */
-  readonly goodConfigRevision?: number;
+  readonly goodConfigRevision: number | undefined;
   /** The machine sets that reverted to their last good patches, by set ID. `hash` identifies the patches that failed. */
-  readonly revertedSets?: Readonly<Record<string, ConfigRejection>>;
+  readonly revertedSets: Readonly<Record<string, ConfigRejection>> | undefined;
   readonly manifests: Readonly<Record<string, ManifestRecord>>;
 }
 
@@ -147,37 +151,37 @@ export interface MachineRow extends Presence {
   readonly tenantId: string;
   readonly setId: string;
   readonly hostname: string;
-  readonly requestId?: string;
-  readonly failureDomain?: string;
-  readonly hasDataDisk?: true;
+  readonly requestId: string | undefined;
+  readonly failureDomain: string | undefined;
+  readonly hasDataDisk: true | undefined;
   readonly gone: boolean;
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;
   readonly addresses: readonly string[];
-  readonly facts?: MachineFacts;
-  readonly factsAt?: Date;
-  readonly configHash?: string;
-  readonly configRejection?: ConfigRejection;
-  readonly configChange?: ConfigChange;
-  readonly configAppliedAt?: Date;
-  readonly resetSentAt?: Date;
-  readonly resetAttempts?: ResetAttempts;
-  readonly upgrade?: SentUpgrade;
-  readonly imageReplacement?: ImageReplacement;
-  /** The machine's Kubernetes versions and upgrade state. Absent until its first config. */
-  readonly kubernetes?: MachineKubernetes;
+  readonly facts: MachineFacts | undefined;
+  readonly factsAt: Date | undefined;
+  readonly configHash: string | undefined;
+  readonly configRejection: ConfigRejection | undefined;
+  readonly configChange: ConfigChange | undefined;
+  readonly configAppliedAt: Date | undefined;
+  readonly resetSentAt: Date | undefined;
+  readonly resetAttempts: ResetAttempts | undefined;
+  readonly upgrade: SentUpgrade | undefined;
+  readonly imageReplacement: ImageReplacement | undefined;
+  /** The machine's Kubernetes versions and upgrade state. Undefined until its first config. */
+  readonly kubernetes: MachineKubernetes | undefined;
   readonly firstSeenAt: Date;
-  readonly repair?: Repair;
-  readonly remediationPaused?: true;
-  readonly linked?: true;
-  readonly installFailure?: InstallFailure;
-  readonly rejoin?: Rejoin;
+  readonly repair: Repair | undefined;
+  readonly remediationPaused: true | undefined;
+  readonly linked: true | undefined;
+  readonly installFailure: InstallFailure | undefined;
+  readonly rejoin: Rejoin | undefined;
   /** Kernel arguments that connect the machine to SideroLink without a config. Set by `withImages`. */
   readonly linkArgs?: readonly string[];
   /** When the machine last reported a status change. */
-  readonly eventAt?: Date;
-  readonly removal?: Removal;
-  readonly drain?: NodeDrain;
+  readonly eventAt: Date | undefined;
+  readonly removal: Removal | undefined;
+  readonly drain: NodeDrain | undefined;
 }
 
 export interface OperationRow {

@@ -10,25 +10,27 @@ import type { MachineHistory } from '../../domain/machines/machine-history';
 import type { Repair } from '../../domain/machines/repair';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { GateReason, RemediationOutcome, StepOf } from '../../domain/planner/model/cluster-step';
+import type { MachineSetView } from '../../domain/planner/model/cluster-snapshot';
 import type {
   BackupView,
   BlockedDrain,
   BootstrapManifests,
-  ConfigRejection,
   DiscoveryCheck,
-  NodeDrain,
   EtcdUpkeep,
   HealthCheckRound,
-  ImageReplacement,
-  MachineKubernetes,
-  MachineSetView,
   MembershipChange,
   NodeTask,
+  WorkloadRestart,
+} from '../../domain/planner/model/cluster-view';
+import type {
+  ConfigRejection,
+  NodeDrain,
+  ImageReplacement,
+  MachineKubernetes,
   ResetAttempts,
   SentComponent,
   SentUpgrade,
-  WorkloadRestart,
-} from '../../domain/planner/model/cluster-snapshot';
+} from '../../domain/planner/model/machine-view';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition, ConditionDraft } from '../../domain/shared/condition';

@@ -20,7 +20,7 @@ export function whoLacksCurrentCa(snapshot: ClusterSnapshot, { facts }: MachineV
     (m) => m.role === 'worker' && m.facts?.contact === 'configured',
   );
   const wasStale = staleAt > (cluster.restore?.begunAt ?? now).getTime();
-  if (!wasStale || cluster.konnectivity !== true || workers.length === 0) {
+  if (!wasStale || !cluster.konnectivity || workers.length === 0) {
     return undefined;
   }
   const areConnected =

@@ -1,5 +1,6 @@
 import { A_SPEC, aCluster, later, T0 } from '../../../../test/support/a-cluster';
-import type { BackupView, ClusterSnapshot } from '../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { BackupView } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 
 const NOW = later(3_600_000);

@@ -1,7 +1,8 @@
 /** Backs up a healthy etcd before a requested restore wipes it, so that the restore can be undone. */
 import { hasOutage } from '../../machines/machine-outages';
 import type { Decision } from '../model/cluster-plan';
-import type { ClusterSnapshot, RestoreView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { RestoreView } from '../model/cluster-view';
 import { step } from '../model/cluster-step';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { hasTimedOut } from '../observe/health/has-timed-out';

@@ -1,6 +1,7 @@
 import type { SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { ago, failing, LATE, living, stepsOf, word } from '../../../../test/support/a-running-control-plane';
-import type { ClusterView, RestoreView } from '../model/cluster-snapshot';
+import type { ClusterView } from '../model/cluster-snapshot';
+import type { RestoreView } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 import { checkOperatorRestore } from '../status/check-actions';
 

@@ -5,7 +5,8 @@
 import { confirmedPower } from '../../machines/machine-presence';
 import { quorumOf } from '../../quorum/etcd-membership';
 import type { Objection } from '../disruption/operator-requests';
-import type { ClusterSnapshot, MachineView, RestoreView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { RestoreView } from '../model/cluster-view';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { mayServe } from '../observe/health/is-available';
 import { hasConfig } from '../observe/health/machine-health';

@@ -1,5 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import type { RestoreView } from '../model/cluster-snapshot';
+import type { RestoreView } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 import { LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 

@@ -17,8 +17,8 @@ import {
   controlPlaneSet,
   type ClusterSnapshot,
   type MachineView,
-  type RecoveryView,
 } from '../model/cluster-snapshot';
+import type { RecoveryView } from '../model/cluster-view';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { isPlatformUpgradeOpen } from '../observe/changes/platform-work';

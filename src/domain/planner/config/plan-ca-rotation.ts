@@ -8,12 +8,8 @@ import { firstFew } from '../../shared/first-few';
 import { formatTime } from '../../shared/format-time';
 import { chooseScope } from '../../rotation/rotation-scope';
 import { joinContributions, NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
-import {
-  activeMachines,
-  type CaRotationView,
-  type ClusterSnapshot,
-  type MachineView,
-} from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { CaRotationView } from '../model/cluster-view';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
 import { mayReturn } from '../observe/health/machine-health';

@@ -7,7 +7,8 @@ import { MINUTE_MS } from '../../shared/units';
 import { compareVersions, minorsUp } from '../../version/parse-version';
 import { whyWrongImage } from '../disruption/plan-install';
 import { waitingFor, type Contribution } from '../model/cluster-plan';
-import type { ClusterSnapshot, ImageReplacement, MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { ImageReplacement } from '../model/machine-view';
 import { step } from '../model/cluster-step';
 
 /** How long a machine may take to come back with the image. Up to Talos 1.12, a failed upgrade is not reported. */

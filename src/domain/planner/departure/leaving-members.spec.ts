@@ -12,7 +12,7 @@ import {
 } from '../../../../test/support/a-pool';
 import { ago, LATE } from '../../../../test/support/a-running-control-plane';
 import { describeResult, previewRotation } from '../../rotation/describe-rotation';
-import type { CaRotationView } from '../model/cluster-snapshot';
+import type { CaRotationView } from '../model/cluster-view';
 import { hasPlannedWork } from '../observe/changes/planned-work';
 import { planCluster } from '../plan-cluster';
 

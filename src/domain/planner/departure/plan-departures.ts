@@ -102,8 +102,7 @@ function planWipe(
 ): Contribution {
   const startsDrain = allows(observed.departure, 'drain');
   // An earlier drain was for a reboot, and may have ended against a budget.
-  const { drain: _earlier, ...undrained } = observed;
-  const machine = startsDrain ? undrained : observed;
+  const machine = startsDrain ? { ...observed, drain: undefined } : observed;
   const teardown = planMachineTeardown(
     snapshot,
     machine,

@@ -1,7 +1,8 @@
 /** Shared by all etcd membership changes: detects a pending change and picks the peer to call. */
 import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
 import type { Refusal as QuorumRefusal, Verdict } from '../../quorum/check-membership-change';
-import type { ClusterSnapshot, MachineView, MembershipChange } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { MembershipChange } from '../model/cluster-view';
 import { isLeader } from '../observe/health/machine-health';
 import type { Refusal } from '../model/plan';
 

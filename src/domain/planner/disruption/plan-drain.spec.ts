@@ -1,5 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import type { NodeDrain } from '../model/cluster-snapshot';
+import type { NodeDrain } from '../model/machine-view';
 import { planCluster } from '../plan-cluster';
 import { DRAIN_RETRY_MS, DRAIN_LIMIT_MS } from './plan-drain';
 

@@ -6,13 +6,9 @@
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
-import {
-  controlPlaneSet,
-  type BlockedDrain,
-  type ClusterSnapshot,
-  type NodeDrain,
-  type MachineView,
-} from '../model/cluster-snapshot';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { BlockedDrain } from '../model/cluster-view';
+import type { NodeDrain } from '../model/machine-view';
 import { step, type ClusterStep, type StepOf } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/changes/observe-talos-versions';

@@ -10,7 +10,7 @@ import {
 } from '../../../../test/support/a-running-control-plane';
 import type { MachineFacts } from '../../machines/machine-facts';
 import { MINUTE_MS } from '../../shared/units';
-import type { NodeDrain } from '../model/cluster-snapshot';
+import type { NodeDrain } from '../model/machine-view';
 import { planCluster } from '../plan-cluster';
 
 const POOL = { id: 'w', name: 'w', role: 'worker', replicas: 0 } as const;

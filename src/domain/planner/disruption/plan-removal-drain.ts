@@ -4,7 +4,8 @@
  * for its budgets without a limit.
  */
 import { type Decision, waitingFor } from '../model/cluster-plan';
-import type { ClusterSnapshot, MachineView, NodeDrain } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { NodeDrain } from '../model/machine-view';
 import { step } from '../model/cluster-step';
 import { findServerForRemoval } from '../observe/health/find-api-server';
 import { mayServe } from '../observe/health/is-available';

@@ -2,7 +2,7 @@ import { A_SPEC, aCluster, later, type SnapshotBuilder, T0 } from '../../../../t
 import type { EtcdFacts } from '../../machines/machine-facts';
 import { DISRUPTIONS } from '../disruption-table';
 import { chooseDisruption } from '../disruption/choose-disruption';
-import type { BackupView, EtcdUpkeep } from '../model/cluster-snapshot';
+import type { BackupView, EtcdUpkeep } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 
 const MIB = 2 ** 20;

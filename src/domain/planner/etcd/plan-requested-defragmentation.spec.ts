@@ -1,6 +1,6 @@
 import { A_SPEC, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { ago, also, living, silent, word } from '../../../../test/support/a-running-control-plane';
-import type { EtcdUpkeep } from '../model/cluster-snapshot';
+import type { EtcdUpkeep } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 
 const round = (values: Partial<EtcdUpkeep>): { etcdUpkeep: EtcdUpkeep } => ({

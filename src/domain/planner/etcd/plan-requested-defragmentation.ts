@@ -8,7 +8,8 @@ import {
   refuseOutOfService,
 } from '../disruption/operator-requests';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import type { ClusterSnapshot, EtcdUpkeep } from '../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { EtcdUpkeep } from '../model/cluster-view';
 import { servingMembers } from '../observe/etcd/observe-etcd-space';
 import { awaitResult, beginRound, defragment, nextMember, openRound } from './upkeep-round';
 

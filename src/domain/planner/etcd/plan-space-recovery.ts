@@ -4,7 +4,8 @@
  */
 import { tryBackup } from '../disruption/await-backup';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import type { ClusterSnapshot, EtcdUpkeep } from '../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { EtcdUpkeep } from '../model/cluster-view';
 import { step } from '../model/cluster-step';
 import { isOutOfSpace, servingMembers } from '../observe/etcd/observe-etcd-space';
 import {

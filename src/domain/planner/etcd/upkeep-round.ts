@@ -1,7 +1,8 @@
 /** Helpers shared by etcd NOSPACE recovery and routine defragmentation. */
 import { leaderLast } from '../disruption/disruption-safety';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import type { ClusterSnapshot, EtcdUpkeep, MachineView } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { EtcdUpkeep } from '../model/cluster-view';
 import { step } from '../model/cluster-step';
 import { type ServingMember, servingMembers } from '../observe/etcd/observe-etcd-space';
 

@@ -5,12 +5,8 @@
 import type { ConditionDraft } from '../../shared/condition';
 import { firstFew } from '../../shared/first-few';
 import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
-import {
-  activeMachines,
-  type BootstrapManifests,
-  type ClusterSnapshot,
-  type MachineView,
-} from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { BootstrapManifests } from '../model/cluster-view';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { isMachineReady } from '../observe/health/machine-health';
 import { talosVersionState } from '../observe/changes/observe-talos-versions';
@@ -36,7 +32,7 @@ function areOld({ cluster: { bootstrapManifests: made, bootstrappedAt, spec } }:
  * has created CoreDNS.
  */
 function isDnsOutdated(snapshot: ClusterSnapshot): boolean {
-  const { konnectivity = false, bootstrapManifests: made } = snapshot.cluster;
+  const { konnectivity, bootstrapManifests: made } = snapshot.cluster;
   // A restore has cleared the record, and an update of the etcd that it is about to wipe would write a new one.
   if (snapshot.cluster.bootstrappedAt === undefined) {
     return false;
@@ -68,7 +64,7 @@ export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution 
 /** Pods may have no DNS without the DaemonSet, so this waits for no upgrade and no maintenance window. */
 function planDnsRestore(snapshot: ClusterSnapshot): ClusterStep[] {
   const { name, konnectivity, bootstrapManifests: made } = snapshot.cluster;
-  const isExpected = konnectivity === true && made?.nodeLocalDns === true && made.withoutCoreDns !== true;
+  const isExpected = konnectivity && made?.nodeLocalDns === true && made.withoutCoreDns !== true;
   const via = activeMachines(snapshot).find(
     ({ facts, factsAt }) =>
       facts?.networkAddons?.lacksLocalDns === true &&

@@ -2,7 +2,8 @@
  * Finds discovery records that belong to no machine. A record that might belong to one is kept, because joining
  * machines need it to find their peers.
  */
-import type { MachineView, StaleAffiliate } from '../model/cluster-snapshot';
+import type { MachineView } from '../model/cluster-snapshot';
+import type { StaleAffiliate } from '../model/cluster-view';
 import { reportedHostname } from '../../machines/reported-names';
 
 type Seen = Pick<MachineView, 'gone' | 'hostname' | 'facts' | 'history'>;

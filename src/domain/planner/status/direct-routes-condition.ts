@@ -52,8 +52,7 @@ function observePaths(
     }
     return canJudge(member, worker) ? 'down' : 'unknown';
   };
-  const order: readonly Path[] =
-    cluster.konnectivity === true ? ['down', 'unknown', 'up'] : ['up', 'unknown', 'down'];
+  const order: readonly Path[] = cluster.konnectivity ? ['down', 'unknown', 'up'] : ['up', 'unknown', 'down'];
   return (worker) => order.find((path) => members.some((m) => between(worker, m) === path)) ?? 'unknown';
 }
 
@@ -86,7 +85,7 @@ function describeAgents(snapshot: ClusterSnapshot, workers: readonly MachineView
   });
   const all = names(workers);
   const seeRollout = 'see the condition KonnectivityUpToDate';
-  if (snapshot.cluster.konnectivity !== true) {
+  if (!snapshot.cluster.konnectivity) {
     return undefined;
   }
   if (members === undefined) {

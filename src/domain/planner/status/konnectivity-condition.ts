@@ -14,7 +14,7 @@ const REMEDY =
   "the SideroLink tunnel or the cluster's gateway port, and TCP 8132 from Quorate to the control plane";
 
 export function konnectivityConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
-  if (snapshot.cluster.konnectivity !== true) {
+  if (!snapshot.cluster.konnectivity) {
     return [];
   }
   const machines = memberMachines(snapshot);

@@ -114,7 +114,7 @@ export function awaitsHandshake(snapshot: ClusterSnapshot): boolean {
 
 /** With konnectivity, workers need no path to the control plane. Either side's report that a peer is up counts. */
 function pairsWithoutPath({ cluster }: ClusterSnapshot, ready: readonly MachineView[]): Pair[] {
-  const peers = ready.filter((m) => m.role === 'worker' || cluster.konnectivity !== true);
+  const peers = ready.filter((m) => m.role === 'worker' || !cluster.konnectivity);
   const seen = new Map(
     peers.flatMap((m) => (m.facts?.peersUp ? [[m, new Set(m.facts.peersUp)] as const] : [])),
   );

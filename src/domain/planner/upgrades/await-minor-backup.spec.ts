@@ -2,7 +2,7 @@ import { A_SPEC, type SnapshotBuilder } from '../../../../test/support/a-cluster
 import { ago, LATE, living } from '../../../../test/support/a-running-control-plane';
 import { allAt } from '../../kubernetes/components';
 import { DAY_MS } from '../../shared/units';
-import type { BackupView } from '../model/cluster-snapshot';
+import type { BackupView } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 
 const backedUp = (msAgo: number, more: Partial<BackupView> = {}): SnapshotBuilder =>

@@ -1,5 +1,5 @@
 import { A_SPEC, aCluster, T0 } from '../../../../test/support/a-cluster';
-import type { HealthCheckResult } from '../model/cluster-snapshot';
+import type { HealthCheckResult } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 
 const spec = { ...A_SPEC, healthChecks: [{ name: 'ceph', content: '', intervalSeconds: 30 }] };

@@ -1,6 +1,7 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { formatTime } from '../../shared/format-time';
-import type { SentUpgrade, UpgradeHold } from '../model/cluster-snapshot';
+import type { UpgradeHold } from '../model/cluster-view';
+import type { SentUpgrade } from '../model/machine-view';
 import { planCluster } from '../plan-cluster';
 
 const OLD = '1.12.11';

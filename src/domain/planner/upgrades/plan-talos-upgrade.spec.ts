@@ -1,5 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import type { SentUpgrade } from '../model/cluster-snapshot';
+import type { SentUpgrade } from '../model/machine-view';
 import { planCluster } from '../plan-cluster';
 import { UPGRADE_LIMIT_MS, UPGRADE_LOST_MS } from './plan-talos-upgrade';
 import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';

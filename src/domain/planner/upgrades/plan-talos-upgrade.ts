@@ -12,8 +12,8 @@ import {
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
-  type SentUpgrade,
 } from '../model/cluster-snapshot';
+import type { SentUpgrade } from '../model/machine-view';
 import { step } from '../model/cluster-step';
 import { awaitFreshBackup } from '../disruption/await-backup';
 import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';

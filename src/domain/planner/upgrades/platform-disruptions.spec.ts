@@ -5,7 +5,8 @@ import { ago, LATE, living, stepsOf, word } from '../../../../test/support/a-run
 import type { ClusterSpec } from '../../clusters/cluster-spec';
 import { WEEKDAYS } from '../../maintenance/maintenance-window';
 import { compareWithRecords } from '../backups/platform-recovery';
-import type { BlockedDrain, ClusterView, MaintenanceView } from '../model/cluster-snapshot';
+import type { ClusterView } from '../model/cluster-snapshot';
+import type { BlockedDrain, MaintenanceView } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 import { isSettled } from '../status/condition-queries';
 
@@ -70,7 +71,7 @@ describe('outside the window', () => {
     const snapshot = withWorker(cluster(CLOSED, {}, { restore }))
       .marked('w', { configHash: 'old' })
       .build();
-    const { bootstrappedAt: _, ...wiped } = snapshot.cluster;
+    const wiped = { ...snapshot.cluster, bootstrappedAt: undefined };
     expect(planCluster({ ...snapshot, cluster: wiped }).steps.filter(({ target }) => target === 'w')).toEqual(
       [],
     );

@@ -29,7 +29,7 @@ export function companionsOf(
     return [];
   }
   // A new kubelet starts before the machine's old API server stops, and calls it unless it has no Node.
-  const kubeletWaits = older.length > 0 && snapshot.cluster.hiddenNodes !== true;
+  const kubeletWaits = older.length > 0 && !snapshot.cluster.hiddenNodes;
   return open
     .filter((one) => one.machine === next.machine && one !== next && (minorsUp(one.from, target) ?? 2) <= 1)
     .map(({ component }) => component)

@@ -6,7 +6,7 @@ import {
 } from '../../../domain/backups/backup-interval';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import { backupVersions } from '../../../domain/backups/backup-versions';
-import type { MachineKubernetes } from '../../../domain/planner/model/cluster-snapshot';
+import type { MachineKubernetes } from '../../../domain/planner/model/machine-view';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { KEPT_AFTER_DELETION_MS } from '../../../domain/backups/retain-backups';
 import { FIRST_READ_MS } from '../../../domain/backups/schedule-inspection';

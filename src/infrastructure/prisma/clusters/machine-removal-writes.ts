@@ -3,7 +3,7 @@ import { changeTurnover, recordDeparture } from '../../../database/statements/wr
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
 import type { Claims } from '../../../domain/clusters/turnover';
 import type { Transition } from '../../../domain/machines/departure';
-import type { NodeDrain, ResetAttempts } from '../../../domain/planner/model/cluster-snapshot';
+import type { NodeDrain, ResetAttempts } from '../../../domain/planner/model/machine-view';
 import type { GateReason } from '../../../domain/planner/model/cluster-step';
 import type { ClusterRows, MachineRow } from '../../../reconcile/cluster/cluster-rows';
 import type { Lease } from '../../../reconcile/runtime/lease';

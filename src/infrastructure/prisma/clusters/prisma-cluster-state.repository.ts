@@ -2,19 +2,18 @@ import { ROTATION_PHASES } from '../../../domain/machine-config/secrets/rotate-c
 import type { RotationScope } from '../../../domain/machine-config/secrets/secrets-bundle';
 import type { NodeCredentialSync } from '../../../domain/rotation/credential-record';
 import type { RemediationOutcome, StepOf } from '../../../domain/planner/model/cluster-step';
+import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import type {
   BlockedDrain,
   BootstrapManifests,
   DiscoveryCheck,
   EtcdUpkeep,
   HealthCheckRound,
-  ImageReplacement,
-  MachineSetView,
   MembershipChange,
   NodeTask,
-  SentUpgrade,
   WorkloadRestart,
-} from '../../../domain/planner/model/cluster-snapshot';
+} from '../../../domain/planner/model/cluster-view';
+import type { ImageReplacement, SentUpgrade } from '../../../domain/planner/model/machine-view';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
 import type { Repair } from '../../../domain/machines/repair';

@@ -1,6 +1,6 @@
 /** Writes single entries of a cluster's JSON columns, and leaves the others unchanged. */
 import type { Prisma } from '../../../generated/prisma/client';
-import type { CaRotationView, NodeTask } from '../../../domain/planner/model/cluster-snapshot';
+import type { CaRotationView, NodeTask } from '../../../domain/planner/model/cluster-view';
 import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
 import { json } from '../../../database/statements/json-columns';
 

@@ -1,5 +1,5 @@
 /** The writes that decide which machines belong to a cluster and to its etcd. */
-import type { MembershipChange } from '../../../domain/planner/model/cluster-snapshot';
+import type { MembershipChange } from '../../../domain/planner/model/cluster-view';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';

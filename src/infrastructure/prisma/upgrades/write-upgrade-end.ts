@@ -1,4 +1,4 @@
-import type { ConfigRejection, SentUpgrade } from '../../../domain/planner/model/cluster-snapshot';
+import type { ConfigRejection, SentUpgrade } from '../../../domain/planner/model/machine-view';
 import { Prisma } from '../../../generated/prisma/client';
 
 /** Records how a machine's Talos upgrade or config reboot ended. A null failure means success. */

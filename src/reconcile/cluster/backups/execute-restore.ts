@@ -1,5 +1,5 @@
 /** Executes the steps of an etcd restore. */
-import type { RestoreView } from '../../../domain/planner/model/cluster-snapshot';
+import type { RestoreView } from '../../../domain/planner/model/cluster-view';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { isManaged } from '../../../domain/clusters/cluster-spec';
 import { isMachineHostname } from '../../../domain/clusters/machine-hostname';

@@ -1,7 +1,7 @@
 import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { stepTools } from '../../../../test/support/step-tools';
 import type { RestartStage } from '../../../domain/kubernetes/restart-stages';
-import type { CaRotationView, WorkloadRestart } from '../../../domain/planner/model/cluster-snapshot';
+import type { CaRotationView, WorkloadRestart } from '../../../domain/planner/model/cluster-view';
 import { step } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { StartedRestart } from '../../ports/kubernetes-objects';

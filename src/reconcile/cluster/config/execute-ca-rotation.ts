@@ -1,7 +1,7 @@
 /** Executes the phases of a CA rotation. */
 import { RESTART_STAGES } from '../../../domain/kubernetes/restart-stages';
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
-import type { WorkloadRestart } from '../../../domain/planner/model/cluster-snapshot';
+import type { WorkloadRestart } from '../../../domain/planner/model/cluster-view';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { describeResult } from '../../../domain/rotation/describe-rotation';
 import { DomainError } from '../../../domain/shared/errors';

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { configFeaturesOf, withConfigFeatures } from '../../../domain/patch/config-features';
 import { sortKeys } from '../../../domain/shared/sort-keys';
-import type { ConfigRejection } from '../../../domain/planner/model/cluster-snapshot';
+import type { ConfigRejection } from '../../../domain/planner/model/machine-view';
 import { isRetried } from '../../../domain/planner/observe/changes/config-status';
 import type { ClusterRow, ClusterRows, PatchRow } from '../cluster-rows';
 

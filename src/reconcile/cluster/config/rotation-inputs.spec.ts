@@ -3,7 +3,7 @@ import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/clus
 import { SETTINGS } from '../../../../test/support/step-tools';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { remember } from '../../../domain/machines/machine-history';
-import type { CaRotationView } from '../../../domain/planner/model/cluster-snapshot';
+import type { CaRotationView } from '../../../domain/planner/model/cluster-view';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { machineConfigInput } from './machine-config-inputs';
 import { retiringSecretsOf } from './rotation-inputs';

@@ -1,5 +1,5 @@
 /** Executes the steps that drain and uncordon a Node. */
-import type { NodeDrain } from '../../../domain/planner/model/cluster-snapshot';
+import type { NodeDrain } from '../../../domain/planner/model/machine-view';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';

@@ -3,7 +3,7 @@ import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows'
 import { stepTools } from '../../../../test/support/step-tools';
 import { NODE_RETRY_MS } from '../../../domain/planner/disruption/plan-node-cleanup';
 import { step } from '../../../domain/planner/model/cluster-step';
-import type { NodeTask } from '../../../domain/planner/model/cluster-snapshot';
+import type { NodeTask } from '../../../domain/planner/model/cluster-view';
 import { planCluster } from '../../../domain/planner/plan-cluster';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';

@@ -1,7 +1,7 @@
 /** Changes Nodes, and keeps what the Kubernetes API refuses for a later attempt. */
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import type { NodeTask } from '../../../domain/planner/model/cluster-snapshot';
+import type { NodeTask } from '../../../domain/planner/model/cluster-view';
 import { DomainError } from '../../../domain/shared/errors';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';

@@ -1,6 +1,6 @@
 /** Executes the steps of a round of etcd maintenance, and records its progress. */
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import type { EtcdUpkeep } from '../../../domain/planner/model/cluster-snapshot';
+import type { EtcdUpkeep } from '../../../domain/planner/model/cluster-view';
 import { DEFAULT_ETCD_QUOTA_BYTES } from '../../../domain/sizes/size-tiers';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';

@@ -5,6 +5,7 @@ import type { MarkKind } from '../../../domain/machines/machine-marks';
 import { isRequestedRepair } from '../../../domain/machines/repair';
 import type {
   ClusterSnapshot,
+  ClusterView,
   MachineSetView,
   MachineView,
 } from '../../../domain/planner/model/cluster-snapshot';
@@ -37,54 +38,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
     now,
     ...(settings.startupLimitMs !== undefined && { startupLimitMs: settings.startupLimitMs }),
     ...(settings.platformNetworks && { platformNetworks: settings.platformNetworks }),
-    cluster: {
-      id: cluster.id,
-      name: cluster.name,
-      managed: cluster.managed,
-      ...(cluster.tenantId === STANDBY_TENANT_ID && { standby: true }),
-      unprotectedUpgrade: cluster.unprotectedUpgrade,
-      generation: cluster.generation,
-      spec: cluster.spec,
-      healthChecks: cluster.healthChecks,
-      nodeCleanup: cluster.nodeCleanup,
-      poolNodes: cluster.poolNodes,
-      servingApproval: cluster.servingApproval,
-      credentials: cluster.credentials,
-      mayServeChain: mayServeChain({ ...rows, cluster: withFeaturesInForce(rows) }),
-      maintenance: cluster.maintenance,
-      bootstrapRefusedAt: cluster.bootstrapRefusedAt,
-      hasSecrets: cluster.hasSecrets,
-      wasReady: wasReady(cluster),
-      ...(usesKonnectivity(withFeaturesInForce(rows)) && { konnectivity: true }),
-      hiddenNodes: cluster.hiddenNodes,
-      strays: cluster.strays,
-      ...availableSince(cluster),
-      ...(cluster.verdict?.alarm && { alarm: cluster.verdict.alarm }),
-      ...(cluster.verdict?.workers?.loss && { hasLostWorkers: true }),
-      ...(needsGatewayPort(cluster, membersOf(rows), settings.clusterPorts, now) && {
-        needsGatewayPort: true,
-      }),
-      ...(cluster.deleteRequestedAt && { deleteRequestedAt: cluster.deleteRequestedAt }),
-      ...(cluster.teardownStartedAt && { teardownStartedAt: cluster.teardownStartedAt }),
-      ...(cluster.bootstrapMachineId !== undefined && { bootstrapMachineId: cluster.bootstrapMachineId }),
-      ...(cluster.bootstrapSentAt && { bootstrapSentAt: cluster.bootstrapSentAt }),
-      ...(cluster.bootstrapBootId !== undefined && { bootstrapBootId: cluster.bootstrapBootId }),
-      ...(cluster.upgradeRetriedAt && { upgradeRetriedAt: cluster.upgradeRetriedAt }),
-      ...(cluster.pause && { pause: cluster.pause }),
-      ...(cluster.freeze && { freeze: cluster.freeze }),
-      ...(cluster.upgradeHold && { upgradeHold: cluster.upgradeHold }),
-      ...(cluster.bootstrappedAt && { bootstrappedAt: cluster.bootstrappedAt }),
-      ...(cluster.discovery && { discovery: cluster.discovery }),
-      ...(cluster.backup && { backup: cluster.backup }),
-      ...(cluster.restore && { restore: cluster.restore }),
-      ...(cluster.etcdUpkeep && { etcdUpkeep: cluster.etcdUpkeep }),
-      ...(cluster.move && { move: cluster.move }),
-      ...(cluster.defragmentRequest && { defragmentRequest: cluster.defragmentRequest }),
-      ...(cluster.recovery && { recovery: cluster.recovery }),
-      ...(cluster.caRotation && { caRotation: cluster.caRotation }),
-      ...(cluster.bootstrapManifests && { bootstrapManifests: cluster.bootstrapManifests }),
-      ...(cluster.membershipChange && { membershipChange: cluster.membershipChange }),
-    },
+    cluster: clusterViewOf(rows, settings, now),
     sets: sets.map((set) => {
       const revert = revertOf(rows, set.id);
       return {
@@ -96,7 +50,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
     requests,
     quotas: rows.quotas,
     machines: rows.machines
-      .flatMap((machine) => viewOf(rows, machine, settings))
+      .flatMap((machine) => machineViewOf(rows, machine, settings))
       .map((machine) => ({ ...machine, departure: readDeparture(rows, machine) })),
     wanted: sets.flatMap((set) =>
       set.wantedMachineIds.map((machineId) => ({
@@ -113,9 +67,61 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
   };
 }
 
-function availableSince({ conditions }: ClusterRow): { availableSince?: Date } {
+function clusterViewOf(rows: ClusterRows, settings: ConfigSettings, now: Date): ClusterView {
+  const { cluster } = rows;
+  return {
+    id: cluster.id,
+    name: cluster.name,
+    managed: cluster.managed,
+    standby: cluster.tenantId === STANDBY_TENANT_ID || undefined,
+    unprotectedUpgrade: cluster.unprotectedUpgrade,
+    generation: cluster.generation,
+    spec: cluster.spec,
+    healthChecks: cluster.healthChecks,
+    nodeCleanup: cluster.nodeCleanup,
+    poolNodes: cluster.poolNodes,
+    servingApproval: cluster.servingApproval,
+    credentials: cluster.credentials,
+    mayServeChain: mayServeChain({ ...rows, cluster: withFeaturesInForce(rows) }),
+    maintenance: cluster.maintenance,
+    bootstrapRefusedAt: cluster.bootstrapRefusedAt,
+    hasSecrets: cluster.hasSecrets,
+    // The reconciler sets this after it has tried to write the journal.
+    unrecorded: undefined,
+    wasReady: wasReady(cluster),
+    konnectivity: usesKonnectivity(withFeaturesInForce(rows)),
+    hiddenNodes: cluster.hiddenNodes,
+    strays: cluster.strays,
+    availableSince: availableSince(cluster),
+    alarm: cluster.verdict?.alarm ?? undefined,
+    hasLostWorkers: cluster.verdict?.workers?.loss ? true : undefined,
+    needsGatewayPort: needsGatewayPort(cluster, membersOf(rows), settings.clusterPorts, now) || undefined,
+    deleteRequestedAt: cluster.deleteRequestedAt,
+    teardownStartedAt: cluster.teardownStartedAt,
+    bootstrapMachineId: cluster.bootstrapMachineId,
+    bootstrapSentAt: cluster.bootstrapSentAt,
+    bootstrapBootId: cluster.bootstrapBootId,
+    upgradeRetriedAt: cluster.upgradeRetriedAt,
+    pause: cluster.pause,
+    freeze: cluster.freeze,
+    upgradeHold: cluster.upgradeHold,
+    bootstrappedAt: cluster.bootstrappedAt,
+    discovery: cluster.discovery,
+    backup: cluster.backup,
+    restore: cluster.restore,
+    etcdUpkeep: cluster.etcdUpkeep,
+    move: cluster.move,
+    defragmentRequest: cluster.defragmentRequest,
+    recovery: cluster.recovery,
+    caRotation: cluster.caRotation,
+    bootstrapManifests: cluster.bootstrapManifests,
+    membershipChange: cluster.membershipChange,
+  };
+}
+
+function availableSince({ conditions }: ClusterRow): Date | undefined {
   const available = conditions.find((c) => c.type === AVAILABLE && c.status === 'True');
-  return available === undefined ? {} : { availableSince: new Date(available.lastTransitionTime) };
+  return available && new Date(available.lastTransitionTime);
 }
 
 export function wasReady(cluster: ClusterRow): boolean {
@@ -123,8 +129,8 @@ export function wasReady(cluster: ClusterRow): boolean {
 }
 
 const markersOf = (input: SecretlessInput): Pick<MachineView, 'renamesNodeMask' | 'keepsRetiring'> => ({
-  ...(input.renamesNodeMask && { renamesNodeMask: true }),
-  ...(input.keepsRetiring && { keepsRetiring: true }),
+  renamesNodeMask: input.renamesNodeMask,
+  keepsRetiring: input.keepsRetiring && true,
 });
 
 const needsNoWindow = (
@@ -137,7 +143,7 @@ const needsNoWindow = (
   rows.cluster.spec.maintenanceWindow !== undefined &&
   (onlyTogglesAutoscaler(rows, machine, settings, input) || onlyLacksChain(rows, set, machine, settings));
 
-function viewOf(
+function machineViewOf(
   rows: ClusterRows,
   machine: MachineRow,
   settings: ConfigSettings,
@@ -159,35 +165,33 @@ function viewOf(
   const replacementAsked = marked('replace');
   const drainSkipAsked = marked('skip-drain');
   const isLocked = rows.cluster.spec.machines.some((m) => m.machineId === machine.id && m.locked);
-  const { configRejection, ...rest } = machine;
+  const { configRejection } = machine;
+  const mayRevert =
+    configRejection?.rolledBack ?? configRejection?.rejectedAtOnce ?? configRejection?.needsReboot;
   const { cluster } = rows;
   const lacksPort = cluster.gatewayPortOnDemand === true && cluster.gatewayPort === undefined;
   return [
     {
-      ...rest,
-      ...(configRejection && !isRetried(configRejection, rows.cluster) && { configRejection }),
+      ...machine,
+      configRejection: configRejection && !isRetried(configRejection, cluster) ? configRejection : undefined,
       role: set.role,
       kubernetes: kubernetesOf(rows, set.role, machine),
       // Recorded Kubernetes versions mean that a config was sent, because they are written just before the first one.
-      ...(machine.kubernetes && { configSent: true }),
+      configSent: machine.kubernetes && true,
       locked: isLocked || lock !== undefined,
-      ...(kept && { kept }),
-      ...(replacementAsked && { replacementAsked }),
-      ...(repairAsked && { repairAsked }),
+      kept,
+      replacementAsked,
+      repairAsked,
       drainSkipAsked,
       desiredConfigHash,
       ...markersOf(input),
-      ...(machine.configHash !== desiredConfigHash &&
-        needsNoWindow(rows, set, machine, settings, input) && { needsNoWindow: true }),
-      ...((configRejection?.rolledBack ??
-        configRejection?.rejectedAtOnce ??
-        configRejection?.needsReboot) && {
-        goodConfigHash: inputHash(goodInput(rows, set, machine, settings)),
-      }),
-      ...(wanted !== undefined && { wantedSchematic: wanted }),
-      ...(missing && { awaitsImage: true }),
-      ...(lacksPort &&
-        usesGatewayPort(cluster, { ...machine, role: set.role }) && { awaitsGatewayPort: true }),
+      needsNoWindow:
+        (machine.configHash !== desiredConfigHash && needsNoWindow(rows, set, machine, settings, input)) ||
+        undefined,
+      goodConfigHash: mayRevert ? inputHash(goodInput(rows, set, machine, settings)) : undefined,
+      wantedSchematic: wanted,
+      awaitsImage: missing && true,
+      awaitsGatewayPort: (lacksPort && usesGatewayPort(cluster, { ...machine, role: set.role })) || undefined,
     },
   ];
 }

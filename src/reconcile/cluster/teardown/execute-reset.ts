@@ -1,5 +1,5 @@
 /** Wipes a machine. Failed reset calls are recorded too, because the planner gives up only after repeated attempts. */
-import type { ResetAttempts } from '../../../domain/planner/model/cluster-snapshot';
+import type { ResetAttempts } from '../../../domain/planner/model/machine-view';
 import { WIPE } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';

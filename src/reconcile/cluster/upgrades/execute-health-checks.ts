@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { HealthCheckSpec } from '../../../domain/clusters/cluster-spec';
 import { readHealthCheck } from '../../../domain/manifest/read-health-check';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import type { HealthCheckResult } from '../../../domain/planner/model/cluster-snapshot';
+import type { HealthCheckResult } from '../../../domain/planner/model/cluster-view';
 import { DomainError } from '../../../domain/shared/errors';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';

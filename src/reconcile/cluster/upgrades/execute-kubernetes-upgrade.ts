@@ -7,7 +7,7 @@ import {
 } from '../../../domain/machine-config/render/kubernetes-images';
 import { instancesOf } from '../../../domain/machines/component-instances';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import type { MachineKubernetes, PulledImages } from '../../../domain/planner/model/cluster-snapshot';
+import type { MachineKubernetes, PulledImages } from '../../../domain/planner/model/machine-view';
 import { sentComponents, sentNames } from '../../../domain/planner/observe/changes/verify-components';
 import { DomainError } from '../../../domain/shared/errors';
 import { refuseIllegalComponent } from '../../../domain/version/check-upgrade-call';

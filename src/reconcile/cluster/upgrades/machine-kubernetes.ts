@@ -6,7 +6,8 @@ import {
   type ComponentVersions,
 } from '../../../domain/kubernetes/components';
 import type { MachineConfigInput } from '../../../domain/machine-config/machine-config-input';
-import type { MachineKubernetes, MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import type { MachineKubernetes } from '../../../domain/planner/model/machine-view';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 
 type Role = MachineSetView['role'];

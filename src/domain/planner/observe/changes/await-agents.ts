@@ -14,7 +14,7 @@ export const AGENT_NOTICE_MS = 45_000;
 /** Says why healthy workers must keep their config during a CA rotation. Undefined if they need not. */
 export function whyWorkersAwaitAgents(snapshot: ClusterSnapshot): string | undefined {
   const { caRotation, konnectivity } = snapshot.cluster;
-  if (konnectivity !== true || caRotation?.turnsLeft !== 1) {
+  if (!konnectivity || caRotation?.turnsLeft !== 1) {
     return undefined;
   }
   const webhook = webhookThatBlocks(snapshot, 'certificate requests');

@@ -4,9 +4,9 @@ import {
   activeMachines,
   type ClusterSnapshot,
   type ClusterView,
-  type ConfigRejection,
   type MachineView,
 } from '../../model/cluster-snapshot';
+import type { ConfigRejection } from '../../model/machine-view';
 import { isMachineReady } from '../health/machine-health';
 import { awaitedWindow } from './observe-window';
 import { awaitsUpgrade } from './upgrade-hold';

@@ -36,7 +36,7 @@ export function withoutChain(snapshot: ClusterSnapshot): readonly MachineView[] 
   const hasChain = ({ facts }: MachineView): boolean =>
     typeof facts?.servingChain === 'object' && facts.servingChain.isNewest;
   const isBeforeFirstPhase = (caRotation?.turnsLeft ?? ISSUING) > ISSUING;
-  return mayServeChain === true && credentials?.crossSignedFrom !== undefined && !isBeforeFirstPhase
+  return mayServeChain && credentials?.crossSignedFrom !== undefined && !isBeforeFirstPhase
     ? activeMachines(snapshot).filter((m) => m.role === 'control-plane' && isSettled(m) && !hasChain(m))
     : [];
 }

@@ -4,7 +4,8 @@ import { formatTime } from '../../../shared/format-time';
 import { oncePer } from '../../../shared/once-per';
 import { minorsUp } from '../../../version/parse-version';
 import { talosHas } from '../../../version/talos-capabilities';
-import type { ClusterSnapshot, ClusterView, MachineView, UpgradeHold } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot, ClusterView, MachineView } from '../../model/cluster-snapshot';
+import type { UpgradeHold } from '../../model/cluster-view';
 import { isUpgrading, observeRollout, talosVersionState } from './observe-talos-versions';
 import {
   areConfigsRequested,

@@ -9,7 +9,8 @@ import {
 } from '../../../machines/component-instances';
 import type { MachineFacts } from '../../../machines/machine-facts';
 import { sameVersion } from '../../../version/parse-version';
-import type { MachineView, SentComponent } from '../../model/cluster-snapshot';
+import type { MachineView } from '../../model/cluster-snapshot';
+import type { SentComponent } from '../../model/machine-view';
 import { isMachineReady } from '../health/machine-health';
 
 type Sent = Pick<SentComponent, 'component' | 'others'>;

@@ -1,7 +1,8 @@
 /** The age of a cluster's newest backup, and what it allows. */
 import { effectiveBackupSeconds, wantedBackupSeconds } from '../../../backups/backup-interval';
 import { coversLoss, type BackupAge } from '../../../backups/evaluate-backup-age';
-import type { BackupView, ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { BackupView } from '../../model/cluster-view';
 
 export function backupAgeOf({ now, cluster }: ClusterSnapshot): BackupAge {
   const newestAt = cluster.backup?.newest?.takenAt;

@@ -1,8 +1,9 @@
 import { awaitsSlowApi } from './awaits-slow-api';
 
 const since = new Date(0);
-const answering = () => ({ history: {} });
+const answering = () => ({ history: {}, facts: undefined });
 const silent = (probes: number, confirmed = false) => ({
+  facts: undefined,
   history: { silentSince: since, outages: { silence: { since, probes, ...(confirmed && { confirmed }) } } },
 });
 

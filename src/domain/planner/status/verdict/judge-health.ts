@@ -6,12 +6,8 @@ import { hasOutage, isLasting, servesKubernetes } from '../../../machines/machin
 import { counted } from '../../../shared/counted';
 import { formatTime } from '../../../shared/format-time';
 import type { ClusterState } from '../../model/cluster-plan';
-import {
-  controlPlaneSet,
-  type ClusterSnapshot,
-  type MachineView,
-  type RestoreView,
-} from '../../model/cluster-snapshot';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import type { RestoreView } from '../../model/cluster-view';
 import type { Advice, Alarm, Verdict, VerdictReason } from '../../model/verdict';
 import { leavingMachines } from '../../observe/etcd/leaving-machines';
 import { hasConfig } from '../../observe/health/machine-health';
