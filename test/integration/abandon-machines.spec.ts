@@ -306,7 +306,7 @@ describe('the placement of the next machine', () => {
 
     await advance({ state: 'waiting', placeWith: 'successor' });
     const [stale] = (await shop.read()).requests;
-    expect([await placement(), stale?.isMisplaced]).toEqual([third.id, true]);
+    expect([await placement(), stale?.placement]).toEqual([third.id, 'former']);
     await shop.execute(step('ReissueRequest', 'shop', '', { requestId: stale!.id, setId, alive: 1 }));
     const active = (await shop.stored()).requests.filter((r) => r.deprovisionRequestedAt === null);
     expect(active.map(({ providerId }) => providerId)).toEqual([third.id]);

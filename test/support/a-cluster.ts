@@ -149,6 +149,8 @@ export class SnapshotBuilder {
       neverClaimed: true,
       givenUp: false,
       outdated: false,
+      moveSide: 'none',
+      placement: 'current',
       ...values,
     });
     return this;
@@ -184,6 +186,7 @@ export class SnapshotBuilder {
       gone: is === 'gone',
       desiredConfigHash: 'hash',
       locked: false,
+      installation: 'Unconfigured',
       departure: IN_SERVICE,
       factsAt: this.now,
       firstSeenAt: T0,
@@ -258,6 +261,7 @@ export class SnapshotBuilder {
       .map((m) => ({ id: m.id, hostname: m.hostname, isLearner: false }));
     const members = [...answering, ...this.otherMembers];
     const machines = this.machines
+      .map((m): MachineView => (m.configAppliedAt ? { ...m, installation: 'ConfigApplied' } : m))
       .map((m) => withOutages(m, this.now))
       .map((m) =>
         m.facts?.etcd === undefined || m.facts.etcd.members.length > 0

@@ -91,7 +91,6 @@ const UNSET_MACHINE = {
 export const UNSET_MACHINE_VIEW = {
   ...UNSET_MACHINE,
   awaitsGatewayPort: undefined,
-  configSent: undefined,
   wantedSchematic: undefined,
   awaitsImage: undefined,
   goodConfigHash: undefined,

@@ -1,3 +1,4 @@
+import { readInstallation } from '../../domain/machines/installation';
 import type { MachineFacts } from '../../domain/machines/machine-facts';
 import { hasConfig } from '../../domain/planner/observe/health/machine-health';
 import { historyFrom } from './json-columns';
@@ -11,8 +12,10 @@ type Marks = Readonly<Record<Exclude<keyof typeof CONFIG_MARKS, 'configAppliedAt
 /** Whether a machine's database row shows that it has a config. The gateways use this copy of the planner's `hasConfig`. */
 export const rowHasConfig = ({ configAppliedAt, kubernetes, facts, history }: Marks): boolean =>
   hasConfig({
-    ...(configAppliedAt && { configAppliedAt }),
-    ...(kubernetes !== null && { configSent: true }),
+    installation: readInstallation({
+      configAppliedAt: configAppliedAt ?? undefined,
+      kubernetes: kubernetes ?? undefined,
+    }),
     facts: facts as MachineFacts,
     history: historyFrom(history),
   });

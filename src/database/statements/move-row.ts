@@ -13,11 +13,12 @@ export function moveOf({ cluster, sets, requestSets, providers }: ClusterRecords
   const set = sets.find(({ sourceKind }) => sourceKind === 'managed');
   const placement = requestSets.find(({ machineSetId }) => machineSetId === set?.id)?.providerId;
   const declared = lossOf(move.lostProviderId);
+  const { since, ...rest } = move;
   return {
-    ...move,
+    ...rest,
     at: new Date(move.at),
-    since: move.since === undefined ? undefined : new Date(move.since),
-    ...(placement !== undefined && placement !== move.providerId && { isPlacedElsewhere: true }),
+    clock: since === undefined ? { state: 'stopped' } : { state: 'running', since: new Date(since) },
+    newMachinesAt: placement === undefined || placement === move.providerId ? 'target' : 'source',
     ...(lossOf(move.providerId) !== undefined && { isTargetLost: true }),
     ...(declared !== undefined && declared.providerId !== move.providerId && { isRedirected: true }),
   };

@@ -16,6 +16,9 @@ import type { ClusterRecords } from './read-cluster-records';
 
 type SetRecord = ClusterRecords['sets'][number];
 type RequestRecord = ClusterRecords['requests'][number];
+type Placement = Pick<MachineRequestView, 'moveSide' | 'placement' | 'isAtLostSite'>;
+
+const UNMOVED: Placement = { moveSide: 'none', placement: 'current' };
 
 export function requestsOf(
   records: ClusterRecords,
@@ -31,11 +34,11 @@ export function requestsOf(
     const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
     const set = sets.find(({ id }) => id === setId);
     const provider = providers.find(({ id }) => id === r.providerId);
-    const placement = set?.sourceKind === 'managed' ? placementOf(records, r) : {};
+    const placement = set?.sourceKind === 'managed' ? placementOf(records, r) : UNMOVED;
     const isSpared = marks.some(
       ({ kind, machineId }) => machineId === r.id && ['lock', 'keep'].includes(kind),
     );
-    const mustMove = placement.isElsewhere === true && move?.state === 'running' && !isSpared;
+    const mustMove = placement.moveSide === 'source' && move?.state === 'running' && !isSpared;
     return {
       ...requestOf(r, setId, mustMove || isOutdated(set, supplies, r)),
       ...placement,
@@ -50,13 +53,14 @@ export function requestsOf(
 function placementOf(
   { cluster, requestSets, providers }: ClusterRecords,
   { providerId, requestSetId }: RequestRecord,
-): Pick<MachineRequestView, 'isElsewhere' | 'isMisplaced' | 'isAtLostSite'> {
+): Placement {
   const move = (cluster.move ?? undefined) as StoredMove | undefined;
   const isLost = providers.some(({ id, loss }) => id === providerId && Boolean(loss));
   const isPlacedThere = requestSets.some((set) => set.id === requestSetId && set.providerId === providerId);
+  const side = move?.providerId === providerId ? 'target' : 'source';
   return {
-    ...(move !== undefined && move.providerId !== providerId && { isElsewhere: true }),
-    ...(!isPlacedThere && { isMisplaced: true }),
+    moveSide: move === undefined ? 'none' : side,
+    placement: isPlacedThere ? 'current' : 'former',
     ...(isLost && { isAtLostSite: true }),
   };
 }
@@ -86,7 +90,11 @@ function isOutdated(
   return wanted === undefined ? wasReshaped(set, supplies, shape) : (className ?? wanted) !== wanted;
 }
 
-function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineRequestView {
+function requestOf(
+  r: RequestRecord,
+  setId: string,
+  outdated: boolean,
+): Omit<MachineRequestView, keyof Placement> {
   const { message: lastError, code } = (r.lastError ?? {}) as { message?: string; code?: string };
   return {
     id: r.id,

@@ -1,6 +1,23 @@
 /** How far Talos's installation on a machine's disk has come. */
 import type { MachineFacts } from './machine-facts';
 
+/**
+ * How far the config that installs Talos has come. `ConfigSent` is recorded before the call, because the response may be
+ * lost. A machine in that state may therefore be installing.
+ */
+export type InstallationState = 'Unconfigured' | 'ConfigSent' | 'ConfigApplied';
+
+/** Reads the state from a machine's record. Its Kubernetes versions are written just before its first config is sent. */
+export function readInstallation(stored: {
+  readonly configAppliedAt: Date | undefined;
+  readonly kubernetes: unknown;
+}): InstallationState {
+  if (stored.configAppliedAt !== undefined) {
+    return 'ConfigApplied';
+  }
+  return stored.kubernetes === undefined ? 'Unconfigured' : 'ConfigSent';
+}
+
 /** `partitioned`: Talos takes the disk for an installation. `booted`: the machine has run its config from that disk. */
 export type DiskState = 'partitioned' | 'booted';
 

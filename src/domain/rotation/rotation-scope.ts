@@ -22,7 +22,7 @@ const placementsOf = ({ sets, requests }: Pick<ClusterSnapshot, 'sets' | 'reques
   requests
     .filter(({ setId }) => sets.some(({ id, role }) => id === setId && role === 'control-plane'))
     .filter(({ phase }) => phase !== 'Deprovisioned')
-    .map(({ isMisplaced }) => isMisplaced === true);
+    .map(({ placement }) => placement === 'former');
 
 /** Whether the control plane has machines at two providers. Only KubeSpan may connect those. */
 export const spansProviders = (cluster: Pick<ClusterSnapshot, 'sets' | 'requests'>): boolean =>

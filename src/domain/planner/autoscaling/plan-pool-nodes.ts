@@ -30,7 +30,7 @@ function listNodes(snapshot: ClusterSnapshot): { readonly node: PoolNode; readon
   );
   return memberMachines(snapshot).flatMap((machine) => {
     const pool = pools.get(machine.setId);
-    if (pool === undefined || machine.configAppliedAt === undefined) {
+    if (pool === undefined || machine.installation !== 'ConfigApplied') {
       return [];
     }
     const scaled = pool.autoscale && {

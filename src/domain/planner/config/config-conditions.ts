@@ -121,7 +121,7 @@ function undoing(snapshot: ClusterSnapshot): Cause | undefined {
 /** Reports machines whose config is outdated, except those waiting for a Talos upgrade, which TalosUpToDate reports. */
 function applying(snapshot: ClusterSnapshot): Cause | undefined {
   const isDue = (m: MachineView): boolean =>
-    m.configAppliedAt !== undefined &&
+    m.installation === 'ConfigApplied' &&
     m.configHash !== m.desiredConfigHash &&
     mayProceed(snapshot, m) &&
     !isRebootDeferred(snapshot, m) &&

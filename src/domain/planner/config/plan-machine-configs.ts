@@ -85,7 +85,7 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
   }
   if (contact === 'maintenance' && !isSettling(snapshot, machine)) {
     const because =
-      machine.configAppliedAt === undefined ? 'needs its initial config' : 'still has no config';
+      machine.installation !== 'ConfigApplied' ? 'needs its initial config' : 'still has no config';
     return {
       steps: [installStep(snapshot, machine, because)],
       waiting: [],

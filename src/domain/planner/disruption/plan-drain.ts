@@ -152,7 +152,7 @@ export function planBlockEnd(snapshot: ClusterSnapshot): Contribution {
     return NOTHING;
   }
   const isPending = (m: MachineView): boolean =>
-    m.configAppliedAt !== undefined &&
+    m.installation === 'ConfigApplied' &&
     (m.configHash !== m.desiredConfigHash || m.configChange !== undefined) &&
     (!m.locked || m.desiredConfigHash === block.goal);
   return rolloutMachines(snapshot).some(isPending)

@@ -76,8 +76,8 @@ function checkSubnets(snapshot: ClusterSnapshot, machine: MachineView): string |
  * came with. Only SideroLink allows an upgrade before the first config.
  */
 export function whyWrongImage(machine: MachineView): string | undefined {
-  const { facts, linked, wantedSchematic, configAppliedAt } = machine;
-  const isNew = facts?.contact === 'maintenance' && configAppliedAt === undefined;
+  const { facts, linked, wantedSchematic, installation } = machine;
+  const isNew = facts?.contact === 'maintenance' && installation !== 'ConfigApplied';
   if (!isNew || linked !== true || wantedSchematic === undefined || facts.schematicId === wantedSchematic) {
     return undefined;
   }

@@ -76,7 +76,8 @@ export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boo
  * the config was sent at some time before the teardown began.
  */
 function mayStillInstall(now: Date, machine: MachineView, requestedAt: Date): boolean {
-  const { configSent, configAppliedAt: sentAt = configSent && requestedAt, resetSentAt } = machine;
+  const { installation, configAppliedAt, resetSentAt } = machine;
+  const sentAt = installation === 'ConfigSent' ? requestedAt : configAppliedAt;
   return (
     resetSentAt === undefined && sentAt !== undefined && now.getTime() - sentAt.getTime() < CONFIG_SETTLE_MS
   );

@@ -16,7 +16,7 @@ export function withNodeCleanup(
 ): Contribution {
   const peer = findApiServer(snapshot, machine);
   const isLast = end.steps.some(({ type }) => STEP_RULES[type].effect === 'forgetsMachine');
-  if (!isLast || machine.configAppliedAt === undefined) {
+  if (!isLast || machine.installation !== 'ConfigApplied') {
     return end;
   }
   const because = 'the removed machine still has a Node and a discovery record';

@@ -45,7 +45,7 @@ function awaitsControlPlane(snapshot: ClusterSnapshot, { name, need }: ManifestV
     ((name === ENDPOINTS_MANIFEST && need !== 'nothing') ||
       (name === AGENTS_MANIFEST && need === 'removal')) &&
     activeMachines(snapshot)
-      .filter(({ role, configAppliedAt }) => role === 'control-plane' && configAppliedAt !== undefined)
+      .filter(({ role, installation }) => role === 'control-plane' && installation === 'ConfigApplied')
       .some((m) => m.configHash !== m.desiredConfigHash || m.configChange !== undefined || isUpgrading(m))
   );
 }

@@ -30,7 +30,7 @@ describe('removing a control-plane machine', () => {
     {
       name: 'it does not count as unconfigured while it installs with that config',
       given: living(3)
-        .machine('d', 'down', { configAppliedAt: undefined, configSent: true })
+        .machine('d', 'down', { configAppliedAt: undefined, installation: 'ConfigSent' })
         .leaving('d', leaving),
       steps: ['RecordLeft d'],
     },

@@ -93,7 +93,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
 function turnToLeave(
   snapshot: ClusterSnapshot,
   membership: Membership,
-  { isElsewhere }: MachineRequestView,
+  { moveSide }: MachineRequestView,
   machine: MachineView | undefined,
 ): number {
   if (machine === undefined || !mayWork(machine)) {
@@ -102,7 +102,7 @@ function turnToLeave(
   if (!isVoter(membership, machine.id)) {
     return hasConfig(machine) ? 3 : 2;
   }
-  const isOld = snapshot.cluster.move?.state === 'halted' && isElsewhere === true;
+  const isOld = snapshot.cluster.move?.state === 'halted' && moveSide === 'source';
   return 4 + 4 * Number(servesWorkers(machine)) + 2 * Number(isOld) + Number(isLeader(machine));
 }
 

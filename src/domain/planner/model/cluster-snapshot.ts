@@ -34,6 +34,7 @@ import type {
   MachineRepairView,
   MachineUpgradeView,
 } from './machine-view';
+import type { MoveSide, RequestPlacement } from './move-view';
 
 export interface ClusterView
   extends
@@ -147,10 +148,8 @@ export interface MachineRequestView {
   readonly givenUp: boolean;
   /** The machine was requested with another size, class or settings than its set now asks for. */
   readonly outdated: boolean;
-  /** The cluster has a move, and this control-plane machine is not at its provider. */
-  readonly isElsewhere?: true;
-  /** The control plane's new machines now come from another provider than this one did. */
-  readonly isMisplaced?: true;
+  readonly moveSide: MoveSide;
+  readonly placement: RequestPlacement;
   /** An operator has declared the provider of this control-plane machine lost. */
   readonly isAtLostSite?: true;
 }

@@ -3,7 +3,7 @@ import type { ComponentVersions, KubernetesComponent } from '../../kubernetes/co
 import type { ConfigChange } from '../../machines/config-change';
 import type { Departure } from '../../machines/departure';
 import type { InstallFailure } from '../../link/install-failure';
-import type { Rejoin } from '../../machines/installation';
+import type { InstallationState, Rejoin } from '../../machines/installation';
 import type { MachineFacts } from '../../machines/machine-facts';
 import type { Presence } from '../../machines/machine-presence';
 import type { Repair, RepairRequest } from '../../machines/repair';
@@ -37,8 +37,7 @@ export interface MachineNetworkView {
 }
 
 export interface MachineInstallationView {
-  /** A config was sent to the machine. This is recorded beforehand, because the machine's response may be lost. */
-  readonly configSent: true | undefined;
+  readonly installation: InstallationState;
   /** The Image Factory schematic that the template asks for. If undefined, the machine keeps its current image. */
   readonly wantedSchematic: string | undefined;
   /** The machine's image is not available from the Image Factory yet. */
@@ -61,6 +60,7 @@ export interface ImageReplacement {
 export interface MachineConfigView {
   /** A hash of the inputs of the config that the machine last accepted. */
   readonly configHash: string | undefined;
+  /** When it accepted that config. To learn whether it has accepted one, use `installation`. */
   readonly configAppliedAt: Date | undefined;
   /** A hash of the inputs of the config that the machine should have. */
   readonly desiredConfigHash: string;

@@ -31,11 +31,23 @@ export interface StoredMove extends Omit<Hold, 'at'> {
   readonly leftRunning?: readonly string[] | undefined;
 }
 
+/**
+ * Whether a machine is at the move's provider (`target`) or at any other (`source`). It is `none` without a move, and
+ * outside a managed control plane.
+ */
+export type MoveSide = 'none' | 'source' | 'target';
+
+/** `former`: the managed control plane's new machines now come from another provider than this one did. */
+export type RequestPlacement = 'current' | 'former';
+
+/** The clock for a move's time limits. It stops while the cluster is on hold, and then starts from zero. */
+type MoveClock = { readonly state: 'running'; readonly since: Date } | { readonly state: 'stopped' };
+
 export interface MoveView extends Omit<StoredMove, 'at' | 'since'> {
   readonly at: Date;
-  readonly since?: Date | undefined;
-  /** New machines do not come from the move's provider. */
-  readonly isPlacedElsewhere?: true;
+  readonly clock: MoveClock;
+  /** Whether new machines come from the move's provider, or from another. */
+  readonly newMachinesAt: 'target' | 'source';
   /** An operator has declared the move's provider lost. */
   readonly isTargetLost?: true;
   /** The declaration that began this move was repeated, and now names another provider. */

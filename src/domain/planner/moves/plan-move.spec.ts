@@ -11,7 +11,14 @@ const WINDOW = { days: ['sun'], start: '03:00', durationSeconds: 3600, timeZone:
 
 const ago = (minutes: number): Date => new Date(NOW.getTime() - minutes * MINUTE_MS);
 /** A move whose time limits have counted for an hour. */
-const OLD = { since: T0 };
+const OLD = { clock: { state: 'running', since: T0 } } as const;
+/** A move whose time limits have counted for a minute. */
+const A_MOVE = {
+  ...SECRET,
+  at: T0,
+  clock: { state: 'running', since: ago(1) },
+  newMachinesAt: 'target',
+} as const;
 
 /** Three healthy members, which are all at the old provider. */
 function moving(
@@ -21,12 +28,12 @@ function moving(
 ): SnapshotBuilder {
   const features = { ...A_SPEC.features, backupIntervalSeconds: 3600 };
   const spec = { ...A_SPEC, features, ...(isClosed && { maintenanceWindow: WINDOW }) } as typeof A_SPEC;
-  const move = { ...SECRET, at: T0, since: ago(1), state, overridesWindow, ...more };
+  const move = { ...A_MOVE, state, overridesWindow, ...more };
   return ['a', 'b', 'c'].reduce(
     (cluster, name) =>
       cluster
         .machine(name, 'ready')
-        .requested(name, { machineId: name, isElsewhere: true, outdated: state === 'running' }),
+        .requested(name, { machineId: name, moveSide: 'source', outdated: state === 'running' }),
     aCluster(3).at(NOW).with({ wasReady: true, bootstrappedAt: T0, spec, move }),
   );
 }
@@ -140,7 +147,7 @@ describe('a running move', () => {
         .with({
           wasReady: true,
           bootstrappedAt: T0,
-          move: { ...SECRET, at: T0, state: 'running', overridesWindow: false },
+          move: { ...A_MOVE, clock: { state: 'stopped' }, state: 'running', overridesWindow: false },
         }),
     );
     expect(stepsOf(given)).toEqual(['done']);
@@ -174,7 +181,7 @@ const RESTORE = {
 const RESTORING = { restore: RESTORE, bootstrappedAt: undefined } as unknown as Partial<ClusterView>;
 
 describe('the provider of the next machine', () => {
-  const named = (options = {}): SnapshotBuilder => moving('waiting', options, { isPlacedElsewhere: true });
+  const named = (options = {}): SnapshotBuilder => moving('waiting', options, { newMachinesAt: 'source' });
 
   test.each([
     ['outside the window', named({ isClosed: true })],
@@ -190,8 +197,8 @@ describe('the provider of the next machine', () => {
       .with({ wasReady: true, bootstrappedAt: T0 })
       .machine('a', 'ready')
       .machine('b', 'ready')
-      .request('n', { isMisplaced: true })
-      .requested('a', { isMisplaced: true });
+      .request('n', { placement: 'former' })
+      .requested('a', { placement: 'former' });
     expect(stepsOf(given)).toEqual(['ReissueRequest n']);
   });
 
@@ -216,11 +223,11 @@ describe('a restore during a move', () => {
       .at(NOW)
       .with({
         wasReady: true,
-        move: { ...SECRET, at: T0, since: ago(1), state, overridesWindow: false },
+        move: { ...A_MOVE, state, overridesWindow: false },
         ...RESTORING,
       })
       .machine('a', 'ready')
-      .requested('a', { machineId: 'a', isElsewhere: true, outdated: state === 'running' })
+      .requested('a', { machineId: 'a', moveSide: 'source', outdated: state === 'running' })
       .request('n', { createdAt: ago(2) });
 
   test('suspends the move, and does not give up the only machine', () => {
@@ -289,14 +296,17 @@ describe('a move without progress for 30 minutes', () => {
 
   test.each([{ pause: HOLD }, { freeze: HOLD }])('does not count the time of a hold (%j)', (hold) => {
     expect(changeOf(stalled().with(hold))).toMatchObject({ type: 'TimeMove', isHeld: true });
-    const resumed = withoutAgents(moving('running', {}, { since: undefined }).machine('n', 'ready'), 'n');
+    const resumed = withoutAgents(
+      moving('running', {}, { clock: { state: 'stopped' } }).machine('n', 'ready'),
+      'n',
+    );
     expect(changeOf(resumed)).toMatchObject({ type: 'TimeMove', isHeld: false });
   });
 });
 
 test('a move halts when only protected machines are left at the former provider', () => {
   const given = moving('running');
-  ['a', 'b'].forEach((name) => given.requested(name, { isElsewhere: undefined, outdated: false }));
+  ['a', 'b'].forEach((name) => given.requested(name, { moveSide: 'target', outdated: false }));
   expect(changeOf(given.requested('c', { outdated: false }))).toMatchObject({
     state: 'halted',
     message: 'c is locked or excluded from replacement',
@@ -304,7 +314,7 @@ test('a move halts when only protected machines are left at the former provider'
 });
 
 test('a move whose provider has supplied nothing is not done, although nothing is left elsewhere', () => {
-  const move = { ...SECRET, at: T0, since: ago(1), state: 'waiting', overridesWindow: false } as const;
+  const move = { ...A_MOVE, state: 'waiting', overridesWindow: false } as const;
   const given = aCluster(1)
     .at(NOW)
     .with({ wasReady: true, move, ...RESTORING });

@@ -44,7 +44,7 @@ function planUnfinished(snapshot: ClusterSnapshot, move: MoveView): Contribution
   if (failure !== undefined) {
     return halt(snapshot, move, failure);
   }
-  if (move.isPlacedElsewhere === true) {
+  if (move.newMachinesAt === 'source') {
     return advance(snapshot, 'is planned', { state: move.state, placeWith: 'target' });
   }
   if (move.state === 'waiting') {
@@ -54,11 +54,11 @@ function planUnfinished(snapshot: ClusterSnapshot, move: MoveView): Contribution
 }
 
 /** Nothing of the control plane is left at another provider, and the move's provider serves. */
-function hasArrived(snapshot: ClusterSnapshot, { isPlacedElsewhere }: MoveView): boolean {
+function hasArrived(snapshot: ClusterSnapshot, { newMachinesAt }: MoveView): boolean {
   return (
-    isPlacedElsewhere !== true &&
+    newMachinesAt === 'target' &&
     snapshot.cluster.bootstrappedAt !== undefined &&
-    !snapshot.requests.some(({ isElsewhere }) => isElsewhere === true) &&
+    !snapshot.requests.some(({ moveSide }) => moveSide === 'source') &&
     stayingMachines(snapshot).some(({ facts }) => facts?.kubernetesReady === true)
   );
 }
@@ -72,9 +72,10 @@ function end(snapshot: ClusterSnapshot, { leftRunning = [], message: known }: Mo
 }
 
 /** No step runs during a hold, so that time must not count toward the move's limits. */
-function keepTime({ cluster }: ClusterSnapshot, { since }: MoveView): Contribution | undefined {
+function keepTime({ cluster }: ClusterSnapshot, { clock }: MoveView): Contribution | undefined {
   const isHeld = (cluster.pause ?? cluster.freeze ?? cluster.recovery) !== undefined;
-  if (isHeld === (since === undefined)) {
+  const wanted = isHeld ? 'stopped' : 'running';
+  if (clock.state === wanted) {
     return undefined;
   }
   const because = `${MAINTENANCE} ${isHeld ? 'is on hold' : 'goes on'}`;
@@ -92,7 +93,7 @@ function begin(snapshot: ClusterSnapshot, move: MoveView): Contribution {
 /** Later machines come from the former provider, unless the move's own has supplied all that are left. */
 function halt(snapshot: ClusterSnapshot, move: MoveView, failure: MoveFailure): Contribution {
   const supplied = controlPlaneRequests(snapshot).filter(({ machineId }) => machineId !== undefined);
-  const hasSuppliedAll = supplied.length > 0 && supplied.every(({ isElsewhere }) => isElsewhere !== true);
+  const hasSuppliedAll = supplied.length > 0 && supplied.every(({ moveSide }) => moveSide !== 'source');
   const staysPlaced = hasSuppliedAll && move.isTargetLost !== true;
   return advance(snapshot, 'is postponed', {
     state: 'halted',

@@ -119,7 +119,7 @@ function provisionedCondition(snapshot: ClusterSnapshot): ConditionDraft {
 
 function configuredCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { machines, replicas } = controlPlaneMachines(snapshot);
-  const configured = machines.filter((m) => m.configAppliedAt !== undefined).length;
+  const configured = machines.filter((m) => m.installation === 'ConfigApplied').length;
   const message = `${configured} of ${counted(replicas, 'control-plane machine is configured', 'control-plane machines are configured')}`;
   return configured >= replicas && replicas > 0
     ? draft('ConfigApplied', 'True', 'AllConfigured', message)

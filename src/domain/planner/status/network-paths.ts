@@ -49,14 +49,15 @@ function describePath(snapshot: ClusterSnapshot, machine: MachineView): string |
 
 /** Any advice follows a colon. */
 function brokenPath({ now, cluster }: ClusterSnapshot, machine: MachineView): string | undefined {
-  const { facts, history, role, configAppliedAt, linked } = machine;
+  const { facts, history, role, installation, linked } = machine;
   if (facts?.link !== undefined && facts.link !== 'Connected') {
     return LINK_PROBLEMS[facts.link];
   }
   if (facts === undefined || now.getTime() - (history.unhealthySince ?? now).getTime() < SETTLE_MS) {
     return undefined;
   }
-  const isNewWorker = role === 'worker' && configAppliedAt !== undefined && history.healthyAt === undefined;
+  const isNewWorker =
+    role === 'worker' && installation === 'ConfigApplied' && history.healthyAt === undefined;
   if (facts.contact === 'unreachable') {
     return talosApiProblem(linked === true, isNewWorker);
   }

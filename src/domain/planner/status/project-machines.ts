@@ -123,9 +123,9 @@ function describe(machine: MachineView): string {
     case undefined:
       return 'Booting';
     case 'maintenance':
-      return machine.configAppliedAt === undefined ? 'AwaitingConfig' : 'Installing';
+      return machine.installation !== 'ConfigApplied' ? 'AwaitingConfig' : 'Installing';
     case 'unreachable':
-      return machine.configAppliedAt === undefined
+      return machine.installation !== 'ConfigApplied'
         ? 'Booting'
         : machine.upgrade !== undefined && machine.upgrade.failure === undefined
           ? 'Upgrading'

@@ -53,13 +53,15 @@ describe('the old trustd token and discovery identity', () => {
       neverClaimed: false,
       givenUp: false,
       outdated: false,
-    };
+      moveSide: 'none',
+      placement: 'current',
+    } as const;
     const rows = rowsWith({ workersSwitched: true }, member('a', 1), member('b', 2, OLD));
     expect(
       keptBy({
         ...rows,
         requests: [
-          { ...request, phase: 'Joined', isMisplaced: true },
+          { ...request, phase: 'Joined', placement: 'former' },
           { ...request, phase: 'Joined' },
         ],
       }),

@@ -46,6 +46,8 @@ test('the list has one address of each member that was not given up, and does no
     neverClaimed: false,
     givenUp: false,
     outdated: false,
+    moveSide: 'none',
+    placement: 'current',
     ...values,
   });
   const { agents, members } = render(3, [], {

@@ -1,6 +1,7 @@
 /** Builds the planner's snapshot of a cluster from stored rows and fresh probe results. */
 import { needsGatewayPort, usesGatewayPort } from '../../../domain/clusters/gateway-ports';
 import { machineHostname } from '../../../domain/clusters/machine-hostname';
+import { readInstallation } from '../../../domain/machines/installation';
 import type { MarkKind } from '../../../domain/machines/machine-marks';
 import { isRequestedRepair } from '../../../domain/machines/repair';
 import type {
@@ -176,8 +177,7 @@ function machineViewOf(
       configRejection: configRejection && !isRetried(configRejection, cluster) ? configRejection : undefined,
       role: set.role,
       kubernetes: kubernetesOf(rows, set.role, machine),
-      // Recorded Kubernetes versions mean that a config was sent, because they are written just before the first one.
-      configSent: machine.kubernetes && true,
+      installation: readInstallation(machine),
       locked: isLocked || lock !== undefined,
       kept,
       replacementAsked,

@@ -265,7 +265,15 @@ test.each([
 ])('while a move runs, the operation of a restore that %s is as expected', (_, isRequested, is) => {
   const given = rows([], { operations: [anOperationRow('restore', { state: 'Pending' })] });
   const hold = { by: 'ann', at: T0, reason: '' };
-  const move = { ...hold, providerId: 'p', to: 'p', overridesWindow: false, state: 'running' } as const;
+  const move = {
+    ...hold,
+    providerId: 'p',
+    to: 'p',
+    overridesWindow: false,
+    state: 'running',
+    clock: { state: 'stopped' },
+    newMachinesAt: 'target',
+  } as const;
   const restore = { ...hold, backupId: 'b', clusterId: 'c', takenAt: T0, formerNodes: [] };
   const cluster = { ...given.cluster, move, ...(isRequested && { restore }) };
   const written = statusWrite({ ...given, cluster }, plan({ complete: false }), T0);

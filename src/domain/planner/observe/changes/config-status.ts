@@ -103,7 +103,7 @@ export const haltedRollouts = oncePer(
       rolloutMachines(snapshot)
         .filter((m) => {
           const rejection = currentRejection(m);
-          const isInstalled = m.configAppliedAt !== undefined && m.facts?.contact !== 'maintenance';
+          const isInstalled = m.installation === 'ConfigApplied' && m.facts?.contact !== 'maintenance';
           return rejection !== undefined && (rejection.rolledBack === true || (isInstalled && !m.locked));
         })
         .map((m) => [m.setId, m]),
@@ -111,12 +111,8 @@ export const haltedRollouts = oncePer(
 );
 
 /** A machine lock blocks config changes, but not the first config. */
-export const isHeldByLock = ({
-  locked,
-  configAppliedAt,
-  configHash,
-  desiredConfigHash,
-}: MachineView): boolean => locked && configAppliedAt !== undefined && configHash !== desiredConfigHash;
+export const isHeldByLock = ({ locked, installation, configHash, desiredConfigHash }: MachineView): boolean =>
+  locked && installation === 'ConfigApplied' && configHash !== desiredConfigHash;
 
 export const waitsForReboot = ({ configRejection, configHash, desiredConfigHash }: MachineView): boolean =>
   configRejection?.needsReboot === true &&
@@ -161,6 +157,6 @@ export const workersAwaitIssuers = (snapshot: ClusterSnapshot): boolean =>
   activeMachines(snapshot).some(
     (m) =>
       m.role === 'control-plane' &&
-      m.configAppliedAt !== undefined &&
+      m.installation === 'ConfigApplied' &&
       (m.configHash !== m.desiredConfigHash || m.configChange !== undefined),
   );

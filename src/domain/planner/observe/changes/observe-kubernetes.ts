@@ -31,7 +31,7 @@ export const observeKubernetes = oncePer((snapshot: ClusterSnapshot): Kubernetes
   // A machine without a config needs no Kubernetes upgrade: it joins with the versions that the others run.
   const machines = memberMachines(snapshot)
     .filter(
-      (m) => m.configAppliedAt !== undefined && (!isLeaving(m.departure) || followsUpgrade(snapshot, m)),
+      (m) => m.installation === 'ConfigApplied' && (!isLeaving(m.departure) || followsUpgrade(snapshot, m)),
     )
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
   return {

@@ -3,15 +3,11 @@ import type { MachineView } from '../../model/cluster-snapshot';
 
 /** Whether the machine has or may have a config. Its response may have been lost, or the record in a platform restore. */
 export const hasConfig = ({
-  configAppliedAt,
-  configSent,
+  installation,
   facts,
   history,
-}: Pick<MachineView, 'configAppliedAt' | 'configSent' | 'facts' | 'history'>): boolean =>
-  configAppliedAt !== undefined ||
-  configSent === true ||
-  facts?.contact === 'configured' ||
-  history.memberId !== undefined;
+}: Pick<MachineView, 'installation' | 'facts' | 'history'>): boolean =>
+  installation !== 'Unconfigured' || facts?.contact === 'configured' || history.memberId !== undefined;
 
 /** Whether a machine is ready. On a control plane its API server must be too: Talos reports `ready` before it has pods. */
 export function isMachineReady({ facts }: MachineView): boolean {

@@ -162,7 +162,7 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
 
 /** Whether the machine is waiting for its config, or that config is the cause. Replacing it would not help. */
 function isWaiting(snapshot: ClusterSnapshot, machine: MachineView): boolean {
-  const isFresh = machine.facts?.contact === 'maintenance' && machine.configAppliedAt === undefined;
+  const isFresh = machine.facts?.contact === 'maintenance' && machine.installation !== 'ConfigApplied';
   const rejection = currentRejection(machine);
   return (
     isFresh ||

@@ -29,17 +29,17 @@ export interface MoveFailure {
 type IsOverdue = (at: Date | undefined, limitMs: number) => boolean;
 
 export function findMoveFailure(snapshot: ClusterSnapshot, move: MoveView): MoveFailure | undefined {
-  const { since, isTargetLost, isPlacedElsewhere, state, to } = move;
+  const { clock, isTargetLost, newMachinesAt, state, to } = move;
   if (isTargetLost === true) {
     return { message: `provider ${to} has been declared lost` };
   }
-  if (isPlacedElsewhere === true || since === undefined) {
+  if (newMachinesAt === 'source' || clock.state === 'stopped') {
     return undefined;
   }
   const isOverdue: IsOverdue = (at, limitMs) =>
-    at !== undefined && hasTimedOut(snapshot, at > since ? at : since, limitMs);
+    at !== undefined && hasTimedOut(snapshot, at > clock.since ? at : clock.since, limitMs);
   const machines = machinesByRequest(snapshot);
-  const requests = controlPlaneRequests(snapshot).filter(({ isElsewhere }) => isElsewhere !== true);
+  const requests = controlPlaneRequests(snapshot).filter(({ moveSide }) => moveSide !== 'source');
   const [overlap] = requests.flatMap(({ id }) => findAddressless(snapshot, machines.get(id)) ?? []);
   if (overlap !== undefined) {
     return overlap;
@@ -63,7 +63,7 @@ function findAddressless(
   snapshot: ClusterSnapshot,
   machine: MachineView | undefined,
 ): MoveFailure | undefined {
-  if (machine === undefined || machine.configAppliedAt !== undefined) {
+  if (machine === undefined || machine.installation === 'ConfigApplied') {
     return undefined;
   }
   const overlap = subnetOverlapOf(snapshot, machine);
@@ -101,7 +101,7 @@ function whyNoMember(
 
 /** A move spares the machines that are locked or excluded from replacement, and halts when only those are left. */
 function findProtected(snapshot: ClusterSnapshot): MoveFailure | undefined {
-  const left = snapshot.requests.filter(({ isElsewhere }) => isElsewhere === true);
+  const left = snapshot.requests.filter(({ moveSide }) => moveSide === 'source');
   const isSpared = (r: MachineRequestView): boolean => !r.outdated && r.deprovisionRequestedAt === undefined;
   return left.length > 0 && left.every(isSpared)
     ? { message: `${left.map(({ name }) => name).join(', ')} is locked or excluded from replacement` }

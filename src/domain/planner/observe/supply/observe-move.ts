@@ -39,7 +39,7 @@ export function clashingAddress(snapshot: ClusterSnapshot, machine: MachineView)
   if (role !== 'control-plane' || facts?.contact !== 'maintenance' || hasConfig(machine)) {
     return undefined;
   }
-  const isMisplaced = snapshot.requests.some((r) => r.id === requestId && r.isMisplaced === true);
+  const isMisplaced = snapshot.requests.some((r) => r.id === requestId && r.placement === 'former');
   if (!isUnfinished(snapshot.cluster.move) && !isMisplaced) {
     return undefined;
   }
@@ -57,8 +57,8 @@ export const servesWorkers = ({ facts }: MachineView): boolean =>
 export function misplacedRequests(snapshot: ClusterSnapshot): readonly MachineRequestView[] {
   const machines = machinesByRequest(snapshot);
   const isHalted = snapshot.cluster.move?.state === 'halted';
-  return controlPlaneRequests(snapshot).filter(({ id, isMisplaced }) => {
+  return controlPlaneRequests(snapshot).filter(({ id, placement }) => {
     const machine = machines.get(id);
-    return isMisplaced === true && (machine === undefined || (isHalted && !hasConfig(machine)));
+    return placement === 'former' && (machine === undefined || (isHalted && !hasConfig(machine)));
   });
 }
