@@ -187,7 +187,7 @@ test('a class in use can be neither deleted nor hidden by a class of the tenant'
   expect(codesOf(await acme('DELETE', 'machine-classes/small'))).toBe('MACHINE_CLASS_NOT_FOUND');
 });
 
-test('an agent that isolates clusters partly stops a class from growing, which is not shown as shared', async () => {
+test('with an agent that isolates clusters only partly, scaling up and new offers are refused, and the class has unknown isolation', async () => {
   await connectAgent('proxmox', false);
   await api.sql.query(`UPDATE provider_agents SET partly_isolates_clusters = true WHERE name = 'proxmox'`);
   expect(codesOf(await acme('POST', 'clusters/shop:scale', { machines: { workers: 3 } }))).toBe(

@@ -87,7 +87,7 @@ const upgradeNotices = (versions: AskedVersions): TenantNotices => ({
   skipped: (refusal) => `the planned upgrade did not start: ${refusal}`,
 });
 
-/** A cluster that already has the versions only waits for its window. */
+/** Starts an upgrade. If the cluster's spec already has the versions, it overrides the maintenance window instead. */
 const startUpgrade = (
   cluster: MemberCluster,
   upgrade: Omit<Extract<ClusterStart, { type: 'upgrade' }>, 'type'>,

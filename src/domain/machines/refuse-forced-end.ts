@@ -12,7 +12,7 @@ interface Machine {
   readonly name: string;
 }
 
-/** Forcing such a removal skips only its drain. The machine is still wiped, and destroyed by its provider. */
+/** Whether the machine's removal is stuck at its drain. Forcing it skips the drain, but not the wipe or the deletion. */
 export const awaitsDrain = ({ stuck }: Cluster, { name }: Machine): boolean =>
   stuck.some((one) => one.name === name && isForcedBySkippingDrain(one));
 

@@ -21,7 +21,7 @@ export function evaluateLostMember(drain: ProviderDrain, check: MemberCheck): Ou
     return outcome;
   }
   if (lastRestore === undefined || lastRestore === null || new Date(lastRestore.endedAt) < check.startedAt) {
-    // A worker of an earlier release records no restore, but the cluster was seen restoring.
+    // Earlier releases do not write `lastRestore`. The state `Upgrading` then shows that a restore ran.
     const message = check.state === 'Upgrading' ? 'restored' : NO_RESTORE_NEEDED;
     return outcome.state === 'Done' ? { ...outcome, message } : outcome;
   }

@@ -104,7 +104,7 @@ test.each([IMAGES.replace(/^(?=.)/gm, '  '), `apiVersion: v1alpha1\n${IMAGES}`])
   },
 );
 
-test('a kind in another case is told the right spelling', () => {
+test('a patch with the kind platformimages is refused with the spelling PlatformImages', () => {
   expect(checkOperatorPatch(operatorPatch(IMAGES.replace('PlatformImages', 'platformimages')))).toEqual([
     expect.stringContaining('Write kind: PlatformImages.'),
   ]);

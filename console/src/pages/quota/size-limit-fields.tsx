@@ -4,6 +4,8 @@ import { CountInput } from '../../ui/forms/fields';
 import classes from '../../ui/forms/inline-form.module.css';
 
 type SizeLimits = Schemas['Quota']['sizeLimits'];
+/** Null means unlimited, and undefined means that no limit is set. */
+type Limit = number | null | undefined;
 
 interface SizeLimitProps {
   readonly sizes: readonly { readonly name: string; readonly used?: number }[];
@@ -18,21 +20,41 @@ const OTHERS = '*';
 
 export const limitText = (limit: number | null): string => String(limit ?? 'No limit');
 
+/** Describes the limit that applies to a size while its field is empty. */
+function placeholderOf(name: string, limits: SizeLimits, defaults: SizeLimitProps['defaults']): string {
+  if (limits[name] === null) {
+    return limitText(null);
+  }
+  const others = limits[OTHERS];
+  if (others !== undefined) {
+    return limitText(others);
+  }
+  const byDefault = defaults?.find((one) => one.name === name)?.limit ?? null;
+  return byDefault === null ? limitText(null) : `Default ${byDefault}`;
+}
+
+/** The choices for sizes without a limit of their own. A value is the limit as JSON, or empty if none is set. */
+function choicesFor(current: Limit, hasDefaults: boolean): { value: string; label: string }[] {
+  return [
+    { value: '', label: hasDefaults ? 'Their default' : 'No limit' },
+    ...(hasDefaults ? [{ value: 'null', label: 'No limit' }] : []),
+    { value: '0', label: 'Not allowed' },
+    ...(typeof current === 'number' && current > 0
+      ? [{ value: String(current), label: `${current} of each` }]
+      : []),
+  ];
+}
+
 /** One field for each size, and a choice of what an empty one means. */
 export function SizeLimitFields({ sizes, defaults, limits, setLimits }: SizeLimitProps) {
-  const set = (name: string, limit: number | null | undefined): void => {
-    const { [name]: _, ...others } = limits;
-    setLimits(limit === undefined ? others : { ...others, [name]: limit });
+  const set = (name: string, limit: Limit): void => {
+    const { [name]: _, ...rest } = limits;
+    setLimits(limit === undefined ? rest : { ...rest, [name]: limit });
   };
   const others = limits[OTHERS];
-  const whenEmpty = (name: string): string => {
-    const byDefault = defaults?.find((one) => one.name === name)?.limit ?? null;
-    if (limits[name] === null || others !== undefined) {
-      return limitText(limits[name] === null ? null : (others ?? null));
-    }
-    return byDefault === null ? limitText(null) : `Default ${byDefault}`;
-  };
-  const unset = defaults === undefined ? 'No limit' : 'Their default';
+  const hasDefaults = defaults !== undefined;
+  // Without defaults, unlimited and unset mean the same, so they share one choice.
+  const isUnset = others === undefined || (others === null && !hasDefaults);
   return (
     <>
       {sizes.map(({ name, used }) => (
@@ -42,7 +64,7 @@ export function SizeLimitFields({ sizes, defaults, limits, setLimits }: SizeLimi
           className={classes.limit}
           label={`Size ${name}`}
           description={used === undefined ? undefined : `${used} in use`}
-          placeholder={whenEmpty(name)}
+          placeholder={placeholderOf(name, limits, defaults)}
           hideControls
           value={limits[name] ?? ''}
           onChange={(value) => set(name, value === '' ? undefined : Number(value))}
@@ -50,15 +72,8 @@ export function SizeLimitFields({ sizes, defaults, limits, setLimits }: SizeLimi
       ))}
       <NativeSelect
         label="Empty and future sizes"
-        value={others === undefined || (others === null && defaults === undefined) ? '' : String(others)}
-        data={[
-          { value: '', label: unset },
-          ...(defaults === undefined ? [] : [{ value: 'null', label: 'No limit' }]),
-          { value: '0', label: 'Not allowed' },
-          ...(typeof others === 'number' && others > 0
-            ? [{ value: String(others), label: `${others} of each` }]
-            : []),
-        ]}
+        value={isUnset ? '' : String(others)}
+        data={choicesFor(others, hasDefaults)}
         onChange={({ target: { value } }) =>
           set(OTHERS, value === '' ? undefined : (JSON.parse(value) as number | null))
         }

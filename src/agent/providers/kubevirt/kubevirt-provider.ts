@@ -45,7 +45,7 @@ export interface KubeVirtProviderOptions extends MachineOptions {
 
 export class KubeVirtProvider implements InfraProvider {
   readonly powerControl: VirtualMachines;
-  /** A machine keeps its Talos image, and its Secret, whose token is spent once the machine has a config. */
+  /** There is no `finish`: the Talos image and the join Secret can stay, because a configured machine's token is spent. */
   readonly installation: InstallationControl = {
     stop: (machine, signal) => this.powerControl.stop(machine, signal),
   };

@@ -66,7 +66,7 @@ export class ProxmoxProvider implements BaseProvider {
     },
   };
   readonly serviceAddresses: ServiceAddressControl | undefined;
-  /** The result of the last inventory. */
+  /** The faults that the latest inventory found, for the provider's operators. */
   problem: string | undefined;
   private readonly finder: VmFinder;
   private readonly isos: IsoStorage;

@@ -1,4 +1,7 @@
-/** Keeps patches that have failed away from a set's machines, by going back to the last good ones. */
+/**
+ * Reverts a machine set to its last good patches after a config has failed. If only the patches had changed, the whole set
+ * reverts. Otherwise only its new machines do, until a machine is healthy with the template's config.
+ */
 import {
   activeMachines,
   isInService,
@@ -7,6 +10,7 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
+import type { ConfigRejection } from '../model/machine-view';
 import { describeRejection, finalRejection, haltedRollouts } from '../observe/changes/config-status';
 import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { isMachineReady } from '../observe/health/machine-health';
@@ -16,14 +20,27 @@ export const planRevert = (snapshot: ClusterSnapshot): readonly ClusterStep[] =>
   snapshot.sets.flatMap((set) => planSet(snapshot, set) ?? []).slice(0, 1);
 
 function planSet(snapshot: ClusterSnapshot, set: MachineSetView): ClusterStep | undefined {
-  const { id: setId, name, sparesNewMachines, revert } = set;
-  const machine = haltedRollouts(snapshot).get(setId);
-  if (machine?.configRejection === undefined) {
-    return sparesNewMachines && isTemplateProven(snapshot, set)
-      ? step('RevertPatches', name, "a machine runs the template's config", { setId, machines: 'none' })
-      : undefined;
-  }
-  const { hostname, configRejection, goodConfigHash, desiredConfigHash } = machine;
+  const machine = haltedRollouts(snapshot).get(set.id);
+  return machine?.configRejection === undefined
+    ? endRevertOfNewMachines(snapshot, set)
+    : revertAfterFailure(snapshot, set, machine, machine.configRejection);
+}
+
+const endRevertOfNewMachines = (snapshot: ClusterSnapshot, set: MachineSetView): ClusterStep | undefined =>
+  set.sparesNewMachines && isTemplateProven(snapshot, set)
+    ? step('RevertPatches', set.name, "a machine runs the template's config", {
+        setId: set.id,
+        machines: 'none',
+      })
+    : undefined;
+
+function revertAfterFailure(
+  snapshot: ClusterSnapshot,
+  { id: setId, sparesNewMachines, revert }: MachineSetView,
+  machine: MachineView,
+  configRejection: ConfigRejection,
+): ClusterStep | undefined {
+  const { hostname, goodConfigHash, desiredConfigHash } = machine;
   // After a mere timeout, only the outcome of the rollback shows whether the config is to blame.
   const isToBlame = configRejection.timedOut !== true || finalRejection(snapshot, machine) !== undefined;
   if (goodConfigHash === undefined || !isToBlame) {
@@ -34,19 +51,25 @@ function planSet(snapshot: ClusterSnapshot, set: MachineSetView): ClusterStep | 
     const fields = { setId, ...(configRejection.rejectedAtOnce && { rejectedAtOnce: true as const }) };
     return step('RevertPatches', hostname, because, fields);
   }
-  // The halt protects the running machines, but ends with the machine that caused it. A first config has no rollback.
+  // The halted rollout protects running machines only, and only while the failed machine exists. New machines need the
+  // good patches, because a first config cannot be rolled back.
   const hasNewPatches = goodConfigHash !== desiredConfigHash;
-  return hasNewPatches && (sparesNewMachines ?? revert) === undefined
+  const hasReverted = sparesNewMachines === true || revert !== undefined;
+  return hasNewPatches && !hasReverted
     ? step('RevertPatches', hostname, because, { setId, machines: 'new' })
     : undefined;
 }
 
-/** An older Talos may accept the patches once it is upgraded. */
+/**
+ * Whether the failed config differs from the machine's current one only in its patches. A rejection by an outdated Talos
+ * does not count, because the machine may accept the patches after its upgrade.
+ */
 const areOnlyPatchesToBlame = ({ cluster }: ClusterSnapshot, machine: MachineView): boolean =>
   machine.goodConfigHash === machine.configHash &&
   (machine.configRejection?.rolledBack === true ||
     talosVersionState(machine, cluster.spec.talosVersion) !== 'behind');
 
+/** Whether a machine of the set is healthy with the template's config. */
 const isTemplateProven = (snapshot: ClusterSnapshot, { id }: MachineSetView): boolean =>
   isInService(snapshot) &&
   snapshot.cluster.restore === undefined &&

@@ -1,6 +1,9 @@
 /**
- * Starts, suspends, halts and ends a move to another provider. The planners of a resize replace the members. Tenants read
- * these messages, so only the step's `message` may name a provider or a cause.
+ * Plans the state changes of a control plane's move to another provider. While a move is `running`, the machines at the
+ * source count as outdated, so the planners in `membership` replace them as in a resize.
+ *
+ * Tenants read each step's reason, which therefore speaks only of maintenance. Only `message`, which is for operators,
+ * may name a provider or a cause.
  */
 import { describeLeftRunning } from '../../moves/lost-site';
 import { NEEDS_BACKUPS } from '../../moves/preview-move';
@@ -36,7 +39,7 @@ export function planMove(snapshot: ClusterSnapshot): Contribution {
   if (hasArrived(snapshot, move)) {
     return end(snapshot, move);
   }
-  return isUnfinished(move) ? (keepTime(snapshot, move) ?? planUnfinished(snapshot, move)) : NOTHING;
+  return isUnfinished(move) ? (planClock(snapshot, move) ?? planUnfinished(snapshot, move)) : NOTHING;
 }
 
 function planUnfinished(snapshot: ClusterSnapshot, move: MoveView): Contribution {
@@ -48,12 +51,12 @@ function planUnfinished(snapshot: ClusterSnapshot, move: MoveView): Contribution
     return advance(snapshot, 'is planned', { state: move.state, placeWith: 'target' });
   }
   if (move.state === 'waiting') {
-    return whyWait(snapshot, move) ?? begin(snapshot, move);
+    return awaitStart(snapshot, move) ?? begin(snapshot, move);
   }
   return mustSuspendMove(snapshot) ? advance(snapshot, 'continues later', { state: 'waiting' }) : NOTHING;
 }
 
-/** Nothing of the control plane is left at another provider, and the move's provider serves. */
+/** Whether the whole control plane is at the target provider, and an API server is ready there. */
 function hasArrived(snapshot: ClusterSnapshot, { newMachinesAt }: MoveView): boolean {
   return (
     newMachinesAt === 'target' &&
@@ -63,16 +66,17 @@ function hasArrived(snapshot: ClusterSnapshot, { newMachinesAt }: MoveView): boo
   );
 }
 
-function end(snapshot: ClusterSnapshot, { leftRunning = [], message: known }: MoveView): Contribution {
+/** A move that abandoned machines which may still run ends as `halted`, with a message that names them. */
+function end(snapshot: ClusterSnapshot, { leftRunning = [], message: reported }: MoveView): Contribution {
   if (leftRunning.length === 0) {
     return advance(snapshot, 'has ended', { state: 'done' });
   }
   const message = describeLeftRunning(leftRunning);
-  return message === known ? NOTHING : advance(snapshot, 'has ended', { state: 'halted', message });
+  return message === reported ? NOTHING : advance(snapshot, 'has ended', { state: 'halted', message });
 }
 
-/** No step runs during a hold, so that time must not count toward the move's limits. */
-function keepTime({ cluster }: ClusterSnapshot, { clock }: MoveView): Contribution | undefined {
+/** Stops the move's clock during a hold and restarts it afterwards, so that a hold cannot make the move time out. */
+function planClock({ cluster }: ClusterSnapshot, { clock }: MoveView): Contribution | undefined {
   const isHeld = (cluster.pause ?? cluster.freeze ?? cluster.recovery) !== undefined;
   const wanted = isHeld ? 'stopped' : 'running';
   if (clock.state === wanted) {
@@ -83,22 +87,22 @@ function keepTime({ cluster }: ClusterSnapshot, { clock }: MoveView): Contributi
 }
 
 function begin(snapshot: ClusterSnapshot, move: MoveView): Contribution {
-  const isUnprotected =
+  const isSingleWithoutBackups =
     controlPlaneSet(snapshot)?.replicas === 1 && snapshot.cluster.spec.features.backupIntervalSeconds === 0;
-  return isUnprotected
+  return isSingleWithoutBackups
     ? halt(snapshot, move, { message: NEEDS_BACKUPS, isTenantCause: true })
     : advance(snapshot, 'begins', { state: 'running' });
 }
 
-/** Later machines come from the former provider, unless the move's own has supplied all that are left. */
+/** Halts the move. New machines come from the former provider again, unless all are at a target that is not lost. */
 function halt(snapshot: ClusterSnapshot, move: MoveView, failure: MoveFailure): Contribution {
   const supplied = controlPlaneRequests(snapshot).filter(({ machineId }) => machineId !== undefined);
-  const hasSuppliedAll = supplied.length > 0 && supplied.every(({ moveSide }) => moveSide !== 'source');
-  const staysPlaced = hasSuppliedAll && move.isTargetLost !== true;
+  const areAllAtTarget = supplied.length > 0 && supplied.every(({ moveSide }) => moveSide !== 'source');
+  const staysAtTarget = areAllAtTarget && move.isTargetLost !== true;
   return advance(snapshot, 'is postponed', {
     state: 'halted',
     ...failure,
-    ...(!staysPlaced && { placeWith: 'former' }),
+    ...(!staysAtTarget && { placeWith: 'former' }),
   });
 }
 
@@ -107,23 +111,21 @@ const advance = ({ cluster }: ClusterSnapshot, verb: string, change: Change): Co
   waiting: [],
 });
 
-function whyWait(snapshot: ClusterSnapshot, { at }: MoveView): Contribution | undefined {
+/** Waits for the maintenance window, a healthy control plane and a recent backup. Undefined once the move may run. */
+function awaitStart(snapshot: ClusterSnapshot, { at }: MoveView): Contribution | undefined {
   const { cluster, now } = snapshot;
   const window = windowOfMove(snapshot);
   if (window !== undefined) {
     return waitingFor(cluster.name, `${MAINTENANCE} is ${describeWindow(window)}`);
   }
-  if (!isSettled(snapshot)) {
+  if (!isHealthyAndIdle(snapshot)) {
     return waitingFor(
       cluster.name,
       `${MAINTENANCE} is waiting for a healthy control plane without other changes`,
     );
   }
-  const backup = awaitBackup(
-    snapshot,
-    'request',
-    new Date(Math.max(at.getTime(), now.getTime() - JOIN_LIMIT_MS)),
-  );
+  const notBefore = new Date(Math.max(at.getTime(), now.getTime() - JOIN_LIMIT_MS));
+  const backup = awaitBackup(snapshot, 'request', notBefore);
   const because = `backing up etcd before ${MAINTENANCE}`;
   return (
     backup && {
@@ -133,7 +135,7 @@ function whyWait(snapshot: ClusterSnapshot, { at }: MoveView): Contribution | un
   );
 }
 
-function isSettled(snapshot: ClusterSnapshot): boolean {
+function isHealthyAndIdle(snapshot: ClusterSnapshot): boolean {
   const machines = machinesByRequest(snapshot);
   const requests = controlPlaneRequests(snapshot);
   return (

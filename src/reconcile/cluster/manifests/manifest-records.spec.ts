@@ -34,7 +34,7 @@ test.each([
   expect(view?.restartsAgents === true ? 'restart' : view?.need).toBe(need);
 });
 
-test('the list has one address of each member that was not given up, and does not change the agents', () => {
+test('the member list has one address for each control-plane machine that has not left, and the agents do not depend on it', () => {
   const at = (id: string, addresses: string[], values: Partial<MachineRow> = {}): MachineRow =>
     aMachineRow(id, { requestId: id, history: { addresses }, ...values });
   const request = (id: string, values: Partial<MachineRequestView>): MachineRequestView => ({

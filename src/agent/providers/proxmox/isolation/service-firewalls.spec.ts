@@ -29,7 +29,7 @@ beforeEach(async () => {
 });
 afterEach(() => bench.fake.close());
 
-it('at no call does an address open a connection, or belong to two clusters', async () => {
+it('while an address moves between clusters, at most one may announce it, and neither may connect from it', async () => {
   const seen = new Set<string>();
   bench.fake.beforeCall = () =>
     void seen.add([announces(own), announces(other), connects(own) || connects(other)].join());

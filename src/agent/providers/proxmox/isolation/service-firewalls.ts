@@ -14,12 +14,17 @@ import { readSetNames } from './sync-firewall';
 
 interface Worker {
   readonly machine: Machine;
-  readonly hasSet: boolean;
+  readonly hasServiceSet: boolean;
   /** The entries of its set of service addresses. */
   readonly served: readonly string[];
   /** The entries of its source filter, without its own address. */
   readonly sources: readonly string[];
 }
+
+/** The addresses that a worker should have. */
+type WantedBy = (worker: Worker) => string[];
+/** Replaces the addresses in a worker's firewall, and returns whether that succeeded. */
+type WriteAddresses = (worker: Worker, addresses: readonly string[]) => Promise<boolean>;
 
 const heldBy = ({ served, sources }: Worker): string[] => [...new Set([...served, ...sources])];
 
@@ -29,7 +34,10 @@ export class ServiceFirewalls {
     private readonly options: SiteOptions,
   ) {}
 
-  /** Workers on offline hosts are left as they are, so that their replacements still get the addresses. */
+  /**
+   * Gives each worker exactly the addresses of its cluster. Workers on offline hosts are skipped, so that their
+   * replacements still get the addresses.
+   */
   async assign(api: ProxmoxApi, all: readonly ServiceAddress[]): Promise<void> {
     const fleet = await readFleet(api, this.finder, await this.finder.survey(api), this.options);
     const unusable = all.filter(({ address }) => !this.isUsable(fleet, address));
@@ -50,22 +58,12 @@ export class ServiceFirewalls {
       );
     const workers = await this.readWorkers(api, fleet);
     // Removals come first, so that no two clusters ever have one address.
-    const stuck = await inBatches(workers, async (worker) => {
-      const surplus = heldBy(worker).filter((one) => !wantedBy(worker).includes(one));
-      const kept = heldBy(worker).filter((one) => wantedBy(worker).includes(one));
-      return surplus.length === 0 || (await write(worker, kept)) ? [] : surplus;
-    });
-    await inBatches(workers, async (worker) => {
-      const wanted = wantedBy(worker).filter(
-        (one) => heldBy(worker).includes(one) || !stuck.flat().includes(one),
-      );
-      const isWhole = wanted.every((one) => worker.served.includes(one) && worker.sources.includes(one));
-      return isWhole || write(worker, wanted);
-    });
+    const unreleased = await removeSurplus(workers, wantedBy, write);
+    await addMissing(workers, wantedBy, write, unreleased);
     if (failures[0] !== undefined) {
       throw new ProviderError('DEPENDENCY', failures[0]);
     }
-    const guarded = workers.filter((worker) => worker.hasSet || wantedBy(worker).length > 0);
+    const guarded = workers.filter((worker) => worker.hasServiceSet || wantedBy(worker).length > 0);
     await inBatches([...new Set(guarded.map(({ machine }) => machine.host))], (host) =>
       awaitGuard(
         api,
@@ -97,7 +95,7 @@ export class ServiceFirewalls {
     );
   }
 
-  /** An address from an earlier range is usable too, so that a changed setting takes none from a cluster. */
+  /** Whether a cluster may have the address. It need not be in the current range, so changing that range revokes nothing. */
   private isUsable({ hostsSet, survey }: Fleet, address: string): boolean {
     return (
       mayServe(this.options, address) &&
@@ -106,7 +104,7 @@ export class ServiceFirewalls {
     );
   }
 
-  /** The firewall of a VM that cannot have booted is still being written by its request. */
+  /** Reads the workers' firewalls. It skips VMs before their first boot, because provisioning still writes theirs. */
   private readWorkers(api: ProxmoxApi, { machines }: Fleet): Promise<Worker[]> {
     const workers = machines.filter(
       ({ identity, config }) => !identity.isControlPlane && mayHaveBooted(config),
@@ -117,7 +115,7 @@ export class ServiceFirewalls {
       const read = async (name: string): Promise<string[]> => (names.includes(name) ? readSet(vm, name) : []);
       return {
         machine,
-        hasSet: names.includes(SERVICE_SET),
+        hasServiceSet: names.includes(SERVICE_SET),
         served: await read(SERVICE_SET),
         sources: (await read(OWN_SET)).filter((one) => one !== addressOf(machine.config)),
       };
@@ -125,12 +123,48 @@ export class ServiceFirewalls {
   }
 }
 
-/** Only the guard stops a released address on an established flow. The audit reports a host on which it does not run. */
+/** Removes the addresses that workers should no longer have, and returns those whose removal failed. */
+async function removeSurplus(
+  workers: readonly Worker[],
+  wantedBy: WantedBy,
+  write: WriteAddresses,
+): Promise<string[]> {
+  const unreleased = await inBatches(workers, async (worker) => {
+    const surplus = heldBy(worker).filter((one) => !wantedBy(worker).includes(one));
+    const kept = heldBy(worker).filter((one) => wantedBy(worker).includes(one));
+    const isReleased = surplus.length === 0 || (await write(worker, kept));
+    return isReleased ? [] : surplus;
+  });
+  return unreleased.flat();
+}
+
+/** Adds the addresses that workers lack, except those that another cluster has not released. */
+async function addMissing(
+  workers: readonly Worker[],
+  wantedBy: WantedBy,
+  write: WriteAddresses,
+  unreleased: readonly string[],
+): Promise<void> {
+  await inBatches(workers, async (worker) => {
+    const wanted = wantedBy(worker).filter(
+      (one) => heldBy(worker).includes(one) || !unreleased.includes(one),
+    );
+    const hasAll = wanted.every((one) => worker.served.includes(one) && worker.sources.includes(one));
+    if (!hasAll) {
+      await write(worker, wanted);
+    }
+  });
+}
+
+/**
+ * Waits until the host's guard enforces the new addresses, because only the guard cuts established connections of a
+ * released one. It does not wait for a host without a running guard; the audit reports that host.
+ */
 async function awaitGuard(
   api: ProxmoxApi,
   host: string,
   workers: readonly Worker[],
-  wantedBy: (worker: Worker) => string[],
+  wantedBy: WantedBy,
 ): Promise<void> {
   for (let poll = 1; ; poll += 1) {
     const markers = await readMarkers(api, host);

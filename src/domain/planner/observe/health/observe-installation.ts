@@ -5,11 +5,12 @@ import { MINUTE_MS } from '../../../shared/units';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { observeMembership } from '../etcd/observe-membership';
 
-/** Talos tries a pull for 20 minutes and logs each error only once. The rest is for its reboot to be noticed. */
+/** How long a logged error counts. Talos retries a pull for 20 minutes without logging it again; 10 more cover its reboot. */
 const PULL_LIMIT_MS = 30 * MINUTE_MS;
-/** A rebooted machine can call the link before a probe has found it unreachable. */
-const NOTICE_MS = 2 * MINUTE_MS;
+/** How long before the first failed probe a rebooted machine may have tried to join SideroLink again. */
+const PROBE_LAG_MS = 2 * MINUTE_MS;
 
+/** Whether a probe has ever seen Talos on the machine's disk, the machine healthy, or its etcd member. */
 const mayBeInstalled = ({ history }: MachineView): boolean =>
   (history.disk ?? history.healthyAt ?? history.memberId) !== undefined;
 
@@ -25,11 +26,11 @@ export function currentInstallFailure(
   if (!mayBeInstalled(machine)) {
     return failure;
   }
-  // Talos pulls a service's image while it prepares the service.
+  // Once Talos is installed, only the pull of a service's image can still block it. That happens in the state `Preparing`.
   const states = ['kubelet', 'etcd'].map((id) => facts?.services?.[id]?.state);
   const isRecent = now.getTime() - failure.at.getTime() < PULL_LIMIT_MS;
-  const isPulling = (isRecent && states.includes('Preparing')) || states.includes('Failed');
-  return failure.kind === 'pull' && isPulling ? failure : undefined;
+  const lacksImage = (isRecent && states.includes('Preparing')) || states.includes('Failed');
+  return failure.kind === 'pull' && lacksImage ? failure : undefined;
 }
 
 /** Whether the machine is unreachable, and has also shown that it restarted without an installed Talos. */
@@ -38,10 +39,11 @@ export function hasLostLink(machine: MachineView): boolean {
   if (rejoin === undefined || history.silentSince === undefined || mayBeInstalled(machine)) {
     return false;
   }
-  const hasCalled = (rejoin.lostAt?.getTime() ?? 0) >= history.silentSince.getTime() - NOTICE_MS;
-  const hasGivenUp =
+  const triedToJoinWithoutIdentity =
+    (rejoin.lostAt?.getTime() ?? 0) >= history.silentSince.getTime() - PROBE_LAG_MS;
+  const failedSinceLastRejoin =
     installFailure?.kind === 'install' && installFailure.at.getTime() > (rejoin.askedAt?.getTime() ?? 0);
-  return hasCalled || hasGivenUp;
+  return triedToJoinWithoutIdentity || failedSinceLastRejoin;
 }
 
 /** Whether the machine's provider should restart it with a fresh secret, and safely can. */
@@ -58,7 +60,7 @@ export function needsRejoin(snapshot: ClusterSnapshot, machine: MachineView): bo
   );
 }
 
-/** Once etcd may exist, only its member list can show that a machine is no member. */
+/** Whether the machine may be an etcd member. A member that matches no known machine could be this one. */
 function mayHoldEtcd(snapshot: ClusterSnapshot, { id, role }: MachineView): boolean {
   const { bootstrappedAt, bootstrapSentAt, bootstrapMachineId } = snapshot.cluster;
   if (role === 'worker' || (bootstrappedAt ?? bootstrapSentAt) === undefined) {
@@ -68,13 +70,13 @@ function mayHoldEtcd(snapshot: ClusterSnapshot, { id, role }: MachineView): bool
   return (
     bootstrapMachineId === id ||
     !membership.known ||
-    membership.members.some(({ machineId = id }) => machineId === id)
+    membership.members.some(({ machineId }) => machineId === undefined || machineId === id)
   );
 }
 
 /**
- * Whether the machine will get another attempt to install Talos. A replacement would meet the same cause, so it is
- * left for a machine that has not come back within `limitMs` of its restart.
+ * Whether the machine will get another attempt to install Talos. A new machine would fail in the same way, so this
+ * one is replaced only if it has not come back within `limitMs` of its restart.
  */
 export function awaitsInstallRetry(
   snapshot: ClusterSnapshot,
