@@ -68,6 +68,7 @@ const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number>> = {
   removalNeverWithdrawn: 'scaleBack',
   protectionNeverRefused: 'protectWorker',
   outageReleasesData: 'cutWorkerPower',
+  rollOverridesBudgets: 'rollPool',
   quorumOffByOne: 20,
   gateOpensEarly: 1373,
   resetBeforeLeave: 'replaceWithoutProvider',
