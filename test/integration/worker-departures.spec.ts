@@ -4,8 +4,10 @@ import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
 import { rowsOf } from '../../src/database/statements/read-cluster-state';
 import { recordDeparture } from '../../src/database/statements/write-departure';
+import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import type { BegunDeparture, DepartureReason } from '../../src/domain/machines/departure';
 import { addRequests, addRequestSet } from '../../src/infrastructure/prisma/provision/add-machine-requests';
+import { ClusterMachineRepository } from '../../src/modules/clusters/machines/cluster-machine.repository';
 import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { eventually } from '../support/reconcile-fixture';
@@ -163,4 +165,28 @@ describe('during a scale-down', () => {
       destructive: true,
     });
   });
+});
+
+test('protecting a successor that is needed again ends its choice for removal', async () => {
+  const where = { clusterId: id, role: 'worker' };
+  await prisma.machineSet.updateMany({ where, data: { turnover: { first: [worker] } } });
+  await command('keep');
+  expect((await read()).sets[1]!.turnover?.first).toEqual([]);
+});
+
+test.each([
+  ['Draining', []],
+  ['Returning', ['1.12.6']],
+])('the version check of a sync sees, of a worker that is %s, the versions %j', async (reason, versions) => {
+  const conditions = [{ type: 'Departure', status: 'True', reason }];
+  await prisma.clusterMachine.updateMany({
+    where: { clusterId: id },
+    data: { talosVersion: '1.12.6', conditions },
+  });
+  const observed = await api.app
+    .get(TenantUnitOfWork)
+    .run((await read()).cluster.tenantId, (tx) =>
+      api.app.get(ClusterMachineRepository).observedTalosVersions(tx, id),
+    );
+  expect(observed).toEqual(versions);
 });

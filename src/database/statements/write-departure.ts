@@ -42,11 +42,12 @@ export async function recordDeparture(
   if (transition.to.state === 'Returning') {
     // A machine has one remediation at most, and may need another.
     await tx.remediation.deleteMany({ where: { clusterId, requestId } });
-    await changeTurnover(tx, machine.setId, ({ first }) => ({
-      first: first?.filter((name) => name !== machine.hostname),
-    }));
+    await dropChoice(tx, machine.setId, machine.hostname);
   }
 }
+
+const dropChoice = (tx: Tx, setId: string, hostname: string): Promise<void> =>
+  changeTurnover(tx, setId, ({ first }) => ({ first: first?.filter((name) => name !== hostname) }));
 
 /** Stores a worker's state on its request. The caller holds the cluster's lock. */
 export async function writeDeparture(
@@ -114,10 +115,15 @@ export async function withdrawReplacement(
   tx: Tx,
   cluster: Pick<ClusterRow, 'tenantId' | 'id'>,
   machine: { readonly id: string; readonly name: string },
-  { successor }: Protection,
+  { successor, chosenBy }: Protection,
 ): Promise<void> {
+  if (chosenBy !== undefined) {
+    await dropChoice(tx, chosenBy, machine.name);
+  }
   if (successor !== undefined) {
-    await changeTurnover(tx, successor.setId, ({ first = [] }) => ({ first: [...first, successor.name] }));
+    await changeTurnover(tx, successor.setId, ({ first = [] }) => ({
+      first: [...new Set([...first, successor.name])],
+    }));
   }
   const message = `the replacement of ${machine.name} was withdrawn, because the machine was protected or locked`;
   await endRequest(tx, cluster, {

@@ -93,3 +93,16 @@ test('a chosen machine stays chosen until it is gone', () => {
     turnoverAfterSync([stored('web', 1, machines, chosen)], [pool('web', 1)]).get('web')?.first;
   expect([firstOf('abc'), firstOf('bc')]).toEqual([['a'], undefined]);
 });
+
+test.each([
+  ['changes something else', 3, [], ['c']],
+  ['grows the pool', 4, [], undefined],
+  ['removes one other worker', 2, ['a'], ['a']],
+  ['removes two workers, and names one', 1, ['a'], ['a', 'c']],
+])(
+  'after a successor was chosen, a sync that %s (size %i, naming %j) chooses %j',
+  (_, size, named, first) => {
+    const before = stored('web', 3, 'abc', { first: ['c'] });
+    expect(turnoverAfterSync([before], [pool('web', size)], named).get('web')?.first).toEqual(first);
+  },
+);

@@ -100,24 +100,37 @@ export function turnoverAfterSync(
   const growing = changes.filter(({ grows }) => grows);
   const unfinished = changes.filter(({ ready, wanted }) => ready < wanted);
   return new Map(
-    changes.map(({ name, was, is, leaving }) => {
+    changes.map((change) => {
+      const { name, was, is, leaving } = change;
       const earlier = was?.turnover ?? {};
       const awaited = unfinished.filter((pool) => Object.hasOwn(earlier.swap?.successors ?? {}, pool.name));
       const successors = Object.fromEntries([...growing, ...awaited].map((pool) => [pool.name, pool.ready]));
       const isSwap = leaving > 0 && (growing.length > 0 || earlier.swap !== undefined);
-      const chosen = was?.machines
-        .map((machine) => machine.name)
-        .filter((one) => [...first, ...(earlier.first ?? [])].includes(one));
+      const chosen = chosenAfterSync(change, first);
       const turnover: Turnover = {
         parallelism: is === undefined ? earlier.parallelism : is.deleteParallelism,
         formerClass: earlier.formerClass ?? formerClassOf(was, is),
-        first: leaving > 0 && chosen?.length ? chosen : undefined,
+        first: chosen.length > 0 ? chosen : undefined,
         claims: earlier.claims && { holders: earlier.claims.holders },
         swap: isSwap ? { leaving, successors } : undefined,
       };
       return [name, turnover];
     }),
   );
+}
+
+/** An earlier choice never takes the place of one that this sync makes. */
+function chosenAfterSync({ was, leaving, grows }: PoolChange, first: readonly string[]): string[] {
+  const names = was?.machines.map(({ name }) => name) ?? [];
+  const earlier = names.filter((name) => was?.turnover.first?.includes(name));
+  // A withdrawn replacement's successor is chosen before the pool counts its predecessor again.
+  if (leaving === 0) {
+    return grows ? [] : earlier;
+  }
+  const named = names.filter((name) => first.includes(name));
+  return named.length === 0
+    ? earlier
+    : [...new Set([...named, ...earlier])].slice(0, Math.max(leaving, named.length));
 }
 
 function formerClassOf(was: StoredPool | undefined, is: MachineSetDraft | undefined): string | undefined {

@@ -119,6 +119,11 @@ export const isLeaving = (
 export const isRevocable = (departure: Departure): boolean =>
   isLeaving(departure) && allows(departure, 'withdraw');
 
+/** Whether a machine's published conditions say that it is a leaving worker. */
+export const showsRemoval = (
+  conditions: readonly { readonly type: string; readonly reason: string }[],
+): boolean => conditions.some(({ type, reason }) => type === 'Departure' && reason !== 'Returning');
+
 /** A change of state that is recorded before a step has its effect. */
 export interface Transition {
   readonly machineId: string;

@@ -2,13 +2,14 @@
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { listMachineSets, replicasAfterSync, type MachineSetDraft } from '../clusters/list-machine-sets';
 import { isLeaving } from '../machines/departure';
+import { selectMachines } from '../machines/select-machines';
 import {
   unnamedWorkers,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
 } from '../planner/model/cluster-snapshot';
-import { isDispensable, isQueuedToLeave } from '../planner/observe/supply/observe-turnover';
+import { isDispensable, isQueuedToLeave, isToLeave } from '../planner/observe/supply/observe-turnover';
 import { countVacancies, workersWantedAgain } from '../planner/observe/supply/wanted-again';
 import type { Consequence } from './list-consequences';
 
@@ -27,7 +28,7 @@ export interface PendingRemovals {
 export const NO_PENDING_REMOVALS: PendingRemovals = { withdrawn: [], continued: [], unrelated: [], lost: [] };
 
 export function predictRemovals(before: ClusterSnapshot, spec: ClusterSpec): PendingRemovals {
-  const pending = before.machines.filter((machine) => leaves(before, machine) && !isDispensable(machine));
+  const pending = before.machines.filter((machine) => isToLeave(before, machine) && !isDispensable(machine));
   if (pending.length === 0) {
     return NO_PENDING_REMOVALS;
   }
@@ -73,7 +74,7 @@ function outcomeOf(
       : undefined;
   }
   if (stays) {
-    return 'withdrawn';
+    return leaves(before, machine) ? 'withdrawn' : undefined;
   }
   return isOfTemplate ? 'continued' : 'unrelated';
 }
@@ -92,12 +93,14 @@ function afterSync(snapshot: ClusterSnapshot, spec: ClusterSpec): ClusterSnapsho
   const drafts = new Map(snapshot.sets.map(({ id, name }) => [id, byName.get(name)]));
   return {
     ...snapshot,
-    sets: snapshot.sets.map((set) => {
+    sets: snapshot.sets.map(({ autoscale: _earlier, ...set }) => {
       const draft = drafts.get(set.id);
       return draft === undefined
         ? { ...set, replicas: 0, wantedMachineIds: [] }
         : {
             ...set,
+            ...(draft.source.kind === 'class' &&
+              draft.source.autoscale && { autoscale: draft.source.autoscale }),
             replicas: replicasAfterSync(draft, set.replicas),
             wantedMachineIds: listedAfterSync(snapshot, set, draft),
           };
@@ -120,11 +123,11 @@ function listedAfterSync(
   if (source.kind === 'machines') {
     return source.machineIds;
   }
+  const { first, claims } = set.turnover ?? {};
+  const unlisted = unnamedWorkers(snapshot, set).map((machine) => ({ ...machine, labels: {} }));
   const members = [
     ...set.wantedMachineIds,
-    ...unnamedWorkers(snapshot, set)
-      .map(({ id }) => id)
-      .sort(),
+    ...selectMachines({}, Infinity, unlisted, [], first, claims?.holders),
   ];
   return source.size === 'unlimited' ? members : members.slice(0, replicas);
 }

@@ -32,6 +32,26 @@ test.each([
     'z leaves',
     pool(2).leaving('x', { ...stored('Stranded', { reason: 'Repair' }), deprovisionRequestedAt: later(2) }),
   ],
+  [
+    'has the class of a roll that was undone',
+    'quorate cluster pool scale demo w 3',
+    pool(2).leaving('x', { outdated: true, createdAt: later(3) }),
+  ],
+  [
+    'succeeds a worker that is about to return',
+    'quorate cluster pool scale demo w 3',
+    pool(2, { turnover: { first: ['x'] } }).leaving('y', stored('Draining', { reason: 'Replacement' })),
+  ],
+  [
+    'was protected and unprotected during its roll',
+    'y leaves',
+    pool(2, { turnover: { first: ['y'] } }).leaving('x', { outdated: true }),
+  ],
+  [
+    'is replaced again before its first successor has left',
+    'y leaves',
+    pool(2, { turnover: { first: ['y'] } }).marked('x', ASKED),
+  ],
   ['leaves in a scale-down', 'quorate cluster pool scale demo w 3', pool(1).leaving('x')],
   ['is queued in a scale-down', 'quorate cluster pool scale demo w 3', pool(0)],
   ['is replaced in a pool that shrinks', 'quorate cluster pool scale', pool(1).marked('x', ASKED)],

@@ -20,6 +20,8 @@ export interface Protection {
   readonly refusal?: DomainError;
   /** The worker that was to take the machine's place. */
   readonly successor?: Pick<MachineRequestView, 'name' | 'setId'>;
+  /** The ID of a pool that still has the machine as its choice for a removal, although none is due. */
+  readonly chosenBy?: string;
 }
 
 /** `id` is the machine's ID as its tenant sees it. */
@@ -47,8 +49,11 @@ function decideForWorker(
   request: MachineRequestView | undefined,
 ): Protection {
   const { departure } = machine;
-  if (!isToLeave(snapshot, machine) || workersWantedAgain(snapshot).includes(machine)) {
+  if (workersWantedAgain(snapshot).includes(machine)) {
     return {};
+  }
+  if (!isToLeave(snapshot, machine)) {
+    return decideForStaying(snapshot, set, machine);
   }
   if (departure.state === 'Wiping') {
     return tooLate('its wipe has been ordered');
@@ -64,6 +69,17 @@ function decideForWorker(
   return successor ? { successor } : refuseInScaleDown(snapshot, set, machine);
 }
 
+/** A chosen successor becomes surplus only once its predecessor has returned, and the choice would override a protection. */
+function decideForStaying(snapshot: ClusterSnapshot, set: MachineSetView, machine: MachineView): Protection {
+  if (!isChosen(set, machine.hostname)) {
+    return {};
+  }
+  return countVacancies(snapshot, set) < 0 ? refuseInScaleDown(snapshot, set, machine) : { chosenBy: set.id };
+}
+
+const isChosen = ({ turnover }: MachineSetView, name: string): boolean =>
+  turnover?.first?.includes(name) === true;
+
 /** From when on a new worker is this one's successor; undefined if it leaves without one. */
 function replacedSince(machine: MachineView, request: MachineRequestView): Date | undefined {
   const { departure, replacementAsked } = machine;
@@ -74,9 +90,9 @@ function replacedSince(machine: MachineView, request: MachineRequestView): Date 
   if (reason === 'ScaleDown' || reason === 'Autoscaler') {
     return undefined;
   }
-  // Any worker of the pool's class can stand for one of an earlier class.
+  // After a change of class is undone, the workers that the pool had before succeed nobody.
   if (request.outdated) {
-    return new Date(0);
+    return request.createdAt;
   }
   return reason === 'Repair' ? request.deprovisionRequestedAt : replacementAsked?.at;
 }
@@ -90,12 +106,13 @@ function findSuccessor(
   const machines = machinesByRequest(snapshot);
   const isFree = (request: MachineRequestView): boolean => {
     const machine = machines.get(request.id);
-    const isChosen = surplus.includes(request) || set.turnover?.first?.includes(request.name) === true;
-    return !isChosen && (machine === undefined || !isProtected(machine));
+    return !surplus.includes(request) && (machine === undefined || !isProtected(machine));
   };
-  return current
-    .filter((request) => request.createdAt >= since && isFree(request))
-    .sort(scaleDownOrder(snapshot))[0];
+  // A worker that is chosen in a pool without a surplus was a successor in an earlier withdrawal, and is one again.
+  const hasSurplus = countVacancies(snapshot, set) < 0;
+  const succeeds = ({ name, createdAt }: MachineRequestView): boolean =>
+    isChosen(set, name) ? !hasSurplus : createdAt >= since;
+  return current.filter((request) => succeeds(request) && isFree(request)).sort(scaleDownOrder(snapshot))[0];
 }
 
 const tooLate = (why: string): Protection => ({

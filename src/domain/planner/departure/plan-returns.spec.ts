@@ -1,4 +1,4 @@
-import { T0 } from '../../../../test/support/a-cluster';
+import { later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { BLOCKED, FORCED, pool, stepsOf, stored } from '../../../../test/support/a-pool';
 
 const HOLD = { by: 'me', at: T0, reason: 'odd' };
@@ -56,4 +56,24 @@ test('a returning worker is uncordoned once its Node is Ready', () => {
 
 test('a force that arrives after the withdrawal is dropped', () => {
   expect(stepsOf(pool(3).marked('z', FORCED))).toEqual(['WithdrawRemoval z']);
+});
+
+test('a removal is withdrawn during a pause, and its Node stays cordoned', () => {
+  const paused = (): SnapshotBuilder => pool(3).with({ pause: HOLD });
+  expect(stepsOf(paused().leaving('z', stored('Draining')))).toEqual(['WithdrawRemoval z']);
+  expect(stepsOf(paused().requested('z', stored('Returning')))).toEqual([]);
+});
+
+test.each([
+  ['the autoscaler grows its pool', false, pool(3, { autoscale: { min: 0, max: 5 } })],
+  [
+    'another worker needs a successor',
+    false,
+    pool(2).marked('x', { replacementAsked: { ...HOLD, at: later(9) } }),
+  ],
+  ["its pool's minimum is raised", true, pool(3, { autoscale: { min: 3, max: 5 } })],
+  ['its pool is scaled back', true, pool(3)],
+])('if %s, the return of a worker that a rotation locks out is %s', (_, returns, given) => {
+  given.with({ caRotation: { ...HOLD, replaceDiscoveryIdentity: true } }).leaving('z', stored('Draining'));
+  expect(stepsOf(given).includes('WithdrawRemoval z')).toBe(returns);
 });

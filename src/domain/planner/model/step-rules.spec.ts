@@ -12,6 +12,7 @@ test('only the steps that end a restore, stop the clock of a move or record a de
   expect(stepsWhere(({ runsDuring }) => runsDuring === 'everyHold')).toEqual([
     'RecordDeparture',
     'TimeMove',
+    'WithdrawRemoval',
     'WithdrawRestore',
   ]);
   expect(stepsWhere(({ runsDuring }) => runsDuring === 'platformRestore')).toEqual(['AbandonRestore']);

@@ -791,7 +791,7 @@ export const STEP_RULES = {
     deadlineMs: 10 * SECOND_MS,
     isParallel: false,
     isRoutine: false,
-    runsDuring: 'noHold',
+    runsDuring: 'everyHold',
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',

@@ -7,6 +7,7 @@ import type { Protection } from '../../../domain/planner/departure/decide-protec
 import type { Prisma } from '../../../generated/prisma/client';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import type { ClusterMachineRow, ReplacementRow } from '../cluster-rows';
+import { showsRemoval } from '../../../domain/machines/departure';
 import type { Replacements } from '../../../domain/machines/refuse-replacement';
 
 const REPLACEMENTS_SHOWN = 20;
@@ -87,14 +88,16 @@ export class ClusterMachineRepository {
     return client.clusterMachine.findMany({ where: { id: { in: marks.map(({ machineId }) => machineId) } } });
   }
 
-  /** The Talos versions that the cluster's machines last reported, without the `v` prefix. */
+  /** The Talos versions that the cluster's machines last reported, without the `v` prefix and without leaving workers. */
   async observedTalosVersions(tx: TenantTx, clusterId: string): Promise<readonly string[]> {
     const rows = await clientOf(tx).clusterMachine.findMany({
       where: { clusterId, talosVersion: { not: null } },
-      distinct: ['talosVersion'],
-      select: { talosVersion: true },
+      select: { talosVersion: true, conditions: true },
     });
-    return rows.flatMap(({ talosVersion }) => talosVersion ?? []);
+    const staying = rows.filter(
+      ({ conditions }) => !showsRemoval(conditions as unknown as ClusterMachineRow['conditions']),
+    );
+    return [...new Set(staying.flatMap(({ talosVersion }) => talosVersion ?? []))];
   }
 
   /** The names of the cluster's machine sets that currently have machines. */

@@ -70,12 +70,26 @@ function fillVacancies(snapshot: ClusterSnapshot, set: MachineSetView): MachineV
       const machine = machines.get(request.id);
       return machine !== undefined && mayFillVacancy(machine) ? { request, machine } : [];
     });
-  const vacancies = Math.max(0, countVacancies(snapshot, set));
+  const vacancies = Math.max(0, countVacancies(snapshot, set) - countReserved(snapshot, set));
   const fitting = candidates.filter(fitsPool).slice(0, vacancies);
   // A surplus worker of an earlier class returns too, and then waits for a successor like the other old workers.
   const rest = Math.max(0, vacancies - fitting.length - poolRequests(snapshot, set).old.length);
   const outdated = candidates.filter((one) => !fitsPool(one) && !isRolled(one.machine)).slice(0, rest);
   return [...fitting, ...outdated].map(({ machine }) => machine);
+}
+
+/**
+ * Counts the vacancies that only new workers may fill. While a rotation locks leaving workers out, neither the autoscaler
+ * nor another worker's replacement may bring one back.
+ */
+function countReserved({ cluster, machines, requests }: ClusterSnapshot, set: MachineSetView): number {
+  if (cluster.caRotation?.replaceDiscoveryIdentity !== true) {
+    return 0;
+  }
+  const withoutSuccessor = machines
+    .flatMap(({ setId, replacementAsked }) => (setId === set.id ? (replacementAsked ?? []) : []))
+    .filter(({ at }) => !requests.some(({ setId, createdAt }) => setId === set.id && createdAt >= at));
+  return withoutSuccessor.length + set.replicas - (set.autoscale?.min ?? set.replicas);
 }
 
 const fitsPool = ({ request, machine }: { request: MachineRequestView; machine: MachineView }): boolean =>
