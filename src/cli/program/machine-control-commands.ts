@@ -37,7 +37,7 @@ export function declareMachineControlCommands(cluster: Command): void {
   leaf(machine, {
     usage: 'protect <cluster> <machine>',
     formerly: ['protect-machine', 'keep-machine'],
-    about: 'Exclude a machine from replacement, even if it is unhealthy',
+    about: 'Exclude a machine from replacement, or withdraw the replacement of a worker',
     examples: ['quorate cluster machine protect shop shop-pool-4k2 --reason "disk is being read"'],
     options: [REASON()],
     run: () => load().mark('keep'),

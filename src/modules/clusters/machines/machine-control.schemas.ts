@@ -15,7 +15,8 @@ export const lockMachine = declareRoute({
   path: `${PATH}:lock`,
   tag: 'Clusters',
   summary: 'Locks a worker against config changes, upgrades and replacement',
-  description: 'Independent of `locked` in the template: a sync removes only locks set by a template.',
+  description:
+    'Independent of `locked` in the template: a sync removes only locks set by a template. A lock withdraws the replacement of the worker. It is refused with MACHINE_LEAVING if the worker leaves in a scale-down, or its wipe is ordered.',
   access: { resource: 'cluster-machine', verb: 'lock' },
   params: Params,
   body: WithReason,
@@ -41,7 +42,8 @@ export const keepMachine = declareRoute({
   path: `${PATH}:keep`,
   tag: 'Clusters',
   summary: 'Excludes a machine from replacement, even if it is unhealthy',
-  description: 'Only platform operators can do this on a managed control plane.',
+  description:
+    'Withdraws the replacement of a worker, whose successor then leaves. It is refused with MACHINE_LEAVING if the machine leaves in a scale-down, or it is too late to keep it. Only platform operators can do this on a managed control plane.',
   access: { resource: 'cluster-machine', verb: 'keep' },
   params: Params,
   body: WithReason,
@@ -77,7 +79,7 @@ export const forceEnd = declareRoute({
   tag: 'Clusters',
   summary: 'Forces the removal of a stuck machine, or approves a deletion that its provider is unsure of',
   description:
-    'Only for machines listed as stuck and forceable. Deletes the machine record; the machine may still exist, and is listed as unowned when its provider reconnects. If the machine waits for KubernetesApi, DisruptionBudget or HealthCheck, only that wait and its drain are skipped. Only platform operators can do this on a managed control plane, or decide on the deletion of an offered worker. Use dryRun to preview.',
+    'Only for machines listed as stuck and forceable. Deletes the machine record; the machine may still exist, and is listed as unowned when its provider reconnects. If the machine waits for KubernetesApi, DisruptionBudget, HealthCheck, DataDisk or WorkerRemoval, only that wait and its drain are skipped, and it is destroyed with its data disk. Only platform operators can do this on a managed control plane, or decide on the deletion of an offered worker. Use dryRun to preview.',
   access: { resource: 'cluster-machine', verb: 'force-end' },
   params: Params,
   query: DryRun,

@@ -25,19 +25,19 @@ const ACTS = {
   lock: {
     label: 'Lock',
     title: 'Lock',
-    text: 'The machine is excluded from config changes, upgrades and replacement until you unlock it.',
+    text: 'The machine is excluded from config changes, upgrades and replacement until you unlock it. If it is being replaced, it stays and its successor is wiped.',
   },
   unlock: { label: 'Unlock' },
   keep: {
     label: 'Disable auto-replacement',
     title: 'Protect',
-    text: 'The machine will not be replaced automatically, even if it is unhealthy.',
+    text: 'The machine will not be replaced automatically, even if it is unhealthy. A worker that is being replaced stays, and its successor is wiped.',
   },
   unkeep: { label: 'Enable auto-replacement' },
   remediate: {
     label: 'Replace now…',
     title: 'Replace',
-    text: 'The machine is replaced, wiped and released. The replacement waits until it is safe for etcd quorum.',
+    text: 'The machine is replaced, wiped and released. The replacement waits until it is safe for etcd quorum. To keep a worker after all, lock it before its wipe.',
   },
 } as const;
 type Act = keyof typeof ACTS;
