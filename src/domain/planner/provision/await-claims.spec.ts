@@ -29,10 +29,8 @@ test.each([
 });
 
 test('a pool that selects by label keeps the machine with a claim, unless its wipe was ordered', () => {
-  const [a, b] = [
-    { id: 'a', hostname: 'a', labels: {} },
-    { id: 'b', hostname: 'b', labels: {} },
-  ];
+  const a = { id: 'a', hostname: 'a', labels: {} };
+  const b = { id: 'b', hostname: 'b', labels: {} };
   expect(selectMachines({}, 1, [a, b], [], [], ['b'])).toEqual(['b']);
   expect(selectMachines({}, 1, [a, { ...b, resetAttempts: {} }], [], [], ['b'])).toEqual(['a']);
 });
