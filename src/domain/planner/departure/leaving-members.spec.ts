@@ -193,3 +193,9 @@ describe.each([
     expect(stepsOf(begun.seen('x', { contact: 'maintenance' }))).not.toContain('ApplyConfig x');
   });
 });
+
+test('a new discovery identity does not wait for a worker that had its secrets before its class changed', () => {
+  const rotation = { replaceDiscoveryIdentity: true, turnsLeft: 1, leavingRecipients: ['x'] };
+  const given = pool(3).requested('x', { outdated: true }).requested('y', { outdated: true });
+  expect(stuckOf(rotating(given, rotation))).toEqual(['y WorkerRemoval true']);
+});

@@ -1,14 +1,23 @@
 /** Decides which of the workers that are to leave get a CA rotation's new secrets. */
+import { isLeaving } from '../../../machines/departure';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import type { ClusterStep } from '../../model/cluster-step';
 import { STEP_RULES } from '../../model/step-rules';
-import { isToLeave } from '../supply/observe-turnover';
+import { isQueuedToLeave } from '../supply/observe-turnover';
 
 /** A new discovery identity is meant to lock a machine out, so the rotation waits until each such worker is gone. */
-export const mustLeaveFirst = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  snapshot.cluster.caRotation?.replaceDiscoveryIdentity === true &&
-  machine.role === 'worker' &&
-  (isToLeave(snapshot, machine) || machine.replacementAsked !== undefined);
+export function mustLeaveFirst(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { replaceDiscoveryIdentity, leavingRecipients = [] } = snapshot.cluster.caRotation ?? {};
+  if (replaceDiscoveryIdentity !== true || machine.role !== 'worker') {
+    return false;
+  }
+  // A change of class during the rotation queues a whole pool. Waiting for workers that have the secrets protects nothing.
+  const isRolledWithSecrets =
+    leavingRecipients.includes(machine.hostname) &&
+    snapshot.requests.some(({ id, outdated }) => id === machine.requestId && outdated);
+  const isQueued = isQueuedToLeave(snapshot, machine) && !isRolledWithSecrets;
+  return isLeaving(machine.departure) || machine.replacementAsked !== undefined || isQueued;
+}
 
 /** Until the rotation begins, configs and certificates have only the old secrets. */
 export const isDeniedSecrets = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
