@@ -1,8 +1,9 @@
 /** Decides which removals an operation waits for. A removal can be held for weeks, and must keep no other operation open. */
 import { IN_SERVICE, isLeaving } from '../../machines/departure';
 import { isReplacementOf } from '../../machines/refuse-replacement';
-import type { StuckObject } from '../model/cluster-plan';
+import type { ClusterPlan, StuckObject } from '../model/cluster-plan';
 import type { MachineRequestView, MachineView } from '../model/cluster-snapshot';
+import { CA_STAGE, CHANGE_STAGES } from './progress';
 import { isForcedBySkippingDrain } from './stuck-drains';
 
 interface Records {
@@ -24,6 +25,11 @@ export function awaitsOldMachine(
       kind === 'replace' && isReplacementOf(operation, machineId) && remains(machineId),
   );
 }
+
+/** Whether all machines are in place, and only a rollout waits for the health checks. A replacement ends without it. */
+export const awaitsOnlyHealthChecks = ({ explain, progress }: ClusterPlan): boolean =>
+  explain.refused.some(({ reason }) => reason === 'HealthCheckNotPassed') &&
+  progress.every(({ name, state }) => state === 'done' || CHANGE_STAGES.includes(name) || name === CA_STAGE);
 
 /** Whether a removal is stuck, and the template change at `changedAt` began neither that one nor another that remains. */
 export function isHeldByOtherRemoval(

@@ -319,3 +319,21 @@ describe('while a budget holds the worker x', () => {
     expect(write?.operations).toMatchObject([{ state }]);
   });
 });
+
+test.each([
+  ['remediate', 'Talos at its version', 'Succeeded'],
+  ['remediate', 'Control plane of its size', 'Running'],
+  ['upgrade', 'Talos at its version', 'Running'],
+])(
+  'while a health check holds an upgrade, an operation %s with the open stage "%s" is %s',
+  (kind, name, state) => {
+    const refused = [{ action: 'DrainNode', target: 'w', reason: 'HealthCheckNotPassed' }];
+    const held = plan({
+      complete: false,
+      progress: [{ name, state: 'running', message: '' }],
+      explain: { summary: '', next: [], waiting: [], refused },
+    });
+    const given = rows([], { operations: [anOperationRow(kind, { state: 'Pending' })] });
+    expect(statusWrite(given, held, T0)?.operations).toMatchObject([{ state }]);
+  },
+);

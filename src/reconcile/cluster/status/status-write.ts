@@ -19,7 +19,11 @@ import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
 import { followRequest, isOperatorRequest } from './follow-request';
 import { recordVerdict, workerEvents } from '../../../domain/planner/status/verdict/record-verdict';
 import { runningVersions } from '../../../domain/version/running-versions';
-import { awaitsOldMachine, isHeldByOtherRemoval } from '../../../domain/planner/status/awaited-removals';
+import {
+  awaitsOldMachine,
+  awaitsOnlyHealthChecks,
+  isHeldByOtherRemoval,
+} from '../../../domain/planner/status/awaited-removals';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
@@ -123,7 +127,7 @@ function progressOfOperation(
   plan: ClusterPlan,
   cluster: ClusterRow,
 ): OperationProgress {
-  if (isRestoredBeforeMove(kind, cluster)) {
+  if (isRestoredBeforeMove(kind, cluster) || (kind === 'remediate' && awaitsOnlyHealthChecks(plan))) {
     return { ...plan, complete: true, begun: true };
   }
   if (kind === 'rotate-ca') {
