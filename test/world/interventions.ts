@@ -2,8 +2,8 @@
 import type { StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Verdict } from '../../src/domain/planner/model/verdict';
 import type { Row } from './database/match-row';
-import type { IncidentTarget } from './incident-target';
-import { isReportedStranded, listMachines, machineBehind } from './universe/cluster-status';
+import type { IncidentTarget, LivingCluster } from './incident-target';
+import { isDeleting, isReportedStranded, listMachines, machineBehind } from './universe/cluster-status';
 import type { World } from './universe/world';
 
 /** A restore loses data, so people first wait for the repairs that may still help. */
@@ -52,6 +52,26 @@ export function giveUpStrandedWorkers({ world, commands, clusters }: IncidentTar
     .flatMap(({ name }) => listMachines(world, world.clusterNamed(name)?.['id'], 'worker'))
     .filter((one) => isReportedStranded(world, one) && machineBehind(world, one)?.isUp !== true)
     .map((one) => commands.forceDelete(one));
+}
+
+/** A pool that shrinks during a roll needs all its new workers first. At its quota, the status advises `maxSurge: 0`. */
+export function giveUpSurge({ world, orders, clusters }: IncidentTarget): Promise<void>[] {
+  const isAdvised = ({ name }: LivingCluster): boolean => {
+    const cluster = world.clusterNamed(name);
+    const explain = JSON.stringify(cluster?.['explain'] ?? {});
+    return (
+      /no new worker can be requested: the quota.*set maxSurge: 0/.test(explain) &&
+      !listMachines(world, cluster?.['id'], 'worker').some(isDeleting)
+    );
+  };
+  return clusters
+    .filter(isAdvised)
+    .map(({ tenant, name }) =>
+      orders.change(tenant, name, (spec) => ({
+        ...spec,
+        workers: spec.workers.map((pool) => ({ ...pool, maxSurge: 0 })),
+      })),
+    );
 }
 
 /** The last resort of a tenant, which counts as an exemption. */

@@ -11,7 +11,7 @@ import { watchAction } from './invariants';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { startOver } from './support/numbered-ids';
-import { followAdvice, giveUpStrandedWorkers, intervene } from './interventions';
+import { followAdvice, giveUpStrandedWorkers, giveUpSurge, intervene } from './interventions';
 import { findClusterThatIsDown, watchMoves } from './placement/placement-invariants';
 import { cordonedWorkers } from './workers/drain-invariant';
 import { watchQuotas } from './workers/quota';
@@ -174,7 +174,11 @@ export class Simulation {
     while (!isOver() && clock.now - start < CONVERGENCE_LIMIT_MS) {
       await this.until(clock.now + ADVICE_EVERY_MS, isOver);
       if (!isOver() && this.scenario.isUnattended !== true) {
-        const requests = [...followAdvice(this, clock.now - start), ...giveUpStrandedWorkers(this)];
+        const requests = [
+          ...followAdvice(this, clock.now - start),
+          ...giveUpStrandedWorkers(this),
+          ...giveUpSurge(this),
+        ];
         requests.forEach((request) => void this.order(request));
       }
     }
