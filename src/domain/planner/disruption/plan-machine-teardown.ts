@@ -75,7 +75,7 @@ export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boo
  * A machine that just accepted a config can still look like maintenance mode before it installs. If its answer was lost,
  * the config was sent at some time before the teardown began.
  */
-function mayStillInstall(now: Date, machine: MachineView, requestedAt: Date): boolean {
+export function mayStillInstall(now: Date, machine: MachineView, requestedAt: Date): boolean {
   const { installation, configAppliedAt, resetSentAt } = machine;
   const sentAt = installation === 'ConfigSent' ? requestedAt : configAppliedAt;
   return (

@@ -31,5 +31,8 @@ test('etcd is not bootstrapped while a replaced machine could still join it', ()
     .leaving('old');
   expect(planBootstrap(given.build())).toMatchObject({ steps: [], waiting: [{ on: 'old' }] });
   given.seen('old', { contact: 'maintenance' });
+  // It has only just got its config, and may be about to install.
+  expect(planBootstrap(given.build()).steps).toEqual([]);
+  given.marked('old', { resetSentAt: T0 });
   expect(planBootstrap(given.build()).steps).toMatchObject([{ type: 'Bootstrap', target: 'new' }]);
 });

@@ -16,6 +16,7 @@ import { step, type ClusterStep } from '../model/cluster-step';
 import { STEP_RULES } from '../model/step-rules';
 import { isRestoredEtcd, unwipedMachines } from '../observe/etcd/observe-restore';
 import { awaitsBootstrap } from '../observe/etcd/observe-bootstrap';
+import { mayStillInstall } from '../disruption/plan-machine-teardown';
 
 /** The minimum time between two etcd Bootstrap calls. */
 export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
@@ -92,9 +93,12 @@ function mayCall(snapshot: ClusterSnapshot, pinned: MachineView): boolean {
 
 /** Bootstrap waits for departing machines to be wiped: one that kept its config would join etcd and break its quorum. */
 const findUnwipedLeavingMachine = (snapshot: ClusterSnapshot): MachineView | undefined =>
-  leavingMachines(snapshot)
-    .map(({ machine }) => machine)
-    .find((machine) => !machine.gone && hasConfig(machine) && machine.facts?.contact !== 'maintenance');
+  leavingMachines(snapshot).find(
+    ({ machine, requestedAt }) =>
+      !machine.gone &&
+      hasConfig(machine) &&
+      (machine.facts?.contact !== 'maintenance' || mayStillInstall(snapshot.now, machine, requestedAt)),
+  )?.machine;
 
 /**
  * Talos restarts etcd for every Bootstrap call until the data directory is filled, so a second call kills a slow start.
