@@ -84,7 +84,9 @@ export function requireRemovable(
     const setName = running.find((machine) => machine.name === name)?.setName;
     const { source } = spec.workers.find((pool) => pool.name === setName) ?? {};
     if (source?.kind !== 'class') {
-      const reason = `${JSON.stringify(name)} is not a worker in a pool with a machine class.`;
+      const reason = machines.some((machine) => machine.name === name && !running.includes(machine))
+        ? `${name} is already being removed.`
+        : `${JSON.stringify(name)} is not a worker in a pool with a machine class.`;
       throw refused({
         path: 'Workers',
         code: 'MACHINE_NOT_REMOVABLE',

@@ -19,7 +19,7 @@ export const awaitsDrain = ({ stuck }: Cluster, { name }: Machine): boolean =>
 export function refuseUnlessForceable({ stuck }: Cluster, { name }: Machine, destroy: boolean): void {
   const entries = stuck.filter((one) => one.forceable && one.name === name);
   if (entries.length === 0) {
-    const message = `the removal of machine ${name} is not waiting for an offline provider, a decision or the Kubernetes API`;
+    const message = `the removal of machine ${name} is not listed as stuck and forceable, or was forced already`;
     throw new DomainError('refused', 'NOT_FORCEABLE', message);
   }
   if (destroy && !entries.some(({ waitsFor }) => waitsFor === DELETION_DECISION)) {

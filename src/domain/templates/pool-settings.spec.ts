@@ -182,6 +182,14 @@ test('a machine can be chosen for removal only if it is a worker, and its pool s
   expect(choose(1, 'unknown')).toThrow('refused');
 });
 
+test('choosing a leaving machine again is refused, because it is already being removed', () => {
+  const leaving = RUNNING.map((machine) => ({ ...machine, state: 'Deleting' }));
+  const violations = [expect.objectContaining({ reason: 'a is already being removed.' })];
+  expect(() => requireRemovable(specOf(''), leaving, ['a'])).toThrow(
+    expect.objectContaining({ options: expect.objectContaining({ violations }) }),
+  );
+});
+
 describe("the autoscaler's template Node", () => {
   function nodeOf(fields: string) {
     const spec = specOf(fields);

@@ -20,11 +20,12 @@ export function previewText(
   const cluster = plain(preview.cluster);
   const { managed, action, changes, groups, consequences } = preview;
   const kind = managed ? 'managed cluster' : 'cluster';
+  const steps = consequenceLines(consequences, colors);
   if (action === 'none') {
-    return { verbatim: `${kind} ${cluster} already matches the template\n` };
+    const pending = steps.length === 0 ? [] : ['', 'pending:', ...steps];
+    return { verbatim: [`${kind} ${cluster} already matches the template`, ...pending, ''].join('\n') };
   }
   const fields = (preview.fields ?? changes).map((change) => `  ${fieldLine(change, colors)}`);
-  const steps = consequenceLines(consequences, colors);
   const heading = use === 'shown' ? `would ${action} ${kind} ${cluster}` : `changes to ${cluster}:`;
   const blocks = [
     [action === 'refused' ? `a sync of ${kind} ${cluster} would be refused` : heading, ...fields],

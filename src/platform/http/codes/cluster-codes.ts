@@ -59,7 +59,7 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   NOT_FORCEABLE: {
     status: 409,
     title: 'The machine cannot be force-removed',
-    help: 'Only a deletion that is waiting for an offline provider, or for a wipe, can be forced. For safe fixes, run quorate stuck.',
+    help: 'Only a stuck removal can be forced. For safe fixes, run quorate stuck.',
   },
   CONTROL_PLANE_NOT_LOCKED: {
     status: 409,
