@@ -328,3 +328,14 @@ test.each<[string, number, string, number[]]>([
     expect([group?.minSize, group?.maxSize]).toEqual(limits);
   },
 );
+
+test.each([
+  ['no', '', false],
+  ['a', 'r', true],
+])(
+  'a replaced worker whose pool gives way to one with %s ready worker (%j) leaves: %s',
+  (_, successors, leaves) => {
+    const { steps } = planCluster(swap('r', 1, successors).marked('w0', { replacementAsked: word }).build());
+    expect(steps.some(({ type }) => type === 'RequestDeprovision')).toBe(leaves);
+  },
+);

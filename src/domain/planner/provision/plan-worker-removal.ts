@@ -70,7 +70,7 @@ export function planRequestRemoval(snapshot: ClusterSnapshot, set: MachineSetVie
   const urgent =
     forced.length > 0 ? forced : queue.filter(({ id }) => leavesAtOnce(snapshot, machines.get(id)));
   const { count, waiting } =
-    surplus.length > 0 ? paceRemoval(snapshot, set, emptying) : paceRoll(snapshot, set, emptying);
+    surplus.length > 0 ? paceRemoval(snapshot, set, emptying) : paceOldWorkers(snapshot, set, emptying);
   const remove = (request: MachineRequestView): ClusterStep => {
     const machine = machines.get(request.id);
     const { reason, because } = whyLeaves(set, old.includes(request) ? 0 : surplus.length, machine);
@@ -155,6 +155,15 @@ function paceRemoval(snapshot: ClusterSnapshot, set: MachineSetView, emptying: n
 /** One pool at a time spends the credit, so that two cannot both count on the same new worker. */
 const firstToGiveWay = (snapshot: ClusterSnapshot): MachineSetView | undefined =>
   snapshot.sets.find((set) => set.turnover?.swap !== undefined && countQueued(snapshot, set) > 0);
+
+/** In a pool that gives way to another, a worker whose replacement was requested also waits for that pool's workers. */
+function paceOldWorkers(snapshot: ClusterSnapshot, set: MachineSetView, emptying: number): Pace {
+  const roll = paceRoll(snapshot, set, emptying);
+  const givesWay =
+    set.turnover?.swap !== undefined && poolRequests(snapshot, set).old.every(({ outdated }) => !outdated);
+  const swap = givesWay ? paceRemoval(snapshot, set, emptying) : roll;
+  return swap.count < roll.count ? swap : roll;
+}
 
 function paceRoll(snapshot: ClusterSnapshot, set: MachineSetView, emptying: number): Pace {
   const { old } = poolRequests(snapshot, set);
