@@ -154,3 +154,22 @@ test('the autoscaler cannot remove a machine with a claimed volume, and its Node
     expect(await sh(`kubectl get node ${node} -o yaml`)).toContain('scale-down-disabled');
   });
 });
+
+test('a new discovery identity waits for a held worker, which gets no secret and can be forced at once', async () => {
+  await sync(storage(1).replace('drainTimeout: 30s', 'drainTimeout: 6h'), '--wait');
+  const [node = ''] = await inPool('storage');
+  await sh(`quorate cluster machine replace shop ${node} --reason stolen
+    quorate cluster rotate-ca shop --reason stolen --replace-discovery-identity --yes`);
+  await untilStuck(/WorkerRemoval/);
+  await sh(`quorate cluster machine force-delete shop ${node} --reason stolen`);
+  await eventually('the machine is gone', async () => {
+    expect((await workers()).map(({ hostname }) => hostname)).not.toContain(node);
+  });
+  const [rotation] = await installation.sql<{ id: string }>(
+    "SELECT id FROM operations WHERE kind = 'rotate-ca' ORDER BY id DESC",
+  );
+  await sh(`quorate operation watch ${rotation?.id ?? ''} --timeout 12m`);
+  const result = await sh(`quorate operation get ${rotation?.id ?? ''} -o json`);
+  expect(result).toContain('the discovery identity. Kept');
+  expect(result).not.toContain('got new secrets');
+});
