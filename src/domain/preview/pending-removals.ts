@@ -141,7 +141,7 @@ export function pendingConsequences({
   const about = (names: readonly string[], what: string, destructive: boolean): Consequence[] =>
     names.length === 0 ? [] : [{ what: `${what}: ${names.join(', ')}`, destructive }];
   return [
-    ...about(withdrawn, 'A pending removal is withdrawn, and these workers keep their data', false),
+    ...about(withdrawn, 'A pending removal is withdrawn, and these workers stay in their pools', false),
     ...about(lost, 'It is too late to keep these workers, whose wipe has been ordered', true),
     ...about(continued, 'An earlier change still wipes and releases these workers', true),
     ...about(unrelated, 'A repair, a replacement or the autoscaler is removing these workers', false),

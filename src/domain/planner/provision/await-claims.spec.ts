@@ -1,4 +1,4 @@
-import { down, pool, stepsOf } from '../../../../test/support/a-pool';
+import { down, FORCED, pool, stepsOf, stuckOf } from '../../../../test/support/a-pool';
 import { ago } from '../../../../test/support/a-running-control-plane';
 import { selectMachines } from '../../machines/select-machines';
 
@@ -33,4 +33,11 @@ test('a pool that selects by label keeps the machine with a claim, unless its wi
   const b = { id: 'b', hostname: 'b', labels: {} };
   expect(selectMachines({}, 1, [a, b], [], [], ['b'])).toEqual(['b']);
   expect(selectMachines({}, 1, [a, { ...b, resetAttempts: {} }], [], [], ['b'])).toEqual(['a']);
+});
+
+test('without an API server, a shrinking pool chooses no worker until a person forces it', () => {
+  const given = down(pool(2, listed(90)), 'a');
+  expect(stepsOf(given).join()).not.toContain('RequestDeprovision');
+  expect(stuckOf(given)).toContain('y KubernetesApi true');
+  expect(stepsOf(given.marked('y', FORCED))).toContain('RequestDeprovision y');
 });

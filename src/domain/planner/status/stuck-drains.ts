@@ -8,6 +8,7 @@ import { unnamedWorkers, type ClusterSnapshot, type MachineView } from '../model
 import { DISRUPTION_BUDGET } from '../observe/changes/platform-work';
 import { describeStranding } from '../observe/supply/held-data';
 import { currentDeparture, leavesWithData } from '../observe/supply/observe-data-disks';
+import { poolRequests } from '../observe/supply/observe-turnover';
 import { adviseOnMachine } from './stuck-advice';
 
 const KUBERNETES_API = 'KubernetesApi';
@@ -151,5 +152,10 @@ function machinesToDrain(snapshot: ClusterSnapshot): MachineView[] {
     ({ requestId = '', removal }) =>
       removal?.leftAt === undefined && (leaving.has(requestId) || removal?.requestedAt !== undefined),
   );
-  return [...requested, ...snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set))];
+  // A pool lists its claimed volumes before it begins a removal, which needs an API server too.
+  const surplus = new Set(
+    snapshot.sets.flatMap((set) => poolRequests(snapshot, set).surplus.map(({ id }) => id)),
+  );
+  const queued = snapshot.machines.filter(({ requestId = '' }) => surplus.has(requestId));
+  return [...requested, ...queued, ...snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set))];
 }
