@@ -100,11 +100,20 @@ describe('a machine that survives its site', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
+  test('holds the restore if it ignores the calls and still serves, but holds no deletion', () => {
+    const stubborn = (): SnapshotBuilder => survivor().marked('a', tried(6 * MINUTE, 0));
+    const { steps, explain } = planCluster(stubborn().with(begun).build());
+    expect(steps).toEqual([]);
+    expect(explain.waiting).toContainEqual({ on: 'a', message: expect.stringContaining('powers it off') });
+    expect(stepsOf(stubborn().with(deleting))).toEqual(['AbandonMachines demo']);
+  });
+
   test.each([
     [
       'ignores the calls',
       survivor()
         .with(begun)
+        .seen('a', { kubernetesReady: false })
         .marked('a', tried(6 * MINUTE, 0)),
       'a',
     ],

@@ -3,7 +3,7 @@
  * have the only copy of the newest writes: one that answers is shut down first. Tenants read the messages, so they name
  * no provider.
  */
-import { hasOutage, hasOutageFor } from '../../machines/machine-outages';
+import { hasOutage, hasOutageFor, servesKubernetes } from '../../machines/machine-outages';
 import { counted } from '../../shared/counted';
 import { oncePer } from '../../shared/once-per';
 import { MINUTE_MS } from '../../shared/units';
@@ -38,7 +38,9 @@ export function abandonLostMachines(snapshot: ClusterSnapshot): ClusterStep | un
   }
   const unneeded = findUnneeded(snapshot);
   const running = unneeded.flatMap(({ machine }) => (machine && mayRun(snapshot, machine) ? machine : []));
-  const unstoppable = running.filter((machine) => isUnstoppable(snapshot, machine));
+  const unstoppable = running.filter(
+    (machine) => isUnstoppable(snapshot, machine) && !blocksRestore(snapshot, machine),
+  );
   const requestIds = unneeded
     .filter(
       ({ machine }) => machine === undefined || !running.includes(machine) || unstoppable.includes(machine),
@@ -68,12 +70,15 @@ export function sparingLostSite(snapshot: ClusterSnapshot, planned: Contribution
   const isSpared = (one: ClusterStep): boolean =>
     ('machineId' in one && machines.some(({ id }) => id === one.machineId)) ||
     ('requestId' in one && unneeded.some(({ requestId }) => requestId === one.requestId));
-  const message = 'the machine is being shut down, because its infrastructure is lost';
+  const describe = (machine: MachineView): string =>
+    isUnstoppable(snapshot, machine) && blocksRestore(snapshot, machine)
+      ? 'the machine cannot be shut down and still serves the old etcd, so the restore waits until a platform operator powers it off'
+      : 'the machine is being shut down, because its infrastructure is lost';
   return {
     steps: planned.steps.filter((one) => !isSpared(one)),
     waiting: [
       ...planned.waiting.filter(({ on }) => !machines.some(({ hostname }) => hostname === on)),
-      ...machines.map(({ hostname }) => ({ on: hostname, message })),
+      ...machines.map((machine) => ({ on: machine.hostname, message: describe(machine) })),
     ],
   };
 }
@@ -119,6 +124,13 @@ function mayRun(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   }
   return machine.facts?.contact !== 'maintenance' || isSettling(snapshot, machine);
 }
+
+/** A ready API server has an etcd with a quorum, which must not accept writes beside the restored one. */
+const blocksRestore = (snapshot: ClusterSnapshot, { facts }: MachineView): boolean =>
+  snapshot.cluster.deleteRequestedAt === undefined &&
+  isDiscardingEtcd(snapshot) &&
+  facts !== undefined &&
+  servesKubernetes(facts);
 
 /** It keeps answering, although its Talos API has long been down or has long been told to shut down. */
 function isUnstoppable({ now }: ClusterSnapshot, machine: MachineView): boolean {
