@@ -1,4 +1,5 @@
 /** What people do for a cluster that has not converged after the faults ended. */
+import type { StuckObject } from '../../src/domain/planner/model/cluster-plan';
 import type { StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Verdict } from '../../src/domain/planner/model/verdict';
 import type { Row } from './database/match-row';
@@ -54,6 +55,25 @@ export function giveUpStrandedWorkers({ world, commands, clusters }: IncidentTar
     .map((one) => commands.forceDelete(one));
 }
 
+/** An operator destroys a removed machine that has lost its link and so cannot be wiped, and then forces its removal. */
+export function giveUpUnlinkedMachines({ world, commands, clusters }: IncidentTarget): Promise<void>[] {
+  return clusters.flatMap(({ name }) => {
+    const cluster = world.clusterNamed(name);
+    const stuck = (cluster?.['stuck'] ?? []) as readonly StuckObject[];
+    return listMachines(world, cluster?.['id'], 'control-plane').flatMap((listed) => {
+      const machine = world.center.machines.find(
+        ({ requestId, exists }) => requestId === listed.id && exists,
+      );
+      const isReported = stuck.some((one) => one.name === listed.name && one.waitsFor === 'NotWiped');
+      if (!isReported || machine?.lacksIdentity !== true) {
+        return [];
+      }
+      machine.exists = false;
+      return commands.forceDelete(listed);
+    });
+  });
+}
+
 /** A pool that shrinks during a roll needs all its new workers first. At its quota, the status advises `maxSurge: 0`. */
 export function giveUpSurge({ world, orders, clusters }: IncidentTarget): Promise<void>[] {
   const isAdvised = ({ name }: LivingCluster): boolean => {
@@ -64,14 +84,12 @@ export function giveUpSurge({ world, orders, clusters }: IncidentTarget): Promis
       !listMachines(world, cluster?.['id'], 'worker').some(isDeleting)
     );
   };
-  return clusters
-    .filter(isAdvised)
-    .map(({ tenant, name }) =>
-      orders.change(tenant, name, (spec) => ({
-        ...spec,
-        workers: spec.workers.map((pool) => ({ ...pool, maxSurge: 0 })),
-      })),
-    );
+  return clusters.filter(isAdvised).map(({ tenant, name }) =>
+    orders.change(tenant, name, (spec) => ({
+      ...spec,
+      workers: spec.workers.map((pool) => ({ ...pool, maxSurge: 0 })),
+    })),
+  );
 }
 
 /** The last resort of a tenant, which counts as an exemption. */

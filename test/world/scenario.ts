@@ -11,7 +11,13 @@ import { watchAction } from './invariants';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { startOver } from './support/numbered-ids';
-import { followAdvice, giveUpStrandedWorkers, giveUpSurge, intervene } from './interventions';
+import {
+  followAdvice,
+  giveUpStrandedWorkers,
+  giveUpSurge,
+  giveUpUnlinkedMachines,
+  intervene,
+} from './interventions';
 import { findClusterThatIsDown, watchMoves } from './placement/placement-invariants';
 import { cordonedWorkers } from './workers/drain-invariant';
 import { watchQuotas } from './workers/quota';
@@ -178,6 +184,7 @@ export class Simulation {
           ...followAdvice(this, clock.now - start),
           ...giveUpStrandedWorkers(this),
           ...giveUpSurge(this),
+          ...giveUpUnlinkedMachines(this),
         ];
         requests.forEach((request) => void this.order(request));
       }

@@ -38,7 +38,11 @@ export function rollKeepsWorkers(
   const hasRun = machines.some(
     ({ requestId, history, gone }) => requestId === step.requestId && history.healthyAt && !gone,
   );
-  const floor = hasRun ? floorFor(snapshot, step.requestId) : undefined;
+  // A dead worker whose replacement a person requested takes nothing away.
+  const isGivenUp =
+    machines.some(({ requestId, replacementAsked }) => requestId === step.requestId && replacementAsked) &&
+    !world.center.machines.some((m) => m.requestId === step.requestId && m.isUp);
+  const floor = hasRun && !isGivenUp ? floorFor(snapshot, step.requestId) : undefined;
   const staying = requests.filter(
     ({ id, deprovisionRequestedAt }) => id !== step.requestId && !deprovisionRequestedAt,
   );
