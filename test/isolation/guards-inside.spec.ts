@@ -13,6 +13,7 @@ import { newId } from '../../src/platform/ids';
 import { createTestApi } from '../support/api';
 import { createProviderFixture, type ProviderFixture } from '../support/provider-fixture';
 import { TalosProxyFixture } from '../support/talos-proxy-fixture';
+import { REQUEST_LISTED_MACHINES } from '../support/request-listed-machines';
 
 const VERSION = '/machine.MachineService/Version';
 
@@ -72,6 +73,7 @@ describe('in the HTTP API, without its guard', () => {
        SELECT $1, tenant_id, id, 'control-planes', 'cp-1', 'control-plane', true, 'Running', true FROM clusters`,
       [newId()],
     );
+    await api.sql.query(REQUEST_LISTED_MACHINES);
     const keep = async (): Promise<unknown> => {
       const path = 'tenants/acme/clusters/shop/machines/cp-1:keep';
       const { status, body: answer } = await api.send('POST', path, { token, body: { reason: 'to try' } });

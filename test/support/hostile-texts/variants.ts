@@ -5,6 +5,7 @@ import { newId } from '../../../src/platform/ids';
 import { auditTokenOf } from '../../../src/reconcile/cluster/config/audit-token';
 import { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
 import { HIDDEN_PROVIDER, type Answered } from '../api';
+import { REQUEST_LISTED_MACHINES } from '../request-listed-machines';
 import { CONTROL_PLANE, NAME, TEMPLATE, type ApiRequest, type FilledApi } from './filled-api';
 
 /** Changes to a route's valid request. A body field that is undefined is left out. */
@@ -262,6 +263,7 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   receiveKubernetesAudit: async ({ api, params }) => [
     { token: auditTokenOf(await api.app.get(ClusterSecrets).load(params['clusterId']!)) },
   ],
+  ...each(['keepMachine', 'lockMachine'], afterSql(REQUEST_LISTED_MACHINES, {})),
   forceEndMachine: afterSql(stick(NAME), { body: { destroy: true } }),
   ...each(['rebootMachine', 'restartKubelet'], [OF_CONTROL_PLANE]),
   powerCycleMachine: [
