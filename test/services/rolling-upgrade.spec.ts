@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
 import { READY_MS, until } from '../e2e/support/installation';
 import { freeBasePort } from '../support/free-port';
+import { guardedPod } from '../support/guarded-pod';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { CURRENT_RELEASE, ReplicatedInstallation, ROLES, run } from './support/replicated-installation';
 
@@ -52,12 +53,37 @@ function poll(call: (count: number) => Promise<unknown>): void {
   pollers.push(loop());
 }
 
-async function pollWithKubectl(name: string): Promise<void> {
+function kubectl(name: string, ...args: string[]): Promise<unknown> {
   const { dir } = installation;
-  const { kubeconfig } = await api(`clusters/${name}/kubeconfig`, {});
-  writeFileSync(`${dir}/${name}.yaml`, kubeconfig as string, { mode: 0o600 });
   const env = { PATH: process.env['PATH'], HOME: dir, KUBECONFIG: `${dir}/${name}.yaml` };
-  poll(() => retryOnce(() => run('kubectl', ['get', 'nodes', '--request-timeout=30s'], { env })));
+  return run('kubectl', [...args, '--request-timeout=30s'], { env });
+}
+
+async function pollWithKubectl(name: string): Promise<void> {
+  const { kubeconfig } = await api(`clusters/${name}/kubeconfig`, {});
+  writeFileSync(`${installation.dir}/${name}.yaml`, kubeconfig as string, { mode: 0o600 });
+  poll(() => retryOnce(() => kubectl(name, 'get', 'nodes')));
+}
+
+const heldRemovals = (): Promise<object[]> =>
+  rows(`SELECT r.name, r.deprovision_requested_at, m.facts ->> 'bootId' AS boot
+        FROM machine_requests r JOIN machines m ON m.request_id = r.id
+        WHERE m.drain -> 'budgets' <> '[]' AND m.reset_attempts IS NULL`);
+
+/** Removes the worker of the cluster `single`, which a budget then holds. */
+async function holdRemoval(): Promise<object[]> {
+  const [{ name }] = (await rows(`SELECT name FROM machine_requests WHERE name LIKE 'single-workers-%'`)) as [
+    { name: string },
+  ];
+  writeFileSync(`${installation.dir}/guarded.yaml`, guardedPod(name));
+  await kubectl('single', 'create', '-f', `${installation.dir}/guarded.yaml`);
+  await sync('single', 'xs', 0);
+  await until(
+    'the budget holds the worker',
+    READY_MS,
+    async () => (await heldRemovals()).length === 1 || undefined,
+  );
+  return heldRemovals();
 }
 
 async function sync(name: string, size = 'm', workers = 1): Promise<void> {
@@ -71,6 +97,7 @@ managed: { enabled: true, size: ${size} }
 ---
 kind: Workers
 machineClass: { name: small, size: ${workers} }
+drainTimeout: 1h
 `;
   await api('templates:sync', { template });
 }
@@ -81,10 +108,10 @@ const untilNoRows = (what: string, query: string): Promise<boolean> =>
     return true;
   });
 
-const operationsFinish = (): Promise<boolean> =>
+const operationsFinish = (except = ''): Promise<boolean> =>
   untilNoRows(
     'all operations finish',
-    'SELECT cluster_name, state, message, error FROM operations WHERE finished_at IS NULL',
+    `SELECT cluster_name, state, message, error FROM operations WHERE finished_at IS NULL AND cluster_name <> '${except}'`,
   );
 
 /** Like a Deployment with maxSurge 1: the new replica is ready before the old one stops. */
@@ -130,9 +157,10 @@ afterAll(async () => {
   await database.drop();
 });
 
-test('no operation fails, and no kubectl call fails after one retry', async () => {
+test('no operation fails, a waiting removal continues, and no kubectl call fails after one retry', async () => {
   await pollWithKubectl('single');
   await pollWithKubectl('existing');
+  const held = await holdRemoval();
   const reads = [
     'clusters',
     'machines',
@@ -149,7 +177,7 @@ test('no operation fails, and no kubectl call fails after one retry', async () =
   // One replica of each release per role.
   await sync('both-releases');
   await sync('existing', 'm', 2);
-  await operationsFinish();
+  await operationsFinish('single');
 
   // The last old worker stops in the middle of a creation. The other old replicas then read what new workers write.
   await installation.startReplica(CURRENT_RELEASE, 'worker', 4);
@@ -157,7 +185,7 @@ test('no operation fails, and no kubectl call fails after one retry', async () =
   await untilNoRows('etcd is bootstrapped', 'SELECT name FROM clusters WHERE bootstrapped_at IS NULL');
   await installation.stop('worker/2');
   await sync('existing', 'm', 1);
-  await operationsFinish();
+  await operationsFinish('single');
 
   await sync('last-replicas');
   await replace(
@@ -168,6 +196,8 @@ test('no operation fails, and no kubectl call fails after one retry', async () =
     await installation.stop(`agent/${site}`);
     installation.startAgent(CURRENT_RELEASE, site);
   }
+  expect(await heldRemovals()).toEqual(held);
+  await kubectl('single', 'delete', 'pdb', 'guarded');
   await sync('existing', 'm', 2);
   await operationsFinish();
   await untilNoRows(
