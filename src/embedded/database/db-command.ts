@@ -6,9 +6,9 @@ import type { DiffTarget } from '@prisma/schema-engine-wasm';
 import { errorMessage } from '../messages';
 import { PACKAGE_ROOT } from '../paths';
 import { checkGatewayPorts } from './check-gateway-ports';
-import { migrate, setLogins } from './migrate';
+import { migrate, resolveMigration, setLogins } from './migrate';
 import { startPostgres } from './postgres';
-import { filters, readMigrations, readSchema, withEngine } from './schema-engine';
+import { filters, listMigrations, readSchema, withEngine } from './schema-engine';
 
 const EX_USAGE = 64;
 
@@ -34,7 +34,7 @@ async function createMigration(url: string, migrationName: string | undefined): 
   if (migrationName === undefined) {
     throw new Error('name the migration: npm run db:new -- add_backups');
   }
-  const input = { migrationsList: readMigrations(), filters };
+  const input = { migrationsList: listMigrations(), filters };
   const result = await withEngine(url, async (engine) => {
     // Fills the engine's schema cache: createMigration cannot open a shadow database by itself.
     await engine.devDiagnostic(input);
@@ -76,9 +76,17 @@ async function withAnyDatabase(work: (url: string) => Promise<void>): Promise<vo
   }
 }
 
+function resolve(name: string | undefined, outcome: string | undefined): Promise<void> {
+  if (name === undefined || (outcome !== 'applied' && outcome !== 'rolled-back')) {
+    usageError('expected resolve <migration> applied, or resolve <migration> rolled-back');
+  }
+  return resolveMigration(ownerUrl(), name, outcome);
+}
+
 const COMMANDS: Record<string, (...args: readonly string[]) => Promise<void>> = {
   new: (name) => createMigration(ownerUrl(), name),
   deploy: async () => console.log('applied', await migrate(ownerUrl())),
+  resolve,
   logins: () =>
     setLogins(ownerUrl(), {
       quorate_app: password('quorate_app', 'QUORATE_APP_PASSWORD'),
@@ -86,7 +94,7 @@ const COMMANDS: Record<string, (...args: readonly string[]) => Promise<void>> = 
     }),
   ports: (first, count) => checkGatewayPorts(ownerUrl(), Number(first), Number(count)),
   status: async () => {
-    const input = { migrationsList: readMigrations(), optInToShadowDatabase: true, filters };
+    const input = { migrationsList: listMigrations(), optInToShadowDatabase: true, filters };
     console.log(
       JSON.stringify(await withEngine(ownerUrl(), (engine) => engine.diagnoseMigrationHistory(input))),
     );
@@ -94,7 +102,7 @@ const COMMANDS: Record<string, (...args: readonly string[]) => Promise<void>> = 
   drift: () =>
     diff(ownerUrl(), { tag: 'schemaDatasource', ...readSchema(), configDir: PACKAGE_ROOT }, 'summary'),
   'drift-migrations': () =>
-    withAnyDatabase((url) => diff(url, { tag: 'migrations', ...readMigrations() }, 'sql')),
+    withAnyDatabase((url) => diff(url, { tag: 'migrations', ...listMigrations() }, 'sql')),
   sql: () =>
     diff(process.env.DATABASE_URL ?? 'postgresql://offline@127.0.0.1:1/none', { tag: 'empty' }, 'sql'),
 };

@@ -1,26 +1,44 @@
 import { Client, escapeIdentifier, escapeLiteral } from 'pg';
-import { StartError } from '../messages';
-import { filters, readMigrations, withEngine } from './schema-engine';
+import { log } from '../messages';
+import { applyMigration } from './apply-migration';
+import { readMigrations, type Migration } from './migration-files';
+import { findPending, lockHistory, recordOutcome, type Outcome } from './migration-history';
+
+interface MigrateOptions {
+  readonly migrations?: readonly Migration[];
+  readonly say?: (message: string) => void;
+}
 
 export type RolePasswords = Readonly<Record<'quorate_app' | 'quorate_system', string>>;
 
 export async function withClient<T>(url: string, work: (client: Client) => Promise<T>): Promise<T> {
   const client = new Client(url);
+  // A lost connection also fails the next query, which reports it.
+  client.on('error', () => undefined);
   await client.connect();
   return work(client).finally(() => client.end());
 }
 
-export function migrate(url: string): Promise<string[]> {
-  return withEngine(url, async (engine) => {
-    const input = { migrationsList: readMigrations(), filters };
-    // applyMigrations does not notice that an applied migration was edited.
-    const history = await engine.diagnoseMigrationHistory({ ...input, optInToShadowDatabase: false });
-    if (history.editedMigrationNames.length > 0) {
-      throw new StartError(
-        `applied migrations were modified: ${history.editedMigrationNames.join(', ')}; restore prisma/migrations from the release that created the database and upgrade from there, or use an empty database`,
-      );
+/** Applies the pending migrations, and returns their names. It can be interrupted at any time, and run again. */
+export function migrate(
+  url: string,
+  { migrations = readMigrations(), say = log }: MigrateOptions = {},
+): Promise<string[]> {
+  return withClient(url, async (client) => {
+    await lockHistory(client, say);
+    const pending = await findPending(client, migrations, say);
+    for (const migration of pending) {
+      await applyMigration(client, migration, say);
     }
-    return (await engine.applyMigrations(input)).appliedMigrationNames;
+    return pending.map(({ name }) => name);
+  });
+}
+
+/** Records the operator's finding about a migration whose outcome is unknown. */
+export function resolveMigration(url: string, name: string, outcome: Outcome): Promise<void> {
+  return withClient(url, async (client) => {
+    await lockHistory(client, log);
+    await recordOutcome(client, name, outcome);
   });
 }
 

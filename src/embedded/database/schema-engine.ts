@@ -7,6 +7,7 @@ import * as bindings from '@prisma/schema-engine-wasm/schema_engine_bg';
 import { log } from '../messages';
 import { PACKAGE_ROOT } from '../paths';
 import { EngineAdapterFactory } from './engine-adapter';
+import { MIGRATIONS_DIR, readMigrations } from './migration-files';
 
 /** TypeScript declares this global only in its DOM library. */
 declare const WebAssembly: {
@@ -40,24 +41,18 @@ export function readSchema(): SchemasContainer {
   return { files: [{ path: file, content: fs.readFileSync(file, 'utf8') }] };
 }
 
-export function readMigrations(): MigrationList {
-  const baseDir = path.join(PACKAGE_ROOT, 'prisma/migrations');
-  const read = (...parts: string[]): string => fs.readFileSync(path.join(baseDir, ...parts), 'utf8');
-  const names = fs
-    .readdirSync(baseDir, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map((entry) => entry.name)
-    .sort();
-  return {
-    baseDir,
-    lockfile: { path: 'migration_lock.toml', content: read('migration_lock.toml') },
-    shadowDbInitScript: '',
-    migrationDirectories: names.map((name) => ({
-      path: name,
-      migrationFile: { path: 'migration.sql', content: { tag: 'ok', value: read(name, 'migration.sql') } },
-    })),
-  };
-}
+export const listMigrations = (): MigrationList => ({
+  baseDir: MIGRATIONS_DIR,
+  lockfile: {
+    path: 'migration_lock.toml',
+    content: fs.readFileSync(path.join(MIGRATIONS_DIR, 'migration_lock.toml'), 'utf8'),
+  },
+  shadowDbInitScript: '',
+  migrationDirectories: readMigrations().map(({ name, sql }) => ({
+    path: name,
+    migrationFile: { path: 'migration.sql', content: { tag: 'ok', value: sql } },
+  })),
+});
 
 export async function withEngine<T>(url: string, work: (engine: SchemaEngine) => Promise<T>): Promise<T> {
   const adapters = new EngineAdapterFactory(url);
