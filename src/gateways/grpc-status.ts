@@ -1,5 +1,5 @@
 import { Metadata, status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
-import { nameFullDatabase } from '../platform/database-full';
+import { nameUnwritableDatabase } from '../platform/unwritable-database';
 import { DomainError, type ErrorKind } from '../domain/shared/errors';
 import { serveUnary, type UnaryWork } from '../platform/serve-unary';
 
@@ -21,7 +21,7 @@ const MAX_FAULT_LENGTH = 250;
 
 /** Unexpected errors are returned without details. */
 export function toServiceError(thrown: unknown): ServiceError {
-  const error = nameFullDatabase(thrown);
+  const error = nameUnwritableDatabase(thrown);
   const [code, details] =
     error instanceof DomainError
       ? [STATUS[error.kind], describe(error)]

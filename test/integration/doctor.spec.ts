@@ -310,6 +310,14 @@ it('names a full database disk, and so does the API', async () => {
   ]);
 });
 
+it('names a read-only database', async () => {
+  const url = new URL(api.database.appUrl);
+  url.searchParams.set('options', '-c TimeZone=UTC -c default_transaction_read_only=on');
+  expect(await doctor({ ...env, DATABASE_URL: url.href })).toMatch(
+    /^FAIL {2}writes: The database of DATABASE_URL is read-only/,
+  );
+});
+
 it('names a full backup disk', async () => {
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
   const put = jest.spyOn(DirectoryBackupStore.prototype, 'put').mockRejectedValue(full);

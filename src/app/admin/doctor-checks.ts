@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
-import { isDatabaseFull } from '../../platform/database-full';
+import { isDatabaseFull } from '../../platform/unwritable-database';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { checkPooling, checkSchema, withClient } from '../../infrastructure/prisma/database-checks';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
@@ -79,6 +79,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
   },
   { name: 'schema', needs: 'DATABASE_SYSTEM_URL', fix: CONNECTION_FIX, run: () => checkSchema(values) },
   { name: 'disk', needs: 'schema', fix: CONNECTION_FIX, run: () => checkDisk(values) },
+  { name: 'writes', needs: 'schema', fix: CONNECTION_FIX, run: () => checkWritable(values) },
   { name: 'secrets', needs: 'schema', fix: CONNECTION_FIX, run: () => checkSecrets(values) },
   {
     name: 'CAs',
@@ -160,6 +161,19 @@ async function checkDisk({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
       throw error;
     }
   });
+}
+
+async function checkWritable({ DATABASE_URL, DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
+  for (const [setting, url] of Object.entries({ DATABASE_URL, DATABASE_SYSTEM_URL })) {
+    const { rowCount } = await withClient(url, (client) =>
+      client.query(`SELECT WHERE current_setting('transaction_read_only') = 'on'`),
+    );
+    if (rowCount === 1) {
+      throw new ConfigError(
+        `The database of ${setting} is read-only. Connect to the primary, promote this standby, or turn off default_transaction_read_only.`,
+      );
+    }
+  }
 }
 
 async function checkSecrets(values: ConfigValues): Promise<void> {

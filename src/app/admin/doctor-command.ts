@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { isDatabaseFull } from '../../platform/database-full';
+import { isDatabaseFull } from '../../platform/unwritable-database';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { ConfigError, loadConfig } from '../../platform/config/config';
 import { within } from '../../platform/within';

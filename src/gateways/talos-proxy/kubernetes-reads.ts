@@ -10,6 +10,7 @@ import type { ControlPlane } from '../../modules/monitoring/control-planes';
 import type { KubernetesAdmission } from '../../modules/talos-access/kubernetes-admission';
 import type { TalosCredential } from '../../modules/talos-access/talos-callers';
 import { PROBLEM_CODES } from '../../platform/http/problem-codes';
+import { nameUnwritableDatabase } from '../../platform/unwritable-database';
 import { actorOf } from '../../platform/http/request-context';
 
 export interface KubernetesRead {
@@ -82,11 +83,12 @@ export class KubernetesReads {
   }
 
   /** Answers with a Kubernetes Status, which kubectl prints. */
-  private refuse(stream: ServerHttp2Stream, error: unknown): void {
+  private refuse(stream: ServerHttp2Stream, thrown: unknown): void {
     if (stream.headersSent || stream.closed || stream.destroyed) {
       stream.destroy();
       return;
     }
+    const error = nameUnwritableDatabase(thrown);
     const known = error instanceof DomainError ? error : undefined;
     if (known === undefined) {
       this.options.onFault('Kubernetes API request', error);

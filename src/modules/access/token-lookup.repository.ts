@@ -5,6 +5,7 @@ import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { refusalOf } from '../../database/prisma/prisma-errors';
 import { batched } from '../../platform/batching';
+import { skipIfUnwritable } from '../../platform/unwritable-database';
 
 export interface StoredToken {
   readonly principal: Principal;
@@ -170,11 +171,16 @@ export class TokenLookupRepository {
   }
 
   async touchBrowser(sessionId: string, at: Date): Promise<void> {
-    await this.prisma.$executeRaw`UPDATE browser_sessions SET seen_at = ${at} WHERE id = ${sessionId}::uuid`;
+    await this.prisma
+      .$executeRaw`UPDATE browser_sessions SET seen_at = ${at} WHERE id = ${sessionId}::uuid`.catch(
+      skipIfUnwritable,
+    );
   }
 
   async touch(tokenId: string, at: Date): Promise<void> {
-    await this.prisma.apiToken.updateMany({ where: { id: tokenId }, data: { lastUsedAt: at } });
+    await this.prisma.apiToken
+      .updateMany({ where: { id: tokenId }, data: { lastUsedAt: at } })
+      .catch(skipIfUnwritable);
   }
 }
 

@@ -2,6 +2,7 @@ import { Injectable, Logger } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
 import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { nameUnwritableDatabase } from '../../platform/unwritable-database';
 
 const WRITE_EVERY_MS = 10_000;
 /** Rows per tenant and outcome in each flush, so that reads cannot hide denials. The rest are merged into one row. */
@@ -71,7 +72,8 @@ export class CountedAudit {
             await this.audit.append(tx, entry);
           }
         })
-        .catch((error: unknown) => {
+        .catch((thrown: unknown) => {
+          const error = nameUnwritableDatabase(thrown);
           if (error instanceof DomainError && error.kind === 'unavailable' && !this.isStopped) {
             rows.forEach(({ count, ...entry }) => this.count(entry, count)); // the next flush retries these rows
             return;

@@ -1,6 +1,6 @@
 import { Catch, Logger, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { nameFullDatabase } from '../database-full';
+import { nameUnwritableDatabase } from '../unwritable-database';
 import { fromFramework } from './framework-error';
 import { toProblem } from './problem';
 
@@ -11,7 +11,7 @@ export class ProblemFilter implements ExceptionFilter {
   catch(thrown: unknown, host: ArgumentsHost): void {
     const request = host.switchToHttp().getRequest<FastifyRequest>();
     const reply = host.switchToHttp().getResponse<FastifyReply>();
-    const problem = toProblem(fromFramework(nameFullDatabase(thrown)), request.id);
+    const problem = toProblem(fromFramework(nameUnwritableDatabase(thrown)), request.id);
     if (problem.status >= 500) {
       this.logger.error('request failed', { requestId: request.id, code: problem.code }, thrown);
     }

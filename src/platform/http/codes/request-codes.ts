@@ -81,6 +81,12 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Ask the platform operator to enlarge the disk or free space on it, then retry. Running clusters are not affected.',
   },
+  DATABASE_READ_ONLY: {
+    status: 503,
+    title: 'The database is read-only',
+    retryable: true,
+    help: 'Retry later. If the error persists, ask the platform operator to promote the standby or make the database writable. Running clusters are not affected.',
+  },
   QUOTA_EXCEEDED: {
     status: 429,
     title: 'Tenant quota exceeded',
