@@ -76,7 +76,7 @@ describe('an upgrade that is interrupted during a migration', () => {
     WHILE NOT EXISTS (SELECT FROM pg_tables WHERE tablename = 'released') LOOP PERFORM pg_sleep(0.05); END LOOP; END $$;`;
 
   test.each(['pg_cancel_backend', 'pg_terminate_backend'])('by %s finishes when run again', async (end) => {
-    const failure = upgrade(SLOW).catch((error: Error) => error.message);
+    const failure = upgrade(SLOW).catch(String);
     await sql.query(`SELECT ${end}($1)`, [await findWaiting('PgSleep')]);
     expect(await failure).toContain('run the migrations again');
     await sql.query('CREATE TABLE released ()');
