@@ -150,6 +150,40 @@ tests:
               { summary: '2.865% of requests are failing; the monthly error budget will run out within days' }
       - { eval_time: 130m, alertname: QuorateApiErrors, exp_alerts: [] }
 
+  - name: a machine that fails every scrape, and slowly, raises no alert
+    interval: 1m
+    input_series:
+      - { series: 'quorate_signal_clusters{signal="stuck"}', values: '0x500' }
+      - { series: 'quorate_http_requests_total{route="/api/v1/a",status="200"}', values: '0+100x500' }
+      - series: 'quorate_http_requests_total{route="/api/v1/scrape",status="503",code="COMPONENT_UNAVAILABLE"}'
+        values: '0+50x500'
+      - { series: 'quorate_http_request_duration_seconds_bucket{method="GET",le="0.1"}', values: '0+100x500' }
+      - { series: 'quorate_http_request_duration_seconds_bucket{method="GET",le="10"}', values: '0+100x500' }
+      - {
+          series: 'quorate_http_request_duration_seconds_bucket{method="GET",le="+Inf"}',
+          values: '0+100x500',
+        }
+      - series: 'quorate_http_request_duration_seconds_bucket{method="GET",relayed="true",le="0.1"}'
+        values: '0x500'
+      - series: 'quorate_http_request_duration_seconds_bucket{method="GET",relayed="true",le="10"}'
+        values: '0+50x500'
+      - series: 'quorate_http_request_duration_seconds_bucket{method="GET",relayed="true",le="+Inf"}'
+        values: '0+50x500'
+    promql_expr_test:
+      - { expr: 'ALERTS', eval_time: 20m, exp_samples: [] }
+      - { expr: 'ALERTS', eval_time: 8h, exp_samples: [] }
+
+  - name: Quorate's own failure on the route of scrapes pages
+    interval: 1m
+    input_series:
+      - { series: 'quorate_signal_clusters{signal="stuck"}', values: '0x30' }
+      - series: 'quorate_http_requests_total{route="/api/v1/scrape",status="503",code="UNAVAILABLE"}'
+        values: '0+50x30'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="QuorateApiErrors"}', value: 1 }]
+
   - name: errors that are few and go on are a ticket
     interval: 1m
     input_series:

@@ -136,19 +136,19 @@ groups:
           { summary: '{{ $labels.instance }} is slow: event loop lag is {{ $value | humanizeDuration }}' }
 
   # SLO: 99.9% of requests have no server error over 30 days. The burn-rate alerts use a long and a short window,
-  # so that they resolve soon after the errors stop.
+  # so that they resolve soon after the errors stop. A cluster's failing or slow machine does not count.
   - name: quorate-api
     rules:
       - record: quorate:api_errors:ratio5m
-        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5.."}[5m])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[5m]))
+        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5..",code!="COMPONENT_UNAVAILABLE"}[5m])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[5m]))
       - record: quorate:api_errors:ratio30m
-        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5.."}[30m])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[30m]))
+        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5..",code!="COMPONENT_UNAVAILABLE"}[30m])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[30m]))
       - record: quorate:api_errors:ratio1h
-        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5.."}[1h])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[1h]))
+        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5..",code!="COMPONENT_UNAVAILABLE"}[1h])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[1h]))
       - record: quorate:api_errors:ratio6h
-        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5.."}[6h])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[6h]))
+        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5..",code!="COMPONENT_UNAVAILABLE"}[6h])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[6h]))
       - record: quorate:api_errors:ratio3d
-        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5.."}[3d])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[3d]))
+        expr: sum(rate(quorate_http_requests_total{route=~"/api/.*",status=~"5..",code!="COMPONENT_UNAVAILABLE"}[3d])) / sum(rate(quorate_http_requests_total{route=~"/api/.*"}[3d]))
       - alert: QuorateApiErrors
         expr: |
           (quorate:api_errors:ratio1h > 14.4 * 0.001 and quorate:api_errors:ratio5m > 14.4 * 0.001)
@@ -167,7 +167,7 @@ groups:
             summary: '{{ $value | humanizePercentage }} of requests failed over 3 days, above the error budget rate',
           }
       - alert: QuorateApiSlow
-        expr: histogram_quantile(0.99, sum by (le, method) (rate(quorate_http_request_duration_seconds_bucket[10m]))) > 1
+        expr: histogram_quantile(0.99, sum by (le, method) (rate(quorate_http_request_duration_seconds_bucket{relayed!="true"}[10m]))) > 1
         for: 15m
         labels: { severity: ticket }
         annotations:

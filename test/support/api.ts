@@ -18,6 +18,7 @@ import {
 } from '../../src/modules/clusters/ports/kubeconfig-issuer';
 import { TemplateRunner } from '../../src/modules/templates/ports/template-runner';
 import { loadConfig } from '../../src/platform/config/config';
+import { countRequests } from '../../src/platform/http/count-requests';
 import { createFastifyAdapter } from '../../src/platform/http/fastify-adapter';
 import { newId } from '../../src/platform/ids';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
@@ -118,8 +119,9 @@ export async function startApi(
     REQUESTS_PER_SECOND: '0',
     ...environment,
   });
+  const metrics = new Metrics();
   const builder = Test.createTestingModule({
-    imports: [PlatformModule.withConfig(config, new Metrics()), ApiModule],
+    imports: [PlatformModule.withConfig(config, metrics), ApiModule],
   });
   // On a busy host, a thread with production's low priority starves, and a large template then exceeds its time limit.
   const templates = new ThreadedTemplateRunner({ ...TEMPLATE_LIMITS, niceness: 0, timeoutMs: 600_000 });
@@ -131,6 +133,7 @@ export async function startApi(
   const app = testing.createNestApplication<NestFastifyApplication>(createFastifyAdapter(), {
     logger: false,
   });
+  countRequests(app.getHttpAdapter().getInstance(), metrics);
   await app.init();
   await app.get(Lifecycle).start();
   await app.getHttpAdapter().getInstance().ready();

@@ -47,6 +47,7 @@ export const startClusterCheck = declareRoute({
     image: CheckImage.default(DEFAULT_CHECK_IMAGE).describe('A BusyBox image.'),
     timeoutSeconds: CheckTimeout.default(300),
   }),
+  relays: true,
   status: 200,
   response: ClusterCheck,
 });
@@ -60,6 +61,7 @@ export const advanceClusterCheck = declareRoute({
   access,
   params: CheckParams,
   body: z.strictObject({}),
+  relays: true,
   status: 200,
   response: ClusterCheck,
 });
@@ -73,5 +75,6 @@ export const deleteClusterCheck = declareRoute({
   description: 'Without this request, Kubernetes deletes them two minutes after the time limit.',
   access,
   params: CheckParams,
+  relays: true,
   status: 204,
 });

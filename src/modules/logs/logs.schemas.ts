@@ -35,6 +35,7 @@ export const readClusterLogs = declareRoute({
       .optional()
       .describe('For the audit log: reads the events before those of the response whose `earlier` this is.'),
   }),
+  relays: true,
   status: 200,
   response: z
     .strictObject({

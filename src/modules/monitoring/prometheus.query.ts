@@ -112,12 +112,21 @@ export class ScrapeClusterHandler implements IQueryHandler<ScrapeCluster> {
       return unavailable();
     }
     ended.addEventListener('abort', this.access.beginLiveRead(plane));
-    return encode(await this.scraper.openMetrics(plane, machine, component, ended).catch(unavailable), plane);
+    const blocks = await this.scraper.openMetrics(plane, machine, component, ended).catch(unavailable);
+    return encode(blocks, plane, unavailable);
   }
 }
 
-async function* encode(blocks: AsyncIterable<string>, { managed }: ControlPlane): AsyncGenerator<Buffer> {
-  for await (const block of blocks) {
-    yield Buffer.from(managed ? withoutAddressSeries(block) : block, 'latin1');
+async function* encode(
+  blocks: AsyncIterable<string>,
+  { managed }: ControlPlane,
+  fail: (cause: unknown) => never,
+): AsyncGenerator<Buffer> {
+  try {
+    for await (const block of blocks) {
+      yield Buffer.from(managed ? withoutAddressSeries(block) : block, 'latin1');
+    }
+  } catch (error) {
+    fail(error);
   }
 }

@@ -1,9 +1,23 @@
 /** Request metrics for the API's error budget (monitoring/alerts.yaml). */
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Metrics } from '../metrics/metrics';
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** The route waits for a cluster's machine, so its duration says little about Quorate. */
+    readonly relays?: boolean;
+  }
+}
 
 /** Watches are not timed, because their duration depends on the client. */
 const WATCH = /\/watch$/;
+
+const errorCodes = new WeakMap<FastifyRequest, string>();
+
+/** Labels a request's count with the code of its server error, by which the alerts tell whose failure it is. */
+export function noteServerError(request: FastifyRequest, code: string): void {
+  errorCodes.set(request, code);
+}
 
 /** Call before registering routes: a hook applies only to later ones. */
 export function countRequests(fastify: FastifyInstance, metrics: Metrics): void {
@@ -11,17 +25,24 @@ export function countRequests(fastify: FastifyInstance, metrics: Metrics): void 
     'method',
     'route',
     'status',
+    'code',
   ]);
   const seconds = metrics.histogram('http_request_duration_seconds', 'Duration of an HTTP request.', [
     'method',
+    'relayed',
   ]);
   fastify.addHook('onResponse', (request, reply, done) => {
     const { method } = request;
+    const { url, config } = request.routeOptions;
     // Use the route pattern, because paths contain tenant and cluster names. The router doubles colons.
-    const route = request.routeOptions.url?.replaceAll('::', ':') ?? 'none';
-    answered.inc({ method, route, status: String(reply.statusCode) });
+    const route = url?.replaceAll('::', ':') ?? 'none';
+    const code = errorCodes.get(request);
+    answered.inc({ method, route, status: String(reply.statusCode), ...(code !== undefined && { code }) });
     if (!WATCH.test(route)) {
-      seconds.observe({ method }, reply.elapsedTime / 1000);
+      seconds.observe(
+        { method, ...(config.relays === true && { relayed: 'true' }) },
+        reply.elapsedTime / 1000,
+      );
     }
     done();
   });

@@ -1,6 +1,7 @@
 import { Catch, Logger, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { nameUnwritableDatabase } from '../unwritable-database';
+import { noteServerError } from './count-requests';
 import { fromFramework } from './framework-error';
 import { toProblem } from './problem';
 
@@ -13,6 +14,7 @@ export class ProblemFilter implements ExceptionFilter {
     const reply = host.switchToHttp().getResponse<FastifyReply>();
     const problem = toProblem(fromFramework(nameUnwritableDatabase(thrown)), request.id);
     if (problem.status >= 500) {
+      noteServerError(request, problem.code);
       this.logger.error('request failed', { requestId: request.id, code: problem.code }, thrown);
     }
     if (reply.sent || reply.raw.headersSent) {
@@ -26,6 +28,8 @@ export class ProblemFilter implements ExceptionFilter {
     }
     void reply
       .status(problem.status)
+      // A compressed stream may have failed before its first byte.
+      .removeHeader('content-encoding')
       .header('content-type', 'application/problem+json; charset=utf-8')
       .header('x-request-id', request.id)
       .header('cache-control', 'no-store')

@@ -49,6 +49,8 @@ export interface RouteDeclaration {
   readonly contentType?: string;
   /** The response holds a secret, so it is never compressed or stored in plain text for replays. */
   readonly secret?: boolean;
+  /** Only passes on a machine's answer. Report the machine's failure as COMPONENT_UNAVAILABLE, which the alerts ignore. */
+  readonly relays?: true;
   /** Returns an ETag and honors If-Match. */
   readonly etag?: boolean;
   readonly headers?: Readonly<Record<string, string>>;
@@ -89,6 +91,7 @@ export function Route(declaration: RouteDeclaration): MethodDecorator {
     RouteConfig({
       compress: declaration.method === 'GET' && declaration.secret !== true,
       isPublic: declaration.access === 'public',
+      relays: declaration.relays === true,
     }),
   );
 }

@@ -74,8 +74,14 @@ export class RestCheckApi implements CheckApi {
       return answer.body;
     };
     const nodes: CheckNode[] = [];
-    for await (const node of listItems(get, '/api/v1/nodes', Node)) {
-      nodes.push(node);
+    try {
+      for await (const node of listItems(get, '/api/v1/nodes', Node)) {
+        nodes.push(node);
+      }
+    } catch (error) {
+      // Clients would get this code as an internal error of Quorate.
+      const isInternal = error instanceof DomainError && error.code === 'KUBERNETES_UNAVAILABLE';
+      throw isInternal ? unavailable('did not list the Nodes', error) : error;
     }
     return nodes;
   }

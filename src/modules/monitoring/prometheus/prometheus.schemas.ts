@@ -57,6 +57,7 @@ export const scrapeCluster = declareRoute({
       ({ component, machine }) => (component === undefined) === (machine === undefined),
       'set both component and machine, or neither',
     ),
+  relays: true,
   status: 200,
   contentType: 'text/plain; version=0.0.4',
   response: z.string(),
