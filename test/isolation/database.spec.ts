@@ -24,6 +24,8 @@ const OPEN_TO_CLUSTER_TOKENS = [
   'outbox',
   'remediations',
 ];
+/** The tables that their owner may access in `record_usage`. */
+const OPEN_TO_USAGE = ['machine_request_sets', 'machine_requests', 'machine_sets', 'usage_periods'];
 /** The tables that their owner may access in `claim_standby`. */
 const OPEN_TO_CLAIMS = [
   'tenants',
@@ -129,6 +131,7 @@ describe('row-level security', () => {
       ...(OPEN_TO_SUPPORT.includes(table) ? ['support_access'] : []),
       'system_access',
       'tenant_isolation',
+      ...(OPEN_TO_USAGE.includes(table) ? ['usage_record'] : []),
       ...(['machines', 'reconcile_keys'].includes(table) ? ['verdict_age'] : []),
     ];
     expect(rows).toEqual(

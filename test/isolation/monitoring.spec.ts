@@ -151,7 +151,7 @@ describe('collection', () => {
 
 describe('usage', () => {
   test('follows a resize, is clipped to the period, and outlives the cluster', async () => {
-    await prisma.$executeRaw`UPDATE clusters SET observed_generation = 2, spec = jsonb_set(spec, '{controlPlane,source,size}', '"m"') WHERE id = ${ids.acme}::uuid`;
+    await prisma.$executeRaw`UPDATE clusters SET generation = 2, observed_generation = 2, conditions = '[{"type": "ControlPlaneSized", "status": "True"}]', spec = jsonb_set(spec, '{controlPlane,source,size}', '"m"') WHERE id = ${ids.acme}::uuid`;
     await api.sql.query(
       `UPDATE usage_periods SET started_at = CASE tier WHEN 'xs' THEN '2025-01-30Z'::timestamptz ELSE '2025-02-02Z' END,
          ended_at = CASE WHEN ended_at IS NOT NULL THEN '2025-02-02Z'::timestamptz END`,

@@ -206,6 +206,10 @@ test('no operation fails, a waiting removal continues, and no kubectl call fails
      WHERE state <> 'Ready' OR explain -> 'next' <> '[]' OR explain -> 'waiting' <> '[]'`,
   );
 
+  expect(await rows(`SELECT cluster_name FROM usage_periods WHERE ended_at IS NULL ORDER BY 1`)).toEqual(
+    await rows('SELECT name AS cluster_name FROM clusters ORDER BY 1'),
+  );
+
   polling = false;
   expect(Math.min(...(await Promise.all(pollers)))).toBeGreaterThan(5);
   expect({

@@ -36,20 +36,23 @@ export interface UsageRows {
   readonly serviceAddresses: AddressUsageRow[];
 }
 
-/** A cluster's usage stops counting when its deletion is requested, however long the teardown takes. */
+/** A cluster is not deleted while its tenant's pause holds the deletion. */
+const DELETED = Prisma.sql`bool_or(c.id IS NULL OR usage_has_ended(c.delete_requested_at, c.pause))`;
+
+/** The trigger `record_usage` opens and closes these periods. */
 const usageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.tier,
     round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-    bool_or(c.id IS NULL OR c.delete_requested_at IS NOT NULL) AS deleted
+    ${DELETED} AS deleted
   FROM usage_periods u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
-    LATERAL (SELECT least(u.ended_at, c.delete_requested_at, now(), ${to}) - greatest(u.started_at, ${from}) AS overlap) o
+    LATERAL (SELECT least(u.ended_at, now(), ${to}) - greatest(u.started_at, ${from}) AS overlap) o
   WHERE overlap > interval '0'
   GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.started_at)`;
 
 const workerUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.class_name AS "machineClass",
          round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-         bool_or(c.id IS NULL OR c.delete_requested_at IS NOT NULL) AS deleted
+         ${DELETED} AS deleted
   FROM worker_usage_periods u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
        LATERAL (SELECT least(u.ended_at, now(), ${to}) - greatest(u.started_at, ${from}) AS overlap) o
   WHERE overlap > interval '0'
@@ -58,7 +61,7 @@ const workerUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
 const addressUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.address,
          round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-         bool_or(c.id IS NULL OR c.delete_requested_at IS NOT NULL) AS deleted
+         ${DELETED} AS deleted
   FROM service_addresses u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
        LATERAL (SELECT least(u.released_at, now(), ${to}) - greatest(u.assigned_at, ${from}) AS overlap) o
   WHERE overlap > interval '0' AND u.cluster_name IS NOT NULL
