@@ -10,6 +10,7 @@ import { DAY_MS, HOUR_MS } from '../../src/domain/shared/units';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { JobIntervals, PeriodicJobs } from '../../src/infrastructure/bullmq/periodic-jobs';
 import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
+import { createLocalCa } from '../../src/infrastructure/pki/local-ca';
 import { StoredProviderCa } from '../../src/infrastructure/pki/stored-provider-ca';
 import { StoredTalosProxyCa } from '../../src/infrastructure/pki/stored-talos-proxy-ca';
 import { StoredClusterSecrets } from '../../src/infrastructure/secrets/stored-cluster-secrets';
@@ -285,6 +286,15 @@ describe.each([
     await create(api.app.get(SecretRepository), () => new Date(Date.now() - years * 365 * DAY_MS));
     expect(await doctor(env)).toMatch(new RegExp(expected));
   });
+});
+
+it.each([
+  [8.9, '^$'],
+  [9.1, '^warn {2}CAs: The HTTPS CA in TLS_ROOT_CERT will expire on .*https.md'],
+  [10.1, '^FAIL {2}CAs: The HTTPS CA in TLS_ROOT_CERT expired on '],
+])('reports a local CA at an age of %d years as %s', async (years, expected) => {
+  const { crt } = await createLocalCa('192.0.2.1', new Date(Date.now() - years * 365 * DAY_MS));
+  expect(await doctor({ ...env, TLS_ROOT_CERT: crt })).toMatch(new RegExp(expected));
 });
 
 it('names a full database disk, and so does the API', async () => {

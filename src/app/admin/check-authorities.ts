@@ -20,9 +20,12 @@ interface Authorities {
 }
 
 /** Throws if a CA is not valid now, and returns a warning if one expires within a year. */
-export async function checkAuthorities(open: OpenPlatform): Promise<string | undefined> {
+export async function checkAuthorities(
+  open: OpenPlatform,
+  rootCert: string | undefined,
+): Promise<string | undefined> {
   const now = Date.now();
-  const all = [...(await installationCas(open)), ...(await clusterCas(open, now))];
+  const all = [...httpsCas(rootCert), ...(await installationCas(open)), ...(await clusterCas(open, now))];
   const findings = all.flatMap((authorities) => judge(authorities, now) ?? []);
   const invalid = findings.filter(({ isValid }) => !isValid);
   const shown = [...invalid, ...findings.filter(({ isValid }) => isValid)].map(({ text }) => text);
@@ -50,6 +53,11 @@ function judge(
   const isValid = to > now;
   const text = `${name} ${isValid ? 'will expire' : 'expired'} on ${formatTime(new Date(to))}. ${fix}`;
   return to - now < WARN_MS ? { isValid, text } : undefined;
+}
+
+function httpsCas(rootCert: string | undefined): Authorities[] {
+  const fix = 'Browsers, CLIs and machines depend on it. See "When it expires" in docs/how-to/https.md.';
+  return rootCert === undefined ? [] : [{ name: 'The HTTPS CA in TLS_ROOT_CERT', pems: [rootCert], fix }];
 }
 
 async function installationCas({ secrets }: OpenPlatform): Promise<Authorities[]> {

@@ -88,7 +88,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     warns: true,
     run: () => {
       const open = openPlatform(env);
-      return checkAuthorities(open).finally(() => open.close());
+      return checkAuthorities(open, values.TLS_ROOT_CERT).finally(() => open.close());
     },
   },
   {
