@@ -1,7 +1,7 @@
 /** Delays a server's start until the database is reachable and migrated, so that it never works on an older schema. */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkPooling, checkSchema } from '../infrastructure/prisma/database-checks';
+import { checkPooling, checkSchema, checkWritable } from '../infrastructure/prisma/database-checks';
 import { ConfigError, type ConfigValues } from '../platform/config/config';
 import { createHealthServer, STARTING } from '../platform/health/health-endpoints';
 import { HealthRegistry, type HealthCheck } from '../platform/health/health-registry';
@@ -15,14 +15,16 @@ const NEED_DATABASE: readonly string[] = ['api', 'providers', 'worker', 'talos-p
 
 /** Returns what is wrong with the database, if anything. @throws ConfigError for a pooler that Quorate cannot use. */
 async function findProblem(values: ConfigValues): Promise<unknown> {
-  const [pooling, schema] = await Promise.all([
+  const [pooling, schema, readOnly] = await Promise.all([
     failureOf(checkPooling(values)),
     failureOf(checkSchema(values)),
+    // A worker writes to its queue while it starts.
+    values.ROLES.includes('worker') ? failureOf(checkWritable(values)) : undefined,
   ]);
   if (pooling instanceof ConfigError) {
     throw pooling;
   }
-  return schema ?? pooling;
+  return schema ?? readOnly ?? pooling;
 }
 
 /**

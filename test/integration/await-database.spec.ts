@@ -114,3 +114,25 @@ test('a gateway without other roles starts at once, and is unready', async () =>
   const check = await awaitDatabase(values, () => undefined);
   await expect(check?.()).rejects.toThrow('ECONNREFUSED');
 });
+
+test('on a read-only database, an API starts, and a worker waits until it is writable', async () => {
+  const { port, pathname } = new URL(database.adminUrl);
+  const HTTP_PORT = `${await freePort()}`;
+  const warnings: string[] = [];
+  const start = (ROLES: string): Promise<unknown> =>
+    awaitDatabase(loadConfig({ ...through(Number(port)), HTTP_PORT, ROLES }).values, (text) =>
+      warnings.push(text),
+    );
+  const sql = new Client(database.adminUrl);
+  await sql.connect();
+  await sql.query(`ALTER DATABASE ${pathname.slice(1)} SET default_transaction_read_only = on`);
+  await start('api');
+  expect(warnings).toEqual([]);
+  const worker = start('worker');
+  await until('the worker warns', () => warnings[0]).finally(async () => {
+    await sql.query(`ALTER DATABASE ${pathname.slice(1)} RESET default_transaction_read_only`);
+    await sql.end();
+  });
+  await worker;
+  expect(warnings[0]).toContain('is read-only');
+});

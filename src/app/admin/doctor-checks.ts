@@ -5,7 +5,12 @@ import { text } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
 import { isDatabaseFull } from '../../platform/unwritable-database';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
-import { checkPooling, checkSchema, withClient } from '../../infrastructure/prisma/database-checks';
+import {
+  checkPooling,
+  checkSchema,
+  checkWritable,
+  withClient,
+} from '../../infrastructure/prisma/database-checks';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { InstallationRepository } from '../../modules/tenancy/installation.repository';
 import { findBlockedUrls } from '../../platform/config/blocked-urls';
@@ -161,19 +166,6 @@ async function checkDisk({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
       throw error;
     }
   });
-}
-
-async function checkWritable({ DATABASE_URL, DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
-  for (const [setting, url] of Object.entries({ DATABASE_URL, DATABASE_SYSTEM_URL })) {
-    const { rowCount } = await withClient(url, (client) =>
-      client.query(`SELECT WHERE current_setting('transaction_read_only') = 'on'`),
-    );
-    if (rowCount === 1) {
-      throw new ConfigError(
-        `The database of ${setting} is read-only. Connect to the primary, promote this standby, or turn off default_transaction_read_only.`,
-      );
-    }
-  }
 }
 
 async function checkSecrets(values: ConfigValues): Promise<void> {

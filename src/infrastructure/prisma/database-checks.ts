@@ -60,6 +60,19 @@ async function appliedMigrations(client: Client): Promise<string[]> {
   }
 }
 
+export async function checkWritable({ DATABASE_URL, DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
+  for (const [setting, url] of Object.entries({ DATABASE_URL, DATABASE_SYSTEM_URL })) {
+    const { rowCount } = await withClient(url, (client) =>
+      client.query(`SELECT WHERE current_setting('transaction_read_only') = 'on'`),
+    );
+    if (rowCount === 1) {
+      throw new ConfigError(
+        `The database of ${setting} is read-only. Connect to the primary, promote this standby, or turn off default_transaction_read_only.`,
+      );
+    }
+  }
+}
+
 export async function checkPooling(values: ConfigValues): Promise<void> {
   const { app, system } = sessionUrls(values);
   await requireSession(app, 'DATABASE_DIRECT_URL');
