@@ -31,7 +31,7 @@ beforeEach(async () => {
   const [plane] = await planes.find([rows[0].id]);
   const closed = `127.0.0.1:${await freePort()}`;
   const machine = { hostname: 'cp-1', nodeName: 'cp-1', talosEndpoint: closed, kubernetesEndpoint: closed };
-  jest.spyOn(planes, 'find').mockResolvedValue([{ ...plane!, machines: [machine as never] }]);
+  jest.spyOn(planes, 'find').mockResolvedValue([{ ...plane!, machines: [machine] }]);
   api.app.get(Metrics).registry.resetMetrics();
 });
 afterEach(() => jest.restoreAllMocks());
