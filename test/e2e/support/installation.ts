@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { clusterPorts, freeBasePort } from '../../support/free-port';
+import type { Probe } from '../../support/poll';
 import { NO_DOWNLOADS } from '../../support/real-kubernetes';
 
 const root = resolve(__dirname, '../../..');
@@ -40,18 +41,14 @@ export interface CloudMachine {
   readonly stage: string;
 }
 
-/** Polls until there is a result. On timeout, the error includes the last answer. */
-export async function until<T>(
-  what: string,
-  ms: number,
-  ask: () => Promise<T | undefined> | T | undefined,
-): Promise<T> {
+/** Polls until `ask` returns something other than undefined or false. A timeout has the last error as its cause. */
+export async function until<T>(what: string, ms: number, ask: Probe<T>): Promise<T> {
   const end = Date.now() + ms;
   let last: unknown;
   while (Date.now() < end) {
     try {
       const answer = await ask();
-      if (answer !== undefined) {
+      if (answer !== undefined && answer !== false) {
         return answer;
       }
     } catch (error) {
