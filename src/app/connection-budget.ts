@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { withClient } from '../infrastructure/prisma/database-checks';
 import type { Config, ConfigValues } from '../platform/config/config';
 
-/** Sessions outside the pools, for notifications and locks. */
-const SESSIONS = { process: 2, worker: 10 };
+/** Sessions outside the pools, for notifications, locks and the system pool's reserve. */
+const SESSIONS = { process: 3, worker: 10 };
 /** A worker's pools for periodic jobs and metrics collection, and the reconcile queue's listener. */
 const QUEUE_CONNECTIONS = 3 + 3 + 1;
 

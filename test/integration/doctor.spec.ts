@@ -89,9 +89,9 @@ it('with a server whose pools exceed max_connections it warns with both numbers'
   const report = await doctor(env);
   await large.get(Lifecycle).stop();
   await large.close();
-  // Both have every role and the PostgreSQL queue: 4 × 8 + 19, and 4 × 100 + 19.
+  // Both have every role and the PostgreSQL queue: 4 × 8 + 20, and 4 × 100 + 20.
   expect(report).toMatch(
-    /^warn {2}connections: .*servers \(2\) can open 470 .* allows 297\. Raise max_connections.*$/,
+    /^warn {2}connections: .*servers \(2\) can open 472 .* allows 297\. Raise max_connections.*$/,
   );
   await until('its connections have ended', async () => (await doctor(env)) === '');
 });

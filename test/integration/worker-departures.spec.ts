@@ -7,10 +7,13 @@ import { recordDeparture } from '../../src/database/statements/write-departure';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import type { BegunDeparture, DepartureReason } from '../../src/domain/machines/departure';
 import { addRequests, addRequestSet } from '../../src/infrastructure/prisma/provision/add-machine-requests';
+import { ClusterRepository } from '../../src/modules/clusters/cluster.repository';
 import { ClusterMachineRepository } from '../../src/modules/clusters/machines/cluster-machine.repository';
 import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { eventually } from '../support/reconcile-fixture';
+
+const WAITING = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND cardinality(pg_blocking_pids(pid)) > 0`;
 
 let api: TestApi;
 let prisma: SystemPrisma;
@@ -45,7 +48,7 @@ function record(
 }
 
 beforeAll(async () => {
-  api = await createTestApi();
+  api = await createTestApi({ DATABASE_POOL: '2' });
   prisma = api.app.get(SystemPrisma);
   token = await api.token('acme', 'admin');
   const operator = await api.token('platform', 'platform-admin');
@@ -134,8 +137,7 @@ describe('during a replacement', () => {
     let answer: Promise<Answered> | undefined;
     await record(planned, 'Wiping', 'Replacement', () => {
       answer = command('keep');
-      const waiting = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND cardinality(pg_blocking_pids(pid)) > 0`;
-      return eventually('the command waits', async () => (await api.sql.query(waiting)).rowCount === 1);
+      return eventually('the command waits', async () => (await api.sql.query(WAITING)).rowCount === 1);
     });
     expect((await answer)?.body).toMatchObject({ code: 'MACHINE_LEAVING' });
   });
@@ -166,6 +168,30 @@ describe('during a scale-down', () => {
     });
   });
 });
+
+test.each([
+  ['a protection', () => command('keep'), 200],
+  ['a sync', () => scale(2), 202],
+])(
+  "%s ends although reconciles that wait for the cluster's lock fill the system pool",
+  async (_, send, status) => {
+    const clusters = api.app.get(ClusterRepository);
+    const lock = clusters.lock.bind(clusters);
+    let hasLock: () => void;
+    const isLocked = new Promise<void>((resolve) => (hasLock = resolve));
+    jest.spyOn(clusters, 'lock').mockImplementationOnce(async (tx, name) => {
+      const locked = await lock(tx, name);
+      hasLock();
+      await eventually('both writes wait', async () => (await api.sql.query(WAITING)).rowCount === 2);
+      return locked;
+    });
+    const answer = send();
+    await isLocked;
+    const write = () => prisma.$executeRaw`UPDATE clusters SET version = version + 1 WHERE id = ${id}::uuid`;
+    await Promise.all([write(), write()]);
+    expect((await answer).status).toBe(status);
+  },
+);
 
 test('protecting a successor that is needed again ends its choice for removal', async () => {
   const where = { clusterId: id, role: 'worker' };

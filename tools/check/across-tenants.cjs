@@ -26,6 +26,7 @@ module.exports = [
   'database/prisma/pipelined-read.ts',
   'database/prisma/prisma-clients.ts',
   'database/prisma/prisma-tenant-unit-of-work.ts',
+  'database/prisma/reserve-pool.ts',
   'database/statements/read-cluster-records.ts',
   'database/statements/read-tenant-ref.ts',
   'embedded/database/apply-migration.ts',

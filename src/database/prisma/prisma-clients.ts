@@ -4,6 +4,7 @@ import { Pool, type PoolConfig } from 'pg';
 import { PrismaClient, type Prisma } from '../../generated/prisma/client';
 import { endSilentConnections, POOL_IDLE_MS } from './end-silent-connections';
 import { pipelinedRead } from './pipelined-read';
+import { PoolWithReserve } from './reserve-pool';
 import { statementNames, type StatementNamer } from './statement-names';
 
 interface Options {
@@ -60,6 +61,8 @@ export class AppPrisma extends PrismaClient {
  */
 export class SystemPrisma extends PrismaClient {
   constructor(options: Options) {
-    super({ adapter: new PrismaPg(poolOf(options), namingOf(options)), transactionOptions, errorFormat });
+    const pool = new PoolWithReserve(poolOf(options));
+    const adapter = new PrismaPg(pool, { ...namingOf(options), disposeExternalPool: true });
+    super({ adapter, transactionOptions, errorFormat });
   }
 }

@@ -4,6 +4,7 @@ import { currentReach, type ClusterReach } from '../cluster-reach';
 import { TenantUnitOfWork, type TenantReader, type TenantTx } from '../tenant-unit-of-work';
 import { AppPrisma } from './prisma-clients';
 import { refusalOf } from './prisma-errors';
+import { withReserve } from './reserve-pool';
 
 const clients = new WeakMap<TenantReader, Prisma.TransactionClient>();
 const committed = new WeakMap<TenantTx, (() => void)[]>();
@@ -42,7 +43,7 @@ export class PrismaTenantUnitOfWork extends TenantUnitOfWork {
   }
 
   run<T>(tenantId: string, work: (tx: TenantTx) => Promise<T>): Promise<T> {
-    return inTenant(this.prisma, tenantId, work);
+    return inTenant(this.prisma, tenantId, (tx) => withReserve(() => work(tx)));
   }
 
   reader(tenantId: string): TenantReader {
