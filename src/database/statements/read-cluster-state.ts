@@ -299,7 +299,11 @@ function setOf(
   requestSet: { id: string; replicas: number; shape: unknown } | undefined,
 ): MachineSetView {
   const supply = supplies.get(set.id);
-  const { machineIds = [], autoscale } = set.source as { machineIds?: string[]; autoscale?: AutoscaleRange };
+  const {
+    machineIds = [],
+    unselectedIds,
+    autoscale,
+  } = set.source as { machineIds?: string[]; unselectedIds?: string[]; autoscale?: AutoscaleRange };
   return {
     id: set.id,
     name: set.name,
@@ -315,6 +319,7 @@ function setOf(
     ...settings,
     ...(set.drainTimeoutSeconds !== null && { drainLimitMs: set.drainTimeoutSeconds * 1000 }),
     wantedMachineIds: machineIds,
+    ...(unselectedIds && { unselectedIds }),
     ...(supply && { supply }),
     ...(requestSet && {
       requestSet: {

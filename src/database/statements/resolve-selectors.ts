@@ -11,33 +11,37 @@ interface Source {
 /** Resolves label selectors, so that the planner sees sets that list machines by ID. The control plane chooses first. */
 export function resolveSelectors(records: ClusterRecords): ClusterRecords {
   const taken = new Set(records.sets.flatMap(({ source }) => (source as Source).machineIds ?? []));
+  const marks = records.marks.filter(({ kind }) => kind === 'lock' || kind === 'keep');
   const sets = records.sets.map((set) => {
     const { className, size } = set.source as Source;
     const selector = records.classes.find(({ name }) => name === className)?.selector ?? null;
     const members = records.machines.filter(({ machineSetId }) => machineSetId === set.id);
-    if (selector === null) {
-      // A set that was removed from the template has no class. If its machines have no requests, a selector chose them.
-      const isDropped =
-        set.sourceKind === 'class' &&
-        className === undefined &&
-        members.some(({ requestId }) => requestId === null);
-      return isDropped ? { ...set, sourceKind: 'machines' } : set;
+    // A set that was removed from the template has no class. If its machines have no requests, a selector chose them.
+    const isDropped =
+      set.sourceKind === 'class' &&
+      className === undefined &&
+      members.some(({ requestId }) => requestId === null);
+    if (selector === null && !isDropped) {
+      return set;
     }
-    const isUnlimited = size === 'unlimited';
+    const candidates = members.map((machine) => ({
+      ...machine,
+      isProtected: set.role === 'worker' && marks.some(({ machineId }) => machineId === machine.id),
+    })) as LabelledMachine[];
     const { first, claims } = (set.turnover ?? {}) as Turnover;
-    const machineIds = selectMachines(
-      selector as Labels,
+    const select = (count: number, free: readonly LabelledMachine[]): string[] =>
+      selectMachines((selector ?? {}) as Labels, count, candidates, free, first, claims?.holders);
+    const isUnlimited = size === 'unlimited';
+    const machineIds = select(
       isUnlimited ? Infinity : set.replicas,
-      members as LabelledMachine[],
       records.matching.filter(({ id }) => !taken.has(id)) as LabelledMachine[],
-      first,
-      claims?.holders,
     );
     machineIds.forEach((id) => taken.add(id));
+    const unselectedIds = select(Infinity, []).filter((id) => !machineIds.includes(id));
     return {
       ...set,
       sourceKind: 'machines',
-      source: { machineIds },
+      source: { machineIds, unselectedIds },
       ...(isUnlimited && { replicas: machineIds.length }),
     };
   });

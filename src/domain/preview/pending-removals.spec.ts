@@ -1,7 +1,6 @@
 import { A_SPEC, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import { pool, stored } from '../../../test/support/a-pool';
 import type { MachineSource } from '../clusters/cluster-spec';
-import type { Turnover } from '../clusters/turnover';
 import { NO_PENDING_REMOVALS, predictRemovals } from './pending-removals';
 
 const sized = (size: number, className = 'old'): MachineSource => ({ kind: 'class', className, size });
@@ -10,9 +9,9 @@ const rolling = (): SnapshotBuilder =>
     .leaving('x', { className: 'old', outdated: true })
     .requested('y', { className: 'old', outdated: true })
     .requested('z', { className: 'new' });
-const unlisted = (turnover: Turnover = {}): SnapshotBuilder =>
+const unlisted = (unselectedIds = ['m']): SnapshotBuilder =>
   pool(3, { name: 'other' })
-    .set({ id: 'own', name: 'w', role: 'worker', sourceKind: 'machines', replicas: 0, turnover })
+    .set({ id: 'own', name: 'w', role: 'worker', sourceKind: 'machines', replicas: 0, unselectedIds })
     .bare('m', 'ready', { setId: 'own' });
 
 test.each<[string, object, SnapshotBuilder, MachineSource]>([
@@ -34,9 +33,9 @@ test.each<[string, object, SnapshotBuilder, MachineSource]>([
   ['lists a worker again', { withdrawn: ['m'] }, unlisted(), { kind: 'machines', machineIds: ['m'] }],
   ['selects a worker again', { withdrawn: ['m'] }, unlisted(), sized(1)],
   [
-    'selects one of two workers again, of which the second has a claim',
+    'selects one of two workers again, of which the second returns first',
     { withdrawn: ['n'], continued: ['m'] },
-    unlisted({ claims: { holders: ['n'] } }).bare('n', 'ready', { setId: 'own' }),
+    unlisted(['n', 'm']).bare('n', 'ready', { setId: 'own' }),
     sized(1),
   ],
 ])('a sync that %s predicts %j', (_, expected, given, source) => {

@@ -2,13 +2,7 @@
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { listMachineSets, replicasAfterSync, type MachineSetDraft } from '../clusters/list-machine-sets';
 import { isLeaving } from '../machines/departure';
-import { selectMachines } from '../machines/select-machines';
-import {
-  unnamedWorkers,
-  type ClusterSnapshot,
-  type MachineSetView,
-  type MachineView,
-} from '../planner/model/cluster-snapshot';
+import type { ClusterSnapshot, MachineSetView, MachineView } from '../planner/model/cluster-snapshot';
 import { isDispensable, isQueuedToLeave, isToLeave } from '../planner/observe/supply/observe-turnover';
 import { countVacancies, workersWantedAgain } from '../planner/observe/supply/wanted-again';
 import type { Consequence } from './list-consequences';
@@ -102,7 +96,7 @@ function afterSync(snapshot: ClusterSnapshot, spec: ClusterSpec): ClusterSnapsho
             ...(draft.source.kind === 'class' &&
               draft.source.autoscale && { autoscale: draft.source.autoscale }),
             replicas: replicasAfterSync(draft, set.replicas),
-            wantedMachineIds: listedAfterSync(snapshot, set, draft),
+            wantedMachineIds: listedAfterSync(set, draft),
           };
     }),
     requests: snapshot.requests.map((request) => {
@@ -115,20 +109,11 @@ function afterSync(snapshot: ClusterSnapshot, spec: ClusterSpec): ClusterSnapsho
 }
 
 /** A pool that selects machines by label takes its own back before any others. */
-function listedAfterSync(
-  snapshot: ClusterSnapshot,
-  set: MachineSetView,
-  { source, replicas }: MachineSetDraft,
-): readonly string[] {
+function listedAfterSync(set: MachineSetView, { source, replicas }: MachineSetDraft): readonly string[] {
   if (source.kind === 'machines') {
     return source.machineIds;
   }
-  const { first, claims } = set.turnover ?? {};
-  const unlisted = unnamedWorkers(snapshot, set).map((machine) => ({ ...machine, labels: {} }));
-  const members = [
-    ...set.wantedMachineIds,
-    ...selectMachines({}, Infinity, unlisted, [], first, claims?.holders),
-  ];
+  const members = [...set.wantedMachineIds, ...(set.unselectedIds ?? [])];
   return source.size === 'unlimited' ? members : members.slice(0, replicas);
 }
 

@@ -96,6 +96,8 @@ export interface MachineSetView {
   readonly awaitsImage?: true;
   /** The machine IDs that the template lists for this set. Empty if a provider supplies its machines. */
   readonly wantedMachineIds: readonly string[];
+  /** Only if the set selects by label: the IDs of the members that it has dropped, in the order in which they would return. */
+  readonly unselectedIds?: readonly string[];
 }
 
 export interface RequestSetView {
