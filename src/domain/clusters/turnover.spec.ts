@@ -106,3 +106,13 @@ test.each([
     expect(turnoverAfterSync([before], [pool('web', size)], named).get('web')?.first).toEqual(first);
   },
 );
+
+test.each([
+  ['drops b from the list', true, ['a', 'b'], {}, ['a']],
+  ['follows such a sync', true, ['a'], { keepsPatches: true }, ['a']],
+  ['follows one of release 0.6.0 that dropped b', undefined, ['a'], {}, ['a']],
+  ['lists b again', undefined, ['a'], { keepsPatches: true }, ['a', 'b']],
+] as const)('a sync that %s records the kept patches as %s', (_, expected, machineIds, turnover, next) => {
+  const before = { ...stored('web', 2, 'ab', turnover), source: { machineIds } };
+  expect(turnoverAfterSync([before], [listing(...next)]).get('web')?.keepsPatches).toBe(expected);
+});

@@ -11,6 +11,8 @@ export interface Turnover {
   readonly first?: readonly string[] | undefined;
   readonly swap?: Swap | undefined;
   readonly claims?: Claims | undefined;
+  /** The workers that it no longer lists by ID still have their own patches. Release 0.6.0 deleted those. */
+  readonly keepsPatches?: true | undefined;
 }
 
 /** The latest listing of the pool's claimed local volumes. */
@@ -112,11 +114,17 @@ export function turnoverAfterSync(
         formerClass: earlier.formerClass ?? formerClassOf(was, is),
         first: chosen.length > 0 ? chosen : undefined,
         claims: earlier.claims && { holders: earlier.claims.holders },
+        keepsPatches: keepsPatches(change) || undefined,
         swap: isSwap ? { leaving, successors } : undefined,
       };
       return [name, turnover];
     }),
   );
+}
+
+function keepsPatches({ was, leaving }: PoolChange): boolean {
+  const wereAllListed = was?.machines.every(({ id }) => was.source.machineIds?.includes(id)) === true;
+  return leaving > 0 && (wereAllListed || was?.turnover.keepsPatches === true);
 }
 
 /** An earlier choice never takes the place of one that this sync makes. */

@@ -12,6 +12,7 @@ import {
 } from '../../../../test/support/a-pool';
 import { ago, LATE } from '../../../../test/support/a-running-control-plane';
 import { describeResult, previewRotation } from '../../rotation/describe-rotation';
+import type { MachineSetView } from '../model/cluster-snapshot';
 import type { CaRotationView } from '../model/cluster-view';
 import { hasPlannedWork } from '../observe/changes/planned-work';
 import { planCluster } from '../plan-cluster';
@@ -114,6 +115,23 @@ describe('a held worker', () => {
       rotating(held(), { replaceDiscoveryIdentity: true }),
     ];
     expect(given.map((one) => hasPlannedWork(one.build()))).toEqual([false, false, false]);
+  });
+});
+
+describe('a held worker without a request, whose config has changed,', () => {
+  const dropped = (set: Partial<MachineSetView>): SnapshotBuilder =>
+    pool(3)
+      .set({ id: 'own', name: 'own', role: 'worker', sourceKind: 'machines', replicas: 0, ...set })
+      .bare('l', 'ready', { setId: 'own', history: { healthyAt: T0 }, ...JUST_TRIED, ...OUTDATED })
+      .seen('l', { nodeReady: true });
+
+  it.each([
+    ['this release dropped it from a list', true, { turnover: { keepsPatches: true } }],
+    ['a selector dropped it', true, { unselectedIds: ['l'] }],
+    ['release 0.6.0 dropped it from a list', false, {}],
+  ] as const)('gets that config if %s: %s', (_what, isSent, set) => {
+    expect(stepsOf(dropped(set)).includes('ApplyConfig l')).toBe(isSent);
+    expect(stuckOf(rotating(dropped(set))).includes('l WorkerRemoval true')).toBe(!isSent);
   });
 });
 

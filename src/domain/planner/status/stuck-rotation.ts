@@ -8,6 +8,7 @@ import {
   isHeldByLock,
   waitsForReboot,
 } from '../observe/changes/config-status';
+import { mayLackPatches } from '../observe/changes/leaving-configs';
 import { mustLeaveFirst } from '../observe/changes/leaving-in-rotation';
 import { behind } from '../observe/changes/observe-rotation';
 import { isToLeave } from '../observe/supply/observe-turnover';
@@ -41,6 +42,9 @@ function whyLeftOut(snapshot: ClusterSnapshot, machine: MachineView): string | u
   }
   if (isHeldByLock(machine)) {
     return 'it is locked against config changes';
+  }
+  if (mayLackPatches(snapshot, machine) && machine.configHash !== machine.desiredConfigHash) {
+    return 'an earlier release of Quorate deleted its own patches, so it gets no config';
   }
   if (waitsForReboot(machine) && snapshot.cluster.caRotation?.rebootsLeavingWorkers !== true) {
     return 'its config needs a reboot, which this rotation did not announce';

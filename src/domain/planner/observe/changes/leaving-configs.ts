@@ -11,7 +11,18 @@ export const leavingToConfigure = (snapshot: ClusterSnapshot): readonly MachineV
     (machine) =>
       !isWipeDue(snapshot, machine) &&
       !isDeniedSecrets(snapshot, machine) &&
+      !mayLackPatches(snapshot, machine) &&
       isPoolConfigured(snapshot, machine),
+  );
+
+/** Whether release 0.6.0 dropped the leaving worker from a list. A config without its own patches could cut it off. */
+export const mayLackPatches = ({ sets }: ClusterSnapshot, { setId }: MachineView): boolean =>
+  sets.some(
+    ({ id, sourceKind, unselectedIds, turnover }) =>
+      id === setId &&
+      sourceKind === 'machines' &&
+      unselectedIds === undefined &&
+      turnover?.keepsPatches !== true,
   );
 
 function isWipeDue(snapshot: ClusterSnapshot, machine: MachineView): boolean {
