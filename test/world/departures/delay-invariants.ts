@@ -1,5 +1,6 @@
 /** The work that must end while budgets and health checks still refuse. It is judged once all other faults are over. */
 import { isUnfinished, type StoredMove } from '../../../src/domain/planner/model/move-view';
+import type { Condition } from '../../../src/domain/shared/condition';
 import type { Row } from '../database/match-row';
 import {
   hasMark,
@@ -64,24 +65,29 @@ function findReplacement(world: World, { id }: Row): string | undefined {
     : operation && "an operator's repair or replacement";
 }
 
-/** Both wait for an upgrade, which health checks may hold. A rotation of the discovery identity waits for leaving workers. */
-function findRotationOrMove(world: World, { id, caRotation, move }: Row): string | undefined {
+/**
+ * A rotation waits for leaving workers if it replaces the discovery identity, and for a reboot that a check holds, because
+ * a machine has only one config. A move waits for the Kubernetes upgrade of its own machines.
+ */
+function findRotationOrMove(world: World, { id, caRotation, move, conditions }: Row): string | undefined {
   const rotation = caRotation as { replaceDiscoveryIdentity?: boolean } | null;
-  if (rotation?.replaceDiscoveryIdentity === true || awaitsUpgrade(world, id as string)) {
+  const awaitsReboot =
+    world.center.failingChecks.has(id as string) &&
+    (conditions as Condition[]).some(({ reason }) => reason === 'WaitingForReboot');
+  if (rotation?.replaceDiscoveryIdentity === true || (rotation !== null && awaitsReboot)) {
     return undefined;
   }
   if (rotation !== null) {
     return 'the rotation';
   }
-  return isUnfinished(move as StoredMove | null) ? 'the move' : undefined;
+  return isUnfinished(move as StoredMove | null) && !awaitsUpgrade(world, id as string)
+    ? 'the move'
+    : undefined;
 }
 
 function awaitsUpgrade(world: World, clusterId: string): boolean {
   const spec = specOf(world, clusterId);
-  return listMachines(world, clusterId)
+  return listMachines(world, clusterId, 'control-plane')
     .flatMap((one) => (isDeleting(one) ? [] : (machineBehind(world, one) ?? [])))
-    .some(
-      (m) =>
-        m.talosVersion !== spec?.talosVersion || m.kubernetes.versions.kubelet !== spec.kubernetesVersion,
-    );
+    .some((m) => Object.values(m.kubernetes.versions).some((version) => version !== spec?.kubernetesVersion));
 }

@@ -50,6 +50,12 @@ export const DEPARTURE_SCENARIOS: readonly NamedScenario[] = [
     ],
     { dataDisks: false, seed: 2, lagMs: 5_000 },
   ),
+  scenario('A health check that held a Talos upgrade and a worker blocked a CA rotation', [
+    [4, 'failHealthCheck'],
+    [5, 'scaleDown'],
+    [6, 'changeTalos', 0.5],
+    [9, 'rotateCa'],
+  ]),
   scenario('A worker that a budget held blocked a CA rotation', [
     [4, 'guardPods'],
     [5, 'scaleDown'],

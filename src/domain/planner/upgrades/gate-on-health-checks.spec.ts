@@ -1,5 +1,8 @@
 import { A_SPEC, aCluster, T0 } from '../../../../test/support/a-cluster';
+import { pool, stepsOf } from '../../../../test/support/a-pool';
+import { LATE, word } from '../../../../test/support/a-running-control-plane';
 import type { HealthCheckResult } from '../model/cluster-view';
+import { hasPlannedWork } from '../observe/changes/planned-work';
 import { planCluster } from '../plan-cluster';
 
 const spec = { ...A_SPEC, healthChecks: [{ name: 'ceph', content: '', intervalSeconds: 30 }] };
@@ -28,4 +31,32 @@ test.each<[HealthCheckResult['state'], string, number, string[]]>([
   );
   expect(plan.steps.map(({ type }) => type)).toEqual(steps);
   expect(plan.complete).toBe(false);
+});
+
+function checked(round: string, state: HealthCheckResult['state']) {
+  const at = LATE.getTime();
+  const results = [{ name: 'ceph', state, message: '', startedAt: at, checkedAt: at }];
+  return pool(3).with({ spec, healthChecks: { round, results } });
+}
+
+test.each([
+  ['failed', 'a CA rotation', ['ApplyConfig x'], { ...word, turnsLeft: 2 }],
+  ['running', 'a CA rotation', [], { ...word, turnsLeft: 2 }],
+  ['failed', 'no rotation', [], undefined],
+] as const)("with a check %s before x's Talos upgrade and %s, plans %j", (state, _, steps, caRotation) => {
+  const given = checked('1 Talos x ', state).with({ caRotation });
+  expect(stepsOf(given.marked('x', { configHash: 'old' }).seen('x', { talosVersion: '1.12.11' }))).toEqual(
+    steps,
+  );
+});
+
+test.each([
+  ['failed', 'the worker x', false, 'x'],
+  ['running', 'the worker x', true, 'x'],
+  ['failed', 'the control-plane machine a', true, 'a'],
+] as const)('with a check %s before the kubelet upgrade of %s, a move waits: %s', (state, _, waits, name) => {
+  const given = checked(`1 Kubernetes ${name} kubelet`, state);
+  expect(
+    hasPlannedWork(given.marked(name, { kubernetes: { versions: { kubelet: '1.35.0' } } }).build()),
+  ).toBe(waits);
 });

@@ -4,16 +4,17 @@ import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { ClusterStep } from '../model/cluster-step';
 import { STEP_RULES } from '../model/step-rules';
+import { roundPrefix, type CheckedRollout } from '../observe/changes/failed-checks';
 import { isMachineReady } from '../observe/health/machine-health';
 import { isLeaving } from '../../machines/departure';
 
 type Planner = (snapshot: ClusterSnapshot) => Decision;
 
 export const afterHealthChecks =
-  (rollout: string, decide: Planner): Planner =>
+  (rollout: CheckedRollout, decide: Planner): Planner =>
   (snapshot) => {
     const decision = decide(snapshot);
-    const { spec, generation } = snapshot.cluster;
+    const { spec } = snapshot.cluster;
     const gated = spec.healthChecks?.length
       ? decision.steps.filter((one) => beginsDisruption(snapshot, one))
       : [];
@@ -21,7 +22,7 @@ export const afterHealthChecks =
     if (next === undefined) {
       return decision;
     }
-    const round = [generation, rollout, next.target, 'component' in next ? next.component : ''].join(' ');
+    const round = `${roundPrefix(snapshot, rollout)}${next.target} ${'component' in next ? next.component : ''}`;
     const checks = awaitHealthChecks(snapshot, round, next);
     if (checks === undefined) {
       return decision;

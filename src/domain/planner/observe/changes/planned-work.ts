@@ -1,5 +1,6 @@
 /** Whether requested or planned work is under way, during which machines are expected to be unhealthy for a while. */
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
+import { hasFailedCheck } from './failed-checks';
 import { observeKubernetes } from './observe-kubernetes';
 import { isUpgrading } from './observe-talos-versions';
 import { isLeaving } from '../../../machines/departure';
@@ -14,10 +15,13 @@ export function hasPlannedWork(snapshot: ClusterSnapshot): boolean {
   const awaitsRemoval =
     caRotation?.turnsLeft === undefined &&
     behind(snapshot).some((m) => mustLeaveFirst(snapshot, m) || m.departure.state === 'Stranded');
+  const holdsOnlyWorkers =
+    hasFailedCheck(snapshot, 'Kubernetes') && open.every(({ machine }) => machine.role === 'worker');
   return (
     restore !== undefined ||
     (caRotation !== undefined && !awaitsMove && !awaitsRemoval) ||
-    open.length + inFlight.length > 0 ||
+    inFlight.length > 0 ||
+    (open.length > 0 && !holdsOnlyWorkers) ||
     snapshot.machines.some(
       (m) =>
         !isLeaving(m.departure) &&

@@ -6,6 +6,7 @@ import { minorsUp } from '../../../version/parse-version';
 import { talosHas } from '../../../version/talos-capabilities';
 import type { ClusterSnapshot, ClusterView, MachineView } from '../../model/cluster-snapshot';
 import type { UpgradeHold } from '../../model/cluster-view';
+import { hasFailedCheck } from './failed-checks';
 import { isUpgrading, observeRollout, talosVersionState } from './observe-talos-versions';
 import {
   areConfigsRequested,
@@ -85,7 +86,8 @@ export const isDeferral = (hold: RolloutHold | undefined): boolean =>
 
 /**
  * Whether the machine gets no config before its Talos upgrade, because it might reject one for the new version. A
- * requested config does not wait for an upgrade that is deferred, and a leaving worker is not upgraded.
+ * requested config does not wait for an upgrade that is deferred, nor a CA rotation for one that a health check holds.
+ * A leaving worker is not upgraded.
  */
 export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const state = talosVersionState(machine, snapshot.cluster.spec.talosVersion, machine.wantedSchematic);
@@ -105,7 +107,9 @@ const needsConfigFirst = ({ renamesNodeMask, facts, configRejection }: MachineVi
   !talosHas('setsNodeMaskFlags', facts?.talosVersion ?? '');
 
 const observeOrder = oncePer((snapshot: ClusterSnapshot) => ({
-  configsFirst: areConfigsRequested(snapshot) && isDeferral(talosHoldOf(snapshot)),
+  configsFirst:
+    (areConfigsRequested(snapshot) && isDeferral(talosHoldOf(snapshot))) ||
+    (snapshot.cluster.caRotation !== undefined && hasFailedCheck(snapshot, 'Talos')),
 }));
 
 const REASONS = {
