@@ -21,6 +21,7 @@ function hasState(error: unknown, state: string): boolean {
 }
 
 export const isDatabaseFull = (error: unknown): boolean => hasState(error, DISK_FULL);
+export const isDatabaseReadOnly = (error: unknown): boolean => hasState(error, READ_ONLY);
 
 /** Returns any other error unchanged. */
 export function nameUnwritableDatabase(error: unknown): unknown {
@@ -28,14 +29,14 @@ export function nameUnwritableDatabase(error: unknown): unknown {
   if (isDatabaseFull(error)) {
     return new DomainError('unavailable', 'DATABASE_FULL', "the disk of Quorate's database is full", options);
   }
-  return hasState(error, READ_ONLY)
+  return isDatabaseReadOnly(error)
     ? new DomainError('unavailable', 'DATABASE_READ_ONLY', "Quorate's database is read-only", options)
     : error;
 }
 
 /** The rejection handler of a write that a read can do without. It throws any other error again. */
 export function skipIfUnwritable(error: unknown): void {
-  if (!isDatabaseFull(error) && !hasState(error, READ_ONLY)) {
+  if (!isDatabaseFull(error) && !isDatabaseReadOnly(error)) {
     throw error;
   }
 }

@@ -320,12 +320,12 @@ it('names a full database disk, and so does the API', async () => {
   ]);
 });
 
-it('names a read-only database', async () => {
-  const url = new URL(api.database.appUrl);
-  url.searchParams.set('options', '-c TimeZone=UTC -c default_transaction_read_only=on');
-  expect(await doctor({ ...env, DATABASE_URL: url.href })).toMatch(
-    /^FAIL {2}writes: The database of DATABASE_URL is read-only/,
-  );
+it('names a read-only database, and advises no grant', async () => {
+  await api.sql.query(`ALTER DATABASE ${api.sql.database} SET default_transaction_read_only = on`);
+  const report = await doctor(env);
+  await api.sql.query(`ALTER DATABASE ${api.sql.database} RESET default_transaction_read_only`);
+  expect(report).toMatch(/^FAIL {2}writes: The database of DATABASE_URL is read-only/);
+  expect(report).not.toMatch(/password|GRANT/);
 });
 
 it('names a full backup disk', async () => {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { isDatabaseFull } from '../../platform/unwritable-database';
+import { isDatabaseFull, isDatabaseReadOnly } from '../../platform/unwritable-database';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { ConfigError, loadConfig } from '../../platform/config/config';
 import { within } from '../../platform/within';
@@ -39,7 +39,7 @@ export async function runChecks(checks: readonly Check[], say: (line: string) =>
       say(warns === true && typeof result === 'string' ? `warn  ${name}: ${result}` : `ok    ${name}`);
     } catch (error) {
       say(
-        `FAIL  ${name}: ${error instanceof ConfigError ? error.message : `${reasonOf(error)}\n      ${fixForFullDisk(error) ?? fix}`}`,
+        `FAIL  ${name}: ${error instanceof ConfigError ? error.message : `${reasonOf(error)}\n      ${fixForRefusedWrite(error) ?? fix}`}`,
       );
     }
   }
@@ -48,9 +48,12 @@ export async function runChecks(checks: readonly Check[], say: (line: string) =>
   }
 }
 
-function fixForFullDisk(error: unknown): string | undefined {
+function fixForRefusedWrite(error: unknown): string | undefined {
   if (isDatabaseFull(error)) {
     return "The database's disk is full. Enlarge it or free space on it; Quorate then recovers by itself.";
+  }
+  if (isDatabaseReadOnly(error)) {
+    return 'The database is read-only. Quorate recovers by itself when it accepts writes.';
   }
   const { code } = (error ?? {}) as NodeJS.ErrnoException;
   return code === 'ENOSPC' || code === 'EDQUOT'
