@@ -28,9 +28,10 @@ const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 /** The CLI and the console share the labels of the API's names. */
 const LABELS = '^src/domain/shared/display-labels\\.ts$';
 
-/** Facts about Node and its gRPC library, which every program needs. */
+/** Facts about Node and its gRPC library, and the proxy client, which every program needs. */
 const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';
 const GRPC_TLS = '^src/platform/network/grpc-tls\\.ts$';
+const PROXY = '^src/platform/network/proxy/';
 
 module.exports = {
   forbidden: [
@@ -141,6 +142,7 @@ module.exports = {
           '^src/domain/yaml/',
           BLOCKED_PORTS,
           GRPC_TLS,
+          PROXY,
         ],
       },
     },
@@ -159,7 +161,7 @@ module.exports = {
       from: { path: '^src/cli/', pathNot: [TEST, '^src/cli/template/'] },
       to: {
         path: '^src/',
-        pathNot: ['^src/cli/', '^src/generated/api', '^src/embedded/start\\.ts$', LABELS],
+        pathNot: ['^src/cli/', '^src/generated/api', '^src/embedded/start\\.ts$', LABELS, PROXY],
       },
     },
     {
@@ -198,6 +200,7 @@ module.exports = {
           '^src/platform/network/wireguard-go',
           BLOCKED_PORTS,
           GRPC_TLS,
+          PROXY,
         ],
       },
     },

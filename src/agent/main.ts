@@ -30,6 +30,7 @@ Runs a provider agent. It is configured by environment variables:
   AGENT_NAME        unique within the provider
   AGENT_SITE        separates its machines from those of other agents
   AGENT_STATE_DIR   holds its certificate and key
+  OUTBOUND_PROXY    optional proxy for the Image Factory
 
 For each provider's settings, see libvirt.md, kubevirt.md, proxmox.md and omni-providers.md in docs/how-to.
 `;
@@ -48,7 +49,10 @@ async function main(): Promise<void> {
   });
 }
 
-async function providerOf({ provider, site, link }: MainOptions, log: AgentLog): Promise<BaseProvider> {
+async function providerOf(
+  { provider, site, link, proxy }: MainOptions,
+  log: AgentLog,
+): Promise<BaseProvider> {
   const blocked = checkFactoryPort(provider);
   if (blocked !== undefined) {
     log.warn(blocked);
@@ -73,11 +77,11 @@ async function providerOf({ provider, site, link }: MainOptions, log: AgentLog):
     }
     case 'omni': {
       const template = MachineTemplate.read(provider.templateFile);
-      return new OmniBridge({ ...provider, template, env: process.env, log });
+      return new OmniBridge({ ...provider, template, proxy, env: process.env, log });
     }
     case 'libvirt': {
       const { uri, network, directory, imageFactory } = provider;
-      const images = new TalosImages(imageFactory, directory, site);
+      const images = new TalosImages(imageFactory, directory, site, proxy);
       const virsh = new VirshCommand(uri, process.env['PATH']);
       return new LibvirtProvider({ virsh, images, site, network, directory, link });
     }

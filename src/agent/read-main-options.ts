@@ -1,6 +1,12 @@
 import { isIPv4 } from 'node:net';
 import path from 'node:path';
 import { checkUrlPort } from '../domain/shared/blocked-ports';
+import {
+  isProxyUrl,
+  outboundProxy,
+  PROXY_URL_FORM,
+  type HttpProxy,
+} from '../platform/network/proxy/http-proxy';
 import { readKubeVirtOptions, type KubeVirtOptions } from './providers/kubevirt/kubevirt-options';
 import { readOmniOptions, type OmniOptions } from './providers/omni/omni-options';
 import { readProxmoxOptions, type ProxmoxOptions } from './providers/proxmox/proxmox-options';
@@ -31,13 +37,18 @@ export interface LibvirtOptions {
 
 export interface MainOptions extends AgentSettings {
   readonly provider: SimulatedOptions | LibvirtOptions | KubeVirtOptions | ProxmoxOptions | OmniOptions;
+  /** For the Image Factory only. */
+  readonly proxy: HttpProxy | undefined;
 }
 
 /** @throws SettingsError naming each missing or invalid variable, without values. */
 export function readMainOptions(env: Environment): MainOptions {
   const reader = new Reader(env);
   const provider = readProvider(reader);
-  return { provider, ...readAgentSettings(reader) };
+  const OUTBOUND_PROXY = reader.optional('OUTBOUND_PROXY', '', isProxyUrl, PROXY_URL_FORM);
+  const OUTBOUND_NO_PROXY = reader.optional('OUTBOUND_NO_PROXY');
+  const settings = readAgentSettings(reader);
+  return { provider, ...settings, proxy: outboundProxy({ OUTBOUND_PROXY, OUTBOUND_NO_PROXY }) };
 }
 
 /**

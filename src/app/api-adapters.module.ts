@@ -43,6 +43,7 @@ import { ChangeFeed, ChangeSignal } from '../modules/watch/change-feed';
 import { Config, sessionUrls } from '../platform/config/config';
 import { DerivedKeys } from '../platform/http/derived-keys';
 import { PageTokens } from '../platform/http/paging';
+import { outboundProxy } from '../platform/network/proxy/http-proxy';
 import { provide } from '../platform/provide';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
@@ -52,6 +53,7 @@ import {
   makePlatformArchive,
   makeTenantBuckets,
 } from './backup-parts';
+import { imageFactoryOptions } from './image-factory-options';
 import { reconcileSettings } from './reconcile-settings';
 import { secretKeys } from './secret-keys';
 
@@ -79,6 +81,7 @@ const providers: Provider[] = [
       new OidcIdentityProviders(
         values.OIDC_ISSUERS,
         new URL('/api/v1/auth/callback', values.PUBLIC_URL).href,
+        outboundProxy(values),
       ),
   ),
   provide(TenantBuckets, [Config, SystemPrisma, SecretRepository], ({ values }, prisma, secrets) =>
@@ -113,12 +116,11 @@ const providers: Provider[] = [
   provide(CheckApis, [ControlPlaneCredentials], (credentials) => new RestCheckApis(credentials)),
   provide(ComponentLogs, [ControlPlaneCredentials], (credentials) => new TalosComponentLogs(credentials)),
   provide(AuditTokens, [ClusterSecrets], (secrets) => new BundleAuditTokens(secrets)),
-  provide(BootImages, [Config], ({ values }) => new HttpBootImages(values.IMAGE_FACTORY_URL)),
+  provide(BootImages, [Config], ({ values }) => new HttpBootImages(imageFactoryOptions(values))),
   provide(
     ExtensionCatalogue,
     [Config],
-    ({ values: { IMAGE_FACTORY_URL: url } }) =>
-      new HttpExtensionCatalogue(url === undefined ? undefined : { url }),
+    ({ values }) => new HttpExtensionCatalogue(imageFactoryOptions(values)),
   ),
   provide(TemplateRunner, [], () => new ThreadedTemplateRunner()),
   provide(

@@ -13,6 +13,8 @@ import type { BackupStore } from '../reconcile/ports/backup-store';
 import type { Config, ConfigValues } from '../platform/config/config';
 import { newId } from '../platform/ids';
 import { OpenNetworks } from '../platform/network/open-networks';
+import { outboundProxy } from '../platform/network/proxy/http-proxy';
+import { proxyAgents } from '../platform/network/proxy/tunneling-agents';
 import { BackupArchive } from '../reconcile/backup/backup-archive';
 import { BackupKeys } from '../reconcile/backup/backup-keys';
 import { PlatformArchive } from '../reconcile/backup/platform-archive';
@@ -72,10 +74,17 @@ export class ArchivedPlatformBackups extends PlatformBackups {
 }
 
 export const makeTenantBuckets = (
-  { TENANT_BUCKET_NETWORKS: networks }: ConfigValues,
+  values: ConfigValues,
   prisma: SystemPrisma,
   secrets: SecretRepository,
-): TenantBuckets => new TenantBuckets(prisma, secrets, new OpenNetworks(networks));
+): TenantBuckets =>
+  new TenantBuckets(
+    prisma,
+    secrets,
+    new OpenNetworks(values.TENANT_BUCKET_NETWORKS),
+    undefined,
+    outboundProxy(values),
+  );
 
 function placedStoreOf(values: ConfigValues, buckets: TenantBuckets): BackupStore | undefined {
   const home = storeOf(values);
@@ -87,6 +96,7 @@ export function storeOf(values: ConfigValues): BackupStore | undefined {
   if (bucket === undefined) {
     return dir === undefined ? undefined : new DirectoryBackupStore(dir);
   }
+  const proxy = outboundProxy(values);
   return new S3BackupStore(
     {
       bucket,
@@ -95,6 +105,6 @@ export function storeOf(values: ConfigValues): BackupStore | undefined {
       accessKeyId: values.BACKUP_BUCKET_ACCESS_KEY_ID,
       secretAccessKey: values.BACKUP_BUCKET_SECRET_ACCESS_KEY,
     },
-    { hostCredentials: true },
+    { hostCredentials: true, ...(proxy && { agents: proxyAgents(proxy, { keepAlive: true }) }) },
   );
 }

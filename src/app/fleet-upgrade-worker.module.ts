@@ -15,6 +15,7 @@ import { PatchUpgrades } from '../modules/maintenance/patch-upgrades';
 import { RefreshReleases } from '../modules/releases/refresh-releases';
 import { UpgradesModule } from '../modules/upgrades/upgrades.module';
 import { Config } from '../platform/config/config';
+import { outboundProxy } from '../platform/network/proxy/http-proxy';
 import { ApiAdaptersModule } from './api-adapters.module';
 import { JobsModule } from './jobs.module';
 
@@ -45,7 +46,7 @@ export class FleetUpgradeWorkerModule {
     if (url !== undefined) {
       const refresh = new RefreshReleases({
         url: KUBERNETES_FEED + url,
-        factory: new HttpKubernetesFeed({ url }),
+        factory: new HttpKubernetesFeed({ url, proxy: outboundProxy(config.values) }),
         select: (versions) => versions,
         feed: new PrismaReleaseFeed(prisma),
         now: () => new Date(),

@@ -18,6 +18,7 @@ import { CapacityRepository } from '../modules/capacity/capacity.repository';
 import { ProviderAlertRepository } from '../modules/capacity/provider-alert.repository';
 import { ProviderMonitor } from '../modules/capacity/provider-monitor';
 import { SizeRepository } from '../modules/sizes/size.repository';
+import { outboundProxy } from '../platform/network/proxy/http-proxy';
 import { JobsModule } from './jobs.module';
 
 @Module({ imports: [JobsModule] })
@@ -42,7 +43,9 @@ export class NotificationWorkerModule {
     const deliveries = new WebhookDeliveries({
       repository,
       secrets: new StoredWebhookSecrets(secrets),
-      sender: new HttpWebhookSender(new GuardedWebhookNetworks(values.TENANT_BUCKET_NETWORKS)),
+      sender: new HttpWebhookSender(
+        new GuardedWebhookNetworks(values.TENANT_BUCKET_NETWORKS, outboundProxy(values)),
+      ),
       onAttempt: (outcome) => outcomes.inc({ outcome }),
       onError,
     });

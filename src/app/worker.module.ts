@@ -60,6 +60,7 @@ import { NotificationWorkerModule } from './notification-worker.module';
 import { reconcileSettings } from './reconcile-settings';
 import { IssuedAutoscalerCertificates } from '../infrastructure/pki/issued-autoscaler-certificates';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
+import { imageFactoryOptions } from './image-factory-options';
 
 const now = (): Date => new Date();
 
@@ -95,7 +96,7 @@ const providers = [
       SecretRepository,
     ],
     ({ values }, prisma, secrets, identities, talos, backups, journal, platformConfigs, stored) => {
-      const { DISCOVERY_URL, IMAGE_FACTORY_URL: url } = values;
+      const { DISCOVERY_URL } = values;
       const tools = {
         store: new PrismaClusterStateRepository(prisma, new PrismaFencedWrites(prisma)),
         secrets,
@@ -107,7 +108,7 @@ const providers = [
         discovery: new GrpcDiscovery({ url: DISCOVERY_URL }),
         embeddedDiscovery: new StoredDiscovery(new PrismaAffiliateRepository(prisma, now)),
         kubernetes: new RestKubernetesObjects(identities),
-        schematics: new HttpSchematics(url === undefined ? undefined : { url }),
+        schematics: new HttpSchematics(imageFactoryOptions(values)),
         settings: reconcileSettings(values),
         now,
         ...(backups && { backups, journal }),
@@ -170,11 +171,12 @@ const providers = [
   {
     provide: RefreshReleases,
     inject: [Config, SystemPrisma],
-    useFactory: ({ values: { IMAGE_FACTORY_URL: url } }: Config, prisma: SystemPrisma) => {
+    useFactory: ({ values }: Config, prisma: SystemPrisma) => {
       const parts = { feed: new PrismaReleaseFeed(prisma), now, jitter: Math.random };
-      return url === undefined
-        ? undefined
-        : new RefreshReleases({ ...parts, url, factory: new HttpImageFactory({ url }) });
+      const options = imageFactoryOptions(values);
+      return (
+        options && new RefreshReleases({ ...parts, url: options.url, factory: new HttpImageFactory(options) })
+      );
     },
   },
 ];

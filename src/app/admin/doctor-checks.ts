@@ -124,7 +124,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
   { name: 'probes', needs: 'schema', fix: CONNECTION_FIX, run: () => checkProbes(values) },
   {
     name: 'backups',
-    fix: 'Check BACKUP_DIR, or the BACKUP_BUCKET settings. Quorate must write, list, read and delete there.',
+    fix: 'Check BACKUP_DIR, or the BACKUP_BUCKET settings. Quorate must write, list, read and delete there. A private CA belongs in NODE_EXTRA_CA_CERTS, and a proxy in OUTBOUND_PROXY.',
     warns: true,
     run: () => checkStore(values),
   },

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { ProxyError } from '../../platform/network/proxy/http-proxy';
 import { CliError } from '../cli-error';
 import type { Target } from '../config/resolve-target';
 import { EXIT } from '../exit-codes';
@@ -33,6 +34,13 @@ const TRUST_THE_CA =
 const isUntrusted = (error: unknown): boolean =>
   /^(UNABLE_TO_(GET_ISSUER|VERIFY)|SELF_SIGNED)/.test(String((error as { code?: unknown }).code));
 
+function adviceFor(error: unknown): string {
+  if (error instanceof ProxyError) {
+    return "check HTTPS_PROXY, or add the server's host to NO_PROXY";
+  }
+  return isUntrusted(error) ? TRUST_THE_CA : 'check the endpoint and that the server is running';
+}
+
 /** The server did not respond. Waiting commands may retry. */
 export class UnreachableError extends CliError {
   /** @param waitedMs is set if the request timed out. */
@@ -43,7 +51,7 @@ export class UnreachableError extends CliError {
             'cannot be reached',
             {
               why: [reasonOf(error)],
-              next: isUntrusted(error) ? TRUST_THE_CA : 'check the endpoint and that the server is running',
+              next: adviceFor(error),
             },
           ]
         : [

@@ -1,6 +1,8 @@
 /** Uses node:http, because loading `fetch` takes longer than the rest of a command. */
 import type { IncomingMessage } from 'node:http';
-import type { RequestOptions } from 'node:https';
+import type { Agent, RequestOptions } from 'node:https';
+import { environmentProxy } from '../../platform/network/proxy/http-proxy';
+import type * as agents from '../../platform/network/proxy/tunneling-agents';
 
 export interface Server {
   readonly endpoint: string;
@@ -22,12 +24,23 @@ export async function sendRequest(
   { method = 'GET', headers, body, signal, tls }: Request,
 ): Promise<IncomingMessage> {
   const { request } = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
+  const agent = agentFor(url);
   return new Promise((resolve, reject) => {
     // No keep-alive: the server could close a reused connection mid-request.
-    const sent = request(url, { method, headers, agent: false, ...tls, ...(signal && { signal }) }, resolve);
+    const sent = request(url, { method, headers, agent, ...tls, ...(signal && { signal }) }, resolve);
     sent.on('error', reject);
     sent.end(body);
   });
+}
+
+function agentFor(url: URL): Agent | false {
+  const proxy = environmentProxy(process.env, url);
+  if (proxy === undefined) {
+    return false;
+  }
+  // Loaded on demand, like node:https itself.
+  const { proxyAgents } = require('../../platform/network/proxy/tunneling-agents') as typeof agents;
+  return proxyAgents(proxy).httpsAgent;
 }
 
 export const isOk = ({ statusCode = 0 }: IncomingMessage): boolean => statusCode >= 200 && statusCode < 300;

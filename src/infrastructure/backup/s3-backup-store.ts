@@ -1,9 +1,8 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import type { Agent as HttpAgent } from 'node:http';
-import type { Agent as HttpsAgent } from 'node:https';
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { DomainError } from '../../domain/shared/errors';
+import type { Agents } from '../../platform/network/proxy/tunneling-agents';
 import { BackupStore } from '../../reconcile/ports/backup-store';
 
 export interface S3Place {
@@ -15,7 +14,7 @@ export interface S3Place {
 }
 
 export interface S3Way {
-  readonly agents?: { readonly httpAgent: HttpAgent; readonly httpsAgent: HttpsAgent };
+  readonly agents?: Agents;
   readonly maxAttempts?: number;
   readonly idleMs?: number;
   /** Uses the host's credentials if none are configured. Never set it for a tenant's bucket. */

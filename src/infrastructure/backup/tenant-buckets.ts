@@ -8,6 +8,7 @@ import { within } from '../../platform/within';
 import type { BackupStore } from '../../reconcile/ports/backup-store';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import type { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { ProxyError, type HttpProxy } from '../../platform/network/proxy/http-proxy';
 import { S3BackupStore } from './s3-backup-store';
 
 /** Idle timeout, because a hanging backup holds a slot. */
@@ -28,6 +29,7 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
     private readonly secrets: SecretRepository,
     private readonly networks: OpenNetworks,
     private readonly idleMs = IDLE_MS,
+    private readonly proxy?: HttpProxy,
   ) {
     super();
   }
@@ -116,7 +118,7 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
   }
 
   private open({ endpoint, region, bucket, accessKeyId }: BucketPlace, secretAccessKey: string): BackupStore {
-    const agents = guardedAgents(new URL(endpoint), { networks: this.networks, refuse });
+    const agents = guardedAgents(new URL(endpoint), { networks: this.networks, refuse, proxy: this.proxy });
     return new S3BackupStore(
       { endpoint, region, bucket, accessKeyId, secretAccessKey },
       { agents, maxAttempts: 2, idleMs: this.idleMs },
@@ -130,6 +132,9 @@ async function* one(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 
 /** Reports only the S3 error name, so that a tenant cannot read responses of other services. */
 function whyOf(error: unknown): string {
+  if (error instanceof ProxyError) {
+    return `the bucket is unreachable: ${error.message}`;
+  }
   const { name, $metadata } = error as {
     readonly name?: string;
     readonly $metadata?: { httpStatusCode?: number };

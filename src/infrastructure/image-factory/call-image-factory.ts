@@ -1,9 +1,12 @@
 import { DomainError } from '../../domain/shared/errors';
+import { fetchThrough } from '../../platform/network/proxy/fetch-through';
+import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
 import { withTimeout } from '../../platform/with-timeout';
 
 export interface ImageFactoryOptions {
   readonly url: string;
   readonly timeoutMs?: number;
+  readonly proxy?: HttpProxy | undefined;
 }
 
 export interface FactoryCall {
@@ -27,11 +30,11 @@ export const callImageFactory = async (options: ImageFactoryOptions, call: Facto
 
 /** Returns a response of limited size. Throws as `callImageFactory` does. */
 export async function fetchText(
-  { url, timeoutMs = TIMEOUT_MS }: ImageFactoryOptions,
+  { url, timeoutMs = TIMEOUT_MS, proxy }: ImageFactoryOptions,
   { path, body, signal }: FactoryCall,
 ): Promise<string> {
   try {
-    const response = await fetch(new URL(path, url.endsWith('/') ? url : `${url}/`), {
+    const response = await fetchThrough(proxy, new URL(path, url.endsWith('/') ? url : `${url}/`), {
       // A redirect could lead to an internal or plaintext address.
       redirect: 'error',
       headers: { accept: 'application/json', ...(body !== undefined && { 'content-type': 'text/yaml' }) },

@@ -2,6 +2,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { WebhookNetworks } from '../../modules/notifications/webhook-networks';
 import { admitLiteralAddress, type AddressGuard } from '../../platform/network/guarded-agents';
 import { OpenNetworks } from '../../platform/network/open-networks';
+import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
 
 /** Operators' receivers often run beside the platform. Link-local addresses and the tunnel network stay refused. */
 const PLATFORM_NETWORKS = [
@@ -22,7 +23,10 @@ export class GuardedWebhookNetworks extends WebhookNetworks {
   private readonly platform: OpenNetworks;
 
   /** @param networks The networks allowed for tenant buckets. */
-  constructor(networks: readonly string[]) {
+  constructor(
+    networks: readonly string[],
+    private readonly proxy?: HttpProxy,
+  ) {
     super();
     this.tenants = new OpenNetworks(networks);
     this.platform = new OpenNetworks([...networks, ...PLATFORM_NETWORKS]);
@@ -33,6 +37,6 @@ export class GuardedWebhookNetworks extends WebhookNetworks {
   }
 
   guardFor(inPlatform: boolean): AddressGuard {
-    return { networks: inPlatform ? this.platform : this.tenants, refuse };
+    return { networks: inPlatform ? this.platform : this.tenants, refuse, proxy: this.proxy };
   }
 }

@@ -7,6 +7,7 @@ import type { AttemptResult } from '../../modules/notifications/notification.rep
 import type { WebhookSender } from '../../modules/notifications/webhook-deliveries';
 import type { WebhookRequest } from '../../modules/notifications/webhook-request';
 import { guardedAgents, type Resolve } from '../../platform/network/guarded-agents';
+import { ProxyError } from '../../platform/network/proxy/http-proxy';
 import type { GuardedWebhookNetworks } from './guarded-webhook-networks';
 
 /** Covers the lookup, the connection and the response's headers. */
@@ -90,7 +91,7 @@ function statusError(status: number): string | null {
 
 /** Never quotes the error, which can hold an address or a Slack URL. */
 function describeFailure(error: unknown): string {
-  if (error instanceof DomainError) {
+  if (error instanceof DomainError || error instanceof ProxyError) {
     return error.message;
   }
   const { code = '' } = error as NodeJS.ErrnoException;

@@ -9,6 +9,8 @@ import {
   type Unconfirmed,
 } from '../../modules/identity/identity-providers';
 import type { OidcIssuer } from '../../platform/config/oidc-issuers';
+import { fetchThrough } from '../../platform/network/proxy/fetch-through';
+import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
 import { personOf } from './person-of';
 
 const TIMEOUT_S = 10;
@@ -33,6 +35,7 @@ export class OidcIdentityProviders extends IdentityProviders {
   constructor(
     private readonly configured: readonly OidcIssuer[],
     private readonly redirectUri: string,
+    private readonly proxy?: HttpProxy,
   ) {
     super();
     this.issuers = configured.map(({ name, realm }) => ({ name, realm }));
@@ -153,7 +156,7 @@ export class OidcIdentityProviders extends IdentityProviders {
     const authentication = clientSecret === undefined ? oidc.None() : withSecret(clientSecret);
     const configuration = oidc.discovery(new URL(url), clientId, undefined, authentication, {
       timeout: TIMEOUT_S,
-      [oidc.customFetch]: fetchStandardized,
+      [oidc.customFetch]: fetchStandardized(this.proxy),
       // oxlint-disable-next-line typescript/no-deprecated -- marked so that it stands out, as it should
       ...(isPlain && { execute: [oidc.allowInsecureRequests] }),
     });
@@ -174,13 +177,15 @@ const loginFailed = (cause: unknown): DomainError =>
   cause instanceof DomainError ? cause : new DomainError('unauthenticated', 'LOGIN_FAILED', '', { cause });
 
 /** Google's device authorization response has `verification_url`, where RFC 8628 says `verification_uri`. */
-const fetchStandardized: oidc.CustomFetch = async (url, options) => {
-  const response = await fetch(url, options);
-  const body = (await response
-    .clone()
-    .json()
-    .catch(() => null)) as Record<string, unknown> | null;
-  return response.ok && body?.['verification_url'] !== undefined
-    ? Response.json({ verification_uri: body['verification_url'], ...body })
-    : response;
-};
+const fetchStandardized =
+  (proxy: HttpProxy | undefined): oidc.CustomFetch =>
+  async (url, options) => {
+    const response = await fetchThrough(proxy, url, options);
+    const body = (await response
+      .clone()
+      .json()
+      .catch(() => null)) as Record<string, unknown> | null;
+    return response.ok && body?.['verification_url'] !== undefined
+      ? Response.json({ verification_uri: body['verification_url'], ...body })
+      : response;
+  };

@@ -10,6 +10,7 @@ import { isSafeUrl } from './safe-url';
 import { NO_PORTS } from '../../domain/clusters/gateway-ports';
 import { ADD_ON_SETTINGS } from './add-on-settings';
 import { LINK_SETTINGS } from './link-settings';
+import { PROXY_SETTINGS } from './proxy-settings';
 import { RELEASE_SETTINGS } from './release-settings';
 import { flag, list, port, text } from './setting-types';
 import { TLS_SETTINGS } from './tls-settings';
@@ -299,6 +300,7 @@ export const ConfigSchema = z.object({
       'Image Factory, such as `https://factory.talos.dev`; HTTP only on loopback. If empty, only plain public images and built-in releases are available.',
     ),
   ...RELEASE_SETTINGS,
+  ...PROXY_SETTINGS,
   OIDC_ISSUERS: OidcIssuers.describe(
     'JSON list of [identity providers](../how-to/login.md). If empty, only tokens work.',
   ),

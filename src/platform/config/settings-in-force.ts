@@ -82,6 +82,7 @@ const SHOWN: Shown = {
   DEFAULT_KUBERNETES_WARNING: plain,
   PATCH_UPGRADE_NOTICE_SECONDS: plain,
   PATCH_UPGRADE_SOAK_SECONDS: plain,
+  OUTBOUND_NO_PROXY: plain,
   OIDC_ISSUERS: (issuers) => list(issuers.map(({ name }) => name)),
   LOG_LEVEL: plain,
 };

@@ -24,7 +24,7 @@ export class BinaryResolver {
     private readonly settings: BinarySettings,
     progress: (message: string) => void = () => undefined,
   ) {
-    this.transfer = { progress, signal: this.closing.signal };
+    this.transfer = { progress, signal: this.closing.signal, env: settings.env };
   }
 
   /** Returns the directory with this version's three Kubernetes servers. An error names every source tried. */

@@ -3,6 +3,9 @@ import { createWriteStream } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { fetchThrough } from '../../platform/network/proxy/fetch-through';
+import { environmentProxy } from '../../platform/network/proxy/http-proxy';
+import type { Environment } from '../../platform/supervised-process';
 
 const STALL_MS = 20_000;
 const PROGRESS_MS = 5_000;
@@ -10,6 +13,8 @@ const PROGRESS_MS = 5_000;
 export interface Transfer {
   readonly progress: (message: string) => void;
   readonly signal: AbortSignal;
+  /** For `HTTPS_PROXY` and `NO_PROXY`. */
+  readonly env: Environment;
 }
 
 /** The checksum file holds either one digest or `digest  name` lines. */
@@ -43,7 +48,7 @@ export async function downloadFile(
   }
 }
 
-async function* read(url: string, { progress, signal }: Transfer): AsyncIterable<Uint8Array> {
+async function* read(url: string, { progress, signal, env }: Transfer): AsyncIterable<Uint8Array> {
   const stalled = new AbortController();
   const watchdog = setTimeout(() => stalled.abort(new Error(`no data for ${STALL_MS / 1000} s`)), STALL_MS);
   let received = 0;
@@ -53,7 +58,9 @@ async function* read(url: string, { progress, signal }: Transfer): AsyncIterable
     PROGRESS_MS,
   );
   try {
-    const response = await fetch(url, { signal: AbortSignal.any([signal, stalled.signal]) });
+    const response = await fetchThrough(environmentProxy(env, new URL(url)), url, {
+      signal: AbortSignal.any([signal, stalled.signal]),
+    });
     if (!response.ok || response.body === null) {
       await response.body?.cancel();
       throw new Error(`HTTP ${response.status}`);

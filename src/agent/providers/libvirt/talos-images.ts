@@ -4,6 +4,8 @@ import { access, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { fetchThrough } from '../../../platform/network/proxy/fetch-through';
+import type { HttpProxy } from '../../../platform/network/proxy/http-proxy';
 import { ProviderError } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
 
@@ -22,6 +24,7 @@ export class TalosImages {
     factory: string,
     private readonly directory: string,
     private readonly site: string,
+    private readonly proxy?: HttpProxy,
   ) {
     this.factory = factory.replace(/\/+$/, '');
   }
@@ -48,7 +51,7 @@ export class TalosImages {
     // Overwrites any partial download from a killed agent.
     const part = `${file}.${this.site}.part`;
     try {
-      const response = await fetch(url, { signal: AbortSignal.timeout(LIMIT_MS) });
+      const response = await fetchThrough(this.proxy, url, { signal: AbortSignal.timeout(LIMIT_MS) });
       if (!response.ok || response.body === null) {
         throw new ProviderError('IMAGE_UNAVAILABLE', `${url} returned HTTP ${response.status}`);
       }

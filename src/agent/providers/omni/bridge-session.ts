@@ -7,6 +7,7 @@ import {
   ProviderStatusSpec,
   VersionSpec,
 } from '../../../generated/proto/omni/omni';
+import type { HttpProxy } from '../../../platform/network/proxy/http-proxy';
 import type { AgentLog } from '../../sdk/agent-log';
 import type { Environment } from '../../sdk/agent-settings';
 import type { JoinSigning, ProviderState } from '../../sdk/infra-provider';
@@ -38,6 +39,8 @@ const PORTS = { eventsPort: 8090, logsPort: 8092 };
 export interface BridgeParts extends Pick<OmniOptions, 'command' | 'imageFactory'> {
   readonly template: MachineTemplate;
   readonly env: Environment;
+  /** For the Image Factory only. */
+  readonly proxy?: HttpProxy | undefined;
   readonly log: AgentLog;
 }
 
@@ -82,7 +85,7 @@ export class BridgeSession {
   }
 
   async run(): Promise<void> {
-    const { command, imageFactory, env, log } = this.parts;
+    const { command, imageFactory, proxy, env, log } = this.parts;
     const { state, store } = this;
     for (const request of await this.requests.suspendAll()) {
       log.warn('the last bridge stopped while working on this request; check that it has at most one VM', {
@@ -96,7 +99,7 @@ export class BridgeSession {
     await this.publishSigning();
     store.watch(PROVIDER_STATUS, ({ resource }) => this.checkTemplate(resource?.spec?.protoSpec));
     const account = new ServiceAccount();
-    const api = await startOmniApi(store, account, imageFactory);
+    const api = await startOmniApi(store, account, imageFactory, proxy);
     try {
       await this.process.run(
         command.map((word) => word.replaceAll(ID_PLACEHOLDER, this.signing.providerId)),

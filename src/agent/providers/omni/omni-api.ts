@@ -17,6 +17,7 @@ import {
   type ListRequest,
   type StateServer,
 } from '../../../generated/proto/talos/cosi/state';
+import type { HttpProxy } from '../../../platform/network/proxy/http-proxy';
 import { serveUnary } from '../../../platform/serve-unary';
 import { messageOf } from '../../sdk/provider-connection';
 import { Refusal } from '../../sdk/refusal';
@@ -41,6 +42,7 @@ export async function startOmniApi(
   store: ResourceStore,
   account: Pick<ServiceAccount, 'hasSigned'>,
   imageFactory: string,
+  proxy?: HttpProxy,
 ): Promise<OmniApi> {
   const authenticate = (call: Call): void => {
     if (!account.hasSigned(call.getPath(), (name) => String(call.metadata.get(name)[0] ?? ''))) {
@@ -89,7 +91,7 @@ export async function startOmniApi(
   };
   const management: ManagementServiceServer = {
     createSchematicFromRaw: unary(async ({ rawSchematic }) => ({
-      schematicId: await registerSchematic(imageFactory, rawSchematic.toString()),
+      schematicId: await registerSchematic(imageFactory, rawSchematic.toString(), proxy),
     })),
   };
   const server = new Server();

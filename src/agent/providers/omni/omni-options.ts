@@ -22,4 +22,6 @@ export function readOmniOptions(reader: Reader, imageFactory: string): OmniOptio
 
 /** The provider may read its credentials from the environment, but must not get the agent's. */
 export const providerEnvironment = (env: Environment): Environment =>
-  Object.fromEntries(Object.entries(env).filter(([name]) => !/^(AGENT_|SIDERO_|NODE_CHANNEL_)/.test(name)));
+  Object.fromEntries(
+    Object.entries(env).filter(([name]) => !/^(AGENT_|OUTBOUND_|SIDERO_|NODE_CHANNEL_)/.test(name)),
+  );
