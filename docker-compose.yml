@@ -9,6 +9,15 @@ x-logging: &logging
   driver: json-file
   options: { max-size: 10m, max-file: '3' }
 
+# A company's CA, for the services that connect to other hosts: docs/how-to/company-network.md.
+x-extra-ca: &extra-ca
+  type: bind
+  source: ${EXTRA_CA_FILE:-/dev/null}
+  target: /etc/quorate-ca/ca.crt
+  read_only: true
+x-extra-ca-environment: &extra-ca-environment
+  NODE_EXTRA_CA_CERTS: ${EXTRA_CA_FILE:+/etc/quorate-ca/ca.crt}
+
 # The migrate service builds the image if it is missing. Its name has the release, so a new release is built once.
 x-server: &server
   image: &image quorate:0.7.0
@@ -104,6 +113,8 @@ x-server: &server
     DISCOVERY_TLS_CERT: ${DISCOVERY_TLS_CERT:-}
     DISCOVERY_TLS_KEY: ${DISCOVERY_TLS_KEY:-}
     IMAGE_FACTORY_URL: ${IMAGE_FACTORY_URL:-}
+    OUTBOUND_PROXY: ${OUTBOUND_PROXY:-}
+    OUTBOUND_NO_PROXY: ${OUTBOUND_NO_PROXY:-}
     METRICS_TOKEN: ${METRICS_TOKEN:-}
     LOG_LEVEL: ${LOG_LEVEL:-info}
 
@@ -184,11 +195,11 @@ services:
     <<: *migrate
     profiles: [restore]
     environment:
-      <<: *server-environment
+      <<: [*server-environment, *extra-ca-environment]
       DATABASE_OWNER_URL: *owner
       QUORATE_APP_PASSWORD: ${QUORATE_APP_PASSWORD:?}
       QUORATE_SYSTEM_PASSWORD: ${QUORATE_SYSTEM_PASSWORD:?}
-    volumes: ['backups:/var/lib/quorate']
+    volumes: ['backups:/var/lib/quorate', *extra-ca]
     entrypoint:
       - sh
       - -ec
@@ -213,6 +224,8 @@ services:
       TLS_ROOT_CERT: ${TLS_ROOT_CERT:-}
       TLS_ROOT_KEY: ${TLS_ROOT_KEY:-}
       ACME_DIRECTORY: ${ACME_DIRECTORY:-}
+      OUTBOUND_PROXY: ${OUTBOUND_PROXY:-}
+      OUTBOUND_NO_PROXY: ${OUTBOUND_NO_PROXY:-}
     command: [sh, /etc/quorate/start.sh]
     tmpfs: [/run/root]
     volumes: ['./deploy/https:/etc/quorate:ro', '${TLS_DIR:-./tls}:/tls:ro', 'https:/data']
@@ -220,8 +233,8 @@ services:
 
   api:
     <<: *server
-    environment: { <<: *server-environment, ROLES: api }
-    volumes: ['backups:/var/lib/quorate']
+    environment: { <<: [*server-environment, *extra-ca-environment], ROLES: api }
+    volumes: ['backups:/var/lib/quorate', *extra-ca]
     # Plain HTTP, for this host only.
     ports: ['127.0.0.1:8080:8080']
 
@@ -232,8 +245,8 @@ services:
 
   worker:
     <<: *server
-    environment: { <<: *server-environment, ROLES: worker }
-    volumes: ['backups:/var/lib/quorate']
+    environment: { <<: [*server-environment, *extra-ca-environment], ROLES: worker }
+    volumes: ['backups:/var/lib/quorate', *extra-ca]
 
   kube-gateway:
     <<: *server
@@ -394,8 +407,9 @@ services:
     depends_on:
       api: { condition: service_healthy }
       providers: { condition: service_healthy }
-    volumes: ['./omni:/omni:ro']
+    volumes: ['./omni:/omni:ro', *extra-ca]
     environment: &bridge-environment
+      <<: *extra-ca-environment
       AGENT_PROVIDER: omni
       AGENT_NAME: bridge
       AGENT_ENDPOINT: providers:8081
@@ -406,6 +420,8 @@ services:
       OMNI_PROVIDER_COMMAND: omni-provider --config-file=/omni/config.yaml --id={id}
       OMNI_TEMPLATE_FILE: /omni/template.yaml
       IMAGE_FACTORY_URL: ${IMAGE_FACTORY_URL:-}
+      OUTBOUND_PROXY: ${OUTBOUND_PROXY:-}
+      OUTBOUND_NO_PROXY: ${OUTBOUND_NO_PROXY:-}
 
   # For offered workers, which need a provider of their own.
   bridge-workers:

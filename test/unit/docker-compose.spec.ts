@@ -17,6 +17,7 @@ interface Service {
   readonly command?: readonly string[];
   readonly entrypoint?: readonly string[];
   readonly environment?: Environment;
+  readonly volumes?: readonly (string | { readonly source: string; readonly target: string })[];
 }
 
 const read = (file: string): string => readFileSync(path.resolve(__dirname, '../..', file), 'utf8');
@@ -34,10 +35,14 @@ shown.set('PROXMOX_WORKERS_JOIN_TOKEN', 'qj_workers');
 
 /** As docker compose fills it in from a copy of .env.example. */
 const filledIn = (text: string): string =>
-  text.replace(
-    /(?<!\$)\$\{([A-Z_]+)(?::[-?]([^}]*))?\}/g,
-    (_all, key: string, otherwise = '') => shown.get(key) || otherwise,
-  );
+  text
+    .replace(/\$\{([A-Z_]+):\+([^}]*)\}/g, (_all, key: string, value: string) =>
+      shown.get(key) ? value : '',
+    )
+    .replace(
+      /(?<!\$)\$\{([A-Z_]+)(?::[-?]([^}]*))?\}/g,
+      (_all, key: string, otherwise = '') => shown.get(key) || otherwise,
+    );
 
 const { services } = parse(read('docker-compose.yml'), { merge: true, maxAliasCount: -1 }) as {
   services: Record<string, Service>;
@@ -54,7 +59,8 @@ const PROGRAMS: Readonly<Record<string, (env: Environment) => unknown>> = {
 
 /** Starts as the program would, and tells the variables that it looks at. */
 function keysReadBy(program: (env: Environment) => unknown, env: Environment): Set<string> {
-  const keys = new Set<string>();
+  // Node itself reads this one.
+  const keys = new Set(['NODE_EXTRA_CA_CERTS']);
   const watched = new Proxy(env, {
     get: (target, key) => {
       keys.add(String(key));
@@ -119,6 +125,21 @@ describe('docker-compose.yml', () => {
       `${cert}: /dev/null is empty`,
     );
   });
+
+  it.each(['api', 'worker', 'restore', 'bridge', 'bridge-workers'])(
+    'mounts EXTRA_CA_FILE where NODE_EXTRA_CA_CERTS of %s points, and names no file without it',
+    (name) => {
+      const service = services[name] as Service;
+      expect(environmentOf(service)['NODE_EXTRA_CA_CERTS']).toBe('');
+      shown.set('EXTRA_CA_FILE', './company.crt');
+      const target = environmentOf(service)['NODE_EXTRA_CA_CERTS'];
+      const sources = service.volumes?.flatMap((volume) =>
+        typeof volume !== 'string' && volume.target === target ? [filledIn(volume.source)] : [],
+      );
+      shown.delete('EXTRA_CA_FILE');
+      expect(sources).toEqual(['./company.crt']);
+    },
+  );
 
   it("gives the restore job the owner's login and the workers' backup store, and no seed", () => {
     const [own, worker] = [restore, services['worker']].map((service) =>

@@ -22,6 +22,9 @@ existingSecret: quorate
 # LINK_URL adds the link role, and EMBEDDED_DISCOVERY_URL adds the discovery role.
 settings: {}
 
+# More CAs for outbound connections, from a ConfigMap in the release's namespace: docs/how-to/company-network.md.
+extraCa: { configMap: '', key: ca.crt }
+
 # For every role and the migration hook.
 extraEnv: []
 extraEnvFrom: []

@@ -97,6 +97,7 @@ export function describeValues(cluster: HostCluster): void {
     ['roles.api.replica=2', /replica.* not allowed/],
     ['settings.HTTP_PORT=80', /HTTP_PORT is set by the chart/],
     ['settings.SECRETS_KEY=a', /move it to existingSecret/],
+    ['settings.OUTBOUND_PROXY=http://me:secret@proxy.test', /has a password; move it to existingSecret/],
     ['settings.LISTEN_HOST=127.0.0.1', /:: for IPv6/],
     ['wireguardService.enabled=true', /needs settings.LINK_WIREGUARD_ADDRESS/],
     ['kubevirt.namespace=quorate', /must differ/],
@@ -190,6 +191,31 @@ export function describeValues(cluster: HostCluster): void {
       stateDir: '/var/lib/quorate/agent',
       provider: { kind: 'proxmox', token: 'quorate@pve!agent=secret', gateway: '192.168.1.1' },
     });
+  });
+
+  it('with extraCa give every role, the hook and a bridge the CA, and the proxy from the Secret', async () => {
+    const values =
+      '--set=extraCa.configMap=company,extraCa.key=root.pem,omniBridges.a.image=a,omniBridges.a.configSecret=a,omniBridges.a.template.data.a=1';
+    const workloads = (await render('--namespace=quorate', values)).filter(({ kind }) =>
+      /^(Deployment|Job)$/.test(kind),
+    );
+    expect(workloads).toHaveLength(7);
+    for (const { spec } of workloads as unknown as Workload[]) {
+      const pod = spec.template.spec;
+      expect(environmentOf(pod.containers[0], { quorate: { OUTBOUND_PROXY: 'proxy.test' } })).toMatchObject({
+        OUTBOUND_PROXY: 'proxy.test',
+        NODE_EXTRA_CA_CERTS: '/etc/quorate-ca/ca.crt',
+      });
+      const mount = { name: 'quorate-ca', mountPath: '/etc/quorate-ca', readOnly: true };
+      const volume = {
+        name: 'quorate-ca',
+        configMap: { name: 'company', items: [{ key: 'root.pem', path: 'ca.crt' }] },
+      };
+      expect(pod).toMatchObject({
+        containers: [{ volumeMounts: expect.arrayContaining([mount]) }],
+        volumes: expect.arrayContaining([volume]),
+      });
+    }
   });
 
   it('with LISTEN_HOST=:: make every role listen on IPv6', async () => {

@@ -86,6 +86,9 @@ labels:
 {{- fail (printf "settings.%s is secret; move it to existingSecret" $name) }}
 {{- end }}
 {{- end }}
+{{- if contains "@" (get (first .) "OUTBOUND_PROXY" | toString) }}
+{{- fail "settings.OUTBOUND_PROXY has a password; move it to existingSecret" }}
+{{- end }}
 {{- range $name, $value := merge (dict) $fixed (first .) }}
 - name: {{ $name }}
   value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
@@ -123,6 +126,20 @@ securityContext:
   {{- else }}
   capabilities: { drop: [ALL] }
   {{- end }}
+{{- end }}
+
+{{/* Takes (list $ part), where the part is env, mount or volume. Continues that list with the entry for extraCa. */}}
+{{- define "quorate.extraCa" -}}
+{{- $ca := (first .).Values.extraCa | default dict }}
+{{- if not $ca.configMap }}
+{{- else if eq (last .) "env" -}}
+- { name: NODE_EXTRA_CA_CERTS, value: /etc/quorate-ca/ca.crt }
+{{- else if eq (last .) "mount" -}}
+- { name: quorate-ca, mountPath: /etc/quorate-ca, readOnly: true }
+{{- else -}}
+- name: quorate-ca
+  configMap: { name: {{ quote $ca.configMap }}, items: [{ key: {{ $ca.key | default "ca.crt" | quote }}, path: ca.crt }] }
+{{- end }}
 {{- end }}
 
 {{/* Continues a YAML list. */}}

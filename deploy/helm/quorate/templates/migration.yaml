@@ -68,10 +68,13 @@ spec:
                 {{- end }}
                 "hiddenProviderJoinToken":"$(HIDDEN_PROVIDER_JOIN_TOKEN)"}
             {{- include "quorate.env" (list (include "quorate.settings" . | fromJson) dict) | indent 12 }}
+            {{- include "quorate.extraCa" (list $ "env") | nindent 12 }}
             {{- include "quorate.items" .Values.extraEnv | nindent 12 }}
           volumeMounts:
             - { name: tmp, mountPath: /tmp }
+            {{- include "quorate.extraCa" (list $ "mount") | nindent 12 }}
             {{- include "quorate.items" .Values.extraVolumeMounts | nindent 12 }}
       volumes:
         - { name: tmp, emptyDir: {} }
+        {{- include "quorate.extraCa" (list $ "volume") | nindent 8 }}
         {{- include "quorate.items" .Values.extraVolumes | nindent 8 }}

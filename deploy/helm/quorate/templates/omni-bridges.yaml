@@ -4,9 +4,10 @@
 {{- $env := dict "AGENT_PROVIDER" "omni" "AGENT_NAME" $name "AGENT_SITE" $name "AGENT_STATE_DIR" "/tmp/agent"
   "AGENT_ENDPOINT" (printf "%s-providers.%s.svc:8081" $prefix $.Release.Namespace)
   "OMNI_TEMPLATE_FILE" "/etc/quorate/template.yaml" }}
-{{- $defaults := pick $.Values.settings "IMAGE_FACTORY_URL" "LOG_LEVEL" }}
+{{- $defaults := pick $.Values.settings "IMAGE_FACTORY_URL" "LOG_LEVEL" "OUTBOUND_PROXY" "OUTBOUND_NO_PROXY" }}
 {{- $_ := set $defaults "AGENT_CA_URL" (printf "http://%s-api.%s.svc:8080/api/v1/provider-ca" $prefix $.Release.Namespace) }}
 {{- $_ := set $defaults "OMNI_PROVIDER_COMMAND" "omni-provider --config-file=/omni/config.yaml --id={id}" }}
+{{- $settings := mergeOverwrite $defaults ($bridge.settings | default dict) }}
 {{- $token := $bridge.joinToken | default (dict "name" $.Values.migration.existingSecret "key" "HIDDEN_PROVIDER_JOIN_TOKEN") }}
 {{- $container := include "quorate.container" $id | fromYaml }}
 ---
@@ -41,13 +42,22 @@ spec:
             - name: AGENT_JOIN_TOKEN
               valueFrom:
                 secretKeyRef: {{ toJson $token }}
-            {{- include "quorate.env" (list (mergeOverwrite $defaults ($bridge.settings | default dict)) $env) | indent 12 }}
+            {{- range list "OUTBOUND_PROXY" "OUTBOUND_NO_PROXY" }}
+            {{- if not (hasKey $settings .) }}
+            - name: {{ . }}
+              valueFrom: { secretKeyRef: { name: {{ quote $.Values.existingSecret }}, key: {{ . }}, optional: true } }
+            {{- end }}
+            {{- end }}
+            {{- include "quorate.extraCa" (list $ "env") | nindent 12 }}
+            {{- include "quorate.env" (list $settings $env) | indent 12 }}
           volumeMounts:
             - { name: tmp, mountPath: /tmp }
             - { name: template, mountPath: /etc/quorate }
             - { name: config, mountPath: /omni }
+            {{- include "quorate.extraCa" (list $ "mount") | nindent 12 }}
       volumes:
         - { name: tmp, emptyDir: {} }
         - { name: template, configMap: { name: {{ $prefix }}-{{ last $id }} } }
         - { name: config, secret: { secretName: {{ quote $bridge.configSecret }} } }
+        {{- include "quorate.extraCa" (list $ "volume") | nindent 8 }}
 {{- end }}

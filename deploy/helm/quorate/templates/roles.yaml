@@ -93,6 +93,7 @@ spec:
             - { name: {{ upper $name }}_TLS_CERT_FILE, value: /etc/quorate-tls/tls.crt }
             - { name: {{ upper $name }}_TLS_KEY_FILE, value: /etc/quorate-tls/tls.key }
             {{- end }}
+            {{- include "quorate.extraCa" (list $ "env") | nindent 12 }}
             {{- include "quorate.items" $.Values.extraEnv | nindent 12 }}
           ports:
             - { name: http, containerPort: 8080 }
@@ -126,12 +127,14 @@ spec:
             {{- if $role.tlsSecret }}
             - { name: quorate-tls, mountPath: /etc/quorate-tls, readOnly: true }
             {{- end }}
+            {{- include "quorate.extraCa" (list $ "mount") | nindent 12 }}
             {{- include "quorate.items" $.Values.extraVolumeMounts | nindent 12 }}
       volumes:
         - { name: tmp, emptyDir: {} }
         {{- with $role.tlsSecret }}
         - { name: quorate-tls, secret: { secretName: {{ quote . }} } }
         {{- end }}
+        {{- include "quorate.extraCa" (list $ "volume") | nindent 8 }}
         {{- include "quorate.items" $.Values.extraVolumes | nindent 8 }}
 {{- if gt (int $role.replicas) 1 }}
 ---
