@@ -40,7 +40,7 @@ describe('login by OpenID Connect', () => {
       ivy: ['guests'],
       mallory: ['user:ivy@example.com'],
     });
-    staffOnly = await startIssuer(CALLBACK, { alice: ['devs'], olga: ['oncall'] }, 'no-devices');
+    staffOnly = await startIssuer(CALLBACK, { alice: ['devs'], olga: ['oncall'] }, { devices: false });
     const client = { clientId: 'quorate', clientSecret: 'of-the-test' };
     api = await createTestApi({
       PUBLIC_URL,

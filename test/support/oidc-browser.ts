@@ -11,15 +11,15 @@ export interface TestIssuer {
 export async function startIssuer(
   redirectUri: string,
   groups: Readonly<Record<string, readonly string[]>>,
-  ...options: readonly 'no-devices'[]
+  options: { readonly devices?: boolean; readonly publicUrl?: string } = {},
 ): Promise<TestIssuer> {
   const file = path.join(__dirname, 'oidc-issuer.mjs');
-  const child: ChildProcess = fork(file, [redirectUri, JSON.stringify(groups), ...options], {
+  const child: ChildProcess = fork(file, [redirectUri, JSON.stringify(groups), JSON.stringify(options)], {
     stdio: 'ignore',
     execArgv: [],
   });
-  const [{ issuer }] = (await once(child, 'message')) as [{ issuer: string }];
-  return { url: issuer, stop: () => void child.kill() };
+  const [{ url }] = (await once(child, 'message')) as [{ url: string }];
+  return { url, stop: () => void child.kill() };
 }
 
 const MOST_STEPS = 20;

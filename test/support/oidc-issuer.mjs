@@ -1,11 +1,12 @@
-// Runs a certified OpenID provider: node oidc-issuer.mjs REDIRECT_URI GROUPS_JSON [no-devices]. It reports its address to
+// Runs a certified OpenID provider: node oidc-issuer.mjs REDIRECT_URI GROUPS_JSON OPTIONS_JSON. It reports its address to
 // its parent, and exits with it. Any user name logs in; GROUPS_JSON assigns the groups.
 import http from 'node:http';
 import Provider from 'oidc-provider';
 
-const [redirectUri, groups, devices] = process.argv.slice(2);
+const [redirectUri, groups, options] = process.argv.slice(2);
 const DEVICE_GRANT = 'urn:ietf:params:oauth:grant-type:device_code';
-const withDevices = devices === undefined;
+// With `publicUrl`, it runs behind a reverse proxy at that address.
+const { devices: withDevices = true, publicUrl } = JSON.parse(options);
 const membership = JSON.parse(groups);
 const claimsOf = (sub) => ({
   sub,
@@ -16,8 +17,8 @@ const claimsOf = (sub) => ({
 
 const server = http.createServer();
 server.listen(0, '127.0.0.1', () => {
-  const issuer = `http://127.0.0.1:${server.address().port}`;
-  const provider = new Provider(issuer, {
+  const url = `http://127.0.0.1:${server.address().port}`;
+  const provider = new Provider(publicUrl ?? url, {
     clients: [
       {
         client_id: 'quorate',
@@ -33,7 +34,8 @@ server.listen(0, '127.0.0.1', () => {
     features: { devInteractions: { enabled: true }, deviceFlow: { enabled: withDevices } },
     pkce: { required: () => true },
   });
+  provider.proxy = publicUrl !== undefined;
   server.on('request', provider.callback());
-  process.send({ issuer });
+  process.send({ url });
 });
 process.on('disconnect', () => process.exit());

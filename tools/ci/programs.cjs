@@ -27,6 +27,8 @@ const DEBIAN = {
   haproxy: 'haproxy',
   curl: 'curl',
   pgbouncer: 'pgbouncer',
+  tinyproxy: 'tinyproxy-bin',
+  dnsmasq: 'dnsmasq-base',
   git: 'git',
   buildah: 'buildah',
   conntrack: 'conntrack',

@@ -449,18 +449,19 @@ const SUITES = [
     soak: true,
   },
   {
-    // PgBouncer, TLS-only PostgreSQL, Redis Sentinel and SeaweedFS.
+    // PgBouncer, TLS-only PostgreSQL, Redis Sentinel, SeaweedFS and Tinyproxy.
     name: 'services',
     stage: 'services',
     tier: 'nightly',
     files: ['test/services/'],
     projects: ['services'],
-    needs: [...SERVERS, ...CLIENTS, 'haproxy', 'pgbouncer', 'git', 'weed'],
+    needs: [...SERVERS, ...CLIENTS, 'haproxy', 'pgbouncer', 'git', 'weed', 'ip', 'tinyproxy', 'dnsmasq'],
     covers: [
       'src/database/prisma/',
       'src/infrastructure/redis/',
       'src/infrastructure/bullmq/',
       'src/infrastructure/backup/',
+      'src/platform/network/proxy/',
       'tools/prepare.mjs',
       'tools/setup',
     ],
