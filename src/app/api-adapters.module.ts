@@ -10,7 +10,6 @@ import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-pl
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
 import { GuardedWebhookNetworks } from '../infrastructure/notifications/guarded-webhook-networks';
 import { StoredWebhookSecrets } from '../infrastructure/notifications/stored-webhook-secrets';
-import { OidcIdentityProviders } from '../infrastructure/oidc/oidc-identity-providers';
 import { PrismaAuditTrail } from '../infrastructure/prisma/audit/prisma-audit-trail';
 import { PrismaClusterInspector } from '../infrastructure/prisma/clusters/prisma-cluster-inspector';
 import { PgChangeSignal } from '../infrastructure/prisma/events/pg-change-signal';
@@ -43,7 +42,6 @@ import { ChangeFeed, ChangeSignal } from '../modules/watch/change-feed';
 import { Config, sessionUrls } from '../platform/config/config';
 import { DerivedKeys } from '../platform/http/derived-keys';
 import { PageTokens } from '../platform/http/paging';
-import { outboundProxy } from '../platform/network/proxy/http-proxy';
 import { provide } from '../platform/provide';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
@@ -53,6 +51,7 @@ import {
   makePlatformArchive,
   makeTenantBuckets,
 } from './backup-parts';
+import { identityProvidersOf } from './identity-providers';
 import { imageFactoryOptions } from './image-factory-options';
 import { reconcileSettings } from './reconcile-settings';
 import { secretKeys } from './secret-keys';
@@ -74,16 +73,7 @@ const providers: Provider[] = [
   ),
   provide(DerivedKeys, [Config], ({ values }) => new DerivedKeys(values.SECRETS_KEY)),
   provide(PageTokens, [DerivedKeys], (keys) => new PageTokens(keys)),
-  provide(
-    IdentityProviders,
-    [Config],
-    ({ values }) =>
-      new OidcIdentityProviders(
-        values.OIDC_ISSUERS,
-        new URL('/api/v1/auth/callback', values.PUBLIC_URL).href,
-        outboundProxy(values),
-      ),
-  ),
+  provide(IdentityProviders, [Config], ({ values }) => identityProvidersOf(values)),
   provide(TenantBuckets, [Config, SystemPrisma, SecretRepository], ({ values }, prisma, secrets) =>
     makeTenantBuckets(values, prisma, secrets),
   ),

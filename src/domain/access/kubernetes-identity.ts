@@ -11,7 +11,7 @@ export const ROLE_GROUPS = {
 /** Its members bypass RBAC. */
 export const MASTERS_GROUP = 'system:masters';
 
-/** A login's groups travel in a URL and in every certificate. */
+/** A login's groups travel in every certificate. */
 const MAX_GROUP_BYTES = 3_000;
 
 /** The groups that a login keeps, as `issuer:group`. If they do not all fit, the first in alphabetical order do. */

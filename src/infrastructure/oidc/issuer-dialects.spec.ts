@@ -71,7 +71,11 @@ it.each([
   [{ userinfo: true }, { email }, 'opaque', ['dev']],
 ])('with %j, the claims %j name %s', async (options, sent, subject, groups) => {
   claims = sent;
-  expect(await providers(options).finishDevice(ISSUER, 'd')).toEqual({ issuer: 'corp', subject, groups });
+  expect(await providers(options).finishDevice(ISSUER, 'd')).toMatchObject({
+    issuer: 'corp',
+    subject,
+    groups,
+  });
 });
 
 it('explains a group overage', async () => {

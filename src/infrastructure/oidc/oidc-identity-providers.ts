@@ -11,6 +11,7 @@ import {
 import type { OidcIssuer } from '../../platform/config/oidc-issuers';
 import { fetchThrough } from '../../platform/network/proxy/fetch-through';
 import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
+import { explainFailure, refusalIn, type IssuerRequest } from './explain-failure';
 import { personOf } from './person-of';
 
 const TIMEOUT_S = 10;
@@ -48,8 +49,7 @@ export class OidcIdentityProviders extends IdentityProviders {
       scope: this.find(name).scopes,
       state,
       nonce,
-      code_challenge: await oidc.calculatePKCECodeChallenge(verifier),
-      code_challenge_method: 'S256',
+      ...(await challengeOf(verifier)),
     });
   }
 
@@ -66,45 +66,86 @@ export class OidcIdentityProviders extends IdentityProviders {
       });
       return await this.identify(name, tokens);
     } catch (error) {
-      throw loginFailed(error);
+      throw this.explain(error, name, 'token', [query.get('code'), checks.verifier]);
     }
   }
 
   async beginDevice({ name }: Issuer): Promise<DeviceLogin> {
     const configuration = await this.discover(name);
     if (configuration.serverMetadata().device_authorization_endpoint === undefined) {
-      throw withoutDevices(name);
+      throw new DomainError(
+        'refused',
+        'ISSUER_WITHOUT_DEVICES',
+        `the issuer ${name} does not support the device flow`,
+      );
     }
-    try {
-      const begun = await oidc.initiateDeviceAuthorization(configuration, { scope: this.find(name).scopes });
+    const authorize = async (verifier?: string): Promise<DeviceLogin> => {
+      const begun = await oidc.initiateDeviceAuthorization(configuration, {
+        scope: this.find(name).scopes,
+        ...(verifier !== undefined && (await challengeOf(verifier))),
+      });
       return {
         deviceCode: begun.device_code,
+        verifier,
         userCode: begun.user_code,
         url: begun.verification_uri,
         expiresInSeconds: begun.expires_in,
         intervalSeconds: begun.interval ?? DEVICE_INTERVAL_S,
       };
+    };
+    try {
+      // RFC 8628 has no PKCE, but Keycloak demands it here too if the client requires it.
+      return await authorize().catch((error: unknown) => {
+        if (refusalIn(error)?.code !== 'invalid_request') {
+          throw error;
+        }
+        return authorize(oidc.randomPKCECodeVerifier());
+      });
     } catch (error) {
-      throw error instanceof oidc.ResponseBodyError
-        ? withoutDevices(name, error)
-        : new DomainError('unavailable', 'ISSUER_UNAVAILABLE', `the issuer ${name} is unreachable`, {
-            cause: error,
-          });
+      throw this.explain(error, name, 'device authorization');
     }
   }
 
-  async finishDevice({ name }: Issuer, deviceCode: string): Promise<Person | Unconfirmed> {
+  async finishDevice({ name }: Issuer, deviceCode: string, verifier?: string): Promise<Person | Unconfirmed> {
     const configuration = await this.discover(name);
     try {
-      const tokens = await oidc.genericGrantRequest(configuration, DEVICE_GRANT, { device_code: deviceCode });
+      const tokens = await oidc.genericGrantRequest(configuration, DEVICE_GRANT, {
+        device_code: deviceCode,
+        ...(verifier !== undefined && { code_verifier: verifier }),
+      });
       return await this.identify(name, tokens);
     } catch (error) {
-      const unconfirmed = error instanceof oidc.ResponseBodyError ? UNCONFIRMED.get(error.error) : undefined;
+      const unconfirmed = UNCONFIRMED.get(refusalIn(error)?.code ?? '');
       if (unconfirmed !== undefined) {
         return unconfirmed;
       }
-      throw loginFailed(error);
+      throw this.explain(error, name, 'token', [deviceCode, verifier]);
     }
+  }
+
+  /** Reads the issuer's metadata, and redeems a made-up code: an issuer checks the client's secret before the code. */
+  async check({ name }: Issuer): Promise<void> {
+    const configuration = await this.discover(name);
+    const grant = {
+      code: 'quorate-doctor',
+      redirect_uri: this.redirectUri,
+      code_verifier: oidc.randomPKCECodeVerifier(),
+    };
+    await oidc.genericGrantRequest(configuration, 'authorization_code', grant).catch((error: unknown) => {
+      // Issuers differ in what they call a malformed code.
+      if (!['invalid_grant', 'invalid_request'].includes(refusalIn(error)?.code ?? '')) {
+        throw this.explain(error, name, 'token');
+      }
+    });
+  }
+
+  private explain(
+    error: unknown,
+    issuer: string,
+    step: IssuerRequest['step'],
+    secrets: IssuerRequest['secrets'] = [],
+  ): DomainError {
+    return explainFailure(error, { issuer, step, secrets: [this.find(issuer).clientSecret, ...secrets] });
   }
 
   private async identify(
@@ -114,7 +155,11 @@ export class OidcIdentityProviders extends IdentityProviders {
     const issuer = this.find(name);
     const claims = tokens.claims();
     if (claims === undefined) {
-      throw new Error('the issuer sent no ID token');
+      throw new DomainError(
+        'unauthenticated',
+        'LOGIN_FAILED',
+        `the issuer ${name} sent no ID token; its scopes must include openid`,
+      );
     }
     const info =
       issuer.userinfo === true
@@ -142,9 +187,7 @@ export class OidcIdentityProviders extends IdentityProviders {
       return await fresh.configuration;
     } catch (error) {
       this.discovered.delete(name);
-      throw new DomainError('unavailable', 'ISSUER_UNAVAILABLE', `the issuer ${name} is unreachable`, {
-        cause: error,
-      });
+      throw this.explain(error, name, 'discovery');
     }
   }
 
@@ -164,17 +207,10 @@ export class OidcIdentityProviders extends IdentityProviders {
   }
 }
 
-const withoutDevices = (issuer: string, cause?: unknown): DomainError =>
-  new DomainError(
-    'refused',
-    'ISSUER_WITHOUT_DEVICES',
-    `the issuer ${issuer} does not support the device flow`,
-    { cause },
-  );
-
-/** Issuer and library messages may quote the login code, so they stay out of the response. */
-const loginFailed = (cause: unknown): DomainError =>
-  cause instanceof DomainError ? cause : new DomainError('unauthenticated', 'LOGIN_FAILED', '', { cause });
+const challengeOf = async (verifier: string): Promise<Record<string, string>> => ({
+  code_challenge: await oidc.calculatePKCECodeChallenge(verifier),
+  code_challenge_method: 'S256',
+});
 
 /** Google's device authorization response has `verification_url`, where RFC 8628 says `verification_uri`. */
 const fetchStandardized =

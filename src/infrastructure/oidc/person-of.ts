@@ -22,5 +22,10 @@ export function personOf(
   }
   const groups = [claimed].flat().filter((group): group is string => typeof group === 'string');
   const subject = [email, claims['sub']].find((text) => typeof text === 'string' && READABLE.test(text));
-  return { issuer, groups, subject: typeof subject === 'string' ? subject : 'unreadable' };
+  return {
+    issuer,
+    groups,
+    subject: typeof subject === 'string' ? subject : 'unreadable',
+    ...(claimed === undefined && { missingClaim: groupsClaim }),
+  };
 }

@@ -110,7 +110,7 @@ export class BrowserSessionsController {
     }
     if (token === undefined && code !== undefined && verifier !== undefined) {
       const login = await this.commands.execute(
-        new CreateLogin(this.signIn.redeem(code, verifier), requestId),
+        new CreateLogin(await this.signIn.redeem(code, verifier), requestId),
       );
       const principal = await this.authenticator.authenticate(login.token);
       return new OpenBrowserSession(principal, requestId, { id: login.row.id });

@@ -9,6 +9,7 @@ import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TenantRepository } from '../tenancy/tenant.repository';
 import { TokenRepository, type TokenRow } from '../tenancy/token.repository';
+import { loggingFailure } from './log-failed-login';
 import { RoleBindingRepository } from './role-binding.repository';
 import type { Granted } from './sign-in';
 
@@ -36,7 +37,11 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ granted, requestId }: CreateLogin): Promise<{ row: TokenRow; token: string }> {
+  execute(command: CreateLogin): Promise<{ row: TokenRow; token: string }> {
+    return loggingFailure(() => this.create(command));
+  }
+
+  private async create({ granted, requestId }: CreateLogin): Promise<{ row: TokenRow; token: string }> {
     const { id, subject } = granted;
     const bindingIds = [...granted.bindingIds];
     const token = newApiToken();
@@ -50,7 +55,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
       const bindings = await this.bindings.inForce(tx, bindingIds);
       const grant = chooseGrant(bindings, granted.cluster);
       if (grant === undefined || bindings.length < bindingIds.length) {
-        throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');
+        throw new DomainError('unauthenticated', 'LOGIN_FAILED', 'your roles changed during the login');
       }
       const { role, clusters } = grant;
       const created = await this.tokens.create(tx, {

@@ -18,11 +18,15 @@ export interface LoginChecks {
 export interface Person extends Identity {
   /** A verified email address, or the issuer's user ID. */
   readonly subject: string;
+  /** The name of the groups claim, if the issuer did not send it. */
+  readonly missingClaim?: string;
 }
 
 /** The user code and device code of a device login (RFC 8628). */
 export interface DeviceLogin {
   readonly deviceCode: string;
+  /** The PKCE verifier, if the issuer demands one. */
+  readonly verifier?: string | undefined;
   readonly userCode: string;
   readonly url: string;
   readonly expiresInSeconds: number;
@@ -38,10 +42,10 @@ export abstract class IdentityProviders {
   abstract begin(issuer: Issuer, checks: LoginChecks): Promise<URL>;
   /** Completes a login from the issuer's callback query. Throws LOGIN_FAILED or ISSUER_UNAVAILABLE. */
   abstract finish(issuer: Issuer, query: URLSearchParams, checks: LoginChecks): Promise<Person>;
-  /** Starts a device login. Throws ISSUER_WITHOUT_DEVICES or ISSUER_UNAVAILABLE. */
+  /** Starts a device login. Throws ISSUER_WITHOUT_DEVICES, LOGIN_FAILED or ISSUER_UNAVAILABLE. */
   abstract beginDevice(issuer: Issuer): Promise<DeviceLogin>;
   /** Polls a device login. Throws LOGIN_FAILED or ISSUER_UNAVAILABLE. */
-  abstract finishDevice(issuer: Issuer, deviceCode: string): Promise<Person | Unconfirmed>;
+  abstract finishDevice(issuer: Issuer, deviceCode: string, verifier?: string): Promise<Person | Unconfirmed>;
 }
 
 export const hasIssuer = ({ issuers }: IdentityProviders, realm: Realm): boolean =>

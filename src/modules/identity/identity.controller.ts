@@ -57,7 +57,7 @@ export class IdentityController {
   @Route(redeemLogin)
   async redeem(@Req() request: FastifyRequest): Promise<ResponseOf<typeof redeemLogin>> {
     const body = parsePart('body', redeemLogin.body, request.body ?? {}) as z.output<typeof redeemLogin.body>;
-    const granted = this.signIn.redeem(body.code, body.verifier);
+    const granted = await this.signIn.redeem(body.code, body.verifier);
     return this.logIn(granted, request.id);
   }
 

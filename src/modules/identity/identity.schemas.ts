@@ -7,7 +7,7 @@ import type { RoleBindingRow } from './role-binding.repository';
 /** A PKCE challenge (RFC 7636): 32 bytes in base64url. */
 const Challenge = z.string().regex(/^[\w-]{43}$/);
 
-/** A login code lists every group behind the login, possibly hundreds. */
+/** A code from a replica of an earlier release lists every group behind the login, possibly hundreds. */
 export const LoginCode = z.string().min(1).max(12_000);
 
 const scopeFields = {

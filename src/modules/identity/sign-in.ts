@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import { bindingsOf, chooseGrant } from '../../domain/access/choose-binding';
+import { describeGroups } from '../../domain/access/describe-groups';
 import { loginGroups } from '../../domain/access/kubernetes-identity';
 import { DomainError } from '../../domain/shared/errors';
 import { DerivedKeys } from '../../platform/http/derived-keys';
@@ -13,6 +14,7 @@ import {
   type Person,
   type Unconfirmed,
 } from './identity-providers';
+import { loggingFailure } from './log-failed-login';
 import { SignInRepository, type OfferedRole } from './sign-in.repository';
 
 export interface LoginScope {
@@ -48,10 +50,11 @@ interface PendingDevice extends LoginScope, Expiring {
   /** The ID of the token that the login will create. */
   readonly id: string;
   readonly deviceCode: string;
+  readonly verifier?: string | undefined;
 }
 
 /** The code to show to the user, and the secret for polling. */
-export interface StartedDeviceLogin extends Omit<DeviceLogin, 'deviceCode'> {
+export interface StartedDeviceLogin extends Omit<DeviceLogin, 'deviceCode' | 'verifier'> {
   readonly code: string;
 }
 
@@ -72,16 +75,19 @@ export interface Identified extends Expiring, Pick<Granted, 'groups'> {
   readonly subject: string;
 }
 
-interface Redeemable extends Granted {
+interface Redeemable extends Expiring {
   readonly challenge: string;
 }
 
 const LOGIN_MS = 10 * 60_000;
 const CODE_MS = 60_000;
+/** By default, nginx allows 4 KiB for all headers of a response. This leaves room for the rest of a redirect. */
+const MAX_PARAMETER_LENGTH = 2_000;
+const STORED_CODE = /^stored\.[\w-]{43}$/;
 const secret = (): string => randomBytes(32).toString('base64url');
 
 /**
- * Stateless OpenID Connect login. The flow's state is encrypted into `state`, and the client redeems the resulting code with
+ * OpenID Connect login that any replica can continue. The flow's state is encrypted into `state`, and the client redeems the resulting code with
  * PKCE, which both legs use. There is no cookie, so there is no CSRF.
  */
 @Injectable()
@@ -93,88 +99,117 @@ export class SignIn {
     private readonly publicUrl: PublicUrl,
   ) {}
 
-  async begin(request: LoginRequest): Promise<URL> {
-    admitRedirect(request.redirect, this.publicUrl);
-    const issuer = this.find(request.issuer);
-    const nonce = secret();
-    const verifier = secret();
-    const pending: Pending = {
-      ...request,
-      issuer: issuer.name,
-      nonce,
-      verifier,
-      expiresAt: Date.now() + LOGIN_MS,
-    };
-    const state = this.keys.seal('login', JSON.stringify(pending));
-    return this.providers.begin(issuer, { state, nonce, verifier });
+  begin(request: LoginRequest): Promise<URL> {
+    return loggingFailure(async () => {
+      admitRedirect(request.redirect, this.publicUrl);
+      const issuer = this.find(request.issuer);
+      const nonce = secret();
+      const verifier = secret();
+      const pending: Pending = {
+        ...request,
+        issuer: issuer.name,
+        nonce,
+        verifier,
+        expiresAt: Date.now() + LOGIN_MS,
+      };
+      const state = this.keys.seal('login', JSON.stringify(pending));
+      return this.providers.begin(issuer, { state, nonce, verifier });
+    });
   }
 
   /** Returns the redirect to the client, with a code or an error. */
   async finish(query: URLSearchParams): Promise<URL> {
     const state = query.get('state') ?? '';
-    const pending = this.open('login', state) as Pending;
+    const pending = (await loggingFailure(async () => this.open('login', state))) as Pending;
     const to = new URL(pending.redirect);
     to.searchParams.set('state', pending.state);
     try {
-      const { nonce, verifier } = pending;
-      const issuer = this.find(pending.issuer);
-      const person = await this.providers.finish(issuer, query, { state, nonce, verifier });
-      if (pending.purpose === 'invitation') {
-        const identified = {
-          issuer,
-          subject: person.subject,
-          groups: loginGroups(person),
-          challenge: pending.challenge,
-          expiresAt: Date.now() + CODE_MS,
-        };
-        to.searchParams.set('code', this.keys.seal('identity-code', JSON.stringify(identified)));
-        return to;
-      }
-      const granted = await this.grant(issuer, person, { ...pending, id: newId() });
-      const redeemable: Redeemable = { ...granted, challenge: pending.challenge };
-      to.searchParams.set('code', this.keys.seal('login-code', JSON.stringify(redeemable)));
+      to.searchParams.set('code', await loggingFailure(() => this.createCode(pending, state, query)));
     } catch (error) {
       if (!(error instanceof DomainError)) {
         throw error;
       }
       to.searchParams.set('error', error.code);
-      to.searchParams.set('error_description', error.message);
+      to.searchParams.set('error_description', fitInRedirect(error.message));
     }
     return to;
   }
 
+  private async createCode(pending: Pending, state: string, query: URLSearchParams): Promise<string> {
+    const { nonce, verifier, challenge } = pending;
+    const issuer = this.find(pending.issuer);
+    const person = await this.providers.finish(issuer, query, { state, nonce, verifier });
+    if (pending.purpose === 'invitation') {
+      const { subject } = person;
+      const identified: Identified = {
+        issuer,
+        subject,
+        groups: loginGroups(person),
+        expiresAt: Date.now() + CODE_MS,
+      };
+      return this.sealCode('identity-code', { ...identified, challenge });
+    }
+    const granted = await this.grant(issuer, person, { ...pending, id: newId() });
+    return this.sealCode('login-code', { ...granted, challenge });
+  }
+
+  /** A code that fits is not stored, so that replicas of an earlier release can redeem it during an upgrade. */
+  private async sealCode(purpose: string, content: Redeemable): Promise<string> {
+    const sealed = this.keys.seal(purpose, JSON.stringify(content));
+    if (sealed.length <= MAX_PARAMETER_LENGTH) {
+      return sealed;
+    }
+    const id = `stored.${secret()}`;
+    await this.directory.storeCode(id, sealed, new Date(content.expiresAt));
+    return id;
+  }
+
   /** Verifies a login code with its PKCE verifier. Throws LOGIN_FAILED. */
-  redeem(code: string, verifier: string): Granted {
-    return this.verify('login-code', code, verifier) as Redeemable;
+  async redeem(code: string, verifier: string): Promise<Granted> {
+    return (await this.verify('login-code', code, verifier)) as Granted;
   }
 
   /** Like `redeem`, for a login that was begun to accept an invitation. */
-  identify(code: string, verifier: string): Identified {
-    return this.verify('identity-code', code, verifier) as Identified;
+  async identify(code: string, verifier: string): Promise<Identified> {
+    return (await this.verify('identity-code', code, verifier)) as Identified;
   }
 
-  private verify(purpose: string, code: string, verifier: string): Expiring {
-    const opened = this.open(purpose, code) as Expiring & { readonly challenge: string };
-    if (createHash('sha256').update(verifier).digest('base64url') !== opened.challenge) {
-      throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');
-    }
-    return opened;
+  private verify(purpose: string, code: string, verifier: string): Promise<Expiring> {
+    return loggingFailure(async () => {
+      const sealed = STORED_CODE.test(code) ? await this.directory.findCode(code) : code;
+      const opened = this.open(purpose, sealed ?? '') as Redeemable;
+      if (createHash('sha256').update(verifier).digest('base64url') !== opened.challenge) {
+        throw new DomainError('unauthenticated', 'LOGIN_FAILED', 'another client began this login');
+      }
+      return opened;
+    });
   }
 
-  async beginDevice(input: LoginScope): Promise<StartedDeviceLogin> {
-    const issuer = this.find(input.issuer);
-    const { deviceCode, ...shown } = await this.providers.beginDevice(issuer);
-    const expiresAt = Date.now() + shown.expiresInSeconds * 1000;
-    const pending: PendingDevice = { ...input, issuer: issuer.name, id: newId(), deviceCode, expiresAt };
-    return { ...shown, code: this.keys.seal('device-login', JSON.stringify(pending)) };
+  beginDevice(input: LoginScope): Promise<StartedDeviceLogin> {
+    return loggingFailure(async () => {
+      const issuer = this.find(input.issuer);
+      const { deviceCode, verifier, ...shown } = await this.providers.beginDevice(issuer);
+      const expiresAt = Date.now() + shown.expiresInSeconds * 1000;
+      const pending: PendingDevice = {
+        ...input,
+        issuer: issuer.name,
+        id: newId(),
+        deviceCode,
+        verifier,
+        expiresAt,
+      };
+      return { ...shown, code: this.keys.seal('device-login', JSON.stringify(pending)) };
+    });
   }
 
   /** Polls a device login. Throws LOGIN_FAILED. */
-  async finishDevice(code: string): Promise<Granted | Unconfirmed> {
-    const pending = this.open('device-login', code) as PendingDevice;
-    const issuer = this.find(pending.issuer);
-    const person = await this.providers.finishDevice(issuer, pending.deviceCode);
-    return typeof person === 'string' ? person : this.grant(issuer, person, pending);
+  finishDevice(code: string): Promise<Granted | Unconfirmed> {
+    return loggingFailure(async () => {
+      const pending = this.open('device-login', code) as PendingDevice;
+      const issuer = this.find(pending.issuer);
+      const person = await this.providers.finishDevice(issuer, pending.deviceCode, pending.verifier);
+      return typeof person === 'string' ? person : this.grant(issuer, person, pending);
+    });
   }
 
   private async grant(
@@ -215,10 +250,21 @@ export class SignIn {
       // the sealed value is forged or modified
     }
     if (opened === undefined || opened.expiresAt < Date.now()) {
-      throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');
+      const reason =
+        opened === undefined ? "the login's code or state is not valid" : 'the login has expired';
+      throw new DomainError('unauthenticated', 'LOGIN_FAILED', reason);
     }
     return opened;
   }
+}
+
+/** Shortens a message, such as a list of groups or tenants, to what a redirect has room for. */
+function fitInRedirect(message: string): string {
+  let kept = message.slice(0, MAX_PARAMETER_LENGTH);
+  while (new URLSearchParams({ kept }).toString().length > MAX_PARAMETER_LENGTH) {
+    kept = kept.slice(0, -20);
+  }
+  return kept === message ? message : `${kept}...`;
 }
 
 /** Chooses the login's tenant. Errors reveal only tenants in which the user has a role. */
@@ -238,7 +284,12 @@ function choose(
   if (first === undefined) {
     const where = tenant === undefined ? 'any tenant' : `tenant ${tenant}`;
     const what = cluster === undefined ? 'a role' : `a role scoped to cluster ${cluster}`;
-    throw new DomainError('forbidden', 'LOGIN_NOT_ALLOWED', `none of your groups has ${what} in ${where}`);
+    throw new DomainError(
+      'forbidden',
+      'LOGIN_NOT_ALLOWED',
+      `none of your groups has ${what} in ${where}; ${describeGroups(person, person.missingClaim)}`,
+      { cause: new Error(`the user is ${person.issuer}:${person.subject}`) },
+    );
   }
   return { tenantId: first.tenantId, bindingIds: restsOn.map(({ id }) => id) };
 }

@@ -79,11 +79,11 @@ export class InvitationsController {
   }
 
   @Route(acceptInvitation)
-  accept(@Req() request: FastifyRequest): Promise<ResponseOf<typeof acceptInvitation>> {
+  async accept(@Req() request: FastifyRequest): Promise<ResponseOf<typeof acceptInvitation>> {
     const { code, login } = parsePart('body', acceptInvitation.body, request.body ?? {}) as z.output<
       typeof acceptInvitation.body
     >;
-    const user = login && this.signIn.identify(login.code, login.verifier);
+    const user = login && (await this.signIn.identify(login.code, login.verifier));
     return this.commands.execute(new AcceptInvitation(code, user, request.id));
   }
 }

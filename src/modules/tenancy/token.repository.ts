@@ -87,7 +87,7 @@ export class TokenRepository {
     const taken = () =>
       new DomainError('already-exists', 'TOKEN_NAME_TAKEN', `a token named ${token.name} already exists`);
     // The token's ID is derived from the login code, so a duplicate ID means the code was already used.
-    const used = () => new DomainError('unauthenticated', 'LOGIN_FAILED', '');
+    const used = () => new DomainError('unauthenticated', 'LOGIN_FAILED', 'the code is already used');
     return (await translateUnique(write, {
       api_tokens_tenant_id_name_key: token.subject === undefined ? taken : used,
       api_tokens_pkey: used,

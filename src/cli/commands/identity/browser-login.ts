@@ -12,6 +12,7 @@ export interface BrowserLogin {
 }
 
 const TIMEOUT_MS = 10 * 60_000;
+const NEEDS_A_ROLE = ['LOGIN_NOT_ALLOWED', 'LOGIN_TENANT_NEEDED'];
 
 export async function logInByBrowser(
   terminal: Terminal,
@@ -38,7 +39,9 @@ export async function logInByBrowser(
       throw new CliError('the login was refused', {
         exitCode: EXIT.denied,
         why: [back.get('error_description') ?? '', back.get('error') ?? ''].filter((text) => text !== ''),
-        next: 'check --issuer and --tenant, or ask an admin to grant you a role with quorate member add',
+        next: NEEDS_A_ROLE.includes(back.get('error') ?? '')
+          ? 'check --issuer and --tenant, or ask an admin to grant you a role with quorate member add'
+          : "try again, or ask Quorate's operator to look for this login in the server's log",
       });
     }
     const api = ApiClient.at(server);

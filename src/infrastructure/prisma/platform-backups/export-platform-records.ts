@@ -24,6 +24,7 @@ export const NOT_KEPT: readonly string[] = [
   'outbox',
   'journal_outbox',
   'link_replicas',
+  'login_codes',
   'kubernetes_audit_batches',
   'kubernetes_audit_losses',
   'webhook_deliveries',
