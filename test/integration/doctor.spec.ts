@@ -100,10 +100,16 @@ it.each([
   ['PUBLIC_URL', 'http://127.0.0.1:6000'],
   ['IMAGE_FACTORY_URL', 'https://factory.test:6000'],
   ['KUBERNETES_RELEASES_URL', 'https://releases.test:6000/release'],
-  ['OIDC_ISSUERS', JSON.stringify([{ name: 'dex', url: 'https://dex.test:6000', clientId: 'quorate' }])],
 ])('warns that browsers and fetch refuse the port in %s', async (setting, value) => {
   expect(await doctor({ ...env, [setting]: value })).toMatch(
     new RegExp(`^warn {2}ports: .*${setting} names port 6000, .*use another port$`),
+  );
+});
+
+it('fails an issuer on a port that fetch refuses, and names the port', async () => {
+  const OIDC_ISSUERS = JSON.stringify([{ name: 'dex', url: 'https://dex.test:6000', clientId: 'quorate' }]);
+  expect(await doctor({ ...env, OIDC_ISSUERS })).toMatch(
+    /^FAIL {2}issuer dex: .* is unreachable[^]*^warn {2}ports: .*OIDC_ISSUERS names port 6000/m,
   );
 });
 

@@ -29,6 +29,7 @@ import { checkConnectionBudget } from '../connection-budget';
 import { activeExampleTokens, examplePasswords, exampleSettings } from '../example-credentials';
 import { secretKeys } from '../secret-keys';
 import { checkAuthorities } from './check-authorities';
+import { issuerChecks } from './check-issuers';
 import { checkJobs } from './check-jobs';
 import { checkProbes } from './check-probes';
 import { openPlatform } from './open-platform';
@@ -128,6 +129,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     warns: true,
     run: () => checkStore(values),
   },
+  ...issuerChecks(values),
   { name: 'addresses', fix: 'Check the environment.', run: async () => checkAddresses(values) },
   {
     name: 'ports',

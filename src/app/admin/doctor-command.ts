@@ -11,7 +11,9 @@ const CHECK_LIMIT_MS = 30_000;
 export function declareDoctor(program: Command, env: NodeJS.ProcessEnv, say: (line: string) => void): void {
   program
     .command('doctor')
-    .description('Check the database, queue, workers, providers, backup store, DNS names, secrets and CAs')
+    .description(
+      'Check the database, queue, workers, providers, backup store, issuers, DNS names, secrets and CAs',
+    )
     .action(() => runChecks(doctorChecks(env), say));
   program
     .command('check-settings')
