@@ -123,7 +123,7 @@ test.each([
   [
     "the proxy's password",
     { ...REMOTE, HTTPS_PROXY: PROXY_URL.replace(PROXY_PASSWORD, 'wrong') },
-    /valid user and password/,
+    /the proxy requires valid/,
   ],
 ])('without %s, the CLI does not reach the server', async (_, env, reason) => {
   const login = network.run('inner', [...CLI, 'login', 'https://quorate.corp.test', '--device'], env);

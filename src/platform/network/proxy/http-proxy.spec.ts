@@ -111,7 +111,7 @@ describe('an agent', () => {
   });
 
   test.each([
-    [407, 'the proxy requires a valid user and password (HTTP 407)'],
+    [407, 'the proxy requires valid credentials (HTTP 407)'],
     [403, 'the proxy refused or could not open the connection (HTTP 403)'],
     [undefined, 'the proxy did not respond in time'],
   ])("reports the proxy's answer %s without its address or password", async (status, message) => {

@@ -7,7 +7,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const TUNNEL_MS = 10_000;
 
 export const PROXY_URL_FORM =
-  'an http:// or https:// URL such as http://proxy.example.com:3128, with any user and password percent-encoded';
+  'an http:// or https:// URL such as http://proxy.example.com:3128, with any credentials percent-encoded';
 
 /** Tenants may see the message, so it has neither the proxy's address nor its password. */
 export class ProxyError extends Error {
@@ -86,7 +86,7 @@ export class HttpProxy {
       socket.on('error', () => undefined).destroy();
       throw new ProxyError(
         statusCode === 401 || statusCode === 407
-          ? `the proxy requires a valid user and password (HTTP ${statusCode})`
+          ? `the proxy requires valid credentials (HTTP ${statusCode})`
           : `the proxy refused or could not open the connection (HTTP ${statusCode})`,
       );
     }
