@@ -108,6 +108,10 @@ export async function timeSync(stack, { name, tenant }) {
   return performance.now() - start;
 }
 
+/** @type {(stack: object, cluster: Cluster) => Promise<object>} */
+export const issueKubeconfig = (stack, { name, tenant }) =>
+  call(stack, tenant.token, 'POST', `/${tenant.name}/clusters/${name}/kubeconfig`, {});
+
 export const upgrade = operation('upgraded', (name) => [
   'POST',
   `/clusters/${name}/upgrade:start`,
