@@ -19,7 +19,7 @@ import { machineService } from './api/machine-service';
 import type { MachineRecord } from './machine-record';
 import { clusterTopic, type MachineEnvironment, type Stage, type Machine } from './machine-environment';
 import { pause } from './notifier';
-import { obtainProxyKeys } from './services/node-certificates';
+import { keepCertificateValid, obtainProxyKeys, renewCertificate } from './services/node-certificates';
 import { newNodeId, stableHostname } from './services/node-identity';
 import { whyUnbootable } from './lifecycle/running-image';
 import { bootWritten } from './lifecycle/upgrade-machine';
@@ -28,7 +28,6 @@ import { installMachine } from './lifecycle/install-machine';
 import { sealVolumes, unsealVolumes } from '../link/disk-encryption';
 import { MachineLink } from '../link/machine-link';
 
-const CERTIFICATE_RENEWAL_MS = 12 * 3_600_000;
 /** Retry delay while another program holds one of the machine's fixed ports. */
 const BOOT_RETRY_MS = 2_000;
 const TRUSTD_ANSWER_MS = 2_000;
@@ -247,7 +246,7 @@ export class SimulatedMachine implements Machine {
     announceNode(this);
     if (!isDeepStrictEqual(certificateSettings(before), certificateSettings(next))) {
       // A worker keeps its certificate for as long as no trustd accepts its token.
-      await Promise.race([this.renewCertificate(), pause(TRUSTD_ANSWER_MS, this.life.signal)]);
+      await Promise.race([renewCertificate(this, this.apid), pause(TRUSTD_ANSWER_MS, this.life.signal)]);
     }
     this.kube?.configure(next);
     this.world.notifier.notify(clusterTopic(next));
@@ -349,7 +348,7 @@ export class SimulatedMachine implements Machine {
     announceNode(this);
     await this.openListener(signal);
     world.notifier.notify(clusterTopic(config)); // workers wait for a control plane that signs their certificate
-    this.every(CERTIFICATE_RENEWAL_MS, () => void this.renewCertificate());
+    this.timers.push(keepCertificateValid(() => void renewCertificate(this, this.apid)));
     await this.waitForBootableConfig(config, signal);
     await this.etcd?.run(signal);
     await this.kube.start(signal);
@@ -371,18 +370,6 @@ export class SimulatedMachine implements Machine {
     this.listenerStarted = true;
   }
 
-  private async renewCertificate(): Promise<void> {
-    const { config, alive } = this;
-    try {
-      const keys = config && (await obtainProxyKeys(this, config, alive));
-      if (keys !== undefined && !alive.aborted) {
-        this.apid.renew(keys);
-      }
-    } catch (error) {
-      this.log(`apid: ${(error as Error).message}`);
-    }
-  }
-
   private async waitForBootableConfig(first: NodeConfig, signal: AbortSignal): Promise<void> {
     const { notifier } = this.world;
     const topic = clusterTopic(first);
@@ -392,9 +379,5 @@ export class SimulatedMachine implements Machine {
       await notifier.wait(topic, notifier.version(topic), signal);
       signal.throwIfAborted();
     }
-  }
-
-  private every(ms: number, act: () => void): void {
-    this.timers.push(setInterval(act, ms).unref());
   }
 }

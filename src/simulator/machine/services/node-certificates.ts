@@ -1,9 +1,35 @@
 /** A node's server certificate: a control plane signs its own, and a worker asks trustd. */
 import type { NodeConfig } from '../../config/node-config';
 import { apidCertificate, type Issuer } from '../../pki/certificates';
-import type { ProxyKeys } from '../api/apid';
+import type { Apid, ProxyKeys } from '../api/apid';
 import { clusterTopic, type Machine } from '../machine-environment';
 import { requestCertificate } from '../../link/trustd-client';
+
+const RENEWAL_MS = 12 * 3_600_000;
+const CHECK_MS = 5_000;
+
+/** Timers stand still while a laptop sleeps, so this compares dates. A clock that was set back renews too. */
+export function keepCertificateValid(renew: () => void): NodeJS.Timeout {
+  let issuedAt = Date.now();
+  return setInterval(() => {
+    if (Date.now() - issuedAt >= RENEWAL_MS || Date.now() < issuedAt) {
+      issuedAt = Date.now();
+      renew();
+    }
+  }, CHECK_MS).unref();
+}
+
+export async function renewCertificate(machine: Machine, apid: Apid): Promise<void> {
+  const { config, alive } = machine;
+  try {
+    const keys = config && (await obtainProxyKeys(machine, config, alive));
+    if (keys !== undefined && !alive.aborted) {
+      apid.renew(keys);
+    }
+  } catch (error) {
+    machine.log(`apid: ${(error as Error).message}`);
+  }
+}
 
 /**
  * On a worker, waits until a control plane of its cluster is up. As in Talos, a worker accepts clients of the CAs that
