@@ -41,6 +41,8 @@ export interface FakeTalosOptions {
   readonly osCa?: CertificateAndKey;
   readonly port?: number;
   readonly address?: string;
+  /** The machine's clock when it issued its certificate, which is valid for an hour. */
+  readonly issuedAt?: Date;
   /**
    * By method name (`version`, `bootstrap`), and by resource type for the state service. Absent: UNIMPLEMENTED. Of the
    * newer services `images.pull` and `lifecycle.upgrade`, and `etcdSnapshot`: each a list of messages.
@@ -52,6 +54,7 @@ export async function startFakeTalos({
   osCa,
   port = 0,
   address = '127.0.0.1',
+  issuedAt = new Date(),
   answers,
 }: FakeTalosOptions): Promise<FakeTalos> {
   const received: FakeTalos['received'] = [];
@@ -97,7 +100,7 @@ export async function startFakeTalos({
       call.end();
     },
   });
-  const bound = await bind(server, `127.0.0.1:${port}`, await credentials(osCa, address));
+  const bound = await bind(server, `127.0.0.1:${port}`, await credentials(osCa, address, issuedAt));
   return { endpoint: `127.0.0.1:${bound}`, port: bound, received, close: () => server.forceShutdown() };
 }
 
@@ -106,8 +109,11 @@ export const resourceOf = (yamlSpec: string, id = ''): unknown => ({
   resource: { metadata: Metadata.fromPartial({ id }), spec: { protoSpec: Buffer.alloc(0), yamlSpec } },
 });
 
-async function credentials(osCa: CertificateAndKey | undefined, address: string): Promise<ServerCredentials> {
-  const now = new Date();
+async function credentials(
+  osCa: CertificateAndKey | undefined,
+  address: string,
+  now: Date,
+): Promise<ServerCredentials> {
   const issuer = osCa ?? (await CertificateAuthority.create({ kind: 'ed25519', organization: 'talos', now }));
   const ca = await CertificateAuthority.load(issuer);
   const leaf = await ca.issue({

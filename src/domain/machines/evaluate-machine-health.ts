@@ -1,6 +1,7 @@
 /** Evaluates a machine's health conditions and their summary. `Unknown` is neither healthy nor a reason to act. */
 import type { ConditionDraft, ConditionStatus } from '../shared/condition';
 import { oncePer } from '../shared/once-per';
+import { describeCertificateFault } from './describe-certificate';
 import { describeUnready } from './describe-unready';
 import type { MachineFacts } from './machine-facts';
 import type { ConditionType, ConditionReason } from '../shared/condition-names';
@@ -90,7 +91,10 @@ export function hasMachineFault(facts: MachineFacts, role: MachineRole): boolean
 export const lacksNode = (facts: MachineFacts | undefined): boolean =>
   facts?.nodeReady === undefined && facts?.unmetConditions?.includes('nodeReady') === true;
 
-function evaluateContact({ contact, answeredBy }: MachineFacts): HealthVerdict {
+function evaluateContact({ contact, answeredBy, certificateFault }: MachineFacts): HealthVerdict {
+  if (certificateFault !== undefined) {
+    return verdict('False', 'CertificateNotValid', describeCertificateFault(certificateFault));
+  }
   switch (contact) {
     case 'configured':
       return verdict('True', 'Answers', 'the Talos API is reachable');

@@ -60,11 +60,16 @@ export interface ContainerFact {
   readonly backOffSeconds?: number;
 }
 
+/** By Quorate's clock, the machine's certificate is `expired` or `early`. By the machine's, Quorate's is `refused`. */
+export type CertificateFault =
+  | { readonly is: 'expired' | 'early'; /** The end or start of its validity. */ readonly at: string }
+  | { readonly is: 'refused' };
+
 export interface MachineFacts {
   /**
    * configured: answered over mutual TLS with the cluster's own certificates.
    * maintenance: answered without authentication, waits for a config.
-   * unreachable: did not answer. foreign: answered with certificates of another cluster.
+   * unreachable: did not answer. foreign: answered with a certificate of an unknown CA.
    */
   readonly contact: 'configured' | 'maintenance' | 'unreachable' | 'foreign';
   readonly stage?: MachineStage;
@@ -90,6 +95,8 @@ export interface MachineFacts {
   readonly uuid?: string;
   /** The UUID of another machine that now has this address. */
   readonly answeredBy?: string;
+  /** Why the machine is unreachable, although it answered with a certificate of the cluster's CA. */
+  readonly certificateFault?: CertificateFault;
   /** The state of the SideroLink tunnel, if the machine is unreachable. */
   readonly link?: ObservedLink;
   /** The machine's discovery identity, which equals its affiliate ID. */

@@ -26,7 +26,7 @@ export const isTalosDown = ({ contact }: MachineFacts): boolean =>
 
 /** Neither API of the machine answers. An answer from another cluster's machine at its address does not count. */
 export const isSilent = (facts: MachineFacts): boolean =>
-  isTalosDown(facts) && facts.kubernetesAnswers !== true;
+  isTalosDown(facts) && facts.kubernetesAnswers !== true && facts.certificateFault === undefined;
 
 /** The machine's API server is ready, whether or not its Talos API answers. */
 export const servesKubernetes = ({ kubernetesReady, kubernetesServes }: MachineFacts): boolean =>

@@ -169,6 +169,7 @@ type MachineReason =
   | 'NotTold'
   | 'Healthy'
   | 'Answers'
+  | 'CertificateNotValid'
   | 'NoAnswer'
   | 'OtherMachineAnswers'
   | 'NotConfigured'

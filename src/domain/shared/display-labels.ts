@@ -13,6 +13,7 @@ const LABELS = new Map(
     MarkStrays: 'Mark orphaned etcd members',
     NeverSeen: 'No heartbeat yet',
     NoAnswer: 'Machine unreachable',
+    CertificateNotValid: 'Certificate expired or clock wrong',
     NotHeld: 'Upgrades are not paused',
     NotSeenYet: 'Not probed yet',
     PinBootstrap: 'Select bootstrap machine',

@@ -94,7 +94,8 @@ export const presentUnowned = (machine: UnownedMachine): z.output<typeof StuckAn
   waitsFor: 'Owner',
   since: timeOf(machine.firstSeenAt),
   message: describeUnowned(machine),
-  action: 'Check that it is unused, then destroy it at the provider.',
+  action:
+    'Find out what runs on it. After a platform restore or a database failover it may belong to a cluster, which "quorate-admin platform adopt" checks. Destroy it at the provider only if it is unused.',
   forceable: false,
 });
 

@@ -2,6 +2,8 @@
  * Sends the configs that disrupt nothing: first configs, and changes to machines that do not serve yet. Changes to a serving
  * cluster go through `plan-config-rollout.ts` and `plan-config-reboots.ts`.
  */
+import { describeCertificateFault, describeUnknownCa } from '../../machines/describe-certificate';
+import { hasConfig } from '../observe/health/machine-health';
 import { joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   isInService,
@@ -140,7 +142,7 @@ function waitingFor(snapshot: ClusterSnapshot, machine: MachineView): Contributi
     case undefined:
       return [{ on, message: 'not probed yet' }];
     case 'foreign':
-      return [{ on, message: "the machine has another cluster's certificates; wipe it first" }];
+      return [{ on, message: describeUnknownCa(hasConfig(machine)) }];
     case 'unreachable':
       return [
         {
@@ -161,6 +163,9 @@ function describeSilence(
   { now }: ClusterSnapshot,
   { facts, configAppliedAt, history, upgrade, imageReplacement }: MachineView,
 ): string {
+  if (facts?.certificateFault !== undefined) {
+    return describeCertificateFault(facts.certificateFault);
+  }
   if (facts?.answeredBy !== undefined) {
     return 'a different machine responds at this address';
   }

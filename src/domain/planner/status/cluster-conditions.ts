@@ -179,7 +179,7 @@ function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const membership = observeMembership(snapshot);
   const loss = detectQuorumLoss(snapshot);
   if (loss !== undefined) {
-    return draft(type, 'False', 'Lost', describeLoss(loss));
+    return draft(type, 'False', 'Lost', describeLoss(snapshot, loss));
   }
   if (isOutOfSpace(snapshot)) {
     return draft(type, 'False', 'NoSpace', describeNoSpace(snapshot));

@@ -114,7 +114,7 @@ function lost(snapshot: ClusterSnapshot): Draft[] {
           name,
           waitsFor: 'Restore',
           since: loss.since,
-          message: describeLoss(loss),
+          message: describeLoss(snapshot, loss),
           ...adviseOnLoss(snapshot),
         },
       ];

@@ -59,7 +59,7 @@ function brokenPath({ now, cluster }: ClusterSnapshot, machine: MachineView): st
   const isNewWorker =
     role === 'worker' && installation === 'ConfigApplied' && history.healthyAt === undefined;
   if (facts.contact === 'unreachable') {
-    return talosApiProblem(linked === true, isNewWorker);
+    return facts.certificateFault === undefined ? talosApiProblem(linked === true, isNewWorker) : undefined;
   }
   const hasNoNode = facts.nodeReady === undefined && facts.services?.['kubelet']?.state === 'Running';
   return isNewWorker && hasNoNode && cluster.availableSince !== undefined

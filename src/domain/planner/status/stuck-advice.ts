@@ -7,6 +7,7 @@ import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/
 import { mayServe } from '../observe/health/is-available';
 import { NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
 import { checkMachineAction } from './check-actions';
+import { adviseOnDoubtfulLoss } from './advise-on-doubtful-loss';
 import { adviseStarting, mayBeStopped } from './advise-starting';
 import { findWaysOut, TENANT_FLAG, type WayOut } from './ways-out';
 
@@ -76,6 +77,10 @@ export function adviseOnOlderTalos(snapshot: ClusterSnapshot, machine: MachineVi
 const describeWay = ({ message, command }: WayOut): string => `${message} Run: ${command}`;
 
 export function adviseOnLoss(snapshot: ClusterSnapshot): Advice {
+  const doubtful = adviseOnDoubtfulLoss(snapshot);
+  if (doubtful !== undefined) {
+    return { action: doubtful };
+  }
   const { name, managed, backup } = snapshot.cluster;
   const { newest } = backup ?? {};
   const restore =

@@ -4,7 +4,7 @@ import { quorumOf } from '../../quorum/etcd-membership';
 import { formatTime } from '../../shared/format-time';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { hasConfig } from '../observe/health/machine-health';
-import { detectQuorumLoss } from '../observe/etcd/quorum-loss';
+import { detectQuorumLoss, doubtLoss } from '../observe/etcd/quorum-loss';
 import { restartingMachine } from '../remediation/plan-repair';
 import { checkMachineAction, checkOperatorRestore } from './check-actions';
 
@@ -43,7 +43,7 @@ export function findWaysOut(snapshot: ClusterSnapshot): readonly WayOut[] {
   );
   return [
     ...(mayRegainQuorum ? hung.flatMap((machine) => powerCycle(snapshot, machine)) : []),
-    ...(loss === undefined ? [] : restore(snapshot)),
+    ...(loss === undefined || doubtLoss(snapshot) !== undefined ? [] : restore(snapshot)),
   ];
 }
 

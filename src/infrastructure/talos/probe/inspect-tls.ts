@@ -1,5 +1,7 @@
+import { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
+import type { CertificateFault } from '../../../domain/machines/machine-facts';
 import { dialMachine, splitEndpoint } from '../../../platform/network/machine-dialer';
 
 export interface TlsInspection {
@@ -7,6 +9,8 @@ export interface TlsInspection {
   readonly access: 'silent' | 'open' | 'closed';
   /** Whether the given CA issued the server's certificate. */
   readonly isOurs: boolean;
+  /** Set if that certificate is ours, but not valid now. */
+  readonly certificateFault?: CertificateFault;
   readonly error?: string;
 }
 
@@ -34,10 +38,10 @@ function handshake(
 ): Promise<TlsInspection> {
   return new Promise((resolve) => {
     let shaken = false;
+    let issuer: Issuer = { isOurs: false };
     const socket = connect({
       host,
       socket: tcp,
-      ...(ca === undefined ? {} : { ca }),
       ...(isIP(host) === 0 ? { servername: host } : {}),
       ALPNProtocols: ['h2'],
       rejectUnauthorized: false, // only inspects the certificate; no data is sent
@@ -48,18 +52,39 @@ function handshake(
       clearTimeout(timer);
       resolve({
         access,
-        isOurs: shaken && ca !== undefined && socket.authorized,
+        ...issuer,
         ...(error === undefined ? {} : { error }),
       });
       destroy(socket);
     };
-    socket.once('secureConnect', () => (shaken = true));
+    socket.once('secureConnect', () => {
+      shaken = true;
+      issuer = checkIssuer(socket.getPeerX509Certificate(), ca);
+    });
     socket.once('data', () => finish('open'));
     socket.once('error', (error: Error) =>
       finish(shaken || isAlert(error) ? 'closed' : 'silent', error.message),
     );
     socket.once('close', () => finish(shaken ? 'closed' : 'silent', 'connection closed'));
   });
+}
+
+type Issuer = Pick<TlsInspection, 'isOurs' | 'certificateFault'>;
+
+/** TLS reports only one reason for a refusal, so it cannot tell an expired certificate of ours from that of another CA. */
+function checkIssuer(certificate: X509Certificate | undefined, bundle = ''): Issuer {
+  const cas = bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  if (certificate === undefined || !cas.some((ca) => certificate.verify(new X509Certificate(ca).publicKey))) {
+    return { isOurs: false };
+  }
+  const from = new Date(certificate.validFrom);
+  const to = new Date(certificate.validTo);
+  if (to.getTime() < Date.now()) {
+    return { isOurs: true, certificateFault: { is: 'expired', at: to.toISOString() } };
+  }
+  return from.getTime() > Date.now()
+    ? { isOurs: true, certificateFault: { is: 'early', at: from.toISOString() } }
+    : { isOurs: true };
 }
 
 /** With TLS 1.2, a refusal arrives as an alert during the handshake. */

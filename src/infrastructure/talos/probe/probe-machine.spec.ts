@@ -177,6 +177,17 @@ describe('probe', () => {
     expect(received).toEqual([]);
   });
 
+  it.each([
+    ['our CA', -48, { contact: 'unreachable', certificateFault: { is: 'expired', at: expect.any(String) } }],
+    ['our CA', 48, { contact: 'unreachable', certificateFault: { is: 'early', at: expect.any(String) } }],
+    ['another CA', -48, { contact: 'foreign' }],
+  ])('tells a certificate of %s that was issued in %d hours as %j', async (ca, hours, expected) => {
+    const osCa = (ca === 'our CA' ? secrets : foreign).certs.os;
+    const issuedAt = new Date(Date.now() + hours * 3_600_000);
+    const { endpoint } = await machine({ osCa, issuedAt, answers: configured });
+    expect(await talos.probe(target(endpoint))).toEqual({ ...expected, error: expect.any(String) });
+  });
+
   it('reports a machine whose certificate is for another address as unreachable', async () => {
     const { endpoint, received } = await cluster(configured, { address: '10.0.0.1' });
     const facts = await talos.probe(target(endpoint));

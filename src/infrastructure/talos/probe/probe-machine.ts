@@ -36,6 +36,8 @@ const HUNG_SHARE = 0.4;
 const BEAT_MS = 100;
 /** How many probe timeouts an API server gets for a sign of life when the caller waits for a slow one. */
 const SLOW_API_TIMEOUTS = 3;
+/** Go's TLS server sends this alert for a client certificate that has expired, or is not valid yet. */
+const OUTSIDE_VALIDITY = /alert certificate expired/i;
 
 /**
  * Probes one machine with its cluster's credentials, then without any. Never throws. Each phase's timeout starts at its
@@ -109,12 +111,16 @@ async function probe(
     probeWithoutCredentials(target, deadline),
     signOfLife({ ...target, secrets }, lifeDeadline, identities),
   ]);
-  if (seen.contact !== 'unreachable' || !seen.isOurs) {
+  if (seen.contact !== 'unreachable' || !seen.isOurs || seen.certificateFault !== undefined) {
     return { ...withoutOwnership(seen, first.error), ...kubernetes };
   }
   // The machine belongs to this cluster and is listening, so the old connection was stale.
   const second = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
-  return second.facts ?? { contact: 'unreachable', error: second.error, ...kubernetes };
+  if (second.facts !== undefined) {
+    return second.facts;
+  }
+  const fault = OUTSIDE_VALIDITY.test(second.error) && { certificateFault: { is: 'refused' } as const };
+  return { contact: 'unreachable', error: second.error, ...fault, ...kubernetes };
 }
 
 /** A machine whose Talos API hangs may still serve Kubernetes. */
@@ -207,7 +213,7 @@ async function probeWithoutCredentials(
   { talosEndpoint, secrets }: TalosTarget,
   deadline: number,
 ): Promise<OutsideView> {
-  const { access, isOurs, error } = await inspectTls(
+  const { access, isOurs, certificateFault, error } = await inspectTls(
     talosEndpoint,
     secrets && trustedBundle(secrets, 'os'),
     deadline,
@@ -216,7 +222,9 @@ async function probeWithoutCredentials(
     case 'open':
       return { ...(await maintenanceFacts(talosEndpoint, deadline)).facts, isOurs };
     case 'closed':
-      return isOurs ? { contact: 'unreachable', error, isOurs } : { contact: 'foreign', error, isOurs };
+      return isOurs
+        ? { contact: 'unreachable', error, isOurs, ...(certificateFault && { certificateFault }) }
+        : { contact: 'foreign', error, isOurs };
     case 'silent':
       return { contact: 'unreachable', error, isOurs };
   }

@@ -57,5 +57,26 @@ function lostSince({ now }: ClusterSnapshot, machine: MachineView | undefined): 
   return isLost ? (machine?.history.unhealthySince ?? now).getTime() : undefined;
 }
 
-export const describeLoss = ({ voters, lost, quorum }: Loss): string =>
-  `${lost} of ${voters} etcd members are lost, and quorum needs ${quorum}: restore from a backup`;
+/** Returns a harmless explanation for members that look lost, if there is one. A restore would then discard live data. */
+export function doubtLoss({ cluster, machines }: ClusterSnapshot): string | undefined {
+  if (cluster.recovery !== undefined) {
+    return "Quorate's records may be older than the machines, so the members may only be unknown to it";
+  }
+  const members = machines.filter((m) => m.role === 'control-plane' && hasConfig(m) && !m.gone);
+  const mistimed = members.find(({ facts }) => facts?.certificateFault !== undefined);
+  if (mistimed !== undefined) {
+    return `${mistimed.hostname} still answers, and only the dates of a certificate are wrong`;
+  }
+  const unknown = members.find(({ facts }) => facts?.contact === 'foreign');
+  return (
+    unknown &&
+    `${unknown.hostname} still answers, with a certificate of an unknown CA, so its CAs may be newer than Quorate's records`
+  );
+}
+
+export function describeLoss(snapshot: ClusterSnapshot, { voters, lost, quorum }: Loss): string {
+  const doubt = doubtLoss(snapshot);
+  return doubt === undefined
+    ? `${lost} of ${voters} etcd members are lost, and quorum needs ${quorum}: restore from a backup`
+    : `${lost} of ${voters} etcd members cannot be reached, and quorum needs ${quorum}; ${doubt}`;
+}

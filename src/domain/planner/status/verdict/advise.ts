@@ -5,6 +5,7 @@ import type { ClusterSnapshot, MachineRequestView, MachineView } from '../../mod
 import type { Advice } from '../../model/verdict';
 import { webhookThatBlocks } from '../../observe/health/observe-controllers';
 import { planRemediation } from '../../remediation/plan-remediation';
+import { adviseOnDoubtfulLoss } from '../advise-on-doubtful-loss';
 import { adviseStarting } from '../advise-starting';
 import { controlPlaneRequests } from '../../observe/supply/observe-move';
 import { isProviderOffline } from '../../observe/supply/observe-requests';
@@ -53,6 +54,10 @@ export function adviseOnQuorumLoss(snapshot: ClusterSnapshot): Advice {
   const { managed, backup } = snapshot.cluster;
   if (planRemediation(snapshot).steps.some((step) => step.type === 'Remediate' && step.restoreFrom)) {
     return platform('The platform rebuilds the control plane from the newest backup.');
+  }
+  const doubtful = adviseOnDoubtfulLoss(snapshot);
+  if (doubtful !== undefined) {
+    return managed ? platform(doubtful) : tenant(doubtful);
   }
   if (backup?.newest === undefined) {
     const next = 'There is no verified backup, so the lost machines must be recovered.';
