@@ -53,6 +53,7 @@ import {
 } from './backup-parts';
 import { identityProvidersOf } from './identity-providers';
 import { imageFactoryOptions } from './image-factory-options';
+import { UNCHECKED_CREDENTIALS } from './compared-credentials';
 import { reconcileSettings } from './reconcile-settings';
 import { secretKeys } from './secret-keys';
 
@@ -112,6 +113,7 @@ const providers: Provider[] = [
     [Config],
     ({ values }) => new HttpExtensionCatalogue(imageFactoryOptions(values)),
   ),
+  UNCHECKED_CREDENTIALS,
   provide(TemplateRunner, [], () => new ThreadedTemplateRunner()),
   provide(
     WebhookNetworks,

@@ -16,6 +16,7 @@ import { Metrics } from '../platform/metrics/metrics';
 import { provide, tokenOf } from '../platform/provide';
 import { BackupInspector } from '../reconcile/backup/backup-inspector';
 import { BackupWorker } from '../reconcile/backup/backup-worker';
+import { DatabaseCheck } from '../reconcile/backup/database-check';
 import { JournalArchive } from '../reconcile/backup/journal-archive';
 import { JournalWriter } from '../reconcile/backup/journal-writer';
 import { PlatformBackupWorker } from '../reconcile/backup/platform-backups';
@@ -25,6 +26,7 @@ import { PlatformRecords } from '../reconcile/ports/platform-records';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
 import { makeBackups, makePlatformArchive } from './backup-parts';
+import { DatabaseCheckModule } from './database-check.module';
 import { JobsModule } from './jobs.module';
 
 export const BACKUP_TOOLS = tokenOf<BackupTools | undefined>('backup tools');
@@ -42,10 +44,14 @@ const providers = [
     [Config, SystemPrisma],
     ({ values }, prisma) => new PgPlatformRecords(sessionUrls(values).system, prisma),
   ),
-  { provide: PlatformBackupWorker, inject: [Config, PlatformRecords], useFactory: makePlatformWorker },
+  {
+    provide: PlatformBackupWorker,
+    inject: [Config, PlatformRecords, DatabaseCheck],
+    useFactory: makePlatformWorker,
+  },
   {
     provide: JournalWriter,
-    inject: [Config, PlatformRecords, PlatformBackupWorker],
+    inject: [Config, PlatformRecords, PlatformBackupWorker, DatabaseCheck],
     useFactory: makeJournalWriter,
   },
   provide(
@@ -55,7 +61,7 @@ const providers = [
   ),
 ];
 
-@Module({ imports: [JobsModule], providers, exports: [BACKUP_TOOLS, JournalWriter] })
+@Module({ imports: [JobsModule, DatabaseCheckModule], providers, exports: [BACKUP_TOOLS, JournalWriter] })
 export class BackupWorkerModule implements OnModuleInit {
   constructor(
     private readonly lifecycle: Lifecycle,
@@ -156,16 +162,24 @@ function makeInspector(
   });
 }
 
-function makePlatformWorker({ values }: Config, records: PlatformRecords): PlatformBackupWorker | undefined {
+function makePlatformWorker(
+  { values }: Config,
+  records: PlatformRecords,
+  check: DatabaseCheck,
+): PlatformBackupWorker | undefined {
   const archive = makePlatformArchive(values);
-  return archive && new PlatformBackupWorker({ records, archive, now: () => new Date(), newId });
+  return archive && new PlatformBackupWorker({ records, archive, check, now: () => new Date(), newId });
 }
 
 function makeJournalWriter(
   { values }: Config,
   records: PlatformRecords,
   backups: PlatformBackupWorker | undefined,
+  check: DatabaseCheck,
 ): JournalWriter {
   const archive = makePlatformArchive(values);
-  return new JournalWriter(records, archive && backups && { backups, journal: new JournalArchive(archive) });
+  return new JournalWriter(
+    records,
+    archive && backups && { backups, check, journal: new JournalArchive(archive) },
+  );
 }

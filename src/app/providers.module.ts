@@ -4,6 +4,7 @@ import { joinConfiguration } from '../domain/link/join-configuration';
 import { authenticateAgent } from '../gateways/provider/authenticate-agent';
 import { ProviderGateway } from '../gateways/provider/provider-gateway';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
+import { requireCurrentDatabase } from '../database/statements/read-database-standing';
 import { PgProviderWorkSignal } from '../infrastructure/prisma/providers/pg-provider-work-signal';
 import { StoredProviderStateKey } from '../infrastructure/secrets/stored-provider-state-key';
 import { LinkKeyRepository } from '../modules/link/link-keys';
@@ -112,6 +113,7 @@ export class ProvidersRoleModule implements OnModuleInit {
     const names = [...new Set([...PROVIDER_NAMES, splitEndpoint(settings.providerAddress).host])];
     const pools = new AutoscaledPools(new PoolRepository(this.prisma, settings), this.volumes);
     const onFault = (rpc: string, error: unknown): void => this.logger.error(`${rpc} failed`, error);
+    const requireCurrent = (): Promise<void> => requireCurrentDatabase(this.prisma);
     const gateway = new ProviderGateway({
       host,
       port,
@@ -137,7 +139,8 @@ export class ProvidersRoleModule implements OnModuleInit {
       caPem: () => ca.caPem(),
       certificate: () => ca.issueServerCertificate(names),
       authenticate: async (call) => authenticateAgent(call, await ca.caPem(), directory, new Date()),
-      autoscaler: createAutoscalerService({ pools, caPem: () => ca.caPem(), onFault }),
+      autoscaler: createAutoscalerService({ pools, caPem: () => ca.caPem(), requireCurrent, onFault }),
+      requireCurrent,
       onFault,
     });
     this.lifecycle.register({

@@ -20,8 +20,10 @@ import { TalosProxyCa } from '../modules/talos-access/talos-proxy-ca';
 import { Config } from '../platform/config/config';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
+import { UNCHECKED_CREDENTIALS } from './compared-credentials';
 
 const providers: Provider[] = [
+  UNCHECKED_CREDENTIALS,
   TokenLookupRepository,
   ManagedMachineNames,
   TalosClusterRepository,

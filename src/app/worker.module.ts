@@ -42,6 +42,7 @@ import { newId } from '../platform/ids';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { Metrics } from '../platform/metrics/metrics';
 import { provide } from '../platform/provide';
+import { DatabaseCheck } from '../reconcile/backup/database-check';
 import { JournalWriter } from '../reconcile/backup/journal-writer';
 import { ClusterReconciler } from '../reconcile/cluster/cluster-reconciler';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
@@ -53,6 +54,7 @@ import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
 import { ReconcileWorker } from '../reconcile/runtime/reconcile-worker';
 import { AuditWorkerModule } from './audit-worker.module';
 import { BACKUP_TOOLS, BackupWorkerModule } from './backup-worker.module';
+import { DatabaseCheckModule } from './database-check.module';
 import { connectQueue, JobsModule } from './jobs.module';
 import { MonitoringWorkerModule } from './monitoring-worker.module';
 import { NetworkGaugesModule } from './network-gauges.module';
@@ -67,10 +69,11 @@ const now = (): Date => new Date();
 const providers = [
   PollLimit,
   HistoryPruner,
-  provide(
-    ReconcilePool,
-    [Config],
-    ({ values }) => new ReconcilePool({ url: sessionUrls(values).system, poolSize: values.DATABASE_POOL }),
+  provide(ReconcilePool, [Config, DatabaseCheck], ({ values }, check) =>
+    new ReconcilePool({ url: sessionUrls(values).system, poolSize: values.DATABASE_POOL }).on(
+      'connect',
+      (client) => client.on('error', () => check.suspect()),
+    ),
   ),
   provide(BullmqReconcileQueue, [Config, ReconcileLog], async (config, log) => {
     const { DATABASE_POOL, WORKER_CONCURRENCY } = config.values;
@@ -79,7 +82,7 @@ const providers = [
     return new BullmqReconcileQueue(connection, { concurrency: WORKER_CONCURRENCY * 2, log });
   }),
   provide(PgLeaseRepository, [ReconcilePool], (pool) => new PgLeaseRepository(pool)),
-  provide(PgStepJournal, [ReconcilePool], (pool) => new PgStepJournal(pool)),
+  provide(PgStepJournal, [ReconcilePool, DatabaseCheck], (pool, check) => new PgStepJournal(pool, check)),
   provide(WorkerStandby, [ReconcilePool, ReconcileLog], (pool, log) => new WorkerStandby(pool, log)),
   provide(GrpcTalosMachines, [ClientIdentities], (identities) => new GrpcTalosMachines({ identities })),
   provide(
@@ -184,6 +187,7 @@ const providers = [
 @Module({
   imports: [
     JobsModule,
+    DatabaseCheckModule,
     BackupWorkerModule,
     MonitoringWorkerModule,
     NetworkGaugesModule,

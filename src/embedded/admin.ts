@@ -46,6 +46,14 @@ async function withNewDatabase(postgres: Postgres, secrets: Secrets, work: () =>
   return status;
 }
 
+/** The restore replaces such a database in place, because it must first read its last revocations. */
+const hasLostChanges = (url: string): Promise<boolean> =>
+  withClient(url, (client) => client.query('SELECT FROM journal_check WHERE loss IS NOT NULL')).then(
+    ({ rowCount }) => rowCount === 1,
+    // The database may be missing, damaged or of an older release.
+    () => false,
+  );
+
 async function run(args: readonly string[], dir: string): Promise<number> {
   const secrets = loadSecrets(dir);
   const ports = readPorts(process.env);
@@ -58,7 +66,8 @@ async function run(args: readonly string[], dir: string): Promise<number> {
   };
   const command = (): number => spawnAdmin(args, env);
   try {
-    return isRestore(args) ? await withNewDatabase(postgres, secrets, command) : command();
+    const needsNewDatabase = isRestore(args) && !(await hasLostChanges(databaseUrl));
+    return needsNewDatabase ? await withNewDatabase(postgres, secrets, command) : command();
   } finally {
     if (!postgres.attached) {
       await postgres.stop();

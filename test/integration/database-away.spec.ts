@@ -63,7 +63,7 @@ test('reports a database outage on reads, authentication and login', async () =>
   const system = new SystemPrisma(nowhere);
   const work = new PrismaTenantUnitOfWork(app);
   await expect(work.run(NOBODY, (tx) => clientOf(tx).tenant.count())).rejects.toMatchObject(UNAVAILABLE);
-  const tokens = new TokenLookupRepository(system);
+  const tokens = new TokenLookupRepository(system, { confirm: async () => {} });
   await expect(tokens.findById(NOBODY)).rejects.toMatchObject(UNAVAILABLE);
   const roles = new SignInRepository(system).offered({ issuer: 'staff', groups: [] }, 'platform');
   await expect(roles).rejects.toMatchObject(UNAVAILABLE);

@@ -82,6 +82,16 @@ describe('during a reconcile', () => {
   });
   afterAll(() => world.close());
 
+  test('after the database has failed over, no step starts until a worker has checked it', async () => {
+    const { key } = await world.cluster(await world.tenant());
+    const reconciler = new FakeReconciler();
+    reconciler.plans = [plan({ steps: [step('Planned')] })];
+    await world.sql(`UPDATE journal_check SET incarnation = 'the former primary'`);
+    const result = await world.loop({ reconciler }).run(key);
+    await world.sql('UPDATE journal_check SET incarnation = database_incarnation()');
+    expect([result, reconciler.executed]).toEqual(['failed', []]);
+  });
+
   test('the running step finishes, and the next planned step does not start', async () => {
     const tenantId = await world.tenant();
     const { key, id } = await world.cluster(tenantId);

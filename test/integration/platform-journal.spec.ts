@@ -12,6 +12,8 @@ import {
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { isIdentityConfirmed } from '../../src/domain/providers/confirm-identity';
 import { loadConfig } from '../../src/platform/config/config';
+import { PgJournalChecks } from '../../src/infrastructure/prisma/platform-backups/pg-journal-checks';
+import { DatabaseCheck } from '../../src/reconcile/backup/database-check';
 import { JournalArchive } from '../../src/reconcile/backup/journal-archive';
 import { JournalWriter } from '../../src/reconcile/backup/journal-writer';
 import { PlatformBackupWorker } from '../../src/reconcile/backup/platform-backups';
@@ -19,6 +21,7 @@ import { endLine } from '../../src/reconcile/backup/platform-records-format';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { platformAdmin } from '../support/platform-admin';
+import { silent } from '../support/reconcile-fixture';
 import { temporaryDirectory } from '../support/simulated-cloud';
 
 /** A restore clears these tables, or the servers fill them again. Events and the step journal are only history. */
@@ -66,6 +69,8 @@ const files = (folder: string): string[] =>
 /** Starts an API on a new database, with the backup jobs that a worker would run. */
 async function install() {
   const api = await createTestApi();
+  // Test databases are copies of one template, and would share its timeline.
+  await api.sql.query('UPDATE journal_state SET timeline = gen_random_uuid()');
   const prisma = new SystemPrisma({ url: api.database.systemUrl, poolSize: 1 });
   cleanups.push(
     () => api.close(),
@@ -77,14 +82,16 @@ async function install() {
   }
   const records = new PgPlatformRecords(api.database.systemUrl, prisma);
   const now = (): Date => new Date(Date.now() + aheadMs);
+  const check = new DatabaseCheck({ database: new PgJournalChecks(prisma), archive, now, log: silent });
   const backups = new PlatformBackupWorker({
     records,
     archive,
+    check,
     now,
     newId: () => v7({ msecs: now().getTime() }),
   });
   const newWriter = (): JournalWriter =>
-    new JournalWriter(records, { backups, journal: new JournalArchive(archive) });
+    new JournalWriter(records, { backups, check, journal: new JournalArchive(archive) });
   const writer = newWriter();
   const token = await api.token('acme', 'admin');
   const call = async (method: 'POST' | 'DELETE', url: string, body?: object) => {
@@ -363,18 +370,6 @@ test('without a store changes are discarded, which a later restore reports', asy
   expect(await records.backlogSeconds()).toBeUndefined();
   await create('after');
   expect((await restore()).output).toMatch(/failed: the journal is incomplete[^]*000000000002 is missing/);
-});
-
-test('a database that lost commits in a failover starts a new timeline, so they are not replayed', async () => {
-  const { api, create } = await install();
-  for (const name of ['kept', 'lost', 'lost-too']) {
-    await create(name);
-  }
-  await api.sql.query(
-    `DELETE FROM clusters WHERE name <> 'kept'; DELETE FROM journal_outbox; UPDATE journal_state SET last_number = 1`,
-  );
-  await create('later');
-  expect((await restore()).clusters).toEqual(['kept', 'later']);
 });
 
 test('records are kept for the backups of the last day, and an older backup reports that they are gone', async () => {

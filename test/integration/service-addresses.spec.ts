@@ -405,8 +405,15 @@ describe('the last address', () => {
     });
     const archive = makePlatformArchive(loadConfig(envOf(api.database)).values)!;
     const records = new PgPlatformRecords(api.database.systemUrl, app.get(SystemPrisma));
-    const backups = new PlatformBackupWorker({ records, archive, now: () => new Date(), newId: () => v7() });
-    const writer = new JournalWriter(records, { backups, journal: new JournalArchive(archive) });
+    const check = { isCurrent: async () => true, compare: async () => 0 };
+    const backups = new PlatformBackupWorker({
+      records,
+      archive,
+      check,
+      now: () => new Date(),
+      newId: () => v7(),
+    });
+    const writer = new JournalWriter(records, { backups, check, journal: new JournalArchive(archive) });
     await writer.flush();
     if (later !== undefined) {
       await later();

@@ -163,7 +163,7 @@ async function addToken(sql: Client, tenantId: string, role: AccessRole, expires
   return token;
 }
 
-async function send(
+export async function send(
   app: NestFastifyApplication,
   method: 'GET' | 'POST' | 'PUT' | 'DELETE',
   path: string,

@@ -23,6 +23,7 @@ import { PrismaAuditLog } from '../../src/database/prisma/prisma-audit-log';
 import { writeMachineFacts } from '../../src/infrastructure/prisma/clusters/fenced-statements';
 import { AppPrisma, SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { MachineRequestRepository } from '../../src/modules/providers/machines/machine-request.repository';
+import { requireCurrentDatabase } from '../../src/database/statements/read-database-standing';
 import { PrismaOutbox } from '../../src/database/prisma/prisma-outbox';
 import { ProviderAgentRepository } from '../../src/modules/providers/agents/provider-agent.repository';
 import { ProviderRepository } from '../../src/modules/providers/agents/provider.repository';
@@ -178,6 +179,7 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
     caPem: () => ca.caPem(),
     certificate: () => ca.issueServerCertificate(['localhost']),
     authenticate: async (call) => authenticateAgent(call, await ca.caPem(), directory, new Date()),
+    requireCurrent: () => requireCurrentDatabase(system),
     onFault: (rpc, error) => faults.push(rpc, error),
   });
   const endpoint = `localhost:${await gateway.start()}`;

@@ -1,7 +1,11 @@
-/** Chooses the platform backup to restore. The newest may be of an installation that was started by mistake after the loss. */
+/**
+ * Chooses the platform backup to restore. The newest may be of an installation that was started by mistake after the loss,
+ * or of a database that had gone back in time.
+ */
 import { DomainError } from '../../domain/shared/errors';
 import type { PlatformArchive, PlatformBackup } from '../../reconcile/backup/platform-archive';
-import { readLines } from '../../reconcile/backup/platform-records-format';
+import { headOf, readLines } from '../../reconcile/backup/platform-records-format';
+import { findBackup } from '../../reconcile/backup/read-timeline';
 import type { InstallationSummary } from '../../reconcile/ports/platform-records';
 
 /** @returns the ID of a backup that has been verified. */
@@ -11,7 +15,8 @@ export async function chooseBackup(
   say: (line: string) => void,
 ): Promise<string> {
   const all = await archive.list();
-  let [chosen] = all.filter((backup) => id === undefined || backup.id === id);
+  const wanted = id ?? (await findAbandoned(archive, all, say));
+  let [chosen] = all.filter((backup) => wanted === undefined || backup.id === wanted);
   while (chosen !== undefined) {
     const { installedAt, isEmpty } = await summarize(archive, chosen);
     const earlier = id === undefined ? await findOther(archive, all, installedAt) : undefined;
@@ -27,6 +32,25 @@ export async function chooseBackup(
     chosen = earlier;
   }
   throw new DomainError('not-found', 'BACKUP_MISSING', 'platform backup not found');
+}
+
+/** If the newest backup is of a database that had lost changes, finds the newest of the timeline that has them. */
+async function findAbandoned(
+  archive: PlatformArchive,
+  [newest]: readonly PlatformBackup[],
+  say: (line: string) => void,
+): Promise<string | undefined> {
+  const loss = newest && (await headOf(archive.read(newest.id)))?.loss;
+  if (!newest || !loss) {
+    return undefined;
+  }
+  const found = await findBackup(archive, ({ journal }) => journal.timeline === loss.timeline);
+  if (found === undefined) {
+    const message = `backup ${newest.id} is of a database that had lost changes, and the backups that have them are missing or unreadable. Recover those, or name the backup to restore.`;
+    throw new DomainError('refused', 'BACKUP_AMBIGUOUS', message);
+  }
+  say(`Skipped backup ${newest.id}: it is of a database that had lost changes.`);
+  return found.id;
 }
 
 /** Finds the newest backup from before an installation existed. Contents are checked too, because clocks may differ. */

@@ -31,6 +31,7 @@ import { secretKeys } from '../secret-keys';
 import { checkAuthorities } from './check-authorities';
 import { issuerChecks } from './check-issuers';
 import { checkJobs } from './check-jobs';
+import { checkJournal } from './check-journal';
 import { checkProbes } from './check-probes';
 import { openPlatform } from './open-platform';
 import { checkProviders, findAgentProblems } from './check-provider-agents';
@@ -86,6 +87,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
   { name: 'schema', needs: 'DATABASE_SYSTEM_URL', fix: CONNECTION_FIX, run: () => checkSchema(values) },
   { name: 'disk', needs: 'schema', fix: CONNECTION_FIX, run: () => checkDisk(values) },
   { name: 'writes', needs: 'schema', fix: CONNECTION_FIX, run: () => checkWritable(values) },
+  { name: 'journal', needs: 'schema', fix: CONNECTION_FIX, run: () => checkJournal(values) },
   { name: 'secrets', needs: 'schema', fix: CONNECTION_FIX, run: () => checkSecrets(values) },
   {
     name: 'CAs',

@@ -1,5 +1,7 @@
 /** The dependencies of admin commands, opened for one command. */
 import { PgPlatformRecords } from '../../infrastructure/prisma/platform-backups/export-platform-records';
+import { ADMIN_SESSION } from '../../infrastructure/prisma/platform-backups/import-platform-records';
+import { PgJournalChecks } from '../../infrastructure/prisma/platform-backups/pg-journal-checks';
 import { AppPrisma, SystemPrisma } from '../../database/prisma/prisma-clients';
 import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { PrismaOutbox } from '../../database/prisma/prisma-outbox';
@@ -13,6 +15,8 @@ import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { ConfigError, loadConfig, sessionUrls } from '../../platform/config/config';
 import { loadOwnerUrl } from '../../platform/config/owner-login';
 import { newId } from '../../platform/ids';
+import { DatabaseCheck } from '../../reconcile/backup/database-check';
+import type { PlatformRecords } from '../../reconcile/ports/platform-records';
 import type { PlatformBackupParts } from '../../reconcile/backup/platform-backups';
 import { makePlatformArchive, storeOf } from '../backup-parts';
 import { secretKeys } from '../secret-keys';
@@ -24,10 +28,16 @@ import { useLinkDialer } from '../../platform/network/machine-dialer';
 const now = (): Date => new Date();
 /** Only new clusters need a service account key, and this tool creates none. */
 const serviceAccountKeys = { take: () => Promise.reject(new Error('quorate-admin cannot create clusters')) };
+/** Each command reports a loss in its own output. */
+const SILENT = { warn: (): void => undefined, error: (): void => undefined };
 
 export interface OpenPlatform {
   /** Throws ConfigError if no backup store is configured. */
-  readonly backups: () => PlatformBackupParts;
+  readonly backups: () => PlatformBackupParts & {
+    readonly records: PlatformRecords;
+    readonly check: DatabaseCheck;
+  };
+  readonly journalChecks: PgJournalChecks;
   readonly secrets: () => PrismaSecretRepository;
   readonly ownerUrl: () => string;
   readonly recovered: PrismaRecoveredClusters;
@@ -40,19 +50,26 @@ export interface OpenPlatform {
 export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
   const { values } = loadConfig(env);
   useLinkDialer(values);
-  const system = new SystemPrisma({ url: values.DATABASE_SYSTEM_URL, poolSize: 1 });
-  const app = new AppPrisma({ url: values.DATABASE_URL, poolSize: 1 });
+  const system = new SystemPrisma({
+    url: values.DATABASE_SYSTEM_URL,
+    poolSize: 1,
+    applicationName: ADMIN_SESSION,
+  });
+  const app = new AppPrisma({ url: values.DATABASE_URL, poolSize: 1, applicationName: ADMIN_SESSION });
   const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now) });
   const secrets = (): PrismaSecretRepository => {
     const { current, second } = secretKeys(values);
     return new PrismaSecretRepository(system, current, second);
   };
+  const journalChecks = new PgJournalChecks(system);
   return {
     backups: () => {
       const archive = makePlatformArchive(values) ?? refuseWithoutStore();
-      const records = new PgPlatformRecords(sessionUrls(values).system, system);
-      return { records, archive, now, newId };
+      const records = new PgPlatformRecords(sessionUrls(values).system, system, ADMIN_SESSION);
+      const check = new DatabaseCheck({ database: journalChecks, archive, now, log: SILENT });
+      return { records, archive, check, now, newId };
     },
+    journalChecks,
     secrets,
     ownerUrl: () => loadOwnerUrl(env),
     recovered: new PrismaRecoveredClusters(

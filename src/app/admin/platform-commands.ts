@@ -1,21 +1,16 @@
 import type { Command } from 'commander';
+import { describeLoss, RECOVERY_ADVICE } from '../../domain/backups/database-loss';
 import { counted } from '../../domain/shared/counted';
 import { DomainError } from '../../domain/shared/errors';
-import { importPlatformRecords } from '../../infrastructure/prisma/platform-backups/import-platform-records';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
 import type { RecoveredCluster } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
-import { JournalArchive } from '../../reconcile/backup/journal-archive';
+import { headOf } from '../../reconcile/backup/platform-records-format';
+import { acceptLoss, type AcceptOptions } from './accept-loss';
 import { adoptIntoItsCluster } from './adopt-machines';
-import { chooseBackup } from './choose-backup';
-import { findEtcdBackups } from './find-etcd-backups';
 import { openPlatform, type OpenPlatform } from './open-platform';
+import { restore, type RestoreOptions } from './restore-platform';
 
 type Say = (line: string) => void;
-
-interface RestoreOptions {
-  readonly allowGaps?: true;
-  readonly skipJournal?: true;
-}
 
 interface ReleaseOptions {
   readonly reason: string;
@@ -33,27 +28,29 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
   platform
     .command('backup')
     .description('back up the database now; a worker also does this hourly')
-    .action(using(async (open) => say(await backUpPlatform(open.backups()))));
+    .action(using((open) => backUp(open, say)));
   platform
     .command('backups')
     .description('list database backups, newest first')
-    .action(
-      using(async (open) => {
-        const found = await open.backups().archive.list();
-        found.forEach(({ id, takenAt }) => say(`${id}  ${takenAt.toISOString()}`));
-      }),
-    );
+    .action(using((open) => listBackups(open, say)));
   platform
     .command('restore')
     .description(
-      'restore a backup and the journal of later changes into a new database; stop all Quorate processes first',
+      'restore a backup and the journal of later changes into a new database, or over one that has lost changes; stop all Quorate processes first',
     )
     .argument('[backup]', 'backup ID (default: the newest)')
     .option('--allow-gaps', 'restore even if journal records are missing or damaged')
     .option('--skip-journal', 'restore the backup alone, which loses all later changes')
+    .option('--confirm <code>', 'after a database has lost changes, the code that the preview shows')
     .action(
       using((open, id: string | undefined, options: RestoreOptions) => restore(open, id, options, say)),
     );
+  platform
+    .command('accept-loss')
+    .description('continue with a database that has lost changes, instead of restoring them')
+    .option('--confirm <code>', 'the code that the preview shows')
+    .option('--reason <text>', 'reason, recorded in the audit log; required with --confirm')
+    .action(using((open, options: AcceptOptions) => acceptLoss(open, options, say)));
   platform
     .command('clusters')
     .description(
@@ -78,30 +75,29 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
     .action(using((open, names: string[], options: ReleaseOptions) => release(open, names, options, say)));
 }
 
-async function restore(
-  open: OpenPlatform,
-  id: string | undefined,
-  options: RestoreOptions,
-  say: Say,
-): Promise<void> {
+/** The comparison comes first, so that a backup of an outdated database is marked as such. */
+async function backUp(open: OpenPlatform, say: Say): Promise<void> {
+  const parts = open.backups();
+  if (await open.journalChecks.isMigrated()) {
+    await parts.check.compare();
+  }
+  say(await backUpPlatform(parts));
+}
+
+async function listBackups(open: OpenPlatform, say: Say): Promise<void> {
   const { archive } = open.backups();
-  const journal = new JournalArchive(archive);
-  const { backupAt, rows, records, until, gaps } = await importPlatformRecords(
-    { ownerUrl: open.ownerUrl() },
-    archive.read(await chooseBackup(archive, id, say)),
-    options.skipJournal
-      ? undefined
-      : { read: (from) => journal.read(from), allowGaps: options.allowGaps === true },
-  );
-  say(`Restored ${rows} rows from the backup taken at ${backupAt.toISOString()}.`);
-  say(
-    `Replayed ${counted(records, 'journal record')}. Changes after ${until.toISOString()}, if any, are lost.`,
-  );
-  gaps.forEach((gap) => say(`Warning: ${gap}.`));
-  await findEtcdBackups(open.etcdBackups(), say);
-  say('Start Quorate. Clusters are probed but stay on hold until released. Then run:');
-  say('  quorate-admin platform clusters');
-  say('  quorate-admin platform release --reason "..."');
+  for (const { id, takenAt } of await archive.list()) {
+    const isOutdated = Boolean((await headOf(archive.read(id)))?.loss);
+    say(`${id}  ${takenAt.toISOString()}${isOutdated ? '  (of a database that had lost changes)' : ''}`);
+  }
+}
+
+/** The held records may still be replaced by a restore, and must not be acted on until then. */
+async function refuseUnresolvedLoss({ journalChecks }: OpenPlatform): Promise<void> {
+  const { loss } = await journalChecks.standing();
+  if (loss !== undefined) {
+    throw new DomainError('refused', 'DATABASE_OUTDATED', `${describeLoss(loss)}. ${RECOVERY_ADVICE}`);
+  }
 }
 
 function describe({ name, agrees, message, steps, code }: RecoveredCluster): string[] {
@@ -114,16 +110,22 @@ function describe({ name, agrees, message, steps, code }: RecoveredCluster): str
   return agrees ? [`agrees   ${name}: ${message}`] : [`DIFFERS  ${name}: ${message}`, ...details];
 }
 
-async function listHeld({ recovered }: OpenPlatform, say: Say): Promise<void> {
+async function listHeld({ recovered, journalChecks }: OpenPlatform, say: Say): Promise<void> {
   const held = await recovered.list();
   held.flatMap(describe).forEach((line) => say(line));
   for (const { reference } of await recovered.listUnknownMachines()) {
     say(`machine  ${reference}: not assigned to a cluster`);
   }
   say(`${counted(held.length, 'cluster is', 'clusters are')} on hold.`);
+  const { loss } = await journalChecks.standing();
+  if (loss !== undefined) {
+    say(`${describeLoss(loss)}. ${RECOVERY_ADVICE}`);
+  }
 }
 
-async function adopt({ recovered, adoption }: OpenPlatform, say: Say): Promise<void> {
+async function adopt(open: OpenPlatform, say: Say): Promise<void> {
+  const { recovered, adoption } = open;
+  await refuseUnresolvedLoss(open);
   // A cluster that agrees can still have a new worker, but the others are more likely.
   const clusters = (await recovered.list()).sort((a, b) => Number(a.agrees) - Number(b.agrees));
   const tools = adoption();
@@ -133,11 +135,13 @@ async function adopt({ recovered, adoption }: OpenPlatform, say: Say): Promise<v
 }
 
 async function release(
-  { recovered }: OpenPlatform,
+  open: OpenPlatform,
   names: readonly string[],
   { reason, confirm = [] }: ReleaseOptions,
   say: Say,
 ): Promise<void> {
+  const { recovered } = open;
+  await refuseUnresolvedLoss(open);
   const held = await recovered.list();
   const unknown = names.find((name) => !held.some((cluster) => cluster.name === name));
   if (unknown !== undefined) {

@@ -36,3 +36,12 @@ const GOES_ON: ReadonlySet<string> = new Set([
 
 export const isHeldByFreeze = (role: AccessRole, { resource, verb }: AccessKey): boolean =>
   !isPlatformRole(role) && !GOES_ON.has(`${resource}.${verb}`);
+
+/** These go on in a freeze, but the restore that may follow a database's loss would discard their effect. */
+const DISCARDED: ReadonlySet<string> = new Set(['operation.acknowledge', 'support-consent.give']);
+
+/** A database that has lost changes blocks the operators' changes too (docs/adr/0044). */
+export function isHeldByLoss({ resource, verb }: AccessKey): boolean {
+  const key = `${resource}.${verb}`;
+  return key !== 'tenant.suspend' && (!GOES_ON.has(key) || DISCARDED.has(key));
+}

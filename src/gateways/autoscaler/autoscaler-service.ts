@@ -12,6 +12,8 @@ import { verifiedUri } from '../provider/verify-client';
 export interface AutoscalerServiceParts {
   readonly pools: AutoscaledPools;
   readonly caPem: () => Promise<string>;
+  /** Rejects while the database may be older than the machines. */
+  readonly requireCurrent: () => Promise<void>;
   readonly onFault: (rpc: string, error: unknown) => void;
 }
 
@@ -27,6 +29,7 @@ const STATES = {
 export function createAutoscalerService({
   pools,
   caPem,
+  requireCurrent,
   onFault,
 }: AutoscalerServiceParts): wire.CloudProviderServer {
   const unary = <In, Out>(
@@ -46,7 +49,12 @@ export function createAutoscalerService({
     unary((caller) => pools.list(caller).then(() => response));
   const command = <In>(
     run: (caller: AutoscalerIdentity, request: In) => Promise<void>,
-  ): handleUnaryCall<In, wire.Empty> => unary((caller, request) => run(caller, request).then(() => ({})));
+  ): handleUnaryCall<In, wire.Empty> =>
+    unary(async (caller, request) => {
+      await requireCurrent();
+      await run(caller, request);
+      return {};
+    });
   // The autoscaler then uses its defaults.
   const unimplemented: handleUnaryCall<wire.Empty, wire.Empty> = (_, respond) =>
     respond({ code: status.UNIMPLEMENTED, details: 'Quorate does not implement this optional method' });

@@ -1,7 +1,7 @@
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
 import { DAY_MS } from '../../domain/shared/units';
 import { DomainError } from '../../domain/shared/errors';
-import type { ProviderAgent } from '../../modules/providers/agents/provider-agent';
+import type { AuthenticatedAgent } from '../../modules/providers/agents/provider-agent';
 import { readAgentUri } from '../../modules/providers/agents/provider-ca';
 import type { ProviderRepository } from '../../modules/providers/agents/provider.repository';
 import { lapsedUri, verifiedUri, type AnyCall } from './verify-client';
@@ -22,7 +22,7 @@ export async function authenticateAgent(
   caPem: string,
   directory: ProviderRepository,
   now: Date,
-): Promise<ProviderAgent> {
+): Promise<AuthenticatedAgent> {
   // A renewal also accepts a certificate that is not valid yet, which a fast clock has issued.
   const uri =
     call.getPath() === ProviderServiceService.renewCertificate.path

@@ -17,7 +17,7 @@ import type { AgentRegistration } from '../../modules/providers/agents/agent-reg
 import type { AgentReports, Held } from '../../modules/providers/machines/agent-reports';
 import { STATE_LEASE_SECONDS, type AgentState } from '../../modules/providers/state/agent-state';
 import type { AgentWork, Claim } from '../../modules/providers/machines/agent-work';
-import type { AgentCall, ProviderAgent } from '../../modules/providers/agents/provider-agent';
+import type { AgentCall, AuthenticatedAgent } from '../../modules/providers/agents/provider-agent';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { unaryHandler } from '../grpc-status';
 import { describeOperation, readPowerReport } from './power-messages';
@@ -65,7 +65,9 @@ export interface ProviderServiceParts {
   readonly caPem: () => Promise<string>;
   /** Aborted on shutdown: polls return at once, so that agents move to another replica. */
   readonly closing: AbortSignal;
-  readonly authenticate: (call: ServerUnaryCall<never, unknown>) => Promise<ProviderAgent>;
+  readonly authenticate: (call: ServerUnaryCall<never, unknown>) => Promise<AuthenticatedAgent>;
+  /** Rejects while the database may be older than the machines. */
+  readonly requireCurrent: () => Promise<void>;
   readonly onFault: (rpc: string, error: unknown) => void;
 }
 
@@ -73,6 +75,9 @@ const ACTIONS: Readonly<Record<RequestAction, Action>> = {
   provision: Action.ACTION_PROVISION,
   deprovision: Action.ACTION_DEPROVISION,
 };
+
+/** These calls lead to no change of a machine, so they also work with an outdated database. */
+const WITHOUT_EFFECT: ReadonlySet<string> = new Set(['Heartbeat', 'RenewCertificate']);
 
 export function createProviderService(parts: ProviderServiceParts): ProviderServiceServer {
   const { registration, agentWork, reports, power, state, caPem, closing } = parts;
@@ -95,7 +100,16 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
     work: (request: Q, agent: AgentCall, call: ServerUnaryCall<Q, R>) => Promise<R>,
   ): handleUnaryCall<Q, R> =>
     answer(rpc, async (request, call) => {
-      const agent = await parts.authenticate(call as unknown as ServerUnaryCall<never, unknown>);
+      const agent = await parts
+        .authenticate(call as unknown as ServerUnaryCall<never, unknown>)
+        .catch(async (error: unknown) => {
+          // The database may have lost the agent's registration. The agent must then wait, and keep its certificate.
+          await parts.requireCurrent();
+          throw error;
+        });
+      if (agent.isDatabaseInDoubt && !WITHOUT_EFFECT.has(rpc)) {
+        await parts.requireCurrent();
+      }
       return work(request, { agent, callId: newId() }, call);
     });
 
@@ -126,6 +140,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
 
   return {
     register: answer('Register', async (q) => {
+      await parts.requireCurrent();
       const registered = await registration.register({
         joinToken: readGivenText('join_token', q.joinToken, 200),
         certificateRequestPem: readGivenLines('certificate_request_pem', q.certificateRequestPem, MAX_PEM),
@@ -231,6 +246,10 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       const taken = await holdOpen(agent, call, (waitMs, gone) =>
         power.poll(agent, limitOf(q.maxOperations), waitMs, gone),
       );
+      if (taken.length > 0) {
+        // The database may have failed over during the poll.
+        await parts.requireCurrent();
+      }
       return { operations: taken.map(describeOperation) };
     }),
     reportPowerState: known('ReportPowerState', async (q, agent) => {

@@ -95,6 +95,7 @@ export class PeriodicJobs {
   private worker: Worker<object, void, string, IQueueBackend> | undefined;
   private timer: NodeJS.Timeout | undefined;
   private checking: Promise<void> | undefined;
+  private mayRun: (name: JobName) => Promise<boolean> = () => Promise.resolve(true);
 
   constructor(
     private readonly connection: QueueConnection,
@@ -108,6 +109,11 @@ export class PeriodicJobs {
   /** Call before `start`. */
   register(name: JobName, work: PeriodicJob['work']): void {
     this.jobs.set(name, { work });
+  }
+
+  /** Skips each run that `mayRun` refuses. */
+  guard(mayRun: (name: JobName) => Promise<boolean>): void {
+    this.mayRun = mayRun;
   }
 
   async start(): Promise<void> {
@@ -157,9 +163,13 @@ export class PeriodicJobs {
     while (job.runAgain === true && !signal.aborted) {
       job.runAgain = false;
       job.startedAt = performance.now();
-      await job.work(signal).catch((error: unknown) => {
+      try {
+        if (await this.mayRun(name)) {
+          await job.work(signal);
+        }
+      } catch (error) {
         this.log.warn({ job: name, error: reasonOf(error) }, 'periodic job failed');
-      });
+      }
     }
     job.running = undefined;
   }

@@ -6,6 +6,7 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { refusalOf } from '../../database/prisma/prisma-errors';
 import { batched } from '../../platform/batching';
 import { skipIfUnwritable } from '../../platform/unwritable-database';
+import { UncheckedCredentials } from './unchecked-credentials';
 
 export interface StoredToken {
   readonly principal: Principal;
@@ -62,9 +63,10 @@ interface BrowserRow extends Row {
   readonly session_expires_at: Date;
 }
 
+const UNCHECKED = Prisma.sql`(SELECT incarnation FROM unchecked_database) AS unchecked`;
 const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.hash, k.valid_from, k.expires_at,
   coalesce(k.revoked_at, t.deleted_at) AS revoked_at, k.last_used_at, k.subject, k.groups, t.suspension,
-  t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind`;
+  t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind, ${UNCHECKED}`;
 
 /** Finds a token before its tenant is known. This is the only cross-tenant lookup in authentication. */
 @Injectable()
@@ -83,7 +85,10 @@ export class TokenLookupRepository {
       WHERE b.opened_at IS NOT NULL`),
   );
 
-  constructor(private readonly prisma: SystemPrisma) {}
+  constructor(
+    private readonly prisma: SystemPrisma,
+    private readonly credentials: UncheckedCredentials,
+  ) {}
 
   async find(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
     const row = await this.tokenByHash(hex(hash));
@@ -104,8 +109,19 @@ export class TokenLookupRepository {
     );
   }
 
-  /** Every API request looks up its token first, so this is where a database outage is reported as `unavailable`. */
   private async read<T>(query: Prisma.Sql): Promise<T[]> {
+    const rows = await this.query<T & { unchecked: string | null }>(query);
+    const incarnation = rows[0]?.unchecked ?? undefined;
+    if (incarnation === undefined) {
+      return rows;
+    }
+    await this.credentials.confirm(incarnation);
+    // A worker may have repeated a lost revocation meanwhile.
+    return this.query(query);
+  }
+
+  /** Every API request looks up its token first, so this is where a database outage is reported as `unavailable`. */
+  private async query<T>(query: Prisma.Sql): Promise<T[]> {
     try {
       return await this.prisma.$queryRaw<T[]>(query);
     } catch (error) {
@@ -139,7 +155,7 @@ export class TokenLookupRepository {
     const [row] = await this.read<SupportRow>(Prisma.sql`
       SELECT s.id, s.staff, s.staff_tenant_id, s.reason, s.hash, s.clusters, s.elevation->'clusters' AS elevated,
              least(s.expires_at, k.expires_at) AS expires_at, coalesce(s.ended_at, k.revoked_at) AS over_at,
-             t.id AS tenant_id, t.name AS tenant_name
+             t.id AS tenant_id, t.name AS tenant_name, ${UNCHECKED}
       FROM support_sessions s JOIN tenants t ON t.id = s.tenant_id JOIN api_tokens k ON k.id = s.staff_token_id
       WHERE ${condition}`);
     return row === undefined ? undefined : supportTokenOf(row);

@@ -21,7 +21,7 @@ export class FreezeController {
   @Route(freezePlatform)
   async freeze(@Checked() call: Call<typeof freezePlatform>): Promise<ResponseOf<typeof freezePlatform>> {
     const freeze = await this.commands.execute(new FreezePlatform(invocationOf(call), call.body.reason));
-    return presentFreeze(freeze, call.principal);
+    return presentFreeze({ freeze }, call.principal);
   }
 
   @Route(unfreezePlatform)

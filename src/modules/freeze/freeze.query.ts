@@ -1,14 +1,20 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import type { DatabaseLoss } from '../../domain/backups/database-loss';
 import type { Hold } from '../../domain/shared/hold';
 import { FreezeRepository } from './freeze.repository';
 
-export class ReadFreeze extends Query<Hold | undefined> {}
+export interface ChangeHolds {
+  readonly freeze: Hold | undefined;
+  readonly loss?: DatabaseLoss | undefined;
+}
+
+export class ReadFreeze extends Query<ChangeHolds> {}
 
 @QueryHandler(ReadFreeze)
 export class ReadFreezeHandler implements IQueryHandler<ReadFreeze> {
   constructor(private readonly repository: FreezeRepository) {}
 
-  execute(): Promise<Hold | undefined> {
-    return this.repository.current();
+  async execute(): Promise<ChangeHolds> {
+    return { freeze: await this.repository.current(), loss: await this.repository.databaseLoss() };
   }
 }

@@ -1,7 +1,9 @@
 import { Injectable } from '@nestjs/common';
+import type { DatabaseLoss } from '../../domain/backups/database-loss';
 import type { Hold } from '../../domain/shared/hold';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { readDatabaseStanding } from '../../database/statements/read-database-standing';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 /** The installation's change freeze. All tenants read it; only the platform writes it. */
@@ -11,6 +13,10 @@ export class FreezeRepository {
 
   async current(): Promise<Hold | undefined> {
     return (await this.prisma.platformFreeze.findFirst()) ?? undefined;
+  }
+
+  async databaseLoss(): Promise<DatabaseLoss | undefined> {
+    return (await readDatabaseStanding(this.prisma)).loss;
   }
 
   /** Starts a freeze, replacing any existing one. */

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { Reason } from '../clusters/cluster-control.schemas';
-import type { Hold } from '../../domain/shared/hold';
 import { Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
+import type { ChangeHolds } from './freeze.query';
 
 export const FreezeView = z
   .strictObject({
@@ -10,17 +10,24 @@ export const FreezeView = z
     since: Time.nullable(),
     reason: z.string().nullable(),
     by: z.string().nullable().describe('Visible only to platform operators.'),
+    databaseLoss: z
+      .strictObject({ since: Time, until: Time })
+      .optional()
+      .describe(
+        'The database has lost changes that were made in this period. Until an operator recovers it, all changes but revocations are refused.',
+      ),
   })
   .meta({ id: 'Freeze' });
 
 export const presentFreeze = (
-  freeze: Hold | undefined,
+  { freeze, loss }: ChangeHolds,
   viewer: { readonly isPlatform: boolean },
 ): z.output<typeof FreezeView> => ({
   frozen: freeze !== undefined,
   since: freeze === undefined ? null : timeOf(freeze.at),
   reason: freeze?.reason ?? null,
   by: viewer.isPlatform ? (freeze?.by ?? null) : null,
+  ...(loss && { databaseLoss: { since: timeOf(loss.since), until: timeOf(loss.until) } }),
 });
 
 export const getFreeze = declareRoute({

@@ -111,7 +111,7 @@ export class TokenRepository {
     // Match on the token's old hash, so that the second of two concurrent rotations updates nothing.
     const [row] = await client.apiToken.updateManyAndReturn({
       where: { id: found.id, hash: found.hash, revokedAt: null },
-      data: { hash, ...former },
+      data: { hash, ...former, rotatedAt: at },
     });
     return row as unknown as TokenRow | undefined;
   }
@@ -129,7 +129,7 @@ export class TokenRepository {
     const cleared = { formerHash: null, formerUntil: null, validFrom: null, lastUsedAt: null };
     const [row] = await clientOf(tx).apiToken.updateManyAndReturn({
       where: { id, revokedAt: null, subject: null },
-      data: { id: newId(), ...terms, clusters: named, ...cleared },
+      data: { id: newId(), ...terms, clusters: named, ...cleared, rotatedAt: new Date() },
     });
     return row as unknown as TokenRow | undefined;
   }

@@ -9,7 +9,7 @@ import { damageOf } from '../../domain/backups/evaluate-damage';
 import { DomainError } from '../../domain/shared/errors';
 import type { ChangedRows } from '../ports/platform-records';
 import type { PlatformArchive } from './platform-archive';
-import { endLine, positionOf, type JournalPosition } from './platform-records-format';
+import { endLine, headOf, type JournaledHead, type JournalPosition } from './platform-records-format';
 
 /** A record's authenticated content, or a sentence about a record that cannot be replayed. */
 export type JournalEntry = { readonly name: string; readonly content: Uint8Array } | { readonly gap: string };
@@ -22,7 +22,7 @@ const formerMarkerId = (timeline: string): string => `${timeline}-newest`;
 
 interface Markers {
   /** Undefined if the newest marker is missing or damaged. */
-  readonly newest: JournalPosition | undefined;
+  readonly newest: JournaledHead | undefined;
   readonly ids: readonly string[];
   readonly hasFormer: boolean;
 }
@@ -43,17 +43,35 @@ export class JournalArchive {
     this.markers = backups.journal('journal-markers');
   }
 
-  /** @throws DomainError `stale` if the store has records that the database has forgotten, as after a lossy failover. */
-  async append({ timeline, number, previous, head, lines }: ChangedRows, signal: AbortSignal): Promise<void> {
+  /**
+   * @param compared the newest record whose changes the database is known to have, although it did not confirm it.
+   * @throws DomainError `stale` if the store has a later record, as after a crash or a failover.
+   */
+  async append(changes: ChangedRows, signal: AbortSignal, compared = 0): Promise<void> {
+    const { timeline, number, previous, head, lines } = changes;
     const { newest, ids, hasFormer } = await this.readMarkers(timeline);
-    if (newest !== undefined && (newest.previous > previous || newest.number >= number)) {
-      throw new DomainError('stale', 'JOURNAL_AHEAD', 'the database is older than its journal');
+    if (newest !== undefined && newest.journal.number > Math.max(previous, compared)) {
+      throw new DomainError(
+        'stale',
+        'JOURNAL_AHEAD',
+        'the journal has a record that the database does not know',
+      );
     }
     await this.archive.write(recordId(timeline, number), lines, signal);
     const marker = Readable.from([Buffer.from(head + endLine(0))]);
     await this.markers.write(recordId(timeline, number), marker, signal);
     const older = ids.filter((id) => id < recordId(timeline, number));
     await this.deleteMarkers(older, hasFormer ? timeline : undefined);
+  }
+
+  /** The header of a timeline's newest record. */
+  async newestHead(timeline: string): Promise<JournaledHead | undefined> {
+    return (await this.readMarkers(timeline)).newest;
+  }
+
+  /** Undefined if the record is missing or damaged. */
+  head(timeline: string, number: number): Promise<JournaledHead | undefined> {
+    return headOf(this.archive.read(recordId(timeline, number)));
   }
 
   /** Yields the records after a backup's position in order. A store outage is thrown, because it is no gap. */
@@ -68,7 +86,8 @@ export class JournalArchive {
     );
     for (const { id, number } of later) {
       const entry = await this.open(id);
-      const { previous = 0 } = ('content' in entry ? await positionOf([entry.content]) : undefined) ?? {};
+      const head = 'content' in entry ? await headOf([entry.content]) : undefined;
+      const previous = head?.journal.previous ?? 0;
       yield* previous > reached ? [missing(previous), entry] : [entry];
       reached = number;
     }
@@ -77,8 +96,8 @@ export class JournalArchive {
       yield {
         gap: `journal-markers/${timeline}-* is missing or damaged, so later records may be missing too`,
       };
-    } else if (newest !== undefined && newest.number > reached) {
-      yield missing(newest.number);
+    } else if (newest !== undefined && newest.journal.number > reached) {
+      yield missing(newest.journal.number);
     }
   }
 
@@ -103,11 +122,11 @@ export class JournalArchive {
     const ids = (await list(this.markers)).filter((one) => one.timeline === timeline).map(({ id }) => id);
     const last = ids.at(-1);
     const [current, former] = await Promise.all([
-      last === undefined ? undefined : positionOf(this.markers.read(last)),
-      positionOf(this.archive.read(formerMarkerId(timeline))),
+      last === undefined ? undefined : headOf(this.markers.read(last)),
+      headOf(this.archive.read(formerMarkerId(timeline))),
     ]);
     const isFormerNewer =
-      former !== undefined && (last === undefined || recordId(timeline, former.number) > last);
+      former !== undefined && (last === undefined || recordId(timeline, former.journal.number) > last);
     return { newest: isFormerNewer ? former : current, ids, hasFormer: former !== undefined };
   }
 

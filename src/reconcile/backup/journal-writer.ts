@@ -2,6 +2,7 @@
 import { DomainError } from '../../domain/shared/errors';
 import { within } from '../../platform/within';
 import type { PlatformRecords } from '../ports/platform-records';
+import type { DatabaseCheck } from './database-check';
 import type { JournalArchive } from './journal-archive';
 import type { PlatformBackupWorker } from './platform-backups';
 
@@ -13,12 +14,14 @@ const RETRY_MS = 5_000;
 export interface JournalStore {
   readonly journal: JournalArchive;
   readonly backups: Pick<PlatformBackupWorker, 'ensureBase'>;
+  readonly check: Pick<DatabaseCheck, 'compare'>;
 }
 
 export class JournalWriter {
   private running: Promise<unknown> = Promise.resolve();
   private queued: Promise<void> | undefined;
-  private hasBase: boolean | undefined;
+  /** The timeline of the last pass, and whether it has a backup. */
+  private base: { readonly timeline: string; readonly exists: boolean } | undefined;
   private failedAt = -Infinity;
   private readonly stopping = new AbortController();
 
@@ -58,23 +61,28 @@ export class JournalWriter {
   }
 
   private async pass(): Promise<void> {
-    const { records, store } = this;
-    const { signal } = this.stopping;
     // The first pass always runs, so that an idle installation also has a base backup and a marker.
-    if (this.hasBase !== undefined && (await records.backlogSeconds()) === undefined) {
+    if (this.base !== undefined && (await this.records.backlogSeconds()) === undefined) {
       return;
     }
-    this.hasBase ||= (await store?.backups.ensureBase(signal)) ?? false;
-    const journal = this.hasBase ? store?.journal : undefined;
     try {
-      await records.takeChanges(async (changes) => journal?.append(changes, signal));
+      await this.write(0);
     } catch (error) {
       if (!(error instanceof DomainError && error.code === 'JOURNAL_AHEAD')) {
         throw error;
       }
-      await records.startTimeline();
-      this.hasBase = undefined;
-      await this.pass();
+      await this.write((await this.store?.check.compare()) ?? 0);
     }
+  }
+
+  private async write(compared: number): Promise<void> {
+    const { records, store } = this;
+    const { signal } = this.stopping;
+    const { timeline } = await records.summarize();
+    if (this.base?.timeline !== timeline || !this.base.exists) {
+      this.base = { timeline, exists: (await store?.backups.ensureBase(signal)) ?? false };
+    }
+    const journal = this.base.exists ? store?.journal : undefined;
+    await records.takeChanges(async (changes) => journal?.append(changes, signal, compared));
   }
 }

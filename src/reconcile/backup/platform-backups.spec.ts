@@ -26,6 +26,7 @@ const records = {
   export: () => Readable.from([Buffer.from(headLine({ at: '', migrations: [], published: '0', journal }))]),
   summarize: async () => ({ installedAt: new Date(0), isEmpty: false, timeline: journal.timeline }),
 };
+const check = { isCurrent: async () => true };
 
 test('a backup dated in the future does not block later backups', async () => {
   const archive = new PlatformArchive(new DirectoryBackupStore(dir), [new WrappingKey(randomBytes(32))]);
@@ -33,6 +34,7 @@ test('a backup dated in the future does not block later backups', async () => {
   const worker = new PlatformBackupWorker({
     archive,
     records,
+    check,
     now: () => new Date(now),
     newId: () => idAt(now),
   });
@@ -53,7 +55,7 @@ test('a worker that runs no backup itself reports the age of the one that anothe
   const store = new DirectoryBackupStore(path.join(dir, 'shared'));
   const archive = new PlatformArchive(store, [new WrappingKey(randomBytes(32))]);
   let now = Date.now();
-  const parts = { archive, records, now: () => new Date(now), newId: () => idAt(now) };
+  const parts = { archive, records, check, now: () => new Date(now), newId: () => idAt(now) };
   const observer = new PlatformBackupWorker(parts);
   await new PlatformBackupWorker(parts).poll();
   now += 90_000;

@@ -3,9 +3,10 @@ import { DEFAULT_RETENTION, expiredBackups } from '../../domain/backups/retain-b
 import { PLATFORM_BACKUP_INTERVAL_MS } from '../../domain/backups/schedule-backup';
 import type { InstallationSummary, PlatformRecords } from '../ports/platform-records';
 import { DomainError } from '../../domain/shared/errors';
+import type { DatabaseCheck } from './database-check';
 import { JournalArchive } from './journal-archive';
 import type { PlatformArchive, PlatformBackup } from './platform-archive';
-import { positionOf, type JournalPosition } from './platform-records-format';
+import { headOf, type JournalPosition } from './platform-records-format';
 
 const LIST_EVERY_MS = 5 * 60_000;
 /** Backups up to this age keep their journal, in case the newer ones are damaged. */
@@ -14,6 +15,7 @@ const JOURNAL_KEPT_MS = 86_400_000;
 export interface PlatformBackupParts {
   readonly records: Pick<PlatformRecords, 'export' | 'summarize'>;
   readonly archive: PlatformArchive;
+  readonly check: Pick<DatabaseCheck, 'isCurrent'>;
   readonly now: () => Date;
   readonly newId: () => string;
 }
@@ -66,8 +68,10 @@ export class PlatformBackupWorker {
         'this installation is empty, and the store has backups of an earlier one: restore it, or create a cluster';
       throw new DomainError('refused', 'BACKUP_AMBIGUOUS', message);
     }
-    await this.take(signal);
-    await this.prune(await this.list());
+    if (await this.parts.check.isCurrent()) {
+      await this.take(signal);
+      await this.prune(await this.list());
+    }
   }
 
   /** Takes a backup if the current timeline has none. @returns whether there is one that journal records can follow. */
@@ -104,7 +108,7 @@ export class PlatformBackupWorker {
         async (backup) =>
           this.known.find(({ id, position }) => id === backup.id && position !== undefined) ?? {
             ...backup,
-            position: await positionOf(archive.read(backup.id)),
+            position: (await headOf(archive.read(backup.id)))?.journal,
           },
       ),
     );

@@ -21,7 +21,15 @@ export interface RecordsHead {
   readonly published: string;
   /** Absent in backups of releases without a journal. */
   readonly journal?: JournalPosition;
+  /** The platform tenant's ID. This and the following fields are absent in the files of releases before 0.7.0. */
+  readonly installation?: string | null;
+  /** The start times of the newest transactions whose changes no earlier record has. */
+  readonly transactions?: readonly string[];
+  /** Set if the database had lost changes, which `timeline` has. The database is complete up to `since`. */
+  readonly loss?: { readonly timeline: string; readonly since: string } | null;
 }
+
+export type JournaledHead = RecordsHead & { readonly journal: JournalPosition };
 
 export type RecordLine =
   | { readonly is: 'head'; readonly head: RecordsHead }
@@ -91,13 +99,14 @@ export async function readHead(lines: AsyncGenerator<RecordLine>): Promise<Recor
   return first.value.head;
 }
 
-/** Reads only the header. Returns undefined if there is no position, or the object is missing or cannot be decrypted. */
-export async function positionOf(
+/** Reads only the header. Returns undefined if it has no position, or the object is missing or cannot be decrypted. */
+export async function headOf(
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-): Promise<JournalPosition | undefined> {
+): Promise<JournaledHead | undefined> {
   const lines = readLines(source);
   try {
-    return (await readHead(lines)).journal;
+    const { journal, ...head } = await readHead(lines);
+    return journal && { ...head, journal };
   } catch (error) {
     if (error instanceof DomainError) {
       return undefined;

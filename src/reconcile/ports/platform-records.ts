@@ -25,7 +25,6 @@ export abstract class PlatformRecords {
   /** The age in seconds of the oldest change that no record has; undefined if there is none. */
   abstract backlogSeconds(): Promise<number | undefined>;
   abstract summarize(): Promise<InstallationSummary>;
-  abstract startTimeline(): Promise<void>;
 }
 
 export interface RestoredRecords {

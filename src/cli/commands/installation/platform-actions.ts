@@ -6,14 +6,19 @@ import type { Freeze, Installation } from '../../api/api-types';
 
 const shape: Shape<Freeze> = {
   noun: 'platform',
-  name: ({ frozen }) => (frozen ? 'frozen' : 'open'),
+  name: ({ frozen, databaseLoss }) => (frozen || databaseLoss ? 'frozen' : 'open'),
   columns: [],
 };
 
-const textOf = ({ frozen, since, reason, by }: Freeze, now: number): string =>
-  frozen
-    ? `Changes were frozen ${relativeAge(since, now)} ago${by === null ? '' : ` by ${by}`}: ${reason}\n`
-    : 'Changes are not frozen.\n';
+function textOf({ frozen, since, reason, by, databaseLoss: loss }: Freeze, now: number): string {
+  const lines = [
+    loss &&
+      `Changes are on hold until an operator recovers Quorate's database, which has lost changes that were made between ${loss.since} and ${loss.until}.\n`,
+    frozen &&
+      `Changes were frozen ${relativeAge(since, now)} ago${by === null ? '' : ` by ${by}`}: ${reason}\n`,
+  ];
+  return lines.filter(Boolean).join('') || 'Changes are not frozen.\n';
+}
 
 /** Any user may read the platform status, so that tenants can see why changes are frozen. */
 export async function status(session: Session): Promise<void> {

@@ -187,7 +187,7 @@ export function withholdRecovered(
   const found = compareWithRecords(snapshot, recovery);
   const differences = found.length > 0 ? found : pendingChanges(snapshot, planned);
   const agrees = differences.length === 0;
-  const since = `the platform was restored to its state at ${formatTime(recovery.backupAt)}`;
+  const since = `the platform's records went back to their state at ${formatTime(recovery.backupAt)}`;
   const message = agrees
     ? 'the cluster matches the restored records; an operator must release it'
     : `the cluster does not match the restored records: ${differences.join('; ')}`;

@@ -30,10 +30,10 @@ export const NOT_KEPT: readonly string[] = [
   'webhook_deliveries',
   'notification_cursor',
   'journal_state',
+  'journal_check',
   'cluster_monitors',
   'cluster_samples',
 ];
-export const NEW_TIMELINE = 'UPDATE journal_state SET timeline = gen_random_uuid(), last_number = 0';
 const ROWS_AT_ONCE = 200;
 /** A worker that hangs while it writes a record loses the journal's lock after this time. */
 const HUNG = '5min';
@@ -42,12 +42,21 @@ const HUNG = '5min';
  * Snapshots start under a lock on journal_state, so the numbers of backups and records follow the order of their contents.
  * LOCK is the one way to wait for a lock before the snapshot starts.
  */
-const LOCK = 'LOCK journal_state IN EXCLUSIVE MODE';
-const headWith = (number: string): string => `
-  SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS at,
+export const LOCK = 'LOCK journal_state IN EXCLUSIVE MODE';
+/** A failover loses the newest transactions first, so those are enough to notice it. */
+const CHANGES_NAMED = 500;
+const inUtc = (time: string): string =>
+  `to_char(${time} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
+const LOSS = '(SELECT loss FROM journal_check)';
+const headWith = (number: string, loss: string): string => `
+  SELECT ${inUtc('clock_timestamp()')} AS at,
          ARRAY(SELECT migration_name::text FROM _prisma_migrations WHERE finished_at IS NOT NULL ORDER BY 1) AS migrations,
          (SELECT last_value::text FROM outbox_published_seq) AS published,
-         json_build_object('timeline', timeline, 'number', ${number}, 'previous', last_number) AS journal
+         json_build_object('timeline', timeline, 'number', ${number}, 'previous', last_number) AS journal,
+         (SELECT id FROM tenants WHERE kind = 'platform') AS installation,
+         ARRAY(SELECT DISTINCT ${inUtc('changed_at')}
+               FROM (SELECT changed_at FROM journal_outbox ORDER BY id DESC LIMIT ${CHANGES_NAMED}) newest) AS transactions,
+         ${loss} AS loss
   FROM journal_state`;
 const TABLES = `
   SELECT relname AS name, has_table_privilege(c.oid, 'SELECT') AS readable,
@@ -74,15 +83,17 @@ export class PgPlatformRecords extends PlatformRecords {
   constructor(
     private readonly url: string,
     private readonly prisma: SystemPrisma,
+    private readonly sessionName = 'quorate-backup',
   ) {
     super();
   }
 
   async *export(): AsyncGenerator<Uint8Array> {
+    const loss = (await hasJournalCheck(this.prisma)) ? LOSS : 'NULL';
     const client = await this.connect();
     try {
       await client.query(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SAVEPOINT locked; ${LOCK}`);
-      const head = await readHead(client, '(SELECT last_value FROM journal_number_seq)');
+      const head = await readHead(client, '(SELECT last_value FROM journal_number_seq)', loss);
       // This releases the lock and keeps the snapshot.
       await client.query('ROLLBACK TO locked');
       // The list of tables comes from the database, so that a new table cannot be missed.
@@ -104,7 +115,7 @@ export class PgPlatformRecords extends PlatformRecords {
       await client.query(
         `BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL idle_in_transaction_session_timeout = '${HUNG}'; ${LOCK}`,
       );
-      const position = await readHead(client, `nextval('journal_number_seq')`);
+      const position = await readHead(client, `nextval('journal_number_seq')`, LOSS);
       const tables = await tablesOf(client, 'relname IN (SELECT table_name FROM journal_outbox)');
       const head = headLine(position, 'journal');
       const parts = tables.flatMap((table) => changesOf(client, table));
@@ -132,12 +143,8 @@ export class PgPlatformRecords extends PlatformRecords {
     return summary;
   }
 
-  async startTimeline(): Promise<void> {
-    await this.prisma.$executeRawUnsafe(NEW_TIMELINE);
-  }
-
   private async connect(): Promise<Client> {
-    const options = { application_name: 'quorate-backup', connectionTimeoutMillis: 10_000, ...KEEP_ALIVE };
+    const options = { application_name: this.sessionName, connectionTimeoutMillis: 10_000, ...KEEP_ALIVE };
     const client = new Client({ connectionString: this.url, ...options });
     // If the connection is lost while the store is written, the next statement reports it.
     await client.on('error', () => undefined).connect();
@@ -145,8 +152,16 @@ export class PgPlatformRecords extends PlatformRecords {
   }
 }
 
-async function readHead(client: Client, number: string): Promise<Required<RecordsHead>> {
-  const { rows } = await client.query(headWith(number));
+/** False for the schema of release 0.6.0, which an operator may back up with this release before migrating it. */
+export async function hasJournalCheck(prisma: SystemPrisma): Promise<boolean> {
+  const [{ has }] = await prisma.$queryRaw<
+    [{ has: boolean }]
+  >`SELECT to_regclass('journal_check') IS NOT NULL AS has`;
+  return has;
+}
+
+async function readHead(client: Client, number: string, loss: string): Promise<Required<RecordsHead>> {
+  const { rows } = await client.query(headWith(number, loss));
   return rows[0] as Required<RecordsHead>;
 }
 

@@ -3,7 +3,6 @@
  * invalid, and no steps run on a cluster until an operator releases it.
  */
 import { Client } from 'pg';
-import { CONSENT_VALID_MS } from '../../../domain/providers/confirm-identity';
 import { DomainError } from '../../../domain/shared/errors';
 import type { RestoredRecords } from '../../../reconcile/ports/platform-records';
 import {
@@ -13,63 +12,25 @@ import {
   type RecordLine,
 } from '../../../reconcile/backup/platform-records-format';
 import type { JournalEntry } from '../../../reconcile/backup/journal-archive';
-import { RECOVERED } from '../../../domain/planner/backups/platform-recovery';
-import { NEW_TIMELINE, NOT_KEPT } from './export-platform-records';
+import type { Revocations } from '../../../reconcile/ports/journal-checks';
+import { NOT_KEPT } from './export-platform-records';
+import { repeatRevocations } from './repeat-revocations';
 import { MIGRATIONS_DIR, MigrationReplay } from './replay-migrations';
+import { RESTORE_STEP, startEpoch, type Execute } from './start-epoch';
+
+/** The name of the sessions of `quorate-admin`, which may be connected during its own restore. */
+export const ADMIN_SESSION = 'quorate-admin';
 
 const ROWS_AT_ONCE = 500;
 const BYTES_AT_ONCE = 4 * 1024 * 1024;
 
-/** A restore adds this to fencing tokens and sequences, to exceed every value that was issued since the backup. */
-const EPOCH = String(2n ** 32n);
-
-/** Statements that invalidate leases, sessions and cached state after a platform restore. $1 is the time of the last record. */
-const NEW_EPOCH: readonly string[] = [
-  // Keep each lease's owner, so that the next worker sees a takeover and closes the unfinished steps in the journal.
-  `UPDATE reconcile_keys SET fence = fence + ${EPOCH}, lease_expires_at = '-infinity', due_at = now(), failures = 0`,
-  // A lease without an owner or an expiry stops provider agents from acting on the restored machine requests.
-  `UPDATE machine_requests SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = '9999-12-31Z', power_action = NULL`,
-  // A machine may have installed Talos and joined etcd since the last record, so none is restarted to join again.
-  `UPDATE machine_requests SET phase = 'Provisioned' WHERE rejoin_asked_at IS NOT NULL AND phase NOT LIKE 'Deprovision%'`,
-  `UPDATE machine_requests SET can_rejoin = false WHERE can_rejoin`,
-  // A deletion may have been carried out since the last record, and the machine's ID reused. What allowed it has expired.
-  `UPDATE machine_requests SET deletion_approved_at = NULL WHERE deletion_approved_at IS NOT NULL`,
-  `DELETE FROM machine_marks WHERE kind = 'end' AND is_override`,
-  `UPDATE machines SET reset_sent_at = least(reset_sent_at, now() - interval '${CONSENT_VALID_MS} milliseconds')
-   WHERE reset_sent_at IS NOT NULL AND request_id IN (SELECT id FROM machine_requests WHERE gate_opened_at IS NOT NULL)`,
-  `UPDATE machine_links SET seen_at = NULL WHERE request_id IN (SELECT id FROM machine_requests WHERE gate_opened_at IS NOT NULL)`,
-  // The lease holder's copy of a provider's state may be newer than the records, so it must load them again.
-  `UPDATE provider_states SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = NULL`,
-  // The firewalls know of later service addresses. With the time, a second restore of these records gets another revision.
-  `UPDATE service_ranges SET revision = greatest(revision + ${EPOCH}, (extract(epoch FROM now()) * 1e6)::bigint)`,
-  `UPDATE service_ranges SET unverified_since = revision`,
-  `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,
-  // Machine configs may have changed since the last record. The reconciler reads them to find out.
-  `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
-  // Revoke all logins, open invitations and sessions, or those that ended after the backup would be valid again.
-  `UPDATE api_tokens SET revoked_at = now() WHERE subject IS NOT NULL AND revoked_at IS NULL`,
-  `UPDATE invitations SET revoked_at = now() WHERE accepted_at IS NULL AND revoked_at IS NULL`,
-  `DELETE FROM browser_sessions`,
-  `DELETE FROM backup_downloads`,
-  `UPDATE support_sessions SET ended_at = now(), ended_by = 'restore' WHERE ended_at IS NULL`,
-  `UPDATE clusters SET recovery = jsonb_build_object('at', now(), 'backupAt', $1::text)`,
-  // The backup may be of a cluster that was on hold after an earlier restore.
-  `UPDATE clusters SET conditions = jsonb_path_query_array(conditions, '$[*] ? (@.type != "${RECOVERED}")')`,
-  `UPDATE clusters SET restore = restore || '{"mayHaveEnded": true}' WHERE restore IS NOT NULL`,
-  // A claim may be missing from the records, so no restored standby stays in its pool.
-  `UPDATE clusters SET standby_timeline = NULL WHERE standby_timeline IS NOT NULL`,
-  // The journal has no reconcile keys, so those of claimed clusters may still name the standby tenant.
-  `UPDATE reconcile_keys k SET tenant_id = c.tenant_id FROM clusters c WHERE k.key = 'cluster:' || c.id AND k.tenant_id <> c.tenant_id`,
-  `DELETE FROM journal_outbox`,
-  NEW_TIMELINE,
-];
-
-/** A service address may have been assigned and released in the lost changes. No firewall would show that. */
-const REST_FREE_ADDRESSES = 'UPDATE service_ranges SET rests_from = now()';
-
 export interface ImportTarget {
   readonly ownerUrl: string;
   readonly migrationsDir?: string;
+  /** Discards the database's contents, instead of refusing one that is not empty. */
+  readonly replaces?: boolean;
+  /** Those of other timelines, which hold after the restore too. */
+  readonly revocations?: readonly Revocations[];
 }
 
 export interface JournalSource {
@@ -83,7 +44,7 @@ export interface JournalSource {
  * is not empty or is in use, or if the journal has gaps.
  */
 export async function importPlatformRecords(
-  { ownerUrl, migrationsDir = MIGRATIONS_DIR }: ImportTarget,
+  { ownerUrl, migrationsDir = MIGRATIONS_DIR, replaces = false, revocations = [] }: ImportTarget,
   source: AsyncIterable<Uint8Array>,
   journal?: JournalSource,
 ): Promise<RestoredRecords> {
@@ -93,10 +54,12 @@ export async function importPlatformRecords(
   try {
     await client.query('BEGIN');
     await refuseInUse(client);
-    await unguarded(client, () => refuseFilled(client));
+    if (!replaces) {
+      await unguarded(client, () => refuseFilled(client));
+    }
     const head = await readHead(lines);
     const migrations = new MigrationReplay(client, migrationsDir);
-    await migrations.rewindTo(head.migrations);
+    await migrations.rewindTo(head.migrations, replaces);
     const rows = await unguarded(client, () => fill(new Batch(client), lines));
     const entries = head.journal && journal ? journal.read(head.journal) : [];
     const { records, until = head.at, gaps } = await replay(client, migrations, entries);
@@ -106,16 +69,19 @@ export async function importPlatformRecords(
     }
     await migrations.advanceTo();
     const isWhole = head.journal !== undefined && journal !== undefined && gaps.length === 0;
+    const execute: Execute = (statement, values) => client.query(statement, [...values]);
     await unguarded(client, async () => {
-      for (const statement of isWhole ? NEW_EPOCH : [REST_FREE_ADDRESSES, ...NEW_EPOCH]) {
-        await client.query(statement, statement.includes('$1') ? [until] : []);
+      for (const ofTimeline of revocations) {
+        await repeatRevocations(execute, ofTimeline);
       }
+      await startEpoch(execute, {
+        step: RESTORE_STEP,
+        until,
+        isIncomplete: !isWhole,
+        published: head.published,
+      });
+      await client.query('DELETE FROM journal_outbox');
     });
-    // Force watches from before the restore to list again.
-    await client.query(
-      `SELECT setval('outbox_published_seq', $1::bigint + ${EPOCH}), setval('outbox_pruned_seq', $1::bigint + ${EPOCH})`,
-      [head.published],
-    );
     await client.query('COMMIT');
     return { backupAt: new Date(head.at), rows, records, until: new Date(until), gaps };
   } finally {
@@ -224,7 +190,9 @@ class Batch {
 
 async function refuseInUse(client: Client): Promise<void> {
   const { rowCount } = await client.query(
-    `SELECT FROM pg_stat_activity WHERE datname = current_database() AND usename IN ('quorate_app', 'quorate_system')`,
+    `SELECT FROM pg_stat_activity
+     WHERE datname = current_database() AND usename IN ('quorate_app', 'quorate_system') AND application_name <> $1`,
+    [ADMIN_SESSION],
   );
   if (rowCount !== null && rowCount > 0) {
     throw new DomainError(

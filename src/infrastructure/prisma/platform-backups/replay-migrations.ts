@@ -28,14 +28,17 @@ export class MigrationReplay {
     private readonly dir: string,
   ) {}
 
-  /** Rebuilds the schema of a backup's release. Throws `refused` for a newer backup. */
-  async rewindTo(wanted: readonly string[]): Promise<void> {
+  /**
+   * Rebuilds the schema of a backup's release. Throws `refused` for a newer backup.
+   * @param hasRows rebuilds even the same schema, to empty it.
+   */
+  async rewindTo(wanted: readonly string[], hasRows: boolean): Promise<void> {
     const { rows } = await this.client.query<{ name: string }>(
       'SELECT migration_name AS name FROM _prisma_migrations WHERE finished_at IS NOT NULL',
     );
     this.deployed = rows.map(({ name }) => name).sort();
     this.refuseUnknown(wanted);
-    if (this.deployed.some((name) => !wanted.includes(name))) {
+    if (hasRows || this.deployed.some((name) => !wanted.includes(name))) {
       await this.dropObjectsOf(this.deployed);
       await this.advanceTo(wanted);
     }

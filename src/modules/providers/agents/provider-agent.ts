@@ -8,6 +8,11 @@ export interface ProviderAgent {
   readonly ofPlatform: boolean;
 }
 
+export interface AuthenticatedAgent extends ProviderAgent {
+  /** At its lookup, the database was unchecked or had lost changes. */
+  readonly isDatabaseInDoubt: boolean;
+}
+
 /** An agent's call, as the audit log identifies it. */
 export interface AgentCall {
   readonly agent: ProviderAgent;

@@ -3,7 +3,7 @@ import type { TenantRef } from '../../../domain/access/principal';
 import { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { readTenantRef } from '../../../database/statements/read-tenant-ref';
 import { batched } from '../../../platform/batching';
-import type { ProviderAgent } from './provider-agent';
+import type { AuthenticatedAgent } from './provider-agent';
 
 export interface ProviderOwner {
   readonly providerId: string;
@@ -15,9 +15,10 @@ export interface ProviderOwner {
 export class ProviderRepository {
   /** Agent lookups are batched, because one runs on every call from a provider agent. */
   private readonly agentById = batched(async (ids) => {
-    const agents = await this.prisma.$queryRaw<ProviderAgent[]>`
+    const agents = await this.prisma.$queryRaw<AuthenticatedAgent[]>`
       SELECT a.id::text AS "agentId", a.name AS "agentName", a.provider_id::text AS "providerId",
-             a.tenant_id::text AS "tenantId", t.kind = 'platform' AS "ofPlatform"
+             a.tenant_id::text AS "tenantId", t.kind = 'platform' AS "ofPlatform",
+             (SELECT u.incarnation IS NOT NULL OR loss IS NOT NULL FROM journal_check, unchecked_database u) AS "isDatabaseInDoubt"
       FROM provider_agents a JOIN tenants t ON t.id = a.tenant_id
       WHERE a.id = ANY(${ids}::uuid[]) AND a.revoked_at IS NULL`;
     return new Map(agents.map((agent) => [agent.agentId, agent]));
@@ -36,7 +37,7 @@ export class ProviderRepository {
   }
 
   /** Returns undefined if the agent is unknown, revoked or replaced. */
-  async findAgent(providerId: string, agentId: string): Promise<ProviderAgent | undefined> {
+  async findAgent(providerId: string, agentId: string): Promise<AuthenticatedAgent | undefined> {
     const agent = await this.agentById(agentId);
     return agent?.providerId === providerId ? agent : undefined;
   }

@@ -7,6 +7,12 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Clusters keep running. Retry after an operator lifts the freeze: quorate platform status.',
   },
+  DATABASE_OUTDATED: {
+    status: 503,
+    title: "Quorate's database has lost recent changes",
+    retryable: true,
+    help: 'Clusters keep running. Retry after an operator has recovered the database; "quorate-admin doctor" tells them how.',
+  },
   STANDBY_POOL_INVALID: {
     status: 422,
     title: 'A new cluster cannot have this size, provider and versions',

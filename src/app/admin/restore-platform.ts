@@ -1,0 +1,105 @@
+/** Restores the platform into an empty database, or over one that has lost changes. */
+import { counted } from '../../domain/shared/counted';
+import { importPlatformRecords } from '../../infrastructure/prisma/platform-backups/import-platform-records';
+import { JournalArchive } from '../../reconcile/backup/journal-archive';
+import type { PlatformArchive } from '../../reconcile/backup/platform-archive';
+import { backUpPlatform } from '../../reconcile/backup/platform-backups';
+import { headOf } from '../../reconcile/backup/platform-records-format';
+import { backupHeads, CREDENTIALS, readChanges, revocationsOf } from '../../reconcile/backup/read-timeline';
+import type { Revocations } from '../../reconcile/ports/journal-checks';
+import { chooseBackup } from './choose-backup';
+import { findEtcdBackups } from './find-etcd-backups';
+import type { OpenPlatform } from './open-platform';
+import {
+  confirmDiscard,
+  findOutdatedDatabase,
+  listDiscarded,
+  type OutdatedDatabase,
+} from './preview-discard';
+
+type Say = (line: string) => void;
+
+export interface RestoreOptions {
+  readonly allowGaps?: true;
+  readonly skipJournal?: true;
+  readonly confirm?: string;
+}
+
+export async function restore(
+  open: OpenPlatform,
+  id: string | undefined,
+  options: RestoreOptions,
+  say: Say,
+): Promise<void> {
+  const parts = open.backups();
+  const { archive } = parts;
+  const ownerUrl = open.ownerUrl();
+  const current = await findOutdatedDatabase(open);
+  const chosen = await chooseBackup(archive, id, say);
+  // The import refuses any other database that is not empty, so a preview would mislead.
+  const isRefused = current === undefined && (await open.journalChecks.position()).installation !== undefined;
+  const outdated = isRefused ? [] : await findOutdatedTimelines(archive, current);
+  if (outdated.length > 0) {
+    const lines = await previewRestore(archive, chosen, outdated);
+    confirmDiscard(lines, { command: commandOf(id, options), given: options.confirm, say });
+  }
+  if (current !== undefined) {
+    say(`Saved the current database as backup ${await backUpPlatform(parts)}.`);
+  }
+  const revocations: Revocations[] = [];
+  for (const { timeline } of outdated) {
+    revocations.push(revocationsOf(await readChanges(archive, timeline, CREDENTIALS)));
+  }
+  const journal = new JournalArchive(archive);
+  const { backupAt, rows, records, until, gaps } = await importPlatformRecords(
+    { ownerUrl, replaces: current !== undefined, revocations },
+    archive.read(chosen),
+    options.skipJournal
+      ? undefined
+      : { read: (from) => journal.read(from), allowGaps: options.allowGaps === true },
+  );
+  say(`Restored ${rows} rows from the backup taken at ${backupAt.toISOString()}.`);
+  say(
+    `Replayed ${counted(records, 'journal record')}. Changes after ${until.toISOString()}, if any, are lost.`,
+  );
+  gaps.forEach((gap) => say(`Warning: ${gap}.`));
+  await findEtcdBackups(open.etcdBackups(), say);
+  say('Start Quorate. Clusters are probed but stay on hold until released. Then run:');
+  say('  quorate-admin platform clusters');
+  say('  quorate-admin platform release --reason "..."');
+}
+
+interface OutdatedTimeline {
+  readonly timeline: string;
+  readonly loss: { readonly timeline: string; readonly since: Date | string };
+}
+
+/** The timelines of databases whose loss is not resolved. There are several if one went back again during its hold. */
+async function findOutdatedTimelines(
+  archive: PlatformArchive,
+  current: OutdatedDatabase | undefined,
+): Promise<OutdatedTimeline[]> {
+  const found = new Map<string, OutdatedTimeline>(current && [[current.timeline, current]]);
+  for await (const { head } of backupHeads(archive)) {
+    if (!head.loss) {
+      break;
+    }
+    found.set(head.journal.timeline, { timeline: head.journal.timeline, loss: head.loss });
+  }
+  return [...found.values()];
+}
+
+/** The operator may name a backup of any timeline. All others are then discarded. */
+async function previewRestore(
+  archive: PlatformArchive,
+  chosen: string,
+  outdated: readonly OutdatedTimeline[],
+): Promise<string[]> {
+  const kept = (await headOf(archive.read(chosen)))?.journal.timeline ?? '';
+  const all = new Set(outdated.flatMap(({ timeline, loss }) => [timeline, loss.timeline]));
+  const since = new Date(Math.min(...outdated.map(({ loss }) => new Date(loss.since).getTime())));
+  return listDiscarded(archive, { kept, discarded: [...all].filter((one) => one !== kept), since });
+}
+
+const commandOf = (id: string | undefined, { allowGaps, skipJournal }: RestoreOptions): string =>
+  ['restore', id, allowGaps && '--allow-gaps', skipJournal && '--skip-journal'].filter(Boolean).join(' ');

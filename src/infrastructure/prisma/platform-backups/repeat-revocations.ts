@@ -1,0 +1,77 @@
+/**
+ * Ends the credentials and permissions that another timeline has ended. Invitations, logins and sessions need no statement,
+ * because a new epoch ends all of them.
+ */
+import type { Revocations } from '../../../reconcile/ports/journal-checks';
+import type { Execute } from './start-epoch';
+
+/** In each statement, `t` is this database's row and `o` is the other timeline's. */
+const otherRows = (table: string): string => `jsonb_populate_recordset(NULL::${table}, $1::text::jsonb) o`;
+
+const revoke = (table: string, isSame: string): [string, string] => [
+  table,
+  `UPDATE ${table} t SET revoked_at = o.revoked_at FROM ${otherRows(table)}
+   WHERE ${isSame} AND t.revoked_at IS NULL AND o.revoked_at IS NOT NULL`,
+];
+
+/** A reissue changes a token's ID, and a new registration changes an agent's. Their names stay. */
+const SAME_TOKEN = 't.tenant_id = o.tenant_id AND t.name = o.name';
+
+const UPDATES: readonly (readonly [table: string, statement: string])[] = [
+  [
+    'api_tokens',
+    `UPDATE api_tokens t
+     SET (id, hash, former_hash, former_until, rotated_at, role, clusters, valid_from, expires_at) =
+         (o.id, o.hash, o.former_hash, o.former_until, o.rotated_at, o.role, o.clusters, o.valid_from, o.expires_at)
+     FROM ${otherRows('api_tokens')}
+     WHERE ${SAME_TOKEN} AND t.hash <> o.hash AND coalesce(o.rotated_at, o.created_at) >= coalesce(t.rotated_at, t.created_at)`,
+  ],
+  revoke('api_tokens', SAME_TOKEN),
+  revoke('provider_join_tokens', 't.id = o.id'),
+  revoke('machine_join_tokens', 't.id = o.id'),
+  [
+    'provider_agents',
+    `UPDATE provider_agents t
+     SET id = o.id, registered_at = o.registered_at,
+         revoked_at = coalesce(o.revoked_at, CASE WHEN t.id = o.id OR t.revoked_at > o.registered_at THEN t.revoked_at END)
+     FROM ${otherRows('provider_agents')}
+     WHERE t.provider_id = o.provider_id AND t.name = o.name AND o.registered_at >= t.registered_at`,
+  ],
+  [
+    'provider_states',
+    `UPDATE provider_states t SET secret_revision = o.secret_revision FROM ${otherRows('provider_states')}
+     WHERE t.provider_id = o.provider_id AND t.secret_revision < o.secret_revision`,
+  ],
+  [
+    'support_consents',
+    `INSERT INTO support_consents AS t SELECT o.* FROM ${otherRows('support_consents')} JOIN tenants ON id = o.tenant_id
+     ON CONFLICT (tenant_id) DO UPDATE SET until = excluded.until, "by" = excluded."by", at = excluded.at
+     WHERE excluded.at > t.at AND coalesce(excluded.until, '-infinity') < t.until`,
+  ],
+  [
+    'tenants',
+    `UPDATE tenants t SET suspension = o.suspension FROM ${otherRows('tenants')}
+     WHERE t.id = o.id AND t.suspension IS NULL AND o.suspension IS NOT NULL`,
+  ],
+];
+
+/** The tables whose rows are revoked by their deletion. */
+const DELETIONS: readonly string[] = ['role_bindings', 'webhooks'];
+
+export async function repeatRevocations(
+  execute: Execute,
+  { rows, deleted, listedAt }: Revocations,
+): Promise<void> {
+  const listOf = (lines: readonly string[] = []): string => `[${lines.join()}]`;
+  for (const [table, statement] of UPDATES) {
+    await execute(statement, [listOf(rows.get(table))]);
+  }
+  for (const table of DELETIONS) {
+    const ids = `(SELECT id FROM ${otherRows(table)})`;
+    await execute(`DELETE FROM ${table} WHERE id IN ${ids}`, [listOf(deleted.get(table))]);
+    if (listedAt !== undefined) {
+      const unlisted = `DELETE FROM ${table} WHERE id NOT IN ${ids} AND created_at < $2::text::timestamptz`;
+      await execute(unlisted, [listOf(rows.get(table)), listedAt]);
+    }
+  }
+}
