@@ -22,6 +22,8 @@ tests:
       - { series: 'quorate_provider_silence_seconds{provider="metal",instance="a"}', values: '12x400' }
       - { series: 'quorate_platform_backup_age_seconds{instance="a"}', values: '4000x400' }
       - { series: 'quorate_journal_backlog_age_seconds{instance="a"}', values: '2x400' }
+      - { series: 'quorate_database_outdated{instance="a"}', values: '0x400' }
+      - { series: 'quorate_database_unchecked{instance="a"}', values: '0x19 1 0x380' }
       - { series: 'quorate_nodejs_eventloop_lag_p99_seconds{instance="a"}', values: '0.02x400' }
       - { series: 'quorate_http_requests_total{route="/api/v1/a",status="200"}', values: '0+10000x400' }
       - { series: 'quorate_http_requests_total{route="/api/v1/a",status="500"}', values: '0+5x400' }
@@ -89,6 +91,8 @@ tests:
       - { series: 'quorate_provider_silence_seconds{provider="cloud",instance="a"}', values: '10x60' }
       - { series: 'quorate_platform_backup_age_seconds{instance="a"}', values: '-1x60' }
       - { series: 'quorate_journal_backlog_age_seconds{instance="a"}', values: '0+60x60' }
+      - { series: 'quorate_database_outdated{instance="a"}', values: '0x49 1x10' }
+      - { series: 'quorate_database_unchecked{instance="a"}', values: '1x60' }
       - { series: 'quorate_nodejs_eventloop_lag_p99_seconds{instance="a"}', values: '0.4x60' }
       - { series: 'quorate_http_request_duration_seconds_bucket{method="GET",le="1"}', values: '0+90x60' }
       - { series: 'quorate_http_request_duration_seconds_bucket{method="GET",le="2.5"}', values: '0+100x60' }
@@ -104,6 +108,8 @@ tests:
           - { labels: '{alertname="QuorateProviderSilent", severity="page", provider="metal"}', value: 1 }
           - { labels: '{alertname="QuoratePlatformBackupOld", severity="ticket"}', value: 1 }
           - { labels: '{alertname="QuorateJournalBehind", severity="page"}', value: 1 }
+          - { labels: '{alertname="QuorateDatabaseOutdated", severity="page"}', value: 1 }
+          - { labels: '{alertname="QuorateDatabaseUnchecked", severity="page"}', value: 1 }
           - { labels: '{alertname="QuorateProcessBusy", severity="ticket"}', value: 1 }
           - { labels: '{alertname="QuorateApiSlow", severity="ticket", method="GET"}', value: 1 }
 

@@ -124,6 +124,15 @@ groups:
           {
             summary: 'Database changes have not reached the backup store for {{ $value | humanizeDuration }}',
           }
+      - alert: QuorateDatabaseOutdated
+        expr: max(quorate_database_outdated) > 0
+        labels: { severity: page }
+        annotations: { summary: 'The database has lost changes, and all clusters are on hold' }
+      - alert: QuorateDatabaseUnchecked
+        expr: max(quorate_database_unchecked) > 0
+        for: 2m
+        labels: { severity: page }
+        annotations: { summary: 'The database has restarted or failed over, and its journal cannot be read' }
       - alert: QuorateExampleCredentials
         expr: max by (setting) (quorate_example_credentials) > 0
         labels: { severity: page }

@@ -20,6 +20,7 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
   NOTHING_PLANNED: 'The Upgrades tab shows what is planned.',
   NOTHING_TO_ABORT: 'The Upgrades tab shows the state of the upgrade.',
   NOTHING_TO_RETRY: 'The overview shows what the cluster is waiting for.',
+  DATABASE_OUTDATED: 'Clusters keep running. Try again after an operator has recovered the database.',
   PLATFORM_FROZEN: 'Clusters keep running. Try again after an operator lifts the freeze.',
   PROVIDER_NOT_ISOLATED:
     'Connect an agent that isolates clusters, such as KubeVirt’s. If all tenants trust each other, select “Accept a shared network”.',

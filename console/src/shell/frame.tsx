@@ -74,7 +74,7 @@ export function Frame({ account, destinations: all, banner }: FrameProps) {
       </Sidebar>
       <main id="main" ref={main} tabIndex={-1} className={classes.main}>
         {banner}
-        <FreezeNotice />
+        <FreezeNotice isOperator={account === PLATFORM} />
         <LiveNotice />
         <Suspense fallback={<Loading />}>
           <Outlet />

@@ -5,10 +5,27 @@ import { Moment } from '../ui/time';
 import classes from './live-notice.module.css';
 
 /** The freeze notice is on every page, so users see it before they start editing. */
-export function FreezeNotice() {
+export function FreezeNotice({ isOperator }: { isOperator: boolean }) {
   const { data } = useQuery(freezeQuery);
   return (
     <div role="status" className={classes.place}>
+      {data?.databaseLoss !== undefined && (
+        <Notice tone="bad">
+          <span>
+            <strong>Changes and repairs are on hold.</strong> Quorate's database has lost changes that were
+            made between <Moment at={data.databaseLoss.since} /> and <Moment at={data.databaseLoss.until} />,
+            so this page may be out of date. Clusters keep running, and credentials can be revoked.{' '}
+            {isOperator ? (
+              <>
+                Run <code>quorate-admin platform restore</code> to get the changes back, or{' '}
+                <code>quorate-admin platform accept-loss</code> to continue without them.
+              </>
+            ) : (
+              'A platform operator must recover the database.'
+            )}
+          </span>
+        </Notice>
+      )}
       {data?.frozen === true && data.since !== null && (
         <Notice tone="warn">
           <span>
