@@ -449,7 +449,7 @@ const SUITES = [
     soak: true,
   },
   {
-    // PgBouncer, TLS-only PostgreSQL, Redis Sentinel, SeaweedFS and Tinyproxy.
+    // PgBouncer, TLS-only PostgreSQL and its failover, Redis Sentinel, SeaweedFS and Tinyproxy.
     name: 'services',
     stage: 'services',
     tier: 'nightly',
@@ -462,6 +462,8 @@ const SUITES = [
       'src/infrastructure/bullmq/',
       'src/infrastructure/backup/',
       'src/platform/network/proxy/',
+      'src/infrastructure/prisma/platform-backups/',
+      'src/reconcile/backup/',
       'tools/prepare.mjs',
       'tools/setup',
     ],

@@ -129,7 +129,7 @@ async function launch(storage: Storage, options: PostgresOptions): Promise<{ pid
   const pid = await new Promise<number>((resolve, reject) => {
     child.stderr.on('data', (chunk: Buffer) => {
       tail = (tail + chunk.toString()).slice(-4000);
-      if (child.pid !== undefined && tail.includes('ready to accept connections')) {
+      if (child.pid !== undefined && /ready to accept (read-only )?connections/.test(tail)) {
         resolve(child.pid);
       }
     });

@@ -107,6 +107,24 @@ ${listen('talos-proxy', this.env['TALOS_PROXY_PORT'])}`;
     await run(process.execPath, ['dist/app/seed.js'], { cwd, env });
   }
 
+  /** Runs `quorate-admin`, and returns all of its output, also if it fails. */
+  async admin(...args: string[]): Promise<string> {
+    const env = { ...this.env, DATABASE_OWNER_URL: this.database.adminUrl };
+    const { stdout, stderr } = await run(process.execPath, ['bin/quorate-admin.mjs', ...args], {
+      cwd: CURRENT_RELEASE,
+      env,
+    }).catch((error: unknown) => error as { stdout: string; stderr: string });
+    return stdout + stderr;
+  }
+
+  /** The IDs of the machines that exist in the simulator. */
+  async machines(): Promise<string[]> {
+    const headers = { authorization: `Bearer ${this.env['SIMULATOR_TOKEN']}` };
+    const response = await fetch(`${this.env['SIMULATOR_URL']}/machines`, { headers });
+    const { machines } = (await response.json()) as { machines: { machineId: string }[] };
+    return machines.map(({ machineId }) => machineId).sort();
+  }
+
   /** Resolves when the replica is ready and, unless it is a worker, receives traffic. */
   async startReplica(release: string, role: Role, slot: number): Promise<void> {
     const name = `${role}/${slot}`;
