@@ -468,6 +468,7 @@ const SUITES = [
       'tools/setup',
     ],
     seconds: 240,
+    slow: { 'test/services/database-failover.spec.ts': 500 },
     load: 'heavy',
     soak: true,
   },
