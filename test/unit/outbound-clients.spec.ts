@@ -1,4 +1,5 @@
 /** Each outbound client asks the proxy, which refuses, and then reports that without the proxy's password. */
+import dns from 'node:dns';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { inspect } from 'node:util';
@@ -31,6 +32,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   process.env = env;
+  jest.restoreAllMocks();
   await proxy.stop();
 });
 afterAll(() => rmSync(dir, { recursive: true }));
@@ -123,6 +125,22 @@ test.each(CLIENTS)('%s asks the proxy for %s', async (_, target, call) => {
   expect([...new Set(proxy.targets)]).toEqual([target]);
   expect(outcome).toContain('the proxy refused or could not open the connection (HTTP 403)');
   expect(outcome).not.toContain('w0rd');
+});
+
+test.each([
+  ['the CLI', () => ApiClient.at({ endpoint: URL }).get('/whoami')],
+  [
+    'a download of npm start',
+    () => downloadFile(URL, URL, `${dir}/file`, { progress: () => undefined, signal, env: process.env }),
+  ],
+])('with a SOCKS proxy, %s connects directly, and names HTTPS_PROXY if that fails', async (_, call) => {
+  process.env = { HTTPS_PROXY: 'socks5://me:hunter2@127.0.0.1:1080' };
+  const lookup = (host: string, _options: object, done: (error: Error) => void): void =>
+    process.nextTick(done, new Error(`${host} has no address`));
+  jest.spyOn(dns, 'lookup').mockImplementation(lookup as never);
+  const outcome = inspect(await call().catch((error: unknown) => error), { depth: null });
+  expect(outcome).toMatch(/service.test has no address[^]*HTTPS_PROXY was ignored/);
+  expect(outcome).not.toContain('hunter2');
 });
 
 test.each([

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { ProxyError } from '../../platform/network/proxy/http-proxy';
+import { explainIgnoredProxy, ProxyError } from '../../platform/network/proxy/http-proxy';
 import { CliError } from '../cli-error';
 import type { Target } from '../config/resolve-target';
 import { EXIT } from '../exit-codes';
@@ -45,18 +45,20 @@ function adviceFor(error: unknown): string {
 export class UnreachableError extends CliError {
   /** @param waitedMs is set if the request timed out. */
   constructor(endpoint: string, error: unknown, waitedMs?: number) {
+    const hint = URL.canParse(endpoint) ? explainIgnoredProxy(process.env, new URL(endpoint)) : undefined;
+    const hints = hint === undefined ? [] : [hint];
     const [message, details] =
       waitedMs === undefined
         ? [
             'cannot be reached',
             {
-              why: [reasonOf(error)],
+              why: [reasonOf(error), ...hints],
               next: adviceFor(error),
             },
           ]
         : [
             `did not respond within ${waitedMs / 1000} s`,
-            { next: 'a change may still take effect; check its result before you try again' },
+            { why: hints, next: 'a change may still take effect; check its result before you try again' },
           ];
     super(`${endpoint} ${message}`, { exitCode: EXIT.unreachable, ...details });
   }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { fetchThrough } from '../../platform/network/proxy/fetch-through';
-import { environmentProxy } from '../../platform/network/proxy/http-proxy';
+import { environmentProxy, explainIgnoredProxy } from '../../platform/network/proxy/http-proxy';
 import type { Environment } from '../../platform/supervised-process';
 
 const STALL_MS = 20_000;
@@ -74,7 +74,10 @@ async function* read(url: string, { progress, signal, env }: Transfer): AsyncIte
     }
   } catch (error) {
     const { message, cause } = error as Error & { cause?: Error };
-    throw new Error(`${url}: ${cause?.message || message}`, { cause: error });
+    const hint = explainIgnoredProxy(env, new URL(url));
+    throw new Error(`${url}: ${cause?.message || message}${hint === undefined ? '' : `; ${hint}`}`, {
+      cause: error,
+    });
   } finally {
     clearTimeout(watchdog);
     clearInterval(ticker);

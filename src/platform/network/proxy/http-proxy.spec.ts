@@ -9,7 +9,7 @@ import { issueFromCompanyCa } from '../../../../test/support/company-ca';
 import { guardedAgents } from '../guarded-agents';
 import { OpenNetworks } from '../open-networks';
 import { fetchThrough } from './fetch-through';
-import { environmentProxy, HttpProxy, isProxyUrl, outboundProxy } from './http-proxy';
+import { environmentProxy, explainIgnoredProxy, HttpProxy, isProxyUrl, outboundProxy } from './http-proxy';
 import { matchExceptions } from './proxy-exceptions';
 import { proxyAgents } from './tunneling-agents';
 
@@ -83,11 +83,20 @@ describe('the environment', () => {
     expect([found?.isBypassedFor('a.test', 443), found?.isBypassedFor('b.test', 443)]).toEqual([true, false]);
   });
 
-  test('a SOCKS proxy is refused without its password, unless the host bypasses it', () => {
-    const env = { HTTPS_PROXY: 'socks5://me:hunter2@proxy.test' };
-    expect(() => environmentProxy(env, url)).toThrow(/^HTTPS_PROXY must be (?!.*hunter2)/);
-    expect(environmentProxy({ ...env, NO_PROXY: 'quorate.test' }, url)).toBeUndefined();
-  });
+  test.each([
+    ['socks5://proxy.test', '', false, true],
+    ['socks5://proxy.test', 'quorate.test', false, false],
+    ['http://me:12/34@proxy.test', '', false, true],
+    ['proxy.test:3128', '', true, false],
+    ['', '', false, false],
+  ])(
+    'HTTPS_PROXY "%s" with NO_PROXY "%s" is used: %s, and named as ignored: %s',
+    (HTTPS_PROXY, NO_PROXY, isUsed, isNamed) => {
+      const env = { HTTPS_PROXY, NO_PROXY };
+      expect(environmentProxy(env, url) !== undefined).toBe(isUsed);
+      expect(explainIgnoredProxy(env, url) !== undefined).toBe(isNamed);
+    },
+  );
 });
 
 describe('an agent', () => {

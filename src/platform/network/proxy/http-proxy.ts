@@ -101,19 +101,22 @@ export const outboundProxy = (settings: {
 }): HttpProxy | undefined =>
   settings.OUTBOUND_PROXY ? new HttpProxy(settings.OUTBOUND_PROXY, settings.OUTBOUND_NO_PROXY) : undefined;
 
-/** The proxy of `HTTPS_PROXY` and `NO_PROXY`, if the URL is https://. As in curl, the lower-case names win. Throws ProxyError. */
+/** The variables of an https:// URL. As in curl, the lower-case names win. */
+const readEnvironment = (env: Environment, url: URL): { proxy: string; exceptions: string } => ({
+  proxy: url.protocol === 'https:' ? env['https_proxy'] || env['HTTPS_PROXY'] || '' : '',
+  exceptions: env['no_proxy'] || env['NO_PROXY'] || '',
+});
+
+/** The proxy of `HTTPS_PROXY` and `NO_PROXY`. It ignores a value for other programs, such as a SOCKS proxy. */
 export function environmentProxy(env: Environment, url: URL): HttpProxy | undefined {
-  const proxy = env['https_proxy'] || env['HTTPS_PROXY'];
-  const exceptions = env['no_proxy'] || env['NO_PROXY'] || '';
-  if (!proxy || url.protocol !== 'https:') {
-    return undefined;
-  }
-  if (isProxyUrl(proxy)) {
-    return new HttpProxy(proxy, exceptions);
-  }
-  // A value for other programs, such as a SOCKS proxy, matters only if this request needs it.
-  if (matchExceptions(exceptions)(hostOf(url), portOf(url))) {
-    return undefined;
-  }
-  throw new ProxyError(`HTTPS_PROXY must be ${PROXY_URL_FORM}`);
+  const { proxy, exceptions } = readEnvironment(env, url);
+  return isProxyUrl(proxy) ? new HttpProxy(proxy, exceptions) : undefined;
+}
+
+/** The hint for a failed connection that `HTTPS_PROXY` was meant for, if `environmentProxy` ignored that variable. */
+export function explainIgnoredProxy(env: Environment, url: URL): string | undefined {
+  const { proxy, exceptions } = readEnvironment(env, url);
+  return proxy === '' || isProxyUrl(proxy) || matchExceptions(exceptions)(hostOf(url), portOf(url))
+    ? undefined
+    : `HTTPS_PROXY was ignored, because it is not ${PROXY_URL_FORM}`;
 }
