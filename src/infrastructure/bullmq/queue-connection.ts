@@ -1,6 +1,14 @@
 /** Connects queues to Redis if a URL is set, and otherwise to the database's `bullmq` schema. */
-import { createPostgresBackend, createRedisBackend, runMigrations, type BackendFactory } from 'bullmq';
-import { Pool } from 'pg';
+import {
+  assertSchemaCompatibility,
+  createPostgresBackend,
+  createRedisBackend,
+  LATEST_SCHEMA_VERSION,
+  runMigrations,
+  SchemaMigrationRequiredError,
+  type BackendFactory,
+} from 'bullmq';
+import { Pool, type PoolClient } from 'pg';
 import { KEEP_ALIVE, POOL_IDLE_MS } from '../../database/prisma/end-silent-connections';
 import { redisOptions } from './redis-url';
 
@@ -52,9 +60,23 @@ async function migrateQueues(pool: Pool): Promise<void> {
   const query = (text: string, values?: unknown[]) =>
     client.query(text.startsWith('CREATE SCHEMA IF NOT EXISTS') ? 'SELECT' : text, values);
   try {
-    await runMigrations({ query }, 'bullmq');
+    // Even with nothing to apply, it alters its table of migrations, and so would wait for a running pg_dump.
+    if (!(await isMigrated(client))) {
+      await runMigrations({ query }, 'bullmq');
+    }
   } finally {
     client.release();
+  }
+}
+
+async function isMigrated(client: PoolClient): Promise<boolean> {
+  try {
+    return (await assertSchemaCompatibility(client, 'bullmq')) >= LATEST_SCHEMA_VERSION;
+  } catch (error) {
+    if (error instanceof SchemaMigrationRequiredError) {
+      return false;
+    }
+    throw error;
   }
 }
 
