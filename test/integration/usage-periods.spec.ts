@@ -6,7 +6,7 @@ import { migrate } from '../../src/embedded/database/migrate';
 import { readMigrations } from '../../src/embedded/database/migration-files';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 
-const MIGRATION = '20270101150001_usage_of_what_runs';
+const MIGRATIONS = ['20270101150001_usage_of_what_runs', '20270101171501_usage_of_changed_resizes'];
 const OWNER = `o_${randomBytes(6).toString('hex')}`;
 const TEMPLATE = `${OWNER}_template`;
 const server = new Client(process.env['TEST_POSTGRES_URL']);
@@ -114,7 +114,8 @@ beforeAll(async () => {
   await server.connect();
   await server.query(`CREATE ROLE ${OWNER} LOGIN PASSWORD 'owner'`);
   await server.query(`CREATE DATABASE ${TEMPLATE} OWNER ${OWNER}`);
-  await migrate(asOwner(TEMPLATE), { migrations: readMigrations().filter(({ name }) => name !== MIGRATION) });
+  const migrations = readMigrations().filter(({ name }) => !MIGRATIONS.includes(name));
+  await migrate(asOwner(TEMPLATE), { migrations });
   api = await createTestApi({}, TEMPLATE);
   await api.sql.query(`ALTER DATABASE ${api.sql.database} OWNER TO ${OWNER}`);
   token = await api.token('acme', 'admin');
@@ -194,6 +195,51 @@ describe('a resize', () => {
     await sync('grown', 'xs');
     await observe('grown', false);
     expect(await periodsOf('grown')).toEqual(['xs', 'l...']);
+  });
+
+  test('that the tenant keeps changing counts at the size of its largest machine', async () => {
+    await create('switched', 'xs');
+    for (const size of ['l', 'xl', 'l']) {
+      await sync('switched', size);
+      await observe('switched', false);
+    }
+    expect(await periodsOf('switched')).toEqual(['xs...']);
+    await addMachine('switched', 'l');
+    await observe('switched', false);
+    expect(await periodsOf('switched')).toEqual(['xs', 'l...']);
+    await sync('switched', 'xl');
+    await addMachine('switched', 'xl');
+    await sync('switched', 'l');
+    await observe('switched', false);
+    expect(await periodsOf('switched')).toEqual(['xs', 'l', 'xl...']);
+    await observe('switched', true);
+    expect(await periodsOf('switched')).toEqual(['xs', 'l', 'xl', 'l...']);
+  });
+
+  test('to more machines of the same shape counts if the tenant changes the size again', async () => {
+    await create('tripled', 's');
+    await sync('tripled', 'm');
+    await addMachine('tripled', 'm');
+    await sync('tripled', 'l');
+    await observe('tripled', false);
+    expect(await periodsOf('tripled')).toEqual(['s', 'm...']);
+  });
+
+  test('to a smaller size that the tenant keeps changing counts at the old size', async () => {
+    await create('wavering', 'm');
+    for (const size of ['s', 'm', 's', 'xs']) {
+      await sync('wavering', size);
+      await observe('wavering', false);
+    }
+    expect(await periodsOf('wavering')).toEqual(['m...']);
+  });
+
+  test('before the bootstrap counts the machine that runs', async () => {
+    await sync('young', 'xl');
+    await addMachine('young', 'xl');
+    await sync('young', 'xs');
+    await observe('young', false);
+    expect(await periodsOf('young')).toEqual(['xl...']);
   });
 });
 
