@@ -47,6 +47,11 @@ export const LOCK = 'LOCK journal_state IN EXCLUSIVE MODE';
 const CHANGES_NAMED = 500;
 const inUtc = (time: string): string =>
   `to_char(${time} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
+/**
+ * Reconciles commit asynchronously. This write waits until their commits are on disk and on a synchronous standby, or an
+ * ordinary crash or failover could lose a change that the journal has.
+ */
+const MAKE_DURABLE = 'UPDATE journal_check SET id = id';
 const LOSS = '(SELECT loss FROM journal_check)';
 const headWith = (number: string, loss: string): string => `
   SELECT ${inUtc('clock_timestamp()')} AS at,
@@ -116,6 +121,7 @@ export class PgPlatformRecords extends PlatformRecords {
         `BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL idle_in_transaction_session_timeout = '${HUNG}'; ${LOCK}`,
       );
       const position = await readHead(client, `nextval('journal_number_seq')`, LOSS);
+      await this.prisma.$executeRawUnsafe(MAKE_DURABLE);
       const tables = await tablesOf(client, 'relname IN (SELECT table_name FROM journal_outbox)');
       const head = headLine(position, 'journal');
       const parts = tables.flatMap((table) => changesOf(client, table));
