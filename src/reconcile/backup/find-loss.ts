@@ -7,7 +7,7 @@ import type { JournaledHead } from './platform-records-format';
 import { backupHeads, findBackup } from './read-timeline';
 
 export interface ComparedParts {
-  readonly database: Pick<JournalChecks, 'hasChanges'>;
+  readonly database: Pick<JournalChecks, 'hasChanges' | 'position'>;
   readonly archive: PlatformArchive;
   readonly now: () => Date;
 }
@@ -52,7 +52,8 @@ async function lacksChanges(
   }
   // A record of release 0.6.0 names no transactions, so only a second unconfirmed one shows a loss.
   if (transactions === undefined) {
-    return previous > position.number;
+    // Its worker may have confirmed more records since `position` was read.
+    return previous > (await parts.database.position()).number;
   }
   if (!(await parts.database.hasChanges(number, transactions))) {
     return true;
