@@ -12,6 +12,9 @@ import { distFile, findDataDirectory } from './paths';
 import { readPorts } from './ports';
 import { loadSecrets, type Secrets } from './secrets';
 
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const INTERRUPTED = 130;
+
 const isRestore = (args: readonly string[]): boolean => args[0] === 'platform' && args[1] === 'restore';
 
 const isHelp = (args: readonly string[]): boolean =>
@@ -19,7 +22,8 @@ const isHelp = (args: readonly string[]): boolean =>
 
 function spawnAdmin(args: readonly string[], env: NodeJS.ProcessEnv): number {
   const argv = ['--enable-source-maps', distFile('app/admin/main.js'), ...args];
-  return spawnSync(process.execPath, argv, { env, stdio: 'inherit' }).status ?? 1;
+  const { status, signal } = spawnSync(process.execPath, argv, { env, stdio: 'inherit' });
+  return status ?? (signal === 'SIGINT' ? INTERRUPTED : 1);
 }
 
 /** Runs `work` on an empty database. The old one is renamed, and put back unless `work` returns 0. */
@@ -55,6 +59,9 @@ const hasLostChanges = (url: string): Promise<boolean> =>
   );
 
 async function run(args: readonly string[], dir: string): Promise<number> {
+  // This process must outlive a Ctrl-C, to put the old database back and to stop PostgreSQL.
+  const stopping = new AbortController();
+  STOP_SIGNALS.forEach((signal) => process.on(signal, () => stopping.abort()));
   const secrets = loadSecrets(dir);
   const ports = readPorts(process.env);
   const options = { dir: path.join(dir, 'pg'), id: secrets.installation, port: ports.postgres };
@@ -64,7 +71,7 @@ async function run(args: readonly string[], dir: string): Promise<number> {
     ...serverEnv({ ports, secrets, databaseUrl, dir, network: LOOPBACK }),
     DATABASE_OWNER_URL: databaseUrl,
   };
-  const command = (): number => spawnAdmin(args, env);
+  const command = (): number => (stopping.signal.aborted ? INTERRUPTED : spawnAdmin(args, env));
   try {
     const needsNewDatabase = isRestore(args) && !(await hasLostChanges(databaseUrl));
     return needsNewDatabase ? await withNewDatabase(postgres, secrets, command) : command();
