@@ -129,6 +129,33 @@ test('an accepted loss names the lost cluster, keeps both revocations, and outda
   expect(await statusOf(tokens.later)).toBe(401);
 });
 
+test('the former primary returns during the hold: nothing is held, and a revocation of the hold stays', async () => {
+  const { tokens, primary } = await loseChanges();
+  await site.journaled();
+  await site.stop();
+  await site.failOverTo(primary);
+  await site.start();
+  await until('the revocation is repeated', async () => (await statusOf(tokens.later)) === 401);
+  expect([await clusters(), await held()]).toEqual([['new', 'old'], []]);
+});
+
+test('a copy from the hold is put back after the restore: a second restore keeps what was done since the first', async () => {
+  await loseChanges();
+  await site.journaled();
+  await site.stop();
+  const copy = await site.copy();
+  const restore = async () => site.admin('restore', '--confirm', codeIn(await site.admin('restore')));
+  await restore();
+  await site.start();
+  await create('after');
+  await site.journaled();
+  await site.stop();
+  await site.failOverTo(copy);
+  expect(await site.admin('accept-loss')).toMatch(/cluster acme\/after[^]*cluster acme\/new/);
+  expect(await restore()).toContain('Start Quorate');
+  expect(await clusters()).toEqual(['after', 'new', 'old']);
+});
+
 test('a copy that is put back while Quorate is stopped refuses every lost revocation, even before a worker starts', async () => {
   await site.start();
   const former = { rotated: await newToken('rotated'), reissued: await newToken('reissued') };

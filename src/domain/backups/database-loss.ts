@@ -25,6 +25,21 @@ export interface DatabaseStanding {
 const RETRY_LOSS_MS = 60_000;
 const RETRY_CHECK_MS = 2_000;
 
+/**
+ * A database that is already on hold may go back again. If it lost only changes of the hold, the first loss still names the
+ * timeline to restore. Otherwise the platform was recovered meanwhile, and has newer changes.
+ */
+export function combineLosses(
+  known: DatabaseLoss | undefined,
+  found: DatabaseLoss,
+  isDuringHold: boolean,
+): DatabaseLoss {
+  if (known === undefined) {
+    return found;
+  }
+  return isDuringHold ? known : { ...found, since: known.since };
+}
+
 export const describeLoss = ({ since, until }: DatabaseLoss): string =>
   `Quorate's database has lost changes that were made between ${formatTime(since)} and ${formatTime(until)}`;
 

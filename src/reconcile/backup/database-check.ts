@@ -1,5 +1,5 @@
 /** Keeps a worker from acting on a database that has gone back in time (docs/adr/0044). */
-import { RECOVERY_ADVICE, type DatabaseStanding } from '../../domain/backups/database-loss';
+import { combineLosses, RECOVERY_ADVICE, type DatabaseStanding } from '../../domain/backups/database-loss';
 import { SharedReads } from '../../platform/batching';
 import { within } from '../../platform/within';
 import type { JournalChecks } from '../ports/journal-checks';
@@ -7,7 +7,7 @@ import { reasonOf } from '../runtime/reason-of';
 import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import { findLoss, type Comparison } from './find-loss';
 import type { PlatformArchive } from './platform-archive';
-import { CREDENTIALS, readTimeline, revocationsOf } from './read-timeline';
+import { CREDENTIALS, readChanges, readTimeline, revocationsOf } from './read-timeline';
 
 /** How long repairs wait for a store that does not answer. */
 const STORE_LIMIT_MS = 10_000;
@@ -122,16 +122,20 @@ export class DatabaseCheck {
   private async record(
     incarnation: string,
     archive: PlatformArchive,
-    { timeline, newest, loss }: Comparison,
+    { timeline, newest, loss, isDuringHold, held }: Comparison,
   ): Promise<number> {
     const { database, log } = this.parts;
+    for (const other of held) {
+      await database.revoke(revocationsOf(await readChanges(archive, other, CREDENTIALS)));
+    }
     if (loss === undefined) {
       await database.pass(incarnation, newest);
       return newest;
     }
     await database.close(timeline);
     const revocations = revocationsOf(await readTimeline(archive, loss.timeline, CREDENTIALS));
-    if (await database.hold({ incarnation, timeline, loss, revocations })) {
+    const combined = combineLosses((await database.standing()).loss, loss, isDuringHold);
+    if (await database.hold({ incarnation, timeline, loss: combined, revocations })) {
       log.error(loss, LOSS_MESSAGE);
     }
     return 0;

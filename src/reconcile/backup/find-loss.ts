@@ -17,13 +17,17 @@ export interface Comparison {
   readonly timeline: string;
   readonly newest: number;
   readonly loss: DatabaseLoss | undefined;
+  /** The lost changes were made during the hold for an earlier loss. */
+  readonly isDuringHold: boolean;
+  /** The timelines of other copies of the database that were held since. Their revocations count. */
+  readonly held: readonly string[];
 }
 
 export async function findLoss(parts: ComparedParts, position: DatabasePosition): Promise<Comparison> {
   const journal = new JournalArchive(parts.archive);
   const { timeline } = position;
   const newest = await journal.newestHead(timeline);
-  const successor = await findSuccessor(parts, position);
+  const { successor, held } = await findLaterTimelines(parts, position);
   const isBehind = newest !== undefined && (await lacksChanges(parts, position, newest));
   const last = successor
     ? ((await journal.newestHead(successor.journal.timeline)) ?? successor)
@@ -38,6 +42,8 @@ export async function findLoss(parts: ComparedParts, position: DatabasePosition)
           until: new Date(last.at),
         }
       : undefined,
+    isDuringHold: Boolean(last && last.loss),
+    held,
   };
 }
 
@@ -65,24 +71,34 @@ async function lacksChanges(
   return earlier === undefined || lacksChanges(parts, position, earlier);
 }
 
-/** Finds the newest backup of a later timeline, if the database is a copy from before a restore or an accepted loss. */
-async function findSuccessor(
+interface LaterTimelines {
+  /** The newest backup, if the database is a copy from before a restore or an accepted loss. */
+  readonly successor?: JournaledHead | undefined;
+  readonly held: readonly string[];
+}
+
+async function findLaterTimelines(
   { archive, now }: ComparedParts,
   { timeline, installation }: DatabasePosition,
-): Promise<JournaledHead | undefined> {
+): Promise<LaterTimelines> {
   let successor: JournaledHead | undefined;
+  const held = new Set<string>();
   for await (const { takenAt, head } of backupHeads(archive)) {
     if (head.journal.timeline === timeline) {
-      return successor;
+      return { successor, held: [...held] };
     }
     const isOwn = installation !== undefined && head.installation === installation.id;
     // A time in the future comes from a wrong clock, and says nothing about the order.
-    if (isOwn && !head.loss && takenAt <= now()) {
-      successor ??= head;
+    if (isOwn && successor === undefined && takenAt <= now()) {
+      if (head.loss) {
+        held.add(head.journal.timeline);
+      } else {
+        successor = head;
+      }
     }
   }
   // The database's timeline has no backup yet, so it is the newest.
-  return undefined;
+  return { held: [] };
 }
 
 /** The database's last record may have been pruned. A backup or the installation's start then gives an earlier time. */

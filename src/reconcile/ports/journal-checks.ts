@@ -45,6 +45,8 @@ export abstract class JournalChecks {
   abstract pass(incarnation: string | undefined, newest: number): Promise<void>;
   /** Records that the store could not be read. Work continues meanwhile. */
   abstract postpone(incarnation: string): Promise<void>;
+  /** Repeats another timeline's revocations, and holds nothing. */
+  abstract revoke(revocations: Revocations): Promise<void>;
   /** Stops all steps and claims until `hold`, even if the store fails again. Does nothing if the database has left `timeline`. */
   abstract close(timeline: string): Promise<void>;
   /**

@@ -5,6 +5,7 @@ import {
   JournalChecks,
   type DatabasePosition,
   type FoundLoss,
+  type Revocations,
 } from '../../../reconcile/ports/journal-checks';
 import { hasJournalCheck, LOCK } from './export-platform-records';
 import { repeatRevocations } from './repeat-revocations';
@@ -58,6 +59,20 @@ export class PgJournalChecks extends JournalChecks {
       WHERE incarnation IS DISTINCT FROM ${BEHIND}`;
   }
 
+  revoke(revocations: Revocations): Promise<void> {
+    return this.prisma.$transaction(
+      async (client) => {
+        // The lock keeps two workers from a deadlock.
+        await client.$executeRawUnsafe(LOCK);
+        await repeatRevocations(
+          (statement, values) => client.$executeRawUnsafe(statement, ...values),
+          revocations,
+        );
+      },
+      { timeout: HOLD_LIMIT_MS },
+    );
+  }
+
   async close(timeline: string): Promise<void> {
     await this.prisma.$executeRaw`
       UPDATE journal_check SET incarnation = ${BEHIND} FROM journal_state WHERE timeline = ${timeline}::uuid`;
@@ -85,10 +100,9 @@ export class PgJournalChecks extends JournalChecks {
           isIncomplete: true,
           published,
         });
-        // After a second loss during the hold, the first one still names the timeline to restore.
         await client.$executeRaw`
           UPDATE journal_check
-          SET incarnation = ${incarnation}, failing_since = NULL, loss = coalesce(loss, ${JSON.stringify(loss)}::text::jsonb)`;
+          SET incarnation = ${incarnation}, failing_since = NULL, loss = ${JSON.stringify(loss)}::text::jsonb`;
         return true;
       },
       { timeout: HOLD_LIMIT_MS },
