@@ -167,6 +167,7 @@ const GUARDS: Readonly<Record<string, string>> = {
   'domain/talos-access/check-talos-call.ts': 'isolation/guards-inside.spec.ts',
   'gateways/provider/authenticate-agent.ts': 'isolation/guards-inside.spec.ts',
   'gateways/talos-proxy/talos-proxy.ts': 'isolation/talos-proxy.spec.ts',
+  'infrastructure/oidc/explain-failure.ts': 'integration/login-failures.spec.ts',
   'infrastructure/oidc/oidc-identity-providers.ts': 'integration/api-login.spec.ts',
   'modules/tenancy/token.repository.ts': 'integration/api-login.spec.ts',
   'modules/access/access.guard.ts': 'isolation/guards.spec.ts',

@@ -82,7 +82,7 @@ test.each([
 ])('no steps run on a cluster %s before it is released', (_, given) => {
   const { steps, explain } = planCluster(given.build());
   expect(steps).toEqual([]);
-  expect(explain.summary).toContain('reconciliation is on hold: the platform was restored');
+  expect(explain.summary).toContain("reconciliation is on hold: the platform's records went back");
 });
 
 const typesOf = (given: SnapshotBuilder): string[] =>
