@@ -23,7 +23,7 @@ tests:
       - { series: 'quorate_platform_backup_age_seconds{instance="a"}', values: '4000x400' }
       - { series: 'quorate_journal_backlog_age_seconds{instance="a"}', values: '2x400' }
       - { series: 'quorate_database_outdated{instance="a"}', values: '0x400' }
-      - { series: 'quorate_database_unchecked{instance="a"}', values: '0x19 1 0x380' }
+      - { series: 'quorate_database_unchecked{instance="a"}', values: '0x9 1 0x390' }
       - { series: 'quorate_nodejs_eventloop_lag_p99_seconds{instance="a"}', values: '0.02x400' }
       - { series: 'quorate_http_requests_total{route="/api/v1/a",status="200"}', values: '0+10000x400' }
       - { series: 'quorate_http_requests_total{route="/api/v1/a",status="500"}', values: '0+5x400' }
