@@ -58,9 +58,10 @@ const withMachines = (machines: number): object => ({
 test.each([
   ['xs', {}, 5],
   ['xs', { explicitBackupInterval: true }, 60],
-  ['m', {}, 60],
+  ['m', {}, 5],
+  ['m', { explicitBackupInterval: true }, 60],
   ['custom', withMachines(1), 5],
-  ['xs', withMachines(3), 60],
+  ['xs', withMachines(3), 5],
 ])(
   'size %s with %j is due again in %i minutes, also after a backup by release 0.2.0',
   async (size, more, minutes) => {
@@ -72,6 +73,45 @@ test.each([
     expect(await intervalMinutes(clusterId)).toEqual(about(minutes));
   },
 );
+
+test.each([
+  ['m', {}, 15],
+  ['m', { features: { backupIntervalSeconds: 300 } }, 5],
+  ['xs', {}, 5],
+  ['xs', withMachines(3), 15],
+])(
+  'size %s with %j and a snapshot of 250 MiB is due again in %i minutes, without an event',
+  async (size, more, minutes) => {
+    const id = await addCluster(size, more);
+    const tools = world.tools();
+    const write: BackupArchive['write'] = async (...args) => ({
+      ...(await tools.archive.write(...args)),
+      snapshotBytes: 250 * 2 ** 20,
+    });
+    const large = {
+      ...tools,
+      archive: Object.assign(Object.create(tools.archive) as BackupArchive, { write }),
+    };
+    await backUp(id, large);
+    await backUp(id, large);
+    expect(await intervalMinutes(id)).toEqual(about(minutes));
+    await backUp(id);
+    expect(await intervalMinutes(id)).toEqual(about(5));
+    expect(await events(id)).toEqual([]);
+  },
+);
+
+test('size m that only release 0.6.0 has backed up stays hourly until its next backup', async () => {
+  const clusterId = await addCluster('m');
+  await backUp(clusterId);
+  await world.prisma
+    .$executeRaw`UPDATE clusters SET backup = backup - 'defaultIntervalSeconds' WHERE id = ${clusterId}::uuid`;
+  const dueAt = new Date(world.now().getTime() + 60 * MINUTE);
+  await world.prisma.backupSchedule.update({ where: { clusterId }, data: { dueAt } });
+  expect(await intervalMinutes(clusterId)).toEqual(about(60));
+  await backUp(clusterId);
+  expect(await intervalMinutes(clusterId)).toEqual(about(5));
+});
 
 test('a backup that failed in an outage is due once the control plane is available, and backs off if it fails again', async () => {
   const clusterId = await addCluster('m');

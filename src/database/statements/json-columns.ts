@@ -238,10 +238,20 @@ export function upgradeHoldFrom(stored: unknown): UpgradeHold {
 }
 
 export function backupFrom(stored: unknown): BackupView {
-  const { newest, askedAt, failures, drill, lastFailure, minIntervalSeconds, minorUpgrade } = stored as {
+  const {
+    newest,
+    askedAt,
+    failures,
+    drill,
+    lastFailure,
+    minIntervalSeconds,
+    defaultIntervalSeconds,
+    minorUpgrade,
+  } = stored as {
     minorUpgrade?: { goal: string; askedAt: string };
     lastFailure?: { at: string; message: string };
     minIntervalSeconds?: number;
+    defaultIntervalSeconds?: number;
     newest?: { id: string; takenAt: string };
     askedAt?: string;
     failures?: number;
@@ -252,6 +262,7 @@ export function backupFrom(stored: unknown): BackupView {
     ...(newest && { newest: { id: newest.id, takenAt: new Date(newest.takenAt) } }),
     ...(lastFailure && { lastFailure: { ...lastFailure, at: new Date(lastFailure.at) } }),
     ...(minIntervalSeconds !== undefined && { minIntervalSeconds }),
+    ...(defaultIntervalSeconds !== undefined && { defaultIntervalSeconds }),
     ...dated('askedAt', askedAt),
     ...(minorUpgrade && { minorUpgrade: { ...minorUpgrade, askedAt: new Date(minorUpgrade.askedAt) } }),
     ...(drill && { drill: { ...drill, at: new Date(drill.at) } }),

@@ -1,10 +1,11 @@
-import { minBackupSeconds, wantedBackupSeconds } from './backup-interval';
+import { defaultSecondsFor, minBackupSeconds, wantedBackupSeconds } from './backup-interval';
 import { evaluateBackupAge } from './evaluate-backup-age';
 
 test.each([
   { size: 'xs', stored: 3600, explicit: false, seconds: 300 },
   { size: 's', stored: 3600, explicit: false, seconds: 300 },
-  { size: 'm', stored: 3600, explicit: false, seconds: 3600 },
+  { size: 'm', stored: 3600, explicit: false, seconds: 300 },
+  { size: 'm', stored: 3600, explicit: true, seconds: 3600 },
   { size: 'xs', stored: 3600, explicit: true, seconds: 3600 },
   { size: 'xs', stored: 7200, explicit: false, seconds: 7200 },
   { size: 'xs', stored: 0, explicit: false, seconds: 0 },
@@ -17,6 +18,25 @@ test.each([
       ...(explicit && { explicitBackupInterval: true as const }),
     };
     expect(wantedBackupSeconds(spec)).toBe(seconds);
+  },
+);
+
+test.each([
+  { size: 'm', stored: 3600, mib: 0, seconds: 300 },
+  { size: 'm', stored: 3600, mib: 100, seconds: 300 },
+  { size: 'm', stored: 3600, mib: 101, seconds: 600 },
+  { size: 'xl', stored: 3600, mib: 8192, seconds: 3600 },
+  { size: 'xs', stored: 3600, mib: 1024, seconds: 300 },
+  { size: 'm', stored: 300, mib: 1024, seconds: 300 },
+])(
+  'size $size with $stored s stored and a snapshot of $mib MiB is backed up every $seconds s',
+  ({ size, stored, mib, seconds }) => {
+    const spec = {
+      features: { backupIntervalSeconds: stored },
+      controlPlane: { source: { kind: 'managed', provider: 'default', size } as const },
+    };
+    const history = { newest: {}, defaultIntervalSeconds: defaultSecondsFor(mib * 2 ** 20) };
+    expect(wantedBackupSeconds(spec, history)).toBe(seconds);
   },
 );
 

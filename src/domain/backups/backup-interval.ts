@@ -6,7 +6,7 @@ export const SHORTEST_BACKUP_SECONDS = 300;
 /** What a managed cluster's spec holds if its template names no interval. */
 export const MANAGED_BACKUP_SECONDS = 3600;
 
-/** These built-in sizes have no second copy of etcd, so by default they get the shortest interval. */
+/** These built-in sizes have no second copy of etcd, so by default they get the shortest interval at any size of etcd. */
 export const ONE_MACHINE_SIZES = BUILT_IN_TIERS.filter(({ machines }) => machines === 1).map(
   ({ name }) => name,
 );
@@ -16,15 +16,45 @@ export interface BackupSpec extends Pick<ClusterSpec, 'explicitBackupInterval'> 
   readonly controlPlane: { readonly source: MachineSource };
 }
 
-/** The interval that the template names, or the default for its size. 0 disables scheduled backups. */
-export function wantedBackupSeconds({ features, explicitBackupInterval, controlPlane }: BackupSpec): number {
-  const { source } = controlPlane;
+/** What a cluster's earlier backups have shown. */
+export interface BackupHistory {
+  readonly newest?: object;
+  /** The result of `defaultSecondsFor` for the latest snapshot. Releases up to 0.6.0 do not record it. */
+  readonly defaultIntervalSeconds?: number;
+}
+
+/**
+ * The interval that the template names, or the default. 0 disables scheduled backups.
+ * A control plane of several machines stays hourly until its snapshot's size is recorded, so that an upgrade of Quorate
+ * neither makes its backups overdue nor starts them all at once.
+ */
+export function wantedBackupSeconds(
+  { features, explicitBackupInterval, controlPlane: { source } }: BackupSpec,
+  history: BackupHistory | null = null,
+): number {
   const isDefault =
     features.backupIntervalSeconds === MANAGED_BACKUP_SECONDS && explicitBackupInterval !== true;
-  return isDefault && source.kind === 'managed' && resourcesOf(source)?.machines === 1
-    ? SHORTEST_BACKUP_SECONDS
-    : features.backupIntervalSeconds;
+  if (!isDefault || source.kind !== 'managed') {
+    return features.backupIntervalSeconds;
+  }
+  if (resourcesOf(source)?.machines === 1 || history?.newest === undefined) {
+    return SHORTEST_BACKUP_SECONDS;
+  }
+  return history.defaultIntervalSeconds ?? MANAGED_BACKUP_SECONDS;
 }
+
+/** A snapshot up to this size is small. If its backup is slow, its size is not the cause. */
+const LARGE_BYTES = 100 * 2 ** 20;
+
+/**
+ * The default interval of a control plane of several machines: five minutes for each 100 MiB of its snapshot, up to an
+ * hour. That bounds the traffic, and such a control plane loses no data with one machine.
+ */
+export const defaultSecondsFor = (snapshotBytes: number): number =>
+  Math.min(
+    Math.max(1, Math.ceil(snapshotBytes / LARGE_BYTES)) * SHORTEST_BACKUP_SECONDS,
+    MANAGED_BACKUP_SECONDS,
+  );
 
 /** For display: the spec with the interval that applies, in place of the two fields that encode it. */
 export function withWantedBackups(spec: ClusterSpec): ClusterSpec {
@@ -36,8 +66,6 @@ export function withWantedBackups(spec: ClusterSpec): ClusterSpec {
 export const effectiveBackupSeconds = (wantedSeconds: number, minSeconds = 0): number =>
   wantedSeconds === 0 ? 0 : Math.max(wantedSeconds, minSeconds);
 
-/** A slow backup of a smaller etcd is not caused by its size, so it does not lengthen the interval. */
-const LARGE_BYTES = 100 * 2 ** 20;
 /** A backup may take a fifth of the interval. */
 const INTERVAL_PER_DURATION = 5;
 /** The interval shrinks only if backups fit with this margin, so that it does not flap. */

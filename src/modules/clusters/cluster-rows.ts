@@ -65,6 +65,7 @@ export interface StoredBackup {
   readonly newest?: { readonly id: string; readonly takenAt: string };
   readonly lastFailure?: { readonly at: string; readonly message: string };
   readonly minIntervalSeconds?: number;
+  readonly defaultIntervalSeconds?: number;
 }
 
 export interface StoredRestore extends StoredHold {

@@ -80,7 +80,7 @@ const ClusterBackupView = z
   .meta({ id: 'ClusterBackup' });
 
 function presentBackupState({ spec, backup }: ClusterOverview): z.output<typeof ClusterBackupView> {
-  const wanted = wantedBackupSeconds(spec);
+  const wanted = wantedBackupSeconds(spec, backup);
   return {
     newestAt: backup?.newest === undefined ? null : timeOf(new Date(backup.newest.takenAt)),
     newestId: backup?.newest?.id ?? null,

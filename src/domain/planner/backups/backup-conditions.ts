@@ -27,7 +27,7 @@ export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   }
   const [status, reason] = REASONS[standing];
   const seconds = age.intervalMs / 1000;
-  const wanted = wantedBackupSeconds(spec);
+  const wanted = wantedBackupSeconds(spec, backup);
   const message = [
     newestAt === undefined
       ? 'no etcd backup exists yet'

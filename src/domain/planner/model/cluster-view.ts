@@ -266,6 +266,8 @@ export interface BackupView {
   readonly lastFailure?: { readonly at: Date; readonly message: string };
   /** The shortest backup interval that the size of etcd allows. */
   readonly minIntervalSeconds?: number;
+  /** The interval that the latest snapshot's size gives a control plane of several machines by default. */
+  readonly defaultIntervalSeconds?: number;
   /** When a backup was last requested. Only a backup taken after that time satisfies the request. */
   readonly askedAt?: Date;
   /** The latest request for a backup before a minor upgrade, such as one to `Kubernetes 1.37`. */

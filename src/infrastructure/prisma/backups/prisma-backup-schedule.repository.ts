@@ -1,5 +1,6 @@
 import { Prisma } from '../../../generated/prisma/client';
 import {
+  defaultSecondsFor,
   describeLengthening,
   effectiveBackupSeconds,
   wantedBackupSeconds,
@@ -134,6 +135,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       where: { clusterId, machineSetId: { in: sets.map(({ id }) => id) } },
     });
     const spec = cluster.spec as unknown as ClusterSpec;
+    const history = backupFrom(cluster.backup ?? {});
     return {
       clusterId,
       tenantId: cluster.tenantId,
@@ -142,8 +144,8 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       claim,
       reason: schedule.reason as BackupReason,
       failures: schedule.failures,
-      wantedSeconds: wantedBackupSeconds(spec),
-      minIntervalSeconds: backupFrom(cluster.backup ?? {}).minIntervalSeconds ?? 0,
+      wantedSeconds: wantedBackupSeconds(spec, history),
+      minIntervalSeconds: history.minIntervalSeconds ?? 0,
       ...backupVersions(
         spec,
         machines.map(({ facts, kubernetes }) => ({
@@ -202,6 +204,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
         failures: 0,
         lastFailure: null,
         minIntervalSeconds,
+        defaultIntervalSeconds: defaultSecondsFor(snapshotBytes),
       });
       await reportInterval(tx, task, minIntervalSeconds);
     });

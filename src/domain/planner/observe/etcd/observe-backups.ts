@@ -9,7 +9,10 @@ export function backupAgeOf({ now, cluster }: ClusterSnapshot): BackupAge {
   return {
     now,
     intervalMs:
-      effectiveBackupSeconds(wantedBackupSeconds(cluster.spec), cluster.backup?.minIntervalSeconds) * 1000,
+      effectiveBackupSeconds(
+        wantedBackupSeconds(cluster.spec, cluster.backup),
+        cluster.backup?.minIntervalSeconds,
+      ) * 1000,
     since: cluster.bootstrappedAt ?? now,
     ...(newestAt && { newestAt }),
   };
