@@ -11,7 +11,7 @@ export function holdForReplacement(snapshot: ClusterSnapshot): Decision {
     .filter((leaving) => awaitsReplacement(snapshot, membership, leaving))
     .map(({ machine }) => ({
       on: machine.hostname,
-      message: 'the machine stays in etcd until its replacement exists',
+      message: 'the machine stays in etcd until its replacement can take over',
     }));
   const [first] = waiting;
   return first === undefined

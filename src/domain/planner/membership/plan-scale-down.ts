@@ -20,8 +20,9 @@ import { step, type ClusterStep } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/health/machine-health';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { isVoter, memberOf } from '../observe/etcd/leaving-machines';
-import { isMoving, servesWorkers } from '../observe/supply/observe-move';
+import { servesWorkers } from '../observe/supply/observe-move';
 import { aliveRequests } from '../observe/supply/observe-requests';
+import { whyNotServing } from '../observe/supply/observe-successor';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
   const set = controlPlaneSet(snapshot);
@@ -37,6 +38,11 @@ interface Surplus {
   readonly machine: MachineView | undefined;
   readonly name: string;
   readonly giveUp: ClusterStep;
+}
+
+interface Successor {
+  readonly machine: MachineView | undefined;
+  readonly name: string;
 }
 
 function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
@@ -68,22 +74,10 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
     name: r.name,
     giveUp: step('RequestDeprovision', r.name, because, { requestId: r.id }),
   }));
-  const unready = outdated.length === 0 ? [] : alive.filter((r) => !r.outdated && !isIn(machines.get(r.id)));
-  return removeSurplus(
-    snapshot,
-    membership,
-    pool,
-    count,
-    unready.map((r) => r.name),
-  );
-
-  function isIn(machine: MachineView | undefined): boolean {
-    return (
-      machine !== undefined &&
-      isVoter(membership, machine.id) &&
-      (!isMoving(snapshot) || servesWorkers(machine))
-    );
-  }
+  const successors = alive
+    .filter((r) => outdated.length > 0 && !outdated.includes(r))
+    .map(({ id, name }) => ({ machine: machines.get(id), name }));
+  return removeSurplus(snapshot, membership, pool, count, successors);
 }
 
 /**
@@ -153,23 +147,19 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: M
         machineId: machine.id,
       }),
     }));
-  const unready = snapshot.wanted.filter((w) => w.setId === set.id && !isVoter(membership, w.machineId));
-  return removeSurplus(
-    snapshot,
-    membership,
-    pool,
-    pool.length,
-    unready.map((w) => w.hostname),
-  );
+  const successors = snapshot.wanted
+    .filter((w) => w.setId === set.id)
+    .map((w) => ({ machine: snapshot.machines.find(({ id }) => id === w.machineId), name: w.hostname }));
+  return removeSurplus(snapshot, membership, pool, pool.length, successors);
 }
 
-/** Removes surplus control-plane machines, starting with those outside etcd. `unready` lists unready replacements. */
+/** Removes surplus control-plane machines, starting with those outside etcd. A healthy voter waits for the successors. */
 function removeSurplus(
   snapshot: ClusterSnapshot,
   membership: Membership,
   pool: readonly Surplus[],
   count: number,
-  unready: readonly string[],
+  successors: readonly Successor[],
 ): Decision {
   const { bootstrappedAt, bootstrapMachineId } = snapshot.cluster;
   // The machine chosen for bootstrap counts as an etcd member, because this reconcile may bootstrap it.
@@ -186,11 +176,17 @@ function removeSurplus(
     return NOTHING;
   }
   const wait = (message: string): Decision => ({ steps: [], waiting: [{ on: first.name, message }] });
+  const awaitedBy = ({ machine }: Surplus): string[] =>
+    successors.flatMap((successor) => {
+      const why = whyNotServing(snapshot, successor.machine, machine);
+      return why === undefined ? [] : `${successor.name} to be ready (${why})`;
+    });
   const isBroken = first.machine !== undefined && !isVoter(membership, first.machine.id);
-  if (unready.length > 0 && !isBroken) {
-    return wait(`removal is waiting for ${unready.join(', ')} to be ready`);
+  const due = pool.filter((one) => isBroken || awaitedBy(one).length === 0);
+  if (due.length === 0) {
+    return wait(`removal is waiting for ${awaitedBy(first).join(', ')}`);
   }
-  const checked = pool.map((s) => ({ ...s, verdict: checkRemoval(snapshot, membership, s) }));
+  const checked = due.map((s) => ({ ...s, verdict: checkRemoval(snapshot, membership, s) }));
   const next = checked.find((s) => s.verdict === undefined || s.verdict.allowed);
   if (next !== undefined) {
     return { steps: [next.giveUp], waiting: [] };

@@ -30,16 +30,19 @@ const isSettled = (machine: MachineView): boolean =>
   (isLeaving(machine.departure) ? machine.facts?.contact === 'configured' : isMachineReady(machine)) &&
   machine.configChange === undefined;
 
-/** Lists the healthy control-plane machines that are to serve a chain of the newest CA, and have none. */
-export function withoutChain(snapshot: ClusterSnapshot): readonly MachineView[] {
-  const { mayServeChain, credentials, caRotation } = snapshot.cluster;
-  const hasChain = ({ facts }: MachineView): boolean =>
-    typeof facts?.servingChain === 'object' && facts.servingChain.isNewest;
+/** Whether a control-plane machine is to serve a chain of the newest CA, and has none. */
+export function lacksChain({ cluster }: ClusterSnapshot, { facts }: MachineView): boolean {
+  const { mayServeChain, credentials, caRotation } = cluster;
+  const hasChain = typeof facts?.servingChain === 'object' && facts.servingChain.isNewest;
   const isBeforeFirstPhase = (caRotation?.turnsLeft ?? ISSUING) > ISSUING;
-  return mayServeChain && credentials?.crossSignedFrom !== undefined && !isBeforeFirstPhase
-    ? activeMachines(snapshot).filter((m) => m.role === 'control-plane' && isSettled(m) && !hasChain(m))
-    : [];
+  return mayServeChain && credentials?.crossSignedFrom !== undefined && !isBeforeFirstPhase && !hasChain;
 }
+
+/** Lists the healthy control-plane machines that lack their chain. */
+export const withoutChain = (snapshot: ClusterSnapshot): readonly MachineView[] =>
+  activeMachines(snapshot).filter(
+    (m) => m.role === 'control-plane' && isSettled(m) && lacksChain(snapshot, m),
+  );
 
 export const awaitingChain = (snapshot: ClusterSnapshot): readonly MachineView[] =>
   withoutChain(snapshot).filter(

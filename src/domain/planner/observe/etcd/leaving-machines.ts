@@ -1,5 +1,5 @@
 /** Tracks the control-plane machines that are being removed. */
-import { hasOutage } from '../../../machines/machine-outages';
+import { hasOutage, servesKubernetes } from '../../../machines/machine-outages';
 import { headcount, type EtcdMember, type Membership } from '../../../quorum/etcd-membership';
 import { mayRemove } from '../../../quorum/check-membership-change';
 import { oncePer } from '../../../shared/once-per';
@@ -128,7 +128,8 @@ const awaitsOnlyReset = (
 
 /**
  * Whether a departing voter that may be healthy must stay in etcd, because the machine that replaces it does not exist
- * yet. Otherwise the cluster would lose its fault tolerance for as long as the provider takes.
+ * yet. Otherwise the cluster would lose its fault tolerance for as long as the provider takes. It also stays while it has
+ * the only API server, as when its successor has failed since the removal was requested.
  */
 export function awaitsReplacement(
   snapshot: ClusterSnapshot,
@@ -144,8 +145,14 @@ export function awaitsReplacement(
   // A machine that has never answered may not boot at all.
   const present = stayingMachines(snapshot).filter((m) => hasConfig(m) || m.facts?.contact === 'maintenance');
   const set = controlPlaneSet(snapshot);
-  return set !== undefined && set.sourceKind !== 'machines' && present.length < set.replicas;
+  const lacksMachine = set !== undefined && set.sourceKind !== 'machines' && present.length < set.replicas;
+  return lacksMachine || isLastServer(snapshot, machine);
 }
+
+const isLastServer = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  snapshot.cluster.wasReady &&
+  !hasOutage(machine, 'serving') &&
+  !stayingMachines(snapshot).some(({ facts }) => facts !== undefined && servesKubernetes(facts));
 
 /** Finds a control-plane machine removal that still blocks other disruptions. */
 export function removalUnderWay(
