@@ -88,6 +88,7 @@ function configsOf(spec: ClusterSpec, createdWithTalos = spec.talosVersion, hidd
   return sets.map((set) =>
     renderMachineConfig({
       ...machineConfigInput(rows, set, aMachineRow('a', { setId: set.id, linked: true }), settings),
+      ...(set.role === 'control-plane' && { tuning: { managed: true, memoryBytes: 2 ** 31 } }),
       secrets,
     }),
   );

@@ -1,6 +1,8 @@
 /** Tests a Talos upgrade of three machines: one is down at a time, and a rollback halts the upgrade. */
+import { ApplyConfigurationRequest_Mode as Mode } from '../../src/generated/proto/talos/machine/machine';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
+import { TalosCaller } from '../support/simulated-cloud';
 
 let world: ClusterFixture;
 beforeAll(async () => {
@@ -32,6 +34,24 @@ const upgradeOf = async (id: string): Promise<unknown> => {
   );
   return rows[0];
 };
+
+const TUNING = /^ +(shutdown-watch-termination-grace-period|GOMEMLIMIT|httpCheckFrequency): .*\n/gm;
+
+const machinesOf = (cluster: string): ReturnType<ClusterFixture['cloud']['list']> =>
+  world.cloud.list('lab').filter(({ hostname }) => hostname.startsWith(cluster));
+
+const tuningOf = (cluster: string): (number | undefined)[] =>
+  machinesOf(cluster).map(({ ref }) => world.cloud.files.readConfig(ref)?.match(TUNING)?.length);
+
+/** Gives the machines the config of release 0.6.0, which has the same hash. */
+async function removeTuning(id: string, cluster: string): Promise<void> {
+  for (const machine of machinesOf(cluster)) {
+    const talos = await TalosCaller.secure(machine, await world.secrets(id));
+    const tuned = world.cloud.files.readConfig(machine.ref) ?? '';
+    await talos.apply(tuned.replace(TUNING, ''), { mode: Mode.NO_REBOOT });
+    talos.close();
+  }
+}
 
 test(
   "Talos is upgraded one machine at a time, and CoreDNS follows with the tenant's changes kept",
@@ -75,6 +95,25 @@ test(
     expect(await world.kubernetes(id, COREFILE)).toMatchObject({ data: { Corefile: 'mine' } });
     const [told] = await world.events(id, 'ManifestsSynced');
     expect(told).toContain('Deployment coredns spec.replicas (kubectl)');
+  },
+  3 * LIMIT_MS,
+);
+
+test(
+  'machines that release 0.6.0 configured get the defaults of their components with the reboot of a Talos patch',
+  async () => {
+    const id = await world.create('tuned', 'm', 3, 0, undefined, SERVED);
+    await eventually('Ready', async () => (await world.state(id)) === 'Ready', LIMIT_MS);
+    expect(tuningOf('tuned')).toEqual([3, 3, 3]);
+    await removeTuning(id, 'tuned');
+    expect(tuningOf('tuned')).toEqual([undefined, undefined, undefined]);
+    await world.upgrade(id, { talosVersion: '1.13.9' }, 'upgrade');
+    await eventually(
+      'upgraded',
+      async () => (await world.operation(id, 'upgrade')) === 'Succeeded',
+      LIMIT_MS,
+    );
+    expect(tuningOf('tuned')).toEqual([3, 3, 3]);
   },
   3 * LIMIT_MS,
 );

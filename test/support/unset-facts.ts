@@ -69,6 +69,7 @@ const UNSET_MACHINE = {
   requestId: undefined,
   failureDomain: undefined,
   hasDataDisk: undefined,
+  memoryBytes: undefined,
   facts: undefined,
   factsAt: undefined,
   linked: undefined,

@@ -6,6 +6,7 @@ import type { Rejoin } from '../../domain/machines/installation';
 import type { Repair } from '../../domain/machines/repair';
 import type { ConfigRejection, ImageReplacement, SentUpgrade } from '../../domain/planner/model/machine-view';
 import type { MachinePower, PowerAction, PowerState } from '../../domain/providers/power';
+import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { MachineRow } from '../../reconcile/cluster/cluster-rows';
 import { hasDataDisk } from './has-data-disk';
 import { kubernetesFrom } from './machine-kubernetes-statements';
@@ -43,6 +44,7 @@ export function machineOf(
     requestId: m.requestId ?? undefined,
     failureDomain: m.failureDomain ?? undefined,
     hasDataDisk: hasDataDisk(request) || undefined,
+    memoryBytes: memoryOf(request),
     ...probesOf(m),
     ...configOf(m),
     ...upgradesOf(m),
@@ -54,6 +56,9 @@ export function machineOf(
     ...removalOf(m),
   };
 }
+
+const memoryOf = (request: { readonly spec: unknown } | undefined): number | undefined =>
+  (request?.spec as { shape?: MachineShape } | undefined)?.shape?.memoryBytes;
 
 const configOf = (
   m: MachineRecord,

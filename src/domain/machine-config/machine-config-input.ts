@@ -1,6 +1,7 @@
 /** Everything that is needed to render one machine's config. */
 import type { Taint } from '../kubernetes/labels-and-taints';
 import type { ComponentVersions } from '../kubernetes/components';
+import type { Tuning } from '../patch/component-tuning';
 import type { InstallerVariant } from './render/installer-image';
 import type { SecretsBundle } from './secrets/secrets-bundle';
 
@@ -65,5 +66,7 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly allowDownPeerBypass?: true;
   /** A patch may tell the kubelet to request its serving certificate, which this machine cannot do. */
   readonly keepsOwnKubeletCertificate?: true;
+  /** Set for a control-plane machine. */
+  readonly tuning?: Tuning | undefined;
   readonly patches: readonly WeightedPatch[];
 }

@@ -1,6 +1,7 @@
 /**
  * Config fixes that restart an API server or reboot a machine. Upgrading Quorate must do neither, so each cluster stores
  * the revision of its fixes: the newest at its creation, and again when its tenant changes the control plane's config.
+ * A default that a cluster should also get with an upgrade belongs in `component-tuning.ts`.
  */
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { configFeaturesOf } from './config-features';

@@ -55,6 +55,7 @@ const API_SERVER_FLAGS =
   'feature-gates runtime-config event-ttl goaway-chance request-timeout min-request-timeout ' +
   'default-not-ready-toleration-seconds default-unreachable-toleration-seconds default-watch-cache-size ' +
   'max-requests-inflight max-mutating-requests-inflight service-node-port-range ' +
+  'shutdown-watch-termination-grace-period ' +
   'oidc-issuer-url oidc-client-id oidc-username-claim oidc-username-prefix oidc-groups-claim oidc-groups-prefix ' +
   'oidc-required-claim oidc-signing-algs';
 const CONTROLLER_MANAGER_FLAGS =

@@ -22,7 +22,7 @@ import { reboot, upgradeAtOnce, writeTalos } from './install-talos';
 import { listBootstrapManifests } from './list-bootstrap-manifests';
 import { listDedicatedVolumes } from './list-dedicated-volumes';
 import { listDisks } from './list-disks';
-import { applyConfig, readConfig } from './machine-config-calls';
+import { applyConfig, readConfig, stageConfig } from './machine-config-calls';
 import { probeMachine } from './probe/probe-machine';
 import { pullFailure, pullImage } from './pull-image';
 import { readLog } from './read-log';
@@ -70,6 +70,10 @@ export class GrpcTalosMachines extends TalosMachines {
       (connection) => applyConfig(connection, yaml, mode, this.commandDeadline()),
       mode,
     );
+  }
+
+  stageConfig(target: ConfiguredTarget, yaml: string): Promise<void> {
+    return this.command(target, (connection) => stageConfig(connection, yaml, this.commandDeadline()));
   }
 
   readConfig(target: ConfiguredTarget): Promise<string> {

@@ -25,20 +25,32 @@ export async function readConfig(connection: TalosConnection, deadline: number):
   return isScalar(contents) ? String(contents.value) : yaml;
 }
 
-export async function applyConfig(
-  connection: TalosConnection,
-  yaml: string,
-  mode: ConfigMode,
-  deadline: number,
-): Promise<ConfigVerdict> {
-  const send = async (wanted: Mode, dryRun = false): Promise<ApplyConfiguration | undefined> => {
-    const request = { data: Buffer.from(yaml), mode: wanted, dryRun, tryModeTimeout: undefined };
+const senderOf =
+  (connection: TalosConnection, yaml: string, deadline: number) =>
+  async (mode: Mode, dryRun = false): Promise<ApplyConfiguration | undefined> => {
+    const request = { data: Buffer.from(yaml), mode, dryRun, tryModeTimeout: undefined };
     // The response can contain the difference between the configs.
     const { messages } = await connection.withLargeResponses(({ machine }) =>
       unary(machine, MachineServiceService.applyConfiguration, request, deadline),
     );
     return messages[0];
   };
+
+export async function stageConfig(
+  connection: TalosConnection,
+  yaml: string,
+  deadline: number,
+): Promise<void> {
+  await senderOf(connection, yaml, deadline)(Mode.STAGED).catch(unlessInvalid);
+}
+
+export async function applyConfig(
+  connection: TalosConnection,
+  yaml: string,
+  mode: ConfigMode,
+  deadline: number,
+): Promise<ConfigVerdict> {
+  const send = senderOf(connection, yaml, deadline);
   const bootOnly = mode === 'maintenance' ? [] : await unnoticedBootFields(connection, yaml, deadline);
   try {
     if (bootOnly.length === 0) {

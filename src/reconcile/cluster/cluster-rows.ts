@@ -154,6 +154,8 @@ export interface MachineRow extends Presence {
   readonly requestId: string | undefined;
   readonly failureDomain: string | undefined;
   readonly hasDataDisk: true | undefined;
+  /** The memory that it was requested with; undefined if it has no request. */
+  readonly memoryBytes: number | undefined;
   readonly gone: boolean;
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;

@@ -133,6 +133,13 @@ export abstract class TalosMachines {
   abstract applyConfig(target: TalosTarget, yaml: string, mode: ConfigMode): Promise<ConfigVerdict>;
 
   /**
+   * Stores a config for the machine's next boot, and changes nothing that runs. A later config replaces it. One that Talos
+   * refuses is dropped, and the machine keeps its config.
+   * @throws DomainError `unavailable` when the machine does not answer.
+   */
+  abstract stageConfig(target: ConfiguredTarget, yaml: string): Promise<void>;
+
+  /**
    * The config that the machine runs with, secrets included.
    * @throws DomainError `unavailable` when the machine does not answer.
    */

@@ -49,6 +49,7 @@ export type ClusterSection = NonNullable<V1Alpha1['cluster']>;
 export interface ComponentSection {
   readonly image?: string;
   readonly extraArgs?: Readonly<Record<string, Scalar | Scalar[]>>;
+  readonly env?: Readonly<Record<string, Scalar>>;
 }
 
 export const PUBLIC_DISCOVERY = 'https://discovery.talos.dev/';

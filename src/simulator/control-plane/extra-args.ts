@@ -10,6 +10,7 @@ const ALLOWED: Readonly<Record<StaticPod, readonly string[]>> = {
     'service-node-port-range',
     'request-timeout',
     'min-request-timeout',
+    'shutdown-watch-termination-grace-period',
     'default-watch-cache-size',
     'default-not-ready-toleration-seconds',
     'default-unreachable-toleration-seconds',
@@ -88,6 +89,14 @@ export function filterExtraArgs(
     ignored: entries.map(([flag]) => flag).filter((flag) => ![...ALLOWED[name], ...REPLACED].includes(flag)),
   };
 }
+
+/** Of a component's environment, only the settings of Go's garbage collector reach a host process. */
+export const allowedEnvironment = (cluster: ClusterSection, name: StaticPod): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(sectionOf(cluster, name).env ?? {})
+      .filter(([variable]) => ['GOMEMLIMIT', 'GOGC'].includes(variable))
+      .map(([variable, value]) => [variable, asText(value)]),
+  );
 
 export const toArguments = (flags: Flags): string[] =>
   Object.entries(flags)

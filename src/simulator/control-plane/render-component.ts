@@ -111,8 +111,6 @@ async function apiServer(rendering: Rendering): Promise<Flags> {
     'advertise-address': serviceSubnets(cluster)[0]?.includes(':') ? '::1' : '127.0.0.1',
     'endpoint-reconciler-type': 'none',
     'egress-selector-config-file': file('egress.json', NO_CLUSTER_EGRESS),
-    // Without this flag, one open watch delays the shutdown by a minute.
-    'shutdown-watch-termination-grace-period': '1s',
     'etcd-servers': upstreamUrl,
     // This etcd has no TLS, and no kubelet is dialed.
     ...omitted('etcd-cafile etcd-certfile etcd-keyfile kubelet-client-certificate kubelet-client-key'),

@@ -321,6 +321,11 @@ export class FakeTalosApi extends TalosMachines {
     return machine.config.text;
   }
 
+  /** The simulation models none of the settings that are staged. */
+  async stageConfig(target: ConfiguredTarget): Promise<void> {
+    await this.readConfig(target);
+  }
+
   async readLog(): Promise<string> {
     await this.travel();
     return '';

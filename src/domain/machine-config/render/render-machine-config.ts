@@ -6,6 +6,7 @@ import { DomainError } from '../../shared/errors';
 import { withReviewedIssuers } from '../../konnectivity/token-reviewer';
 import { withKubeSpanMtu } from '../../network/kubespan-mtu';
 import { withKubeSpanSettings } from '../../network/kubespan-settings';
+import { withTuning } from '../../patch/component-tuning';
 import { applyPatch } from '../merge/apply-patch';
 import { baseClusterSection } from './base-cluster-section';
 import { baseMachineSection } from './base-machine-section';
@@ -39,10 +40,11 @@ function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const routed = input.allowDownPeerBypass
     ? withKubeSpanSettings(settled, { allowDownPeerBypass: true })
     : settled;
-  return withRegistryMirrors(
+  const complete = withRegistryMirrors(
     withKubeSpanMtu(withTaints(routed, input.registerWithTaints), input.linkMtu),
     input.registryMirrors,
   );
+  return withTuning(complete, input.tuning);
 }
 
 /** Without `grubUseUKICmdline`, GRUB ignores the image's kernel arguments. With it, Talos refuses `extraKernelArgs`. */

@@ -118,7 +118,7 @@ export const FLAG_RULES: readonly FieldRule[] = [
       'feature-gates': FEATURE_GATES,
       'runtime-config': RUNTIME_CONFIG,
       'event-ttl': DURATION,
-      'request-timeout': TIMEOUT,
+      'request-timeout|shutdown-watch-termination-grace-period': TIMEOUT,
       'goaway-chance': fraction(0.02),
       'min-request-timeout|max-requests-inflight|max-mutating-requests-inflight': integer(0),
       'default-not-ready-toleration-seconds|default-unreachable-toleration-seconds|default-watch-cache-size':

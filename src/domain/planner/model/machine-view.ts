@@ -19,6 +19,8 @@ export interface MachineIdentityView {
   readonly failureDomain: string | undefined;
   /** It was requested with a data disk. */
   readonly hasDataDisk: true | undefined;
+  /** The memory that it was requested with; undefined if it has no request. */
+  readonly memoryBytes: number | undefined;
 }
 
 export interface MachineProbeView extends Presence {

@@ -36,7 +36,7 @@ const PLATFORM_UPGRADE: Partial<ClusterRow> = {
 /** The machine runs the config of `live`, and that of OLD is recorded as applied. No write is allowed. */
 async function driftOf(restored: ClusterRows, live: ClusterRows): Promise<readonly string[] | undefined> {
   const render = (rows: ClusterRows): ReturnType<typeof renderForMachine> =>
-    renderForMachine(stepTools({ talos: TALOS }), rows, MACHINE, 'live');
+    renderForMachine(stepTools({ talos: TALOS }), rows, MACHINE, 'reboot');
   const [{ hash: configHash }, { text }] = await Promise.all([render(rowsOf(OLD)), render(live)]);
   const tools = stepTools({
     talos: { ...TALOS, readConfig: async () => text },

@@ -21,6 +21,7 @@ import {
 } from '../../../domain/konnectivity/serving-chain';
 import { keepRetiring } from '../../../domain/machine-config/secrets/rotate-cas';
 import { findAddressClash, staticAddresses } from '../../../domain/network/address-clash';
+import type { Tuning } from '../../../domain/patch/component-tuning';
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { ConfigMode, ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
@@ -67,6 +68,7 @@ export async function renderForMachine(
     ...(machine.linked && linkUrl !== undefined && { linkArgs: linkKernelArgs(linkUrl, rootCert) }),
     ...unhashedInput(rows, set, machine),
     keepsHostname,
+    tuning: await readTuning(tools.talos, target, rows, machine, mode),
     secrets: keepRetiring(target.secrets, input.keepsRetiring),
   };
   const patched = patchedInstallDisk(complete);
@@ -126,6 +128,20 @@ async function withChain(
     findIssuedCertificate(live, crossCertificates, chainNames) ??
     (await secrets.issueServingCertificate(target.secrets, chainNames));
   return withChainCertificates(patches, crossCertificates, issued);
+}
+
+async function readTuning(
+  talos: TalosMachines,
+  target: ConfiguredTarget,
+  { cluster: { managed } }: ClusterRows,
+  { memoryBytes }: MachineRow,
+  mode: ConfigMode,
+): Promise<Tuning | undefined> {
+  if (target.role !== 'control-plane') {
+    return undefined;
+  }
+  const running = mode === 'live' ? parseConfigDocuments(await talos.readConfig(target)) : undefined;
+  return { managed, memoryBytes, running };
 }
 
 /** These are no part of the config's hash, so a running machine gets them only with its next change. */

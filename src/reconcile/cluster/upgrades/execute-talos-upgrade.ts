@@ -9,6 +9,7 @@ import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { normal, oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { machineConfigInput } from '../config/machine-config-inputs';
+import { stageTuning } from '../config/stage-tuning';
 import { probeMachines, withFacts } from '../observe/probe-machines';
 import { readInstallerVariant, registerOwnSchematic } from '../provision/prepare-installer';
 import { findMachine, findSet, targetOf } from '../step-target';
@@ -26,6 +27,7 @@ export async function upgradeTalos(
   const target = await targetOf(tools, rows, machine);
   const variant = await readInstallerVariant(talos, target, machine, 'live');
   await registerOwnSchematic(tools, rows, machine, 'live', lease);
+  await stageTuning(talos, target, rows.cluster, machine);
   const handOver = async (): Promise<void> => {
     if (forfeitLeadership) {
       await talos.forfeitLeadership(target);

@@ -4,7 +4,7 @@ import { startApiBalancer } from '../../control-plane/api-balancer';
 import { ApiClient } from '../../control-plane/api-client';
 import { ApiKubelet } from '../../control-plane/api-kubelet';
 import { clusterManifests, createManifests } from '../../control-plane/cluster-manifests';
-import { filterExtraArgs } from '../../control-plane/extra-args';
+import { allowedEnvironment, filterExtraArgs } from '../../control-plane/extra-args';
 import { KubeletIdentity, type ServingApi } from '../../control-plane/kubelet-identity';
 import { renderComponent } from '../../control-plane/render-component';
 import type { SimulatedNode } from '../../kubernetes/node-objects';
@@ -131,7 +131,7 @@ export class RealBackend implements KubeBackend {
     const args = await this.render(name, config, { dir, port, upstreamUrl, talosMinor });
     const client = await ApiClient.create(config, port);
     signal.throwIfAborted();
-    const child = new SupervisedProcess([program, ...args], output);
+    const child = new SupervisedProcess([program, ...args], output, allowedEnvironment(config.cluster, name));
     const running = new AbortController();
     const end = (): void => {
       running.abort();
