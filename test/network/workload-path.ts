@@ -24,6 +24,13 @@ const expectPass = (cluster: Cluster): Promise<void> =>
 const rolledOut = (cluster: Cluster, daemonSet: string): Promise<void> =>
   eventually(() => cluster.kubectl(`rollout status -n kube-system daemonset/${daemonSet}`));
 
+const expectVerifiedToken = (cluster: Cluster): Promise<void> =>
+  eventually(() =>
+    expect(cluster.verifyTokenByItsIssuer()).resolves.toMatchObject({
+      sub: 'system:serviceaccount:default:default',
+    }),
+  );
+
 export function describeWorkloadPath(cluster: Cluster, platform: () => Platform): void {
   const { worker, neighbour } = cluster;
 
@@ -37,6 +44,9 @@ export function describeWorkloadPath(cluster: Cluster, platform: () => Platform)
     await expectPass(cluster);
     await eventually(() => expect(cluster.kubectl('get jobs,pods -o name')).resolves.toBe('pod/app'));
   });
+
+  test("a pod follows its token's issuer to the key, and verifies the token", () =>
+    expectVerifiedToken(cluster));
 
   test('during a CA rotation no kubelet is rejected and no Node goes NotReady, and then the check passes', async () => {
     const state = (): Promise<string[]> =>
@@ -61,6 +71,8 @@ export function describeWorkloadPath(cluster: Cluster, platform: () => Platform)
 
 export function describeBrokenPaths(cluster: Cluster, platform: () => Platform): void {
   const { worker, neighbour } = cluster;
+
+  test('a pod that started before the rotation still follows the issuer', () => expectVerifiedToken(cluster));
 
   test('behind two NATs DNS works, and the check explains why the workers cannot reach each other', async () => {
     await rolledOut(cluster, 'coredns-local');

@@ -147,7 +147,7 @@ test(
     const before = await world.stepsOn(controlPlane);
     expect(await running(third)).toMatchObject({
       endpointPort: 6443,
-      tokens: ['https://third.clusters.test:6443', 'https://third.clusters.test:6443'],
+      tokens: Array(2).fill(`https://quorate-issuer-${third}.kube-system.svc`),
     });
     expect(await world.events(third, 'NoGatewayPort')).toEqual([]);
 

@@ -140,7 +140,7 @@ test(
     await want([]);
     await eventually('nothing is kept of them', async () => {
       const { rows } = await world.sql.query(
-        `SELECT 1 FROM clusters WHERE id = $1 AND manifests - 'quorate:access' = $2`,
+        `SELECT 1 FROM clusters WHERE id = $1 AND manifests - 'quorate:access' - 'quorate:issuer' = $2`,
         [id, {}],
       );
       return rows.length === 1;

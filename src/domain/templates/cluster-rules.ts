@@ -1,6 +1,7 @@
 /** Rules that compare a machine's config with the template's versions, the other machines and the running cluster. */
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { isV1Alpha1, valueAt, type ConfigMap, type ConfigValue } from '../machine-config/config-document';
+import { DEFAULT_DNS_DOMAIN } from '../machine-config/render/base-cluster-section';
 import { versionOfImage } from '../machine-config/render/kubernetes-images';
 import { PLACEHOLDER_HOSTNAME } from '../machine-config/render/placeholder-documents';
 import { subnetsOf } from '../machine-config/subnets';
@@ -110,7 +111,7 @@ const networkPathOf = (config: Config): string =>
 
 function networkOf(config: Config): Record<string, string[]> {
   const network = mapIn(readField(config, networkPathOf(config)));
-  return { ...subnetsOf(network), dnsDomain: [textIn(network['dnsDomain']) || 'cluster.local'] };
+  return { ...subnetsOf(network), dnsDomain: [textIn(network['dnsDomain']) || DEFAULT_DNS_DOMAIN] };
 }
 
 /** Rejects network changes, except appending a second IP family or matching the control plane. */

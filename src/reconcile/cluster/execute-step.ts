@@ -49,7 +49,7 @@ import { listClaims, recordLocalVolumes } from './teardown/record-local-volumes'
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import { withOperatorPatchHidden } from './config/hide-operator-patch';
-import { endpointUrl, membersOf } from './config/machine-config-inputs';
+import { firstIssuer, membersOf } from './config/machine-config-inputs';
 import { findSet } from './step-target';
 import { replaceImage } from './provision/replace-image';
 import { outdatedSchematics } from './provision/wanted-image';
@@ -82,7 +82,7 @@ export async function executeStep(
     case 'CreateSecrets':
       return createSecrets(tools, rows);
     case 'AssignGatewayPort': {
-      const { issuer = endpointUrl(cluster, tools.settings.gatewayPort) } = cluster;
+      const { issuer = firstIssuer(cluster, tools.settings) } = cluster;
       const range = wantsGatewayPort(cluster, membersOf(rows)) ? tools.settings.clusterPorts : undefined;
       return store.assignGatewayPort(lease, { range, issuer, at: now() });
     }

@@ -19,6 +19,7 @@ const ALLOWED: Readonly<Record<StaticPod, readonly string[]>> = {
     'enable-admission-plugins',
     'disable-admission-plugins',
     'service-account-issuer',
+    'service-account-jwks-uri',
     'api-audiences',
     'oidc-issuer-url',
     'oidc-client-id',

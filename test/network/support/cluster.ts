@@ -1,4 +1,5 @@
 /** A managed cluster with one control-plane machine and one or two workers, as its tenant uses it. */
+import { createLocalJWKSet, decodeJwt, jwtVerify, type JSONWebKeySet, type JWTPayload } from 'jose';
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { ClusterCheck, Machine } from '../../../src/cli/api/api-types';
@@ -125,6 +126,22 @@ export class Cluster {
   callApiFromPod(): Promise<string> {
     return this.exec(`curl -sSf -m 10 --cacert ${ACCOUNT}/ca.crt -H "Authorization: Bearer $(cat ${ACCOUNT}/token)" --json '{}' \
       https://$KUBERNETES_SERVICE_HOST/apis/authentication.k8s.io/v1/selfsubjectreviews`);
+  }
+
+  /** Does what Kubernetes's conformance test of issuer discovery does, with the pod's own token, CA and resolver. */
+  async verifyTokenByItsIssuer(): Promise<JWTPayload> {
+    const get = async <T>(url: string): Promise<T> =>
+      JSON.parse(
+        await this.exec(
+          `curl -sSf -m 10 --cacert ${ACCOUNT}/ca.crt -H "Authorization: Bearer $(cat ${ACCOUNT}/token)" ${url}`,
+        ),
+      ) as T;
+    const token = await this.exec(`cat ${ACCOUNT}/token`);
+    const { issuer, jwks_uri } = await get<{ issuer: string; jwks_uri: string }>(
+      `${decodeJwt(token).iss}/.well-known/openid-configuration`,
+    );
+    return (await jwtVerify(token, createLocalJWKSet(await get<JSONWebKeySet>(jwks_uri)), { issuer }))
+      .payload;
   }
 
   /** Installs a fail-closed webhook for all resources outside the given namespaces, which the pod `app` serves. */

@@ -21,7 +21,7 @@ export function baseClusterSection(input: MachineConfigBase, contract: TalosCont
     secret: secrets.cluster.secret,
     controlPlane: { endpoint: input.endpoint },
     clusterName: input.clusterName,
-    network: { dnsDomain: 'cluster.local', ...subnets(input.endpoint) },
+    network: { dnsDomain: DEFAULT_DNS_DOMAIN, ...subnets(input.endpoint) },
     token: secrets.bootstrapToken,
     ca: isControlPlane ? keyPair(secrets.certs.k8s) : { crt: base64Pem(secrets.certs.k8s.crt), key: '' },
     ...(dropsFormerCa(input) ? {} : acceptedCas(secrets, 'k8s')),
@@ -31,6 +31,7 @@ export function baseClusterSection(input: MachineConfigBase, contract: TalosCont
   };
 }
 
+export const DEFAULT_DNS_DOMAIN = 'cluster.local';
 export const IPV4_SUBNETS: ConfigMap = { podSubnets: ['10.244.0.0/16'], serviceSubnets: ['10.96.0.0/12'] };
 
 /** Returns the default pod and service subnets. They are IPv6 if the cluster endpoint is an IPv6 address. */

@@ -3,11 +3,10 @@
  * an endpoint that needs none. Talos also uses the endpoint as the issuer and audience of service-account tokens;
  * both are pinned, so that tokens stay valid when the endpoint changes.
  */
-import { isV1Alpha1, valueAt, type ConfigMap } from '../config-document';
+import { identityOf, isV1Alpha1, valueAt, type ConfigMap } from '../config-document';
+import { IN_CLUSTER_KEYS_URL, isInClusterIssuer } from '../in-cluster-issuer';
 import type { MachineConfigInput } from '../machine-config-input';
 import { mergeDocuments } from '../merge/strategic-merge';
-
-const ISSUER_FLAGS = ['service-account-issuer', 'api-audiences'];
 
 export function withEndpoint(documents: ConfigMap[], input: MachineConfigInput): ConfigMap[] {
   const { role, kubePrismEndpoint = input.endpoint, issuer = input.endpoint } = input;
@@ -15,19 +14,48 @@ export function withEndpoint(documents: ConfigMap[], input: MachineConfigInput):
     return documents;
   }
   const main = documents.find(isV1Alpha1) ?? {};
-  // Do not pin the token issuer if a patch replaced `cluster.apiServer` with documents: Talos refuses both together.
-  if (role === 'control-plane' && valueAt(main, 'cluster.apiServer') === undefined) {
-    return mergeDocuments(documents, [{ cluster: { controlPlane: { endpoint: issuer } } }]);
-  }
   const endpoint =
     valueAt(main, 'machine.features.kubePrism.enabled') === false ? input.endpoint : kubePrismEndpoint;
-  const pinned =
-    role === 'control-plane' && endpoint !== issuer
-      ? ISSUER_FLAGS.filter((flag) => valueAt(main, `cluster.apiServer.extraArgs.${flag}`) === undefined)
-      : [];
-  const extraArgs = Object.fromEntries(pinned.map((flag) => [flag, issuer]));
+  if (role !== 'control-plane' || endpoint === issuer) {
+    return setEndpoint(documents, endpoint);
+  }
+  // A patch has replaced `cluster.apiServer` with documents. Talos takes the issuer from the endpoint without any flag.
+  if (valueAt(main, 'cluster.apiServer') === undefined && !isInClusterIssuer(issuer)) {
+    return setEndpoint(documents, issuer);
+  }
+  return withIssuer(setEndpoint(documents, endpoint), issuer);
+}
+
+const setEndpoint = (documents: ConfigMap[], endpoint: string): ConfigMap[] =>
+  mergeDocuments(documents, [{ cluster: { controlPlane: { endpoint } } }]);
+
+/** Sets the flags that no patch has set. Talos refuses `cluster.apiServer` together with the document that replaces it. */
+function withIssuer(documents: ConfigMap[], issuer: string): ConfigMap[] {
+  const replacement = documents.find((document) => identityOf(document).kind === 'KubeAPIServerConfig');
+  const isUnset = (flag: string): boolean =>
+    (replacement === undefined
+      ? valueAt(documents.find(isV1Alpha1) ?? {}, `cluster.apiServer.extraArgs.${flag}`)
+      : valueAt(replacement, `extraArgs.${flag}`)) === undefined;
+  const isServed = isInClusterIssuer(issuer) && isUnset('service-account-issuer');
+  const flags = Object.entries({
+    'service-account-issuer': issuer,
+    'api-audiences': issuer,
+    ...(isServed && { 'service-account-jwks-uri': IN_CLUSTER_KEYS_URL }),
+  }).filter(([flag]) => isUnset(flag));
+  if (flags.length === 0) {
+    return documents;
+  }
+  const extraArgs = Object.fromEntries(flags);
+  const names = [issuer.replace('https://', '')];
   return mergeDocuments(documents, [
-    { cluster: { controlPlane: { endpoint }, ...(pinned.length > 0 && { apiServer: { extraArgs } }) } },
+    replacement === undefined
+      ? { cluster: { apiServer: { extraArgs, ...(isServed && { certSANs: names }) } } }
+      : {
+          apiVersion: 'v1alpha1',
+          kind: 'KubeAPIServerConfig',
+          extraArgs,
+          ...(isServed && { certExtraSANs: names }),
+        },
   ]);
 }
 

@@ -1,5 +1,6 @@
 /** Applies, re-syncs and removes the template's manifests in a running cluster. */
 import { ACCESS_MANIFEST } from '../../access/access-manifest';
+import { ISSUER_MANIFEST } from '../../machine-config/in-cluster-issuer';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
@@ -79,9 +80,9 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
   };
 }
 
-/** A cluster works without its role bindings and its list of members, so they are left out of its status. */
+/** A cluster works without its role bindings, its issuer's Service and its list of members, so they are left out of its status. */
 const isAuxiliary = ({ name }: ManifestView): boolean =>
-  name === ACCESS_MANIFEST || name === MEMBERS_MANIFEST;
+  [ACCESS_MANIFEST, ISSUER_MANIFEST, MEMBERS_MANIFEST].includes(name);
 
 export const reportedManifests = ({ manifests }: ClusterSnapshot): ManifestView[] =>
   manifests.filter((manifest) => !isAuxiliary(manifest));

@@ -1,4 +1,5 @@
 /** After a platform restore, compares a cluster's live configs and manifests with the restored records. */
+import { ISSUER_MANIFEST } from '../../../domain/machine-config/in-cluster-issuer';
 import { ACCESS_MANIFEST } from '../../../domain/access/access-manifest';
 import { MEMBERS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
 import { ENDPOINTS_MANIFEST } from '../../../domain/konnectivity/service-endpoints';
@@ -25,7 +26,12 @@ import { AUTOSCALER_DOCUMENT } from '../../../domain/autoscaling/autoscaler-patc
 const WAITS = 'waits';
 
 /** The content of these manifests follows the cluster itself, so it is no evidence of lost records. */
-const FOLLOW_THE_CLUSTER: readonly string[] = [ACCESS_MANIFEST, MEMBERS_MANIFEST, ENDPOINTS_MANIFEST];
+const FOLLOW_THE_CLUSTER: readonly string[] = [
+  ACCESS_MANIFEST,
+  ISSUER_MANIFEST,
+  MEMBERS_MANIFEST,
+  ENDPOINTS_MANIFEST,
+];
 
 /** Adds the differences to the rows. A config that matches is recorded as applied, so that a release does not send it. */
 export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<ClusterRows> {

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { clusterUrls } from '../../../domain/clusters/cluster-urls';
 import { usesGatewayPort, type ClusterMember, type PortRange } from '../../../domain/clusters/gateway-ports';
 import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
+import { inClusterIssuer } from '../../../domain/machine-config/in-cluster-issuer';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import { mayRequestServingCertificate } from '../../../domain/machine-config/render/kubelet-certificate';
@@ -65,8 +66,13 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
   readonly renamesNodeMask?: true;
 }
 
-export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string =>
-  `https://${endpointHost}:${port}`;
+const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string => `https://${endpointHost}:${port}`;
+
+/** A cluster that got its port at creation may be older than the stored issuer. Its tokens already name its endpoint. */
+export const firstIssuer = (cluster: ClusterRow, settings: ConfigSettings): string =>
+  cluster.gatewayPortOnDemand === true
+    ? inClusterIssuer(cluster.id)
+    : endpointUrl(cluster, settings.gatewayPort);
 
 export const membersOf = ({ machines, sets }: ClusterRows): ClusterMember[] =>
   sets.flatMap(({ id, role }) =>

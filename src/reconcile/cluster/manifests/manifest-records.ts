@@ -1,6 +1,8 @@
 /** Compares the template's manifests with what was applied. */
 import { createHash } from 'node:crypto';
 import { accessManifest } from '../../../domain/access/access-manifest';
+import { isInClusterIssuer, issuerManifest } from '../../../domain/machine-config/in-cluster-issuer';
+import { dnsDomainOf } from '../../../domain/network/dns-domain';
 import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import type { ManifestView } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow, ClusterRows, ManifestRecord } from '../cluster-rows';
@@ -35,9 +37,10 @@ const ACCESS = accessManifest();
 
 export function manifestsOf(rows: ClusterRows, settings: ConfigSettings): readonly ManifestSpec[] {
   const cluster = withFeaturesInForce(rows);
-  const { spec, hiddenNodes } = cluster;
+  const { spec, hiddenNodes, issuer = '' } = cluster;
   const platform = [
     ACCESS,
+    ...(isInClusterIssuer(issuer) ? [issuerManifest(issuer, dnsDomainOf(spec))] : []),
     ...(usesKonnectivity(cluster) ? konnectivityOf({ ...rows, cluster }, settings) : []),
     ...(hasAutoscaledPool(spec)
       ? [

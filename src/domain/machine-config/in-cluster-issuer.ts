@@ -1,0 +1,29 @@
+/**
+ * The issuer of a new cluster's service-account tokens: the name of a Service that is an alias of `kubernetes`. Pods can
+ * follow it to the signing key without any outside DNS. It has the cluster's ID, because a cluster that is restored from
+ * another's backup has the same signing key, and only the issuer tells their tokens apart.
+ */
+import type { ManifestSpec } from '../clusters/cluster-spec';
+
+export const ISSUER_MANIFEST = 'quorate:issuer';
+/** Without this, the discovery document names a control-plane machine's own address, which pods may not reach. */
+export const IN_CLUSTER_KEYS_URL = 'https://kubernetes.default.svc/openid/v1/jwks';
+
+const NAMESPACE = 'kube-system';
+const IN_CLUSTER = /^https:\/\/(quorate-issuer-[\w-]+)\.kube-system\.svc$/;
+
+export const inClusterIssuer = (clusterId: string): string =>
+  `https://quorate-issuer-${clusterId}.${NAMESPACE}.svc`;
+
+/** Clusters of releases up to 0.6.0 have their first endpoint as their issuer. */
+export const isInClusterIssuer = (issuer: string): boolean => IN_CLUSTER.test(issuer);
+
+export function issuerManifest(issuer: string, dnsDomain: string): ManifestSpec {
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: IN_CLUSTER.exec(issuer)?.[1], namespace: NAMESPACE },
+    spec: { type: 'ExternalName', externalName: `kubernetes.default.svc.${dnsDomain}` },
+  };
+  return { name: ISSUER_MANIFEST, mode: 'full', content: JSON.stringify(service) };
+}
