@@ -49,6 +49,20 @@ const secrets = (): Promise<SecretsBundle> => readSecrets(installation, 'shop');
 const statusOf = async (credential: Credential, at = endpoint): Promise<number> =>
   (await call(at, { path: '/version' }, credential)).status;
 
+/** What the only scheduler answers to a request for its metrics: 403 if it accepts a kubelet's certificate, else 401. */
+async function schedulerStatus(credential: Credential): Promise<number> {
+  const processes = (await sh('ps -ww -eo args')).split('\n');
+  const scheduler = processes.find((one) => one.includes('scheduler.json') && one.includes(installation.dir));
+  const port = /--secure-port=(\d+)/.exec(scheduler ?? '')?.[1] ?? '';
+  return (await call(`127.0.0.1:${port}`, { path: '/metrics' }, credential)).status;
+}
+
+/** The scheduler watches its client CAs, and so learns of a change a moment later. */
+const schedulerAnswers = (credential: Credential, status: number): Promise<unknown> =>
+  until(`the scheduler answers ${status}`, READY_MS, async () =>
+    (await schedulerStatus(credential)) === status ? true : undefined,
+  );
+
 async function endpointOf(name: string): Promise<string> {
   const machines = await installation.cloudMachines('platform');
   return machines.find(({ hostname }) => hostname.startsWith(name))?.kubernetesEndpoint ?? '';
@@ -120,6 +134,7 @@ test("before a rotation, a removed worker renews its certificate and gets anothe
   impostor = await obtain(token, living);
   const renewed = await obtain(kubelet, removed);
   expect([await statusOf(impostor), await statusOf(renewed)]).toEqual([200, 200]);
+  await schedulerAnswers(kubelet, 403);
 });
 
 test('during a rotation its credentials get no certificate of the new CA, and clients of either CA connect', async () => {
@@ -181,9 +196,24 @@ async function expectAllRefused(): Promise<void> {
   expect(await Promise.all([token, kubelet, impostor].map((one) => statusOf(one)))).toEqual([401, 401, 401]);
   // The departed admin's kubectl has only the old CA, and accepts the server.
   await expect(sh('kubectl --kubeconfig departed get nodes')).rejects.toThrow(/must be logged in/);
+  await schedulerAnswers(kubelet, 401);
 }
 
-test("afterwards the worker's credentials and the admin's kubeconfig are refused", expectAllRefused);
+test(
+  "afterwards the worker's credentials and the admin's kubeconfig are refused, also by the scheduler",
+  expectAllRefused,
+);
+
+test('a cluster that an earlier release rotated loses the old CA without another rotation', async () => {
+  const clientCas = `${(await secrets()).certs.k8s.crt}${before.certs.k8s.crt}`;
+  await sh('kubectl -n kube-system patch configmap extension-apiserver-authentication --patch-file patch', {
+    patch: JSON.stringify({ data: { 'client-ca-file': clientCas } }),
+  });
+  await schedulerAnswers(kubelet, 403);
+  await installation.sql(`UPDATE clusters SET credentials = credentials - 'extensionCas'`);
+  await sh('quorate cluster pause shop --reason test; quorate cluster resume shop');
+  await schedulerAnswers(kubelet, 401);
+});
 
 test('a client with the new CA refuses a server certificate from the old key, whatever follows it', async () => {
   const after = await secrets();
@@ -214,7 +244,9 @@ test('the restore of an earlier backup never accepts the old token, and the wipe
   expect(await statusOf(await obtain(joined, living))).toBe(200);
 });
 
-test('a new cluster from that backup has only its own token', async () => {
+test("a new cluster from that backup has only its own token and CA, and refuses the original's service-account token", async () => {
+  const ofOriginal = { token: await sh('kubectl -n kube-system create token default') };
+  expect(await statusOf(ofOriginal)).toBe(200);
   const source = `bootstrapSpec: { clusterUUID: ${backup.clusterId}, snapshot: ${backup.id} }`;
   const tokens = await sh(
     `quorate cluster delete shop --confirm shop
@@ -225,5 +257,10 @@ test('a new cluster from that backup has only its own token', async () => {
   );
   const { bootstrapToken } = await readSecrets(installation, 'copy');
   expect(tokens.match(/bootstrap-token-\w+/g)).toEqual([`bootstrap-token-${bootstrapToken.slice(0, 6)}`]);
-  expect(await statusOf(token, await endpointOf('copy'))).toBe(401);
+  const copy = await endpointOf('copy');
+  const own = { token: await sh('kubectl -n kube-system create token default') };
+  expect(await Promise.all([token, ofOriginal, own].map((one) => statusOf(one, copy)))).toEqual([
+    401, 401, 200,
+  ]);
+  await schedulerAnswers(kubelet, 401);
 });

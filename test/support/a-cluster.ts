@@ -62,6 +62,7 @@ const A_CLUSTER: ClusterView = {
   generation: 1,
   spec: A_SPEC,
   hasSecrets: true,
+  rotations: 0,
   wasReady: false,
   strays: [],
   unprotectedUpgrade: false,

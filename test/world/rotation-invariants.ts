@@ -2,7 +2,7 @@
 import type { ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import type { Action, Surroundings } from './universe/talos-api';
-import { identityOf } from './universe/world-secrets';
+import { FIRST_AUTHORITY, identityOf } from './universe/world-secrets';
 
 type Verdict = string | undefined;
 
@@ -37,6 +37,20 @@ export function leavesOneToken(
   }
   return type === 'EndCaRotation' && !etcd.allowsRenewals
     ? `${target} ends its rotation without renewals`
+    : undefined;
+}
+
+/** Unless Quorate has reported that it failed, no rotation or restore ends while a scheduler accepts a replaced CA. */
+export function leavesNoReplacedCa(
+  { center }: Surroundings,
+  { type, target }: ClusterStep,
+  { cluster }: ClusterSnapshot,
+): Verdict {
+  const etcd = center.etcds.get(identityOf(cluster.id));
+  const isEnd = type === 'EndCaRotation' || (type === 'EndRestore' && cluster.caRotation === undefined);
+  const trustsFirst = cluster.rotations > 0 && etcd?.publishedCas.has(FIRST_AUTHORITY) === true;
+  return isEnd && trustsFirst && cluster.credentials?.extensionCas?.failure === undefined
+    ? `${type} on ${target}, whose scheduler accepts its first CA`
     : undefined;
 }
 

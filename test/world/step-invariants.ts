@@ -12,7 +12,12 @@ import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import { isMachineReady } from '../../src/domain/planner/observe/health/machine-health';
 import { dataDisksLeaveInTurn } from './workers/data-invariants';
 import { noteGivenUpDrain } from './workers/drain-invariant';
-import { endsTokensBeforeSwitch, leavesOneToken, switchesWorkersFirst } from './rotation-invariants';
+import {
+  endsTokensBeforeSwitch,
+  leavesNoReplacedCa,
+  leavesOneToken,
+  switchesWorkersFirst,
+} from './rotation-invariants';
 import { rollKeepsWorkers } from './workers/roll-invariant';
 import type { Machine } from './universe/machine';
 import type { Surroundings } from './universe/talos-api';
@@ -98,6 +103,7 @@ const STEP_INVARIANTS = {
   dataDisksLeaveInTurn,
   endsTokensBeforeSwitch,
   leavesOneToken,
+  leavesNoReplacedCa,
   switchesWorkersFirst,
 
   /** A surplus in an autoscaled pool would cost a machine that the autoscaler did not drain. Only a roll or a person may take one. */

@@ -20,6 +20,7 @@ import { applyObjects, serverSideApply } from './apply-objects';
 import { parseJson } from './kubernetes-response';
 import { listMetadata } from './list-metadata';
 import { ObjectApi } from './object-api';
+import { dropReplacedCas } from './drop-replaced-cas';
 import { readServiceFamily } from './read-service-family';
 import { restartSystemWorkloads } from './restart-system-workloads';
 import { runJob } from './run-job';
@@ -104,6 +105,10 @@ export class RestKubernetesObjects extends KubernetesObjects {
 
   async syncNodeCredentials(via: ConfiguredTarget, renewals: Renewals): Promise<void> {
     await syncNodeCredentials(await this.open(via), via.secrets.bootstrapToken, renewals);
+  }
+
+  async dropReplacedCas(via: ConfiguredTarget): Promise<void> {
+    await dropReplacedCas(await this.open(via), via.secrets);
   }
 
   async delete(via: ConfiguredTarget, refs: readonly ObjectRef[], kept: readonly ObjectRef[]): Promise<void> {

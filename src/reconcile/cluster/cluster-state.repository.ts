@@ -1,7 +1,7 @@
 /** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
 import type { Departure, Transition } from '../../domain/machines/departure';
 import type { RotationScope } from '../../domain/machine-config/secrets/secrets-bundle';
-import type { NodeCredentialSync } from '../../domain/rotation/credential-record';
+import type { CredentialRecord } from '../../domain/rotation/credential-record';
 import type { ServingApproval } from '../../domain/metrics-server/serving-certificates';
 import type { PortRange } from '../../domain/clusters/gateway-ports';
 import type { ConfigChange } from '../../domain/machines/config-change';
@@ -264,7 +264,7 @@ export abstract class ClusterStateRepository {
   abstract beginCaRotation(lease: Lease, cluster: ClusterRow, scope: RotationScope): Promise<void>;
   abstract recordWorkersSwitched(lease: Lease): Promise<void>;
   abstract recordLeavingRecipients(lease: Lease, hostnames: readonly string[]): Promise<void>;
-  abstract recordNodeCredentials(lease: Lease, cluster: ClusterRow, nodes: NodeCredentialSync): Promise<void>;
+  abstract recordCredentials(lease: Lease, change: CredentialRecord): Promise<void>;
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, cluster: ClusterRow, result: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void>;

@@ -15,6 +15,7 @@ import {
 } from './membership/execute-departure';
 import { promoteLearner } from './membership/execute-promotion';
 import { restartSystemWorkloads, advanceCaRotation, endCaRotation } from './config/execute-ca-rotation';
+import { dropReplacedCas } from './config/drop-replaced-cas';
 import { syncNodeCredentials } from './config/sync-node-credentials';
 import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
@@ -150,6 +151,8 @@ export async function executeStep(
       return store.recordLeavingRecipients(lease, step.hostnames);
     case 'SyncNodeCredentials':
       return syncNodeCredentials(tools, step, rows, lease);
+    case 'DropReplacedCas':
+      return dropReplacedCas(tools, step, rows, lease);
     case 'TurnAuthorities':
       return advanceCaRotation(tools, step, rows, lease);
     case 'RestartSystemWorkloads':

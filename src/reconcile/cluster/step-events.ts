@@ -1,3 +1,4 @@
+import { DomainError } from '../../domain/shared/errors';
 import type { ClusterEvent } from './cluster-state.repository';
 
 export const normal = (reason: string, message: string): ClusterEvent => ({
@@ -20,4 +21,17 @@ export function oneLine(text: string): string {
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim()
     .slice(0, MAX_MESSAGE);
+}
+
+/** Returns why the action failed, or undefined. An error that is no DomainError is a bug, and is thrown. */
+export async function failureText(action: Promise<unknown>): Promise<string | undefined> {
+  try {
+    await action;
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof DomainError)) {
+      throw error;
+    }
+    return oneLine(error.message);
+  }
 }

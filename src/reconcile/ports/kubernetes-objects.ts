@@ -70,6 +70,12 @@ export abstract class KubernetesObjects {
    */
   abstract syncNodeCredentials(via: ConfiguredTarget, renewals: Renewals): Promise<void>;
 
+  /**
+   * Leaves only the CAs of `via` in the ConfigMap extension-apiserver-authentication.
+   * @throws as `apply`, and if the ConfigMap does not return with only those.
+   */
+  abstract dropReplacedCas(via: ConfiguredTarget): Promise<void>;
+
   /** Deletes the objects, except missing ones and those in `kept`. @throws as `apply`. */
   abstract delete(
     via: ConfiguredTarget,

@@ -1,4 +1,5 @@
 /** All machines that exist, the etcd clusters that they form, and what they do by themselves: boot, join, promote. */
+import { FIRST_AUTHORITY } from './world-secrets';
 import type { Clock } from './clock';
 import { Etcd, type Member } from './etcd';
 import type { Machine } from './machine';
@@ -63,6 +64,7 @@ export class DataCenter {
     etcd.restoredAt = revision === 0 ? undefined : this.clock.now;
     // A snapshot lacks objects created after it.
     etcd.bootstrapTokens = new Set(revision === 0 ? [] : [RESTORED_TOKEN]);
+    etcd.publishedCas = new Set(revision === 0 ? [] : [FIRST_AUTHORITY]);
     etcd.manifests = revision === 0 ? machine.manifests : 'older';
     this.etcds.set(identity, etcd);
     machine.memberId = etcd.add(machine.id, hostname, this.clock.now, false).id;
@@ -163,6 +165,7 @@ export class DataCenter {
     }
     if (machine.memberId !== undefined && etcd.isAvailable) {
       etcd.bootstrapTokens.add(config.bootstrapToken);
+      etcd.publishedCas.add(config.authority);
     }
     if (machine.memberId !== undefined && !etcd.members.some((m) => m.id === machine.memberId)) {
       // Its data says that it was removed for good.

@@ -31,6 +31,8 @@ export class Etcd {
   /** The bootstrap tokens that have a Secret. Talos creates the one of each member's config. */
   bootstrapTokens = new Set<string>();
   allowsRenewals = true;
+  /** The client CAs in extension-apiserver-authentication. API servers only add to them. */
+  publishedCas = new Set<string>();
   private ids = 0;
   /** The last member list seen by each partitioned member. */
   private readonly oldNews = new Map<string, readonly Member[]>();

@@ -106,6 +106,19 @@ export class FakeKubernetesApi extends ClusterNodes {
     etcd.allowsRenewals = renewals === 'allowed';
   }
 
+  /** Each API server that is up publishes what it trusts again. */
+  async dropReplacedCas(via: ConfiguredTarget): Promise<void> {
+    const { center, random, faultRates } = this.world;
+    const machines = await this.serve(via);
+    const machine = center.byEndpoint(via.talosEndpoint);
+    const etcd = machine && center.etcdOf(machine);
+    if (etcd === undefined || random.chance(faultRates.lostAnswers)) {
+      throw new DomainError('refused', 'KUBERNETES_REFUSED', 'ConfigMap: denied');
+    }
+    const servers = machines.filter((m) => m.isUp && m.memberId !== undefined && center.etcdOf(m) === etcd);
+    etcd.publishedCas = new Set(servers.flatMap(({ config }) => config?.trusted.split(/(?<=\n)/) ?? []));
+  }
+
   async restartSystemWorkloads(via: ConfiguredTarget): Promise<StartedRestart> {
     await this.serve(via);
     return { manual: [], rolling: [] };

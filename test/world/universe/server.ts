@@ -121,6 +121,7 @@ export class Server {
         delete: () => Promise.resolve(),
         renew: (via, made) => nodes.renew(via, made),
         syncNodeCredentials: (via, renewals) => nodes.syncNodeCredentials(via, renewals),
+        dropReplacedCas: (via) => nodes.dropReplacedCas(via),
         restartSystemWorkloads: (via) => nodes.restartSystemWorkloads(via),
       },
       discovery: this.withCrashes(discovery),

@@ -8,6 +8,7 @@ import type { MemoryDatabase } from '../database/memory-database';
 
 const authority = (name: string) => ({ crt: `${name}\n`, key: 'key' });
 const pair = authority('first');
+export const FIRST_AUTHORITY = pair.crt;
 
 /** `cluster.id` of the bundle, which identifies a machine's cluster. */
 export const identityOf = (clusterId: string): string => `identity-${clusterId}`;

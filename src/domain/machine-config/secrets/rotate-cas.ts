@@ -13,6 +13,9 @@ import type {
 
 export const ROTATION_PHASES = 3;
 
+export const completedRotations = (secretsRevision: number): number =>
+  Math.floor(secretsRevision / ROTATION_PHASES);
+
 /** Pods that have not restarted outlast this many rotations, so a second one may follow the first at once. */
 const CROSS_CERTIFICATES = 2;
 

@@ -21,6 +21,7 @@ import {
   withoutChain,
 } from '../observe/changes/observe-rotation';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
+import { areExtensionCasSettled, planExtensionCas } from './plan-extension-cas';
 import { areNodeCredentialsSettled, planNodeCredentials } from './plan-node-credentials';
 import { isToLeave } from '../observe/supply/observe-turnover';
 
@@ -39,7 +40,7 @@ const RESTART_RETRY_MS = 5_000;
 const graceText = (until: Date): string =>
   `the new CAs start signing at ${formatTime(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
 
-/** A restore and a new control-plane machine need a rotation's work on tokens and chains too. */
+/** A restore and a new control-plane machine need a rotation's work on tokens, CAs and chains too. */
 export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
   const { caRotation } = snapshot.cluster;
   return joinContributions([
@@ -47,6 +48,7 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
       waitingFor(hostname, 'waiting for the certificate chain that pods with an earlier CA accept'),
     ),
     planNodeCredentials(snapshot),
+    planExtensionCas(snapshot),
     caRotation === undefined
       ? NOTHING
       : (planRecipients(snapshot, caRotation) ??
@@ -85,7 +87,10 @@ function planPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): Contrib
     return waitingFor(snapshot.cluster.name, message);
   }
   const isReady =
-    !awaitsWorkers(snapshot) && awaitingChain(snapshot).length === 0 && areNodeCredentialsSettled(snapshot);
+    !awaitsWorkers(snapshot) &&
+    awaitingChain(snapshot).length === 0 &&
+    areNodeCredentialsSettled(snapshot) &&
+    (rotation.turnsLeft !== 0 || areExtensionCasSettled(snapshot));
   return isReady ? { steps: [nextPhase(snapshot, rotation)], waiting: [] } : NOTHING;
 }
 

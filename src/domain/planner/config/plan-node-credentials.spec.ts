@@ -44,7 +44,7 @@ const failure = 'denied';
 
 const stepsOf = (given: SnapshotBuilder): string[] =>
   planCluster(given.build()).steps.flatMap((one) => {
-    const isOfRotation = /Ca|Authorities|Switched|EndRestore/.test(one.type);
+    const isOfRotation = /CaRotation|Authorities|Switched|EndRestore/.test(one.type);
     return one.type === 'SyncNodeCredentials' ? one.renewals : isOfRotation ? one.type : [];
   });
 

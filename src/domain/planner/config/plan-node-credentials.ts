@@ -2,8 +2,9 @@
  * Keeps old bootstrap tokens and kubelet certificates from getting new certificates: before a rotation's new CA signs,
  * and again after a restore has brought the old objects back.
  */
+import { hasFailedForLong, lastedMs, retryAt } from '../../rotation/attempts';
 import type { NodeCredentialSync } from '../../rotation/credential-record';
-import { MINUTE_MS, SECOND_MS } from '../../shared/units';
+import { SECOND_MS } from '../../shared/units';
 import { NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
@@ -12,23 +13,16 @@ import { findApiServer } from '../observe/health/find-api-server';
 
 /** An API server caches a token's validity for 10 seconds. A second pass deletes the requests of that time. */
 const TOKEN_CACHE_MS = 12 * SECOND_MS;
-/** How long a rotation waits for attempts that fail, so that an admission webhook cannot keep a leaked CA trusted. */
-const FAILURE_LIMIT_MS = 5 * MINUTE_MS;
-/** Bounds of the delay after a failure. It equals the time since the first failure. */
-const SOONEST_AGAIN_MS = 10 * SECOND_MS;
-const LATEST_AGAIN_MS = 10 * MINUTE_MS;
 
 const BECAUSE = {
   blocked: 'old tokens and kubelet certificates must get no certificate of the new CA',
   allowed: 'kubelets must be able to renew their certificates, and no old token may remain',
 } as const;
 
-const lastedMs = ({ since, at }: NodeCredentialSync): number => Date.parse(at) - Date.parse(since);
-
 export function planNodeCredentials(snapshot: ClusterSnapshot): Contribution {
   const { name } = snapshot.cluster;
   const last = currentNodeSync(snapshot);
-  const isDue = last === undefined ? needsNodeSync(snapshot) : snapshot.now.getTime() >= nextAttempt(last);
+  const isDue = last === undefined ? needsNodeSync(snapshot) : snapshot.now.getTime() >= dueAt(last);
   const via = findApiServer(snapshot);
   if (isDue && via !== undefined) {
     const renewals = wantedRenewals(snapshot);
@@ -38,14 +32,14 @@ export function planNodeCredentials(snapshot: ClusterSnapshot): Contribution {
   if (last?.failure !== undefined) {
     return waitingFor(name, `could not update the bootstrap tokens and kubelets' renewals: ${last.failure}`);
   }
-  return last !== undefined && nextAttempt(last) < Infinity
+  return last !== undefined && dueAt(last) < Infinity
     ? waitingFor(name, 'waiting for the API servers to forget the old bootstrap token')
     : NOTHING;
 }
 
-function nextAttempt(last: NodeCredentialSync): number {
+function dueAt(last: NodeCredentialSync): number {
   if (last.failure !== undefined) {
-    return Date.parse(last.at) + Math.min(LATEST_AGAIN_MS, Math.max(SOONEST_AGAIN_MS, lastedMs(last)));
+    return retryAt(last);
   }
   const needsSecondPass = last.renewals === 'blocked' && lastedMs(last) < TOKEN_CACHE_MS;
   return needsSecondPass ? Date.parse(last.since) + TOKEN_CACHE_MS : Infinity;
@@ -58,6 +52,6 @@ export function areNodeCredentialsSettled(snapshot: ClusterSnapshot): boolean {
     return !needsNodeSync(snapshot);
   }
   return last.failure === undefined
-    ? nextAttempt(last) === Infinity
-    : snapshot.cluster.caRotation?.turnsLeft !== 0 && lastedMs(last) >= FAILURE_LIMIT_MS;
+    ? dueAt(last) === Infinity
+    : snapshot.cluster.caRotation?.turnsLeft !== 0 && hasFailedForLong(last);
 }

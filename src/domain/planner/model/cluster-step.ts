@@ -170,6 +170,8 @@ export type ClusterStep =
   | Of<'RecordLeavingRecipients', { readonly hostnames: readonly string[] }>
   /** Deletes other bootstrap tokens and kubelets' open certificate requests, and blocks or allows renewals. */
   | Of<'SyncNodeCredentials', { readonly viaMachineId: string; readonly renewals: Renewals }>
+  /** Removes replaced CAs from the ConfigMap that the scheduler and aggregated API servers trust. */
+  | Of<'DropReplacedCas', { readonly viaMachineId: string }>
   /** Advances a CA rotation to its next phase, although the `chainless` machines will refuse pods with the old CA. */
   | Of<'TurnAuthorities', { readonly chainless?: readonly string[] }>
   /** Restarts the workloads in kube-system during a CA rotation, so that their pods load the new CA. */

@@ -72,6 +72,8 @@ export interface ClusterSecretsView {
   /** The journal cannot be written, and lacks the cluster's newest secrets or would lack those of its CA rotation. */
   readonly unrecorded: 'secrets' | 'rotation' | undefined;
   readonly caRotation: CaRotationView | undefined;
+  /** The number of CA rotations that have reached their last phase. */
+  readonly rotations: number;
   readonly credentials: CredentialRecord | undefined;
   /** From its first CA rotation on, its API servers serve a certificate chain that two CAs accept. */
   readonly mayServeChain: boolean;

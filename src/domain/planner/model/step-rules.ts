@@ -257,6 +257,16 @@ export const STEP_RULES = {
     effect: 'none',
     wipeWarning: null,
   },
+  DropReplacedCas: {
+    deadlineMs: 60 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'none',
+    wipeWarning: null,
+  },
   TurnAuthorities: {
     deadlineMs: 10 * SECOND_MS,
     isParallel: false,

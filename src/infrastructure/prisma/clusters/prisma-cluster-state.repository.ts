@@ -1,6 +1,6 @@
 import { ROTATION_PHASES } from '../../../domain/machine-config/secrets/rotate-cas';
 import type { RotationScope } from '../../../domain/machine-config/secrets/secrets-bundle';
-import type { NodeCredentialSync } from '../../../domain/rotation/credential-record';
+import type { CredentialRecord } from '../../../domain/rotation/credential-record';
 import type { RemediationOutcome, StepOf } from '../../../domain/planner/model/cluster-step';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import type {
@@ -63,7 +63,13 @@ import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
 import { MachineRemovalWrites } from './machine-removal-writes';
 import { writeKubernetes } from '../../../database/statements/machine-kubernetes-statements';
 import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
-import { putManifest, putNodeTask, putSchematic, putRotationProgress } from './put-cluster-records';
+import {
+  putManifest,
+  putNodeTask,
+  putSchematic,
+  putCredentials,
+  putRotationProgress,
+} from './put-cluster-records';
 import { readClusterRecords } from '../../../database/statements/read-cluster-records';
 import { json } from '../../../database/statements/json-columns';
 import {
@@ -228,12 +234,8 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     return this.write(lease, (tx) => putRotationProgress(tx, lease.id, { workersSwitched: true }));
   }
 
-  recordNodeCredentials(
-    lease: Lease,
-    { id, credentials }: ClusterRow,
-    nodes: NodeCredentialSync,
-  ): Promise<void> {
-    return this.changeCluster(lease, id, { credentials: { ...credentials, nodes } });
+  recordCredentials(lease: Lease, change: CredentialRecord): Promise<void> {
+    return this.write(lease, (tx) => putCredentials(tx, lease.id, change));
   }
 
   recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void> {

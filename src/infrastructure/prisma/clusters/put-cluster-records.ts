@@ -1,4 +1,5 @@
 /** Writes single entries of a cluster's JSON columns, and leaves the others unchanged. */
+import type { CredentialRecord } from '../../../domain/rotation/credential-record';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { CaRotationView, NodeTask } from '../../../domain/planner/model/cluster-view';
 import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
@@ -45,4 +46,13 @@ export async function putRotationProgress(
       data: { caRotation: json({ ...(cluster.caRotation as object), ...progress }) },
     });
   }
+}
+
+/** Reads the record again, because another step of the same plan may have changed it. */
+export async function putCredentials(tx: Tx, id: string, change: CredentialRecord): Promise<void> {
+  const cluster = await tx.cluster.findUnique({ where: { id }, select: { credentials: true } });
+  await tx.cluster.updateMany({
+    where: { id },
+    data: { credentials: json({ ...(cluster?.credentials as CredentialRecord | null), ...change }) },
+  });
 }

@@ -32,7 +32,7 @@ async function resultAfter(...attempts: readonly Attempt[]): Promise<string | un
             : Promise.resolve(),
       },
       store: {
-        recordNodeCredentials: async (_lease, _cluster, nodes) => void (credentials = { nodes }),
+        recordCredentials: async (_lease, change) => void (credentials = change),
         endCaRotation: async (_lease, _cluster, rotationResult) => void (credentials = { rotationResult }),
       },
     });

@@ -1,11 +1,11 @@
 /** Executes the step that ends old bootstrap tokens and sets kubelets' renewals. A failure is recorded, and blocks no repair. */
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { ISSUING } from '../../../domain/planner/observe/changes/observe-rotation';
+import { isFirstFailure, nextAttempt } from '../../../domain/rotation/attempts';
 import type { Renewals } from '../../../domain/rotation/credential-record';
-import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRow, ClusterRows } from '../cluster-rows';
-import { oneLine } from '../step-events';
+import { failureText, warning } from '../step-events';
 import { findMachine, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 
@@ -17,34 +17,19 @@ export async function syncNodeCredentials(
 ): Promise<void> {
   const { cluster } = rows;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-  const failure = await tools.kubernetes.syncNodeCredentials(via, renewals).then(
-    () => undefined,
-    (error: unknown) => {
-      if (!(error instanceof DomainError)) {
-        throw error;
-      }
-      return oneLine(error.message);
-    },
-  );
-  const at = tools.now().toISOString();
-  const bootstrappedAt = cluster.bootstrappedAt?.toISOString() ?? '';
+  const failure = await failureText(tools.kubernetes.syncNodeCredentials(via, renewals));
   const last = cluster.credentials?.nodes;
-  const goesOn =
-    last?.renewals === renewals &&
-    last.bootstrappedAt === bootstrappedAt &&
-    (last.failure === undefined) === (failure === undefined);
+  const attempt = nextAttempt(last?.renewals === renewals ? last : undefined, {
+    bootstrappedAt: cluster.bootstrappedAt,
+    at: tools.now(),
+    failure,
+  });
   const message = `Could not update the bootstrap tokens and kubelets' renewals: ${failure ?? ''}`;
-  const store =
-    failure === undefined || goesOn
-      ? tools.store
-      : tools.store.withEvent({ type: 'Warning', reason: 'NodeCredentialsFailed', message });
-  await store.recordNodeCredentials(lease, cluster, {
-    renewals,
-    bootstrappedAt,
-    since: goesOn ? last.since : at,
-    at,
-    ...(failure !== undefined && { failure }),
-    ...(wasExposed(cluster, renewals) && { wasExposed: true }),
+  const store = isFirstFailure(attempt)
+    ? tools.store.withEvent(warning('NodeCredentialsFailed', message))
+    : tools.store;
+  await store.recordCredentials(lease, {
+    nodes: { ...attempt, renewals, ...(wasExposed(cluster, renewals) && { wasExposed: true }) },
   });
 }
 

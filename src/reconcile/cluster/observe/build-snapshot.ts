@@ -1,4 +1,5 @@
 /** Builds the planner's snapshot of a cluster from stored rows and fresh probe results. */
+import { completedRotations } from '../../../domain/machine-config/secrets/rotate-cas';
 import { needsGatewayPort, usesGatewayPort } from '../../../domain/clusters/gateway-ports';
 import { machineHostname } from '../../../domain/clusters/machine-hostname';
 import { readInstallation } from '../../../domain/machines/installation';
@@ -82,6 +83,7 @@ function clusterViewOf(rows: ClusterRows, settings: ConfigSettings, now: Date): 
     nodeCleanup: cluster.nodeCleanup,
     poolNodes: cluster.poolNodes,
     servingApproval: cluster.servingApproval,
+    rotations: completedRotations(cluster.secretsRevision),
     credentials: cluster.credentials,
     mayServeChain: mayServeChain({ ...rows, cluster: withFeaturesInForce(rows) }),
     maintenance: cluster.maintenance,

@@ -1,4 +1,5 @@
 /** What a CA rotation waits for, and what it and a restore need of the credentials with which kubelets join. */
+import { isInEtcd } from '../../../rotation/attempts';
 import type { NodeCredentialSync, Renewals } from '../../../rotation/credential-record';
 import { MINUTE_MS } from '../../../shared/units';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
@@ -68,6 +69,10 @@ const isReadyToSwitch = (snapshot: ClusterSnapshot): boolean =>
   behind(snapshot).length + awaitingChain(snapshot).length === 0 &&
   !activeMachines(snapshot).some(({ facts }) => facts?.hasRetiringIdentity === true);
 
+/** In a rotation's last phase, whether an API server may still have the config of the phase before. */
+export const acceptsOldCa = (snapshot: ClusterSnapshot): boolean =>
+  behind(snapshot).some(({ role }) => role === 'control-plane');
+
 /**
  * While an API server accepts the old CA and the new one signs, an old kubelet certificate could renew itself. Our own
  * kubelets use the new bootstrap token then.
@@ -75,14 +80,13 @@ const isReadyToSwitch = (snapshot: ClusterSnapshot): boolean =>
 export function wantedRenewals(snapshot: ClusterSnapshot): Renewals {
   const { caRotation, credentials } = snapshot.cluster;
   const isBlocked = credentials?.nodes?.renewals === 'blocked';
-  const acceptsOldCa = (): boolean => behind(snapshot).some(({ role }) => role === 'control-plane');
   switch (caRotation?.scope && caRotation.turnsLeft) {
     case ISSUING:
       return isBlocked || isReadyToSwitch(snapshot) ? 'blocked' : 'allowed';
     case 1:
       return 'blocked';
     case 0:
-      return isBlocked && acceptsOldCa() ? 'blocked' : 'allowed';
+      return isBlocked && acceptsOldCa(snapshot) ? 'blocked' : 'allowed';
     default:
       return 'allowed';
   }
@@ -92,14 +96,16 @@ export function wantedRenewals(snapshot: ClusterSnapshot): Renewals {
 export function currentNodeSync(snapshot: ClusterSnapshot): NodeCredentialSync | undefined {
   const { credentials, bootstrappedAt } = snapshot.cluster;
   const last = credentials?.nodes;
-  const isSameEtcd = last?.bootstrappedAt === bootstrappedAt?.toISOString();
-  return isSameEtcd && last?.renewals === wantedRenewals(snapshot) ? last : undefined;
+  return last?.renewals === wantedRenewals(snapshot) && isInEtcd(last, bootstrappedAt) ? last : undefined;
 }
+
+export const isForeignRestore = ({ cluster: { id, restore } }: ClusterSnapshot): boolean =>
+  restore?.begunAt !== undefined && restore.clusterId !== id;
 
 /** A cluster's own backups have no other token than its current one, until a rotation has deleted one. */
 export function needsNodeSync(snapshot: ClusterSnapshot): boolean {
-  const { id, credentials, restore, bootstrappedAt } = snapshot.cluster;
-  const isForeign = restore?.begunAt !== undefined && restore.clusterId !== id;
-  const isConcerned = credentials?.nodes !== undefined || isForeign || wantedRenewals(snapshot) === 'blocked';
+  const { credentials, bootstrappedAt } = snapshot.cluster;
+  const isConcerned =
+    credentials?.nodes !== undefined || isForeignRestore(snapshot) || wantedRenewals(snapshot) === 'blocked';
   return bootstrappedAt !== undefined && isConcerned && currentNodeSync(snapshot) === undefined;
 }
