@@ -23,10 +23,10 @@ const { ROOT, isUnder, specsOf } = require('./select.cjs');
 
 /**
  * @param {Suite} suite
- * @returns {Job[]} one job for each slow or heavy spec file, and one for the others together
+ * @returns {Job[]} one job for each slow or heavy spec file, and one for each shard of the others
  */
 function jestJobs(suite) {
-  const { name, projects = [], slow = {}, heavy, load = 'normal' } = suite;
+  const { name, projects = [], slow = {}, heavy, shards = 1, load = 'normal' } = suite;
   // Without --forceExit, the timers of in-process servers would keep Jest running.
   const jest = `npx jest --runInBand --forceExit --selectProjects ${projects.join(' ')}`;
   /** @type {(specs: string[]) => string} */
@@ -42,9 +42,11 @@ function jestJobs(suite) {
     seconds: slow[spec] ?? suite.seconds,
     load: isUnder(spec, heavy) ? 'heavy' : load,
   }));
-  if (others.length > 0) {
-    const title = others.length > 1 ? `${name}: ${others.length} files` : others.join();
-    jobs.push({ title, suite, command: commandOf(others), seconds: suite.seconds, load });
+  for (let shard = 0; shard < Math.min(shards, others.length); shard += 1) {
+    const own = others.filter((_, index) => index % shards === shard);
+    const part = shards > 1 ? `, shard ${shard + 1}` : '';
+    const title = own.length > 1 ? `${name}${part}: ${own.length} files` : own.join();
+    jobs.push({ title, suite, command: commandOf(own), seconds: suite.seconds, load });
   }
   return jobs;
 }

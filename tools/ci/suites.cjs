@@ -18,6 +18,7 @@ const path = require('node:path');
  * @property {string[]} [covers] what it tests or reads without importing it
  * @property {number} seconds how long a job takes on two cores, to start the longest first
  * @property {Record<string, number>} [slow] the spec files that are jobs of their own, with their seconds
+ * @property {number} [shards] how many jobs share the other spec files, so that the run does not end with one long job
  * @property {Load} [load]
  * @property {string[]} [heavy] the spec files whose load is `heavy`
  * @property {string} [sampleOf] a suite that has all of its tests, and replaces it when both are selected
@@ -159,7 +160,8 @@ const SUITES = [
     projects: ['scenarios'],
     needs: SERVERS,
     covers: [...DEPENDENCIES, ...DATABASE, 'src/simulator/', 'proto/', 'templates/'],
-    seconds: 700,
+    seconds: 250,
+    shards: 4,
     slow: { 'test/scenarios/backups.spec.ts': 125, 'test/scenarios/talos-behavior.spec.ts': 105 },
     load: 'light',
   },
