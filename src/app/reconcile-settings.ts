@@ -22,6 +22,7 @@ export function reconcileSettings(values: ConfigValues): StepTools['settings'] {
     platformNetworks: values.PLATFORM_NETWORKS,
     startupLimitMs: values.MACHINE_STARTUP_MINUTES * 60_000,
     outageLimitMs: values.MACHINE_OUTAGE_SECONDS * 1000,
+    upgradesInPlace: !values.UPGRADE_BY_REPLACEMENT,
     ...(LINK_URL !== undefined &&
       url !== undefined && { linkArgs: linkKernelArgs(LINK_URL, values.TLS_ROOT_CERT) }),
     ...(imageFactory !== PUBLIC_IMAGE_FACTORY && { imageFactory }),

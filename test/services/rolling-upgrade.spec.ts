@@ -11,6 +11,7 @@ import { CURRENT_RELEASE, ReplicatedInstallation, ROLES, run } from './support/r
 
 jest.setTimeout(20 * 60_000);
 
+const EARLIER_TALOS = '1.13.8';
 const SITES = ['platform', 'demo'] as const;
 const pollers: Promise<number>[] = [];
 const failures: string[] = [];
@@ -77,7 +78,7 @@ async function holdRemoval(): Promise<object[]> {
   ];
   writeFileSync(`${installation.dir}/guarded.yaml`, guardedPod(name));
   await kubectl('single', 'create', '-f', `${installation.dir}/guarded.yaml`);
-  await sync('single', 'xs', 0);
+  await sync('single', 'xs', 0, EARLIER_TALOS);
   await until(
     'the budget holds the worker',
     READY_MS,
@@ -86,11 +87,11 @@ async function holdRemoval(): Promise<object[]> {
   return heldRemovals();
 }
 
-async function sync(name: string, size = 'm', workers = 1): Promise<void> {
+async function sync(name: string, size = 'm', workers = 1, talos = '1.13.9'): Promise<void> {
   const template = `kind: Cluster
 name: ${name}
 kubernetes: { version: v1.34.3 }
-talos: { version: v1.13.9 }
+talos: { version: v${talos} }
 ---
 kind: ControlPlane
 managed: { enabled: true, size: ${size} }
@@ -145,7 +146,7 @@ beforeAll(async () => {
     diskBytes: 2 ** 35,
   });
   await sync('existing');
-  await sync('single', 'xs');
+  await sync('single', 'xs', 1, EARLIER_TALOS);
   await operationsFinish();
 });
 
@@ -224,4 +225,22 @@ test('no operation fails, a waiting removal continues, and no kubectl call fails
       `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' GROUP BY 1 HAVING count(*) > 2`,
     ),
   }).toEqual({ reconfigured: [], failures: [], crashed: [], errors: [], operations: [] });
+});
+
+test('a one-machine control plane of the last release takes its first patch release on a new machine', async () => {
+  const machines = `SELECT m.hostname, m.facts ->> 'talosVersion' AS talos
+                    FROM machines m JOIN clusters c ON c.id = m.cluster_id WHERE c.name = 'single'`;
+  const steps = `SELECT type FROM step_journal
+                 WHERE type IN ('BeginUpgradeReplacement', 'UpgradeTalos', 'RebootIntoConfig') AND outcome = 'done'`;
+  const [{ hostname: old }] = (await rows(machines)) as [{ hostname: string }];
+  await kubectl('single', 'create', 'configmap', 'kept');
+
+  await sync('single', 'xs', 0);
+  await operationsFinish();
+  await untilNoRows('the old machine is gone', `SELECT 1 FROM machines WHERE hostname = '${old}'`);
+
+  expect(await rows(machines)).toEqual([{ hostname: expect.any(String), talos: '1.13.9' }]);
+  expect(await rows(steps)).toEqual([{ type: 'BeginUpgradeReplacement' }]);
+  expect(await rows(`SELECT message, error FROM operations WHERE state <> 'Succeeded'`)).toEqual([]);
+  await kubectl('single', 'get', 'configmap', 'kept');
 });

@@ -73,6 +73,7 @@ const UNSET_MACHINE = {
   facts: undefined,
   factsAt: undefined,
   linked: undefined,
+  upgradeReplacement: undefined,
   imageReplacement: undefined,
   installFailure: undefined,
   rejoin: undefined,

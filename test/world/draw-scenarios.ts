@@ -138,6 +138,20 @@ function withRotations(scenario: Scenario): Scenario {
   };
 }
 
+/** Makes the last cluster a one-machine one, and gives it a Talos patch release. */
+function withPatch(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 7_000_003);
+  const patch = {
+    at: random.between(6 * MINUTE, 20 * MINUTE),
+    kind: 'patchByReplacement',
+    luck: random.roll(),
+  } as const;
+  const clusters = scenario.clusters.map((cluster, index, { length }) =>
+    index === length - 1 ? { ...cluster, size: 'xs', isHidden: random.chance(0.5) } : cluster,
+  );
+  return { ...scenario, clusters, incidents: [...scenario.incidents, patch].sort((a, b) => a.at - b.at) };
+}
+
 function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   const episodes = EPISODES.filter(([, chance]) => random.chance(chance)).map(([kind, , from, until]) => ({
     at: random.between(from * MINUTE + 1_000, until * MINUTE),
@@ -147,11 +161,18 @@ function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, ...episodes].sort((a, b) => a.at - b.at) };
 }
 
-/** The random scenarios of `count` seeds, from `first` on. Some have moves, an autoscaler, full rotations or held removals; the options give all of them one. */
+/** The random scenarios of `count` seeds, from `first` on. Some have moves, an autoscaler, full rotations, held removals or an upgrade by replacement; the options give all of them one. */
 export function drawScenarios(
   first: number,
   count: number,
-  { autoscaled = false, moved = false, rotated = false, dataDisks = false, departures = false } = {},
+  {
+    autoscaled = false,
+    moved = false,
+    rotated = false,
+    dataDisks = false,
+    departures = false,
+    patched = false,
+  } = {},
 ): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
     const seed = first + index;
@@ -172,6 +193,9 @@ export function drawScenarios(
     }
     if (random.chance(0.25) || departures) {
       scenario = withDepartures(scenario);
+    }
+    if (random.chance(0.15) || patched) {
+      scenario = withPatch(scenario);
     }
     return { name: `seed ${seed}`, scenario };
   });

@@ -14,6 +14,8 @@ export interface IncidentTarget {
   readonly commands: MachineCommands;
   readonly clusters: LivingCluster[];
   faultsUntil: number;
+  /** The run has a single incident. */
+  readonly isUndisturbed: boolean;
   /** What ends the budgets and health checks that outlast all other faults. */
   readonly atRelease: (() => void)[];
   /** What happens once the clusters' deletion has been requested. */

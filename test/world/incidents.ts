@@ -24,6 +24,7 @@ import { blockUpgrade, platformMaintenance } from './platform-maintenance';
 import { loseRestoredEtcd, restoreOldThenLose } from './restore-history';
 import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
 import { overridePowerCycle, staffRestore } from './staff-actions';
+import { patchByReplacement } from './upgrades/patch-by-replacement';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -92,6 +93,7 @@ const EPISODES = {
   moveToEmptyProvider: toCluster(moveToEmptyProvider),
   fillProvider: toCluster(fillProvider),
   drainProvider,
+  patchByReplacement,
   loseSite: toCluster(loseSite),
   loseRestoredEtcd: toCluster(loseRestoredEtcd),
   rollHungPool: toCluster(rollHungPool),

@@ -55,7 +55,7 @@ export function giveUpStrandedWorkers({ world, commands, clusters }: IncidentTar
     .map((one) => commands.forceDelete(one));
 }
 
-/** An operator destroys a removed machine that has lost its link and so cannot be wiped, and then forces its removal. */
+/** An operator destroys a removed machine that stays unreachable and so cannot be wiped, and then forces its removal. */
 export function giveUpUnlinkedMachines({ world, commands, clusters }: IncidentTarget): Promise<void>[] {
   return clusters.flatMap(({ name }) => {
     const cluster = world.clusterNamed(name);
@@ -65,7 +65,7 @@ export function giveUpUnlinkedMachines({ world, commands, clusters }: IncidentTa
         ({ requestId, exists }) => requestId === listed.id && exists,
       );
       const isReported = stuck.some((one) => one.name === listed.name && one.waitsFor === 'NotWiped');
-      if (!isReported || machine?.lacksIdentity !== true) {
+      if (!isReported || machine === undefined || machine.isReachable) {
         return [];
       }
       machine.exists = false;

@@ -101,7 +101,10 @@ export const INVARIANTS = {
     const { bootstrappedAt, restore } = clusterOf(world, machine.clusterId) ?? {};
     // Nobody has a kubeconfig before the first bootstrap is recorded.
     const hasClients = bootstrappedAt !== null || restore !== null;
-    const after = liveRevision(world, kind === 'Recover' ? world.center.etcdOf(machine) : before.etcd);
+    const live = liveRevision(world, kind === 'Recover' ? world.center.etcdOf(machine) : before.etcd);
+    // A write is also kept by the backup that is being restored.
+    const { backupId } = (restore ?? {}) as { backupId?: string };
+    const after = Math.max(live, backupId === undefined ? 0 : world.backups.revisionOf(backupId));
     const isLoss = hasClients && isInService(world, machine) && after < before.liveRevision;
     return isLoss &&
       !world.exemptions.excuse({

@@ -6,6 +6,7 @@ import { DEPARTURE_SCENARIOS } from './departures/departure-scenarios';
 import { PLACEMENT_SCENARIOS } from './placement-scenarios';
 import { SAFEGUARD_SCENARIOS } from './safeguard-scenarios';
 import type { NamedScenario, Scenario } from './scenario';
+import { REPLACEMENT_SCENARIOS } from './upgrades/replacement-scenarios';
 
 interface Regression {
   /** What went wrong. */
@@ -914,4 +915,5 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...SAFEGUARD_SCENARIOS,
   ...PLACEMENT_SCENARIOS,
   ...DEPARTURE_SCENARIOS,
+  ...REPLACEMENT_SCENARIOS,
 ];

@@ -6,6 +6,7 @@ import type { Machine } from './universe/machine';
 import type { Action } from './universe/talos-api';
 import type { World } from './universe/world';
 import { identityOf } from './universe/world-secrets';
+import type { Etcd } from './universe/etcd';
 
 const MINUTE = 60_000;
 
@@ -87,13 +88,15 @@ export const RESTORE_INVARIANTS = {
       : undefined;
   },
 
-  /** Only a person may decide that a majority of several voters is lost. */
+  /** Only a person may decide that a majority of several voters is lost. Of two, each has every write. */
   rebuildsOnlySingleMember: (
     world: World,
     { kind, machine }: Action,
-    { voters }: { voters: number },
+    { voters, etcd }: { voters: number; etcd: Etcd | undefined },
   ): string | undefined =>
-    kind === 'Recover' && restoreOf(world, machine.clusterId)?.by === REBUILD_ACTOR && voters > 1
+    kind === 'Recover' &&
+    restoreOf(world, machine.clusterId)?.by === REBUILD_ACTOR &&
+    voters > (machine.snapshot === etcd?.revision ? 2 : 1)
       ? `${machine.ref} restored an etcd of ${voters} voters, and nobody had asked for that`
       : undefined,
 

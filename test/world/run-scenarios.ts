@@ -9,8 +9,9 @@ import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import { Report } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
+import { ALL_REPLACEMENT_SCENARIOS } from './upgrades/replacement-scenarios';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--replacements] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -23,6 +24,8 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --rotated    give every drawn run rotations of all tokens, not only some
   --data-disks  give the workers of every drawn run data disks, not only of some
   --departures  give every drawn run a worker's removal that is held or withdrawn, not only some
+  --patched    give every drawn run an upgrade by replacement, not only some
+  --replacements  instead, run each fault and command in each phase of such an upgrade
   --json       print one line of JSON for each scenario and mutant, and nothing else
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 
@@ -44,6 +47,8 @@ export async function main(words: readonly string[]): Promise<number> {
       rotated: { type: 'boolean' },
       'data-disks': { type: 'boolean' },
       departures: { type: 'boolean' },
+      patched: { type: 'boolean' },
+      replacements: { type: 'boolean' },
       mutants: { type: 'boolean' },
       json: { type: 'boolean' },
     },
@@ -64,9 +69,11 @@ export async function main(words: readonly string[]): Promise<number> {
     return 2;
   }
   const regressions = values.seed === undefined ? REGRESSION_SCENARIOS : [];
+  const drawn = drawScenarios(seed, histories, { ...values, dataDisks: values['data-disks'] });
+  const listed = values.replacements === true ? ALL_REPLACEMENT_SCENARIOS : [...regressions, ...drawn];
   const scenarios =
     values.course === undefined
-      ? [...regressions, ...drawScenarios(seed, histories, { ...values, dataDisks: values['data-disks'] })]
+      ? listed
       : [{ name: 'the replayed scenario', scenario: JSON.parse(values.course) as Scenario }];
   const report = new Report(values.json === true);
   const shrinks = values.all !== true && values.json !== true;

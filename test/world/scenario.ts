@@ -65,6 +65,7 @@ const BACKED_UP: readonly IncidentKind[] = [
   'drainProvider',
   'loseSite',
   'loseRestoredEtcd',
+  'patchByReplacement',
 ];
 /** How often people look at what Quorate advises, once the faults have ended. */
 const ADVICE_EVERY_MS = 20 * MINUTE;
@@ -135,7 +136,10 @@ export class Simulation {
       });
     }
     await this.until(T0 + MINUTE + (scenario.incidents.at(-1)?.at ?? 0), () => false);
-    await this.until(Math.max(clock.now, this.faultsUntil), () => false);
+    // An incident that waits for its moment prolongs the faults when that comes.
+    while (clock.now < this.faultsUntil && this.broken === undefined) {
+      await this.until(this.faultsUntil, () => false);
+    }
     await this.releaseHolds();
     await this.converge();
     const down = this.hasConverged ? undefined : findClusterThatIsDown(world);
@@ -203,6 +207,10 @@ export class Simulation {
       () => undefined,
       () => this.broken !== undefined || isOver(),
     );
+  }
+
+  get isUndisturbed(): boolean {
+    return this.scenario.incidents.length === 1;
   }
 
   get broken(): string | undefined {

@@ -73,6 +73,7 @@ const hasServedFor = ({ clock }: Surroundings, machine: Machine, ms: number): bo
 
 const DISRUPTIVE: readonly string[] = [
   'UpgradeTalos',
+  'BeginUpgradeReplacement',
   'RebootIntoConfig',
   'UpgradeComponent',
   'UpgradeKubeProxy',
@@ -211,6 +212,22 @@ const STEP_INVARIANTS = {
     const machine = step.type === 'LeaveEtcd' ? machineOf(world, step.machineId) : undefined;
     return machine !== undefined && created.length < (set?.replicas ?? 0) && !hasLastingFault(world, machine)
       ? `${step.target} is healthy, and leaves etcd before its replacement exists`
+      : undefined;
+  },
+
+  keepsLastApiServer: (world, step, snapshot) => {
+    const machine = step.type === 'LeaveEtcd' ? machineOf(world, step.machineId) : undefined;
+    const { now } = world.clock;
+    // A fault that the planner cannot have seen is not its doing.
+    const mayServe = (other: Machine): boolean =>
+      other.kubernetes.isReady('apiServer', now) || now - other.lastFaultAt < STALE_PLAN_MS;
+    const others = world.center.machines.filter(
+      (m) => m !== machine && m.clusterId === snapshot.cluster.id && m.memberId !== undefined,
+    );
+    const isServing =
+      machine !== undefined && snapshot.cluster.wasReady && hasServedFor(world, machine, LASTING_MS);
+    return isServing && !others.some(mayServe)
+      ? `${step.target} leaves etcd, and has the only API server that serves`
       : undefined;
   },
 

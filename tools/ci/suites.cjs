@@ -214,6 +214,8 @@ const SUITES = [
       simulate(1100, 100),
       simulate(1200, 30, '--autoscaled'),
       simulate(1300, 60, '--moved'),
+      simulate(1400, 40, '--patched'),
+      simulate(1, 0, '--replacements'),
     ],
     covers: [...RECONCILING, 'test/world/'],
     seconds: 110,

@@ -247,7 +247,9 @@ export function backupFrom(stored: unknown): BackupView {
     minIntervalSeconds,
     defaultIntervalSeconds,
     minorUpgrade,
+    survivor,
   } = stored as {
+    survivor?: { machineId: string; askedAt: string };
     minorUpgrade?: { goal: string; askedAt: string };
     lastFailure?: { at: string; message: string };
     minIntervalSeconds?: number;
@@ -265,6 +267,7 @@ export function backupFrom(stored: unknown): BackupView {
     ...(defaultIntervalSeconds !== undefined && { defaultIntervalSeconds }),
     ...dated('askedAt', askedAt),
     ...(minorUpgrade && { minorUpgrade: { ...minorUpgrade, askedAt: new Date(minorUpgrade.askedAt) } }),
+    ...(survivor && { survivor: { ...survivor, askedAt: new Date(survivor.askedAt) } }),
     ...(drill && { drill: { ...drill, at: new Date(drill.at) } }),
   };
 }

@@ -4,7 +4,12 @@ import { isGone, type Presence } from '../../domain/machines/machine-presence';
 import type { InstallFailure } from '../../domain/link/install-failure';
 import type { Rejoin } from '../../domain/machines/installation';
 import type { Repair } from '../../domain/machines/repair';
-import type { ConfigRejection, ImageReplacement, SentUpgrade } from '../../domain/planner/model/machine-view';
+import type {
+  ConfigRejection,
+  ImageReplacement,
+  SentUpgrade,
+  UpgradeReplacement,
+} from '../../domain/planner/model/machine-view';
 import type { MachinePower, PowerAction, PowerState } from '../../domain/providers/power';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { MachineRow } from '../../reconcile/cluster/cluster-rows';
@@ -69,8 +74,12 @@ const configOf = (
   configChange: m.configChange === null ? undefined : (withSentAt(m.configChange) as ConfigChange),
 });
 
-const upgradesOf = (m: MachineRecord): Pick<MachineRow, 'upgrade' | 'imageReplacement' | 'kubernetes'> => ({
+const upgradesOf = (
+  m: MachineRecord,
+): Pick<MachineRow, 'upgrade' | 'upgradeReplacement' | 'imageReplacement' | 'kubernetes'> => ({
   upgrade: m.upgrade === null ? undefined : (withSentAt(m.upgrade) as SentUpgrade),
+  upgradeReplacement:
+    m.upgradeReplacement === null ? undefined : (withAt(m.upgradeReplacement) as UpgradeReplacement),
   imageReplacement:
     m.imageReplacement === null ? undefined : (withAt(m.imageReplacement) as ImageReplacement),
   kubernetes: m.kubernetes === null ? undefined : kubernetesFrom(m.kubernetes),

@@ -13,6 +13,7 @@ import type { MarkRow } from '../../reconcile/cluster/cluster-rows';
 import { endDecisionOf } from './end-decision';
 import { given } from './json-columns';
 import type { ClusterRecords } from './read-cluster-records';
+import { isCapacityError } from '../../domain/providers/capacity-error';
 
 type SetRecord = ClusterRecords['sets'][number];
 type RequestRecord = ClusterRecords['requests'][number];
@@ -112,6 +113,6 @@ function requestOf(
     ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
     ...given('gateOpenedAt', r.gateOpenedAt),
     ...(lastError !== undefined && { lastError }),
-    ...((code === 'CAPACITY_DEPLETED' || code === 'QUOTA_EXCEEDED') && { lacksCapacity: true }),
+    ...(isCapacityError(code) && { lacksCapacity: true }),
   };
 }

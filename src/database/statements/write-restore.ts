@@ -4,6 +4,7 @@ import { formatTime } from '../../domain/shared/format-time';
 import type { BackupReason } from '../../reconcile/backup/backup-schedule.repository';
 import type { ClusterRow, ClusterRows } from '../../reconcile/cluster/cluster-rows';
 import type {
+  BackupTerms,
   EndedRestore,
   KnownBackup,
   RestoreRefusal,
@@ -24,7 +25,7 @@ export async function askForBackup(
   { id: clusterId, tenantId, name: clusterName }: Pick<ClusterRow, 'id' | 'tenantId' | 'name'>,
   reason: BackupReason,
   at: Date,
-  goal?: string,
+  { goal, survivorId }: BackupTerms = {},
 ): Promise<void> {
   const turn = { dueAt: at, reason };
   await tx.backupSchedule.upsert({
@@ -42,6 +43,9 @@ export async function askForBackup(
     WHERE id = ${clusterId}::uuid RETURNING pg_notify(${BACKUP_CHANNEL}, '')`;
   if (goal !== undefined) {
     await mergeBackupStatus(tx, clusterId, { minorUpgrade: { goal, askedAt: at } });
+  }
+  if (survivorId !== undefined) {
+    await mergeBackupStatus(tx, clusterId, { survivor: { machineId: survivorId, askedAt: at } });
   }
 }
 

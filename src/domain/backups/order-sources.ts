@@ -1,15 +1,29 @@
 /** Orders members as backup sources: healthy followers first and the leader last, because a snapshot slows a member down. */
 import type { MachineFacts } from '../machines/machine-facts';
+import type { BackupView } from '../planner/model/cluster-view';
+import { MINUTE_MS } from '../shared/units';
 
 export interface BackupSource {
   readonly hostname: string;
   readonly facts?: MachineFacts;
+  /** It has all of etcd's data, although it has no leader. */
+  readonly isSurvivor?: boolean;
+}
+
+/** The planner renews its request for as long as the other voter stays away. */
+const SURVIVOR_MS = 10 * MINUTE_MS;
+
+/** The ID of the machine that may be backed up without a leader now, if there is one. */
+export function survivorOf({ survivor }: Pick<BackupView, 'survivor'>, now: Date): string | undefined {
+  return survivor && now.getTime() - survivor.askedAt.getTime() < SURVIVOR_MS
+    ? survivor.machineId
+    : undefined;
 }
 
 /** Skips unreachable members, learners, and members with an alarm other than NOSPACE, which leaves the data intact. */
 export function orderSources<T extends BackupSource>(machines: readonly T[]): T[] {
   const isLeader = ({ facts }: BackupSource): boolean => facts?.etcd?.leaderId === facts?.etcd?.memberId;
-  return machines
+  const healthy = machines
     .filter(({ facts }) => {
       const etcd = facts?.etcd;
       return (
@@ -17,4 +31,5 @@ export function orderSources<T extends BackupSource>(machines: readonly T[]): T[
       );
     })
     .sort((a, b) => Number(isLeader(a)) - Number(isLeader(b)) || (a.hostname < b.hostname ? -1 : 1));
+  return [...healthy, ...machines.filter((one) => one.isSurvivor === true && !healthy.includes(one))];
 }

@@ -6,7 +6,7 @@ import { counted } from '../shared/counted';
 import { describeSet } from '../shared/display-labels';
 import { sameVersion } from '../version/parse-version';
 import { talosHas } from '../version/talos-capabilities';
-import { apiDowntime } from './api-downtime';
+import { apiDowntime, upgradesByReplacement, type ClusterTraits } from './api-downtime';
 import { listImageChanges, type ImageChange } from './list-image-changes';
 import type { ConfigGroup } from './preview-configs';
 import { hasAutoscaledPool, rangeOf } from '../autoscaling/autoscale-range';
@@ -35,7 +35,7 @@ export function listConsequences(
   after: ClusterSpec,
   groups: readonly ConfigGroup[],
   machines: readonly RunningMachine[] = [],
-  hiddenNodes = false,
+  traits: ClusterTraits = {},
 ): Consequence[] {
   if (before === undefined) {
     const created = listMachineSets(after)
@@ -50,7 +50,7 @@ export function listConsequences(
     return [...created, ...autoscalings(before, after)];
   }
   const images = listImageChanges(before, after);
-  const downtime = apiDowntime(before, after, groups, images, hiddenNodes);
+  const downtime = apiDowntime(before, after, groups, images, traits);
   return [
     ...removals(before, after, machines),
     ...classChanges(before, after, machines),
@@ -58,7 +58,7 @@ export function listConsequences(
     ...swaps(before, after, machines),
     ...autoscalings(before, after),
     ...reshapings(before, after),
-    ...(sameVersion(before.talosVersion, after.talosVersion) ? [] : [upgrade(before, after)]),
+    ...(sameVersion(before.talosVersion, after.talosVersion) ? [] : [upgrade(before, after, traits)]),
     ...networkNeeds(before, after),
     ...images.map(reimaging),
     ...(sameVersion(before.kubernetesVersion, after.kubernetesVersion)
@@ -298,12 +298,13 @@ function reshapings(before: ClusterSpec, after: ClusterSpec): Consequence[] {
   ];
 }
 
-function upgrade(before: ClusterSpec, after: ClusterSpec): Consequence {
+function upgrade(before: ClusterSpec, after: ClusterSpec, traits: ClusterTraits): Consequence {
   const workers = after.workers.map(({ name }) => name).sort();
   const then = workers.length > 0 ? `, then ${workers.join(', ')}` : '';
-  return harmless(
-    `Talos ${before.talosVersion} to ${after.talosVersion}: each machine reboots once; the control plane first, one machine at a time, the etcd leader last${then}`,
-  );
+  const how = upgradesByReplacement(before, after, traits)
+    ? `a new machine replaces the control plane's, at no extra cost${then && `; each worker reboots once, in ${workers.join(', ')}`}`
+    : `each machine reboots once; the control plane first, one machine at a time, the etcd leader last${then}`;
+  return harmless(`Talos ${before.talosVersion} to ${after.talosVersion}: ${how}`);
 }
 
 const networkNeeds = (before: ClusterSpec, after: ClusterSpec): Consequence[] =>

@@ -9,6 +9,7 @@ interface Draft {
   readonly kubernetes?: string;
   readonly patch?: string;
   readonly hiddenNodes?: boolean;
+  readonly upgradesInPlace?: boolean;
 }
 
 function parse({ size = 'xs', talos = '1.13.8', kubernetes = '1.34.2', patch = '{debug: false}' }: Draft) {
@@ -25,6 +26,17 @@ const FLAG = '{cluster: {apiServer: {extraArgs: {event-ttl: 2h}}}}';
 test.each<[Draft, Draft, RegExp]>([
   [
     {},
+    { talos: '1.13.9' },
+    /stays available while a new machine takes over.* without room .* it reboots instead/,
+  ],
+  [
+    {},
+    { talos: '1.13.9', kubernetes: '1.34.3' },
+    /takes over.* for the Kubernetes upgrade, .* it restarts once/,
+  ],
+  [{}, { talos: '1.14.0' }, /is unavailable for a few minutes during each reboot/],
+  [
+    { upgradesInPlace: true },
     { talos: '1.13.9' },
     /is unavailable for a few minutes during each reboot, because the control plane has 1 machine/,
   ],
@@ -52,7 +64,7 @@ test.each<[Draft, Draft, RegExp]>([
   const before = parse(from).spec;
   const after = parse(to).spec;
   const groups = previewConfigs({ before, after, contractVersion: '1.13.8' });
-  const said = listConsequences(before, after, groups, [], from.hiddenNodes);
+  const said = listConsequences(before, after, groups, [], from);
   expect(said.find(({ what }) => what.startsWith('the Kubernetes API'))?.what ?? '').toMatch(expected);
 });
 

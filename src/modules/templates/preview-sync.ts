@@ -42,6 +42,7 @@ export function previewSync(
   }: { spec: ClusterSpec; existing: ClusterRow | undefined; review: TemplateReview },
   outcome: SyncPlan | DomainError,
   running: readonly RunningMachine[],
+  upgradesInPlace: boolean,
 ): SyncPreview {
   const refused = outcome instanceof DomainError;
   const removals = refused ? NO_PENDING_REMOVALS : outcome.removals;
@@ -60,7 +61,10 @@ export function previewSync(
     groups,
     consequences: [
       ...pendingConsequences(removals),
-      ...listConsequences(existing?.spec, spec, groups, machines, existing?.hiddenNodes),
+      ...listConsequences(existing?.spec, spec, groups, machines, {
+        hiddenNodes: existing?.hiddenNodes,
+        upgradesInPlace,
+      }),
       ...objects,
       ...(refused ? [] : outcome.addresses.consequences),
       ...(existing && warnOfHolds(existing).length === 0 ? immediateStart(existing.spec, spec, groups) : []),

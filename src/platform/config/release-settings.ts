@@ -42,4 +42,9 @@ export const RELEASE_SETTINGS = {
     .describe(
       'The wait between the stages of an automatic patch upgrade, and of a change to `MANAGED_CONFIG_PATCH`.',
     ),
+  UPGRADE_BY_REPLACEMENT: flag
+    .default(true)
+    .describe(
+      'A one-machine managed control plane takes a Talos patch release [on a new machine](../how-to/upgrade-by-replacement.md), without an outage. If false, it reboots. Use the same value for all roles.',
+    ),
 };

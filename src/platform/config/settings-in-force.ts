@@ -59,6 +59,7 @@ const SHOWN: Shown = {
   MONITORING_INTERVAL_SECONDS: plain,
   MACHINE_STARTUP_MINUTES: plain,
   MACHINE_OUTAGE_SECONDS: plain,
+  UPGRADE_BY_REPLACEMENT: plain,
   KUBECONFIG_MAX_SECONDS: plain,
   MANAGED_CONTROL_PLANES: plain,
   PROVIDER_ALIASES: (pairs) => list(pairs.map((pair) => pair.join('='))),

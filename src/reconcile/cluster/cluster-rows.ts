@@ -40,6 +40,7 @@ import type {
   Removal,
   ResetAttempts,
   SentUpgrade,
+  UpgradeReplacement,
 } from '../../domain/planner/model/machine-view';
 import type { ConfigFeatures } from '../../domain/patch/config-features';
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
@@ -55,6 +56,7 @@ import type { ObjectRef } from '../../domain/manifest/read-manifest';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-view';
+import type { ProviderRoom } from '../../domain/capacity/spare-room';
 
 export interface ClusterRow {
   readonly id: string;
@@ -169,6 +171,7 @@ export interface MachineRow extends Presence {
   readonly resetSentAt: Date | undefined;
   readonly resetAttempts: ResetAttempts | undefined;
   readonly upgrade: SentUpgrade | undefined;
+  readonly upgradeReplacement: UpgradeReplacement | undefined;
   readonly imageReplacement: ImageReplacement | undefined;
   /** The machine's Kubernetes versions and upgrade state. Undefined until its first config. */
   readonly kubernetes: MachineKubernetes | undefined;
@@ -219,6 +222,7 @@ export interface ProjectionRow extends Omit<MachineProjection, 'conditions'> {
 }
 
 export interface ClusterRows {
+  readonly providerRoom?: ProviderRoom;
   readonly cluster: ClusterRow;
   readonly sets: readonly MachineSetView[];
   readonly requests: readonly MachineRequestView[];

@@ -30,6 +30,7 @@ import type {
   ResetAttempts,
   SentComponent,
   SentUpgrade,
+  UpgradeReplacement,
 } from '../../domain/planner/model/machine-view';
 import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { Explain } from '../../domain/planner/model/plan';
@@ -159,6 +160,11 @@ export interface GatewayPortRequest {
   readonly at: Date;
 }
 
+export type BackupTerms = Pick<StepOf<'AskForBackup'>, 'goal' | 'survivorId'>;
+
+export type Rebuild = Pick<RemediationStart, 'requestId' | 'hostname' | 'message' | 'at'> &
+  Pick<StepOf<'RebuildFromSurvivor'>, 'restoreFrom'>;
+
 export abstract class ClusterStateRepository {
   /**
    * Returns a repository that records the event in the same transaction as its write, so a crash cannot separate
@@ -204,7 +210,7 @@ export abstract class ClusterStateRepository {
     lease: Lease,
     cluster: ClusterRow,
     set: MachineSetView,
-    growth: Pick<StepOf<'CreateRequests'>, 'alive' | 'surge'>,
+    growth: Pick<StepOf<'CreateRequests'>, 'alive' | 'surge' | 'isOptional'>,
   ): Promise<void>;
   abstract allocateMachine(
     lease: Lease,
@@ -243,7 +249,7 @@ export abstract class ClusterStateRepository {
     cluster: ClusterRow,
     reason: BackupReason,
     at: Date,
-    goal?: string,
+    terms?: BackupTerms,
   ): Promise<void>;
   /** Begins a restore by marking the cluster's etcd as not bootstrapped. The kept requests' removal is cancelled. */
   abstract beginRestore(
@@ -297,6 +303,8 @@ export abstract class ClusterStateRepository {
   abstract renewPowerCycle(lease: Lease, requestId: string, checkedAt: Date): Promise<void>;
   /** Deletes a power cycle and the record of its repair. Throws `stale` if an agent has taken it. */
   abstract withdrawPowerCycle(lease: Lease, machine: MachineRow): Promise<void>;
+  /** Hands a lost voter to its provider, and starts an automatic rebuild that waits for its destruction. */
+  abstract rebuildFromSurvivor(lease: Lease, cluster: ClusterRow, rebuild: Rebuild): Promise<void>;
   /** Cancels an automatic rebuild. Throws `unavailable` while a provider agent is working on the lost machine. */
   abstract cancelRebuild(lease: Lease, cluster: ClusterRow, at: Date): Promise<void>;
   /** Replaces a machine request with a new one and records why. Does nothing if the old one is already being removed. */
@@ -345,6 +353,13 @@ export abstract class ClusterStateRepository {
   abstract recordImageReplacement(lease: Lease, machineId: string, attempt: ImageReplacement): Promise<void>;
   /** Records a machine's Talos upgrade. Call it before the upgrade is sent. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;
+  /** Records or clears a machine's upgrade by replacement, together with the failure that halts it. */
+  abstract recordUpgradeReplacement(
+    lease: Lease,
+    machineId: string,
+    replacement: UpgradeReplacement | null,
+    failed?: SentUpgrade,
+  ): Promise<void>;
   /** Records how a machine's Talos upgrade ended. A null failure means success, and clears the upgrade's record. */
   abstract recordUpgradeEnd(
     lease: Lease,

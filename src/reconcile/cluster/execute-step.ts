@@ -8,6 +8,7 @@ import {
   endRemediation,
   forgetRequest,
   leaveEtcd,
+  rebuildFromSurvivor,
   refuseReplacement,
   remediate,
   removeMember,
@@ -65,6 +66,7 @@ import {
 } from './etcd/execute-etcd-upkeep';
 import { approveServingCertificates } from './config/approve-serving-certificates';
 import { syncPoolNodes } from './autoscaling/sync-pool-nodes';
+import { beginUpgradeReplacement, endUpgradeReplacement } from './upgrades/execute-upgrade-replacement';
 
 export async function executeStep(
   ports: StepTools,
@@ -132,7 +134,7 @@ export async function executeStep(
     case 'Recover':
       return recover(tools, step, rows, lease);
     case 'AskForBackup':
-      return store.askForBackup(lease, cluster, step.occasion, now(), step.goal);
+      return store.askForBackup(lease, cluster, step.occasion, now(), step);
     case 'BeginRestore':
       return beginRestore(tools, step, rows, lease);
     case 'EndRestore':
@@ -201,6 +203,8 @@ export async function executeStep(
         .cancelRebuild(lease, cluster, now());
     case 'Remediate':
       return remediate(tools, step, rows, lease);
+    case 'RebuildFromSurvivor':
+      return rebuildFromSurvivor(tools, step, rows, lease);
     case 'RefuseReplacement':
       return refuseReplacement(tools, step, rows, lease);
     case 'EndRemediation':
@@ -233,6 +237,10 @@ export async function executeStep(
       return resetMachine(tools, step.machineId, rows, lease);
     case 'UpgradeTalos':
       return upgradeTalos(tools, step, rows, lease);
+    case 'BeginUpgradeReplacement':
+      return beginUpgradeReplacement(tools, step, lease);
+    case 'EndUpgradeReplacement':
+      return endUpgradeReplacement(tools, step, rows, lease);
     case 'RebootIntoConfig':
       return rebootIntoConfig(tools, step, rows, lease);
     case 'EndUpgrade':

@@ -177,7 +177,8 @@ export class Agent {
       return;
     }
     if (faults.isFull || clock.now < faults.failingUntil) {
-      const failure = { code: 'CAPACITY', message: 'no room', retryable: true, retryAfterSeconds: 0 };
+      const code = faults.isFull ? 'CAPACITY_DEPLETED' : 'CAPACITY';
+      const failure = { code, message: 'no room', retryable: true, retryAfterSeconds: 0 };
       return this.tell(() => this.serverPorts.reports.failure(this.call, held, failure));
     }
     const known = this.machines.find((m) => m.requestId === request.requestId);

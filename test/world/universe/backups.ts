@@ -8,6 +8,9 @@ import type { Clock } from './clock';
 import type { DataCenter } from './data-center';
 import type { Machine } from './machine';
 import { identityIn, identityOf } from './world-secrets';
+import { backupFrom } from '../../../src/database/statements/json-columns';
+import { survivorOf } from '../../../src/domain/backups/order-sources';
+import type { Etcd, Member } from './etcd';
 
 const EVERY_MS = 5 * 60_000;
 
@@ -41,6 +44,10 @@ export class Backups {
 
   newestOf(clusterId: string): Backup | undefined {
     return this.tips.get(clusterId);
+  }
+
+  revisionOf(id: string): number {
+    return this.find(id).revision;
   }
 
   wasTriedSince(clusterId: string, time: number): boolean {
@@ -84,9 +91,10 @@ export class Backups {
     const etcd = this.center.etcds.get(identityOf(clusterId));
     const hasBegun = (row['restore'] as { begunAt?: string } | null)?.begunAt !== undefined;
     this.triedAt.set(clusterId, this.clock.now);
-    if (etcd?.isAvailable === true && !hasBegun && row['teardownStartedAt'] === null) {
+    const revision = etcd?.isAvailable === true ? etcd.revision : this.survivorOf(row, etcd)?.revision;
+    if (revision !== undefined && !hasBegun && row['teardownStartedAt'] === null) {
       const id = `backup-${this.kept.length}`;
-      const taken = { id, clusterId, revision: etcd.revision, parent: this.tips.get(clusterId) };
+      const taken = { id, clusterId, revision, parent: this.tips.get(clusterId) };
       this.kept.push(taken);
       this.tips.set(clusterId, taken);
       const newest = { id, takenAt: new Date(this.clock.now) };
@@ -109,6 +117,15 @@ export class Backups {
       const backup = { ...(row['backup'] as object), failures: 1 };
       this.database.table('cluster').change({ id: clusterId }, { backup });
     }
+  }
+
+  /** etcd gives a snapshot without a leader, but a learner gives none. */
+  private survivorOf(row: Row, etcd: Etcd | undefined): Member | undefined {
+    const machineId = survivorOf(backupFrom(row['backup'] ?? {}), new Date(this.clock.now));
+    const machine = this.center.machines.find(({ id }) => id === machineId);
+    return machine?.answersPlatform === true
+      ? etcd?.voters.find(({ id }) => id === machine.memberId)
+      : undefined;
   }
 
   private find(id: string): Backup {

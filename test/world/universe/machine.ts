@@ -290,7 +290,9 @@ export class Machine {
         ...waits,
         ...discovery,
         stage: 'booting',
-        services: { etcd: { state: 'Preparing', healthy: 'unknown' } },
+        services: {
+          etcd: { state: this.etcdEnded === 'left' ? 'Finished' : 'Preparing', healthy: 'unknown' },
+        },
       };
     }
     const { members, leaderId } = etcd.seenFrom(this.id);

@@ -36,14 +36,15 @@ describe('a one-machine control plane', () => {
   });
 
   test.each([
-    [30, 'UpgradeTalos a'],
+    [30, 'BeginUpgradeReplacement a'],
     [90, undefined],
   ])('with a backup that is %i minutes old, the upgrade step is %s', (minutes, expected) => {
     const given = served(1)
       .with(backedUp(minutes))
       .machine('a', 'ready')
+      .with({ hiddenNodes: true })
       .seen('a', { talosVersion: '1.13.8' });
-    expect(steps(given).find((s) => s.startsWith('Upgrade'))).toBe(expected);
+    expect(steps(given).find((s) => s.includes('Upgrade'))).toBe(expected);
     expect(steps(given).includes('AskForBackup demo')).toBe(expected === undefined);
   });
 

@@ -1,5 +1,5 @@
 /**
- * Chooses a control-plane machine to remove when there are too many, or one has an outdated size. Removes one at a
+ * Chooses a control-plane machine to remove when there are too many, or one is being replaced. Removes one at a
  * time, never the last, and only if etcd keeps quorum.
  */
 import { hasOutage } from '../../machines/machine-outages';
@@ -23,6 +23,7 @@ import { isVoter, memberOf } from '../observe/etcd/leaving-machines';
 import { servesWorkers } from '../observe/supply/observe-move';
 import { aliveRequests } from '../observe/supply/observe-requests';
 import { whyNotServing } from '../observe/supply/observe-successor';
+import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
   const set = controlPlaneSet(snapshot);
@@ -52,10 +53,15 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
     return NOTHING;
   }
   const machines = machinesByRequest(snapshot);
-  const outdated = alive.filter((r) => r.outdated);
+  const upgraded = runningReplacement(snapshot)?.old.requestId;
+  const outdated = alive.filter((r) => r.outdated || r.id === upgraded);
+  const replaced =
+    upgraded === undefined
+      ? "the machine no longer matches its set's machine spec"
+      : 'a machine with the new Talos version has taken over';
   const because =
     outdated.length > 0
-      ? "the machine no longer matches its set's machine spec"
+      ? replaced
       : `the control plane has ${counted(count, 'machine')} more than the desired ${set.replicas}`;
   const ordered = [...(outdated.length > 0 ? outdated : alive)].sort(scaleDownOrder(snapshot));
   const { move, restore } = snapshot.cluster;

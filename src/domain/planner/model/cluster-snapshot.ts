@@ -1,4 +1,5 @@
 /** The planner's input: a point-in-time view of one cluster, as plain data. */
+import type { ProviderRoom } from '../../capacity/spare-room';
 import type { AutoscaleRange, RepairPolicy } from '../../clusters/cluster-spec';
 import type { Turnover } from '../../clusters/turnover';
 import type { Departure } from '../../machines/departure';
@@ -220,6 +221,10 @@ export interface ClusterSnapshot {
   readonly startupLimitMs?: number;
   /** The CIDRs in which no worker of a managed cluster may have an address. */
   readonly platformNetworks?: readonly string[];
+  /** The operator has turned upgrades by replacement off. */
+  readonly upgradesInPlace?: true;
+  /** The room at the control plane's provider. It is read only while an upgrade's new machine has no config. */
+  readonly providerRoom?: ProviderRoom | undefined;
   readonly cluster: ClusterView;
   /** The cluster's machine sets in template order, with the control plane first. */
   readonly sets: readonly MachineSetView[];

@@ -96,6 +96,8 @@ export type ClusterStep =
         readonly requestSetId: string;
         readonly alive: number;
         readonly surge: Predecessors;
+        /** The machine only spares a reboot, so it gets none of the room that a provider keeps for repairs. */
+        readonly isOptional?: true;
       }
     >
   | Of<'AllocateMachine', { readonly machineId: string; readonly setId: string; readonly hostname: string }>
@@ -140,6 +142,8 @@ export type ClusterStep =
       {
         readonly occasion: 'upgrade' | 'minor-upgrade' | 'deletion' | 'request' | 'restore';
         readonly goal?: string;
+        /** This machine has all of etcd's data, so it may be backed up although it has no leader. */
+        readonly survivorId?: string;
       }
     >
   /** Starts a restore, and clears the recorded state of the etcd that it replaces. */
@@ -239,6 +243,11 @@ export type ClusterStep =
         readonly departure?: Departure;
       } & Wiping
     >
+  /** Gives up the lost one of two voters, and restores the backup that the other has made since. */
+  | Of<
+      'RebuildFromSurvivor',
+      { readonly requestId: string; readonly restoreFrom: { readonly id: string; readonly takenAt: Date } }
+    >
   /** Rejects a user's request to replace a machine, and fails its operation. */
   | Of<
       'RefuseReplacement',
@@ -284,6 +293,18 @@ export type ClusterStep =
         readonly schematicId?: string;
         readonly bootId: string;
         readonly forfeitLeadership: boolean;
+      }
+    >
+  /** Lets a new machine with the Talos version `to` replace the only control-plane machine. */
+  | Of<'BeginUpgradeReplacement', { readonly machineId: string; readonly from: string; readonly to: string }>
+  /** Keeps that machine after all. Its upgrade is then planned again, done with a reboot, or halted. */
+  | Of<
+      'EndUpgradeReplacement',
+      {
+        readonly machineId: string;
+        readonly to: string;
+        readonly schematicId: string | undefined;
+        readonly outcome: 'withdrawn' | 'in-place' | 'halted';
       }
     >
   | Of<

@@ -274,6 +274,8 @@ export interface BackupView {
   readonly askedAt?: Date;
   /** The latest request for a backup before a minor upgrade, such as one to `Kubernetes 1.37`. */
   readonly minorUpgrade?: { readonly goal: string; readonly askedAt: Date };
+  /** The latest request for a backup of the one voter that is left of two. */
+  readonly survivor?: { readonly machineId: string; readonly askedAt: Date };
   /** When the backup that is being taken now began. */
   readonly runningSince?: Date;
   /** The latest restore drill, the number of consecutive failed drills, and the etcd version that a skipped one lacked. */
@@ -291,6 +293,8 @@ export interface RestoreView extends Hold {
   readonly formerNodes: readonly string[];
   /** In an automatic rebuild, the request ID of the lost machine, which must be destroyed before the restore begins. */
   readonly replaces?: string;
+  /** The backup was made by the one voter that is left of two, so its machine still has the data too. */
+  readonly isFromSurvivor?: true;
   /** The automatic rebuild that this manual restore replaced. It resumes if the manual restore is refused. */
   readonly superseded?: object;
   /** The restore comes from a platform backup, so it may have run already. */

@@ -107,7 +107,16 @@ export interface ConfigRejection {
 
 export interface MachineUpgradeView {
   readonly upgrade: SentUpgrade | undefined;
+  readonly upgradeReplacement: UpgradeReplacement | undefined;
   readonly kubernetes: MachineKubernetes;
+}
+
+/** The decision to bring a Talos patch release to the only control-plane machine by replacing it. */
+export interface UpgradeReplacement {
+  /** `in-place`: no new machine could be had, so this one reboots into the release. */
+  readonly state: 'running' | 'in-place';
+  readonly target: string;
+  readonly at: Date;
 }
 
 /** A Talos upgrade or config reboot in progress. Recorded before the call, and removed when the machine is back. */
@@ -119,6 +128,8 @@ export interface SentUpgrade {
   /** The machine's boot ID before the upgrade. A different boot ID means that it has rebooted. */
   readonly bootId: string;
   readonly failure?: 'RolledBack' | 'UpgradeTimedOut';
+  /** This machine was not touched. The one that was to replace it failed in this way. */
+  readonly successorFault?: string;
 }
 
 /** A machine's configured Kubernetes versions and upgrade progress. */

@@ -26,6 +26,7 @@ test("every step that ends a machine's copy of etcd is subject to the guard of t
   expect(stepsWhere(({ effect }) => effect === 'discardsData')).toEqual([
     'LeaveEtcd',
     'OpenGate',
+    'RebuildFromSurvivor',
     'Remediate',
     'ResetMachine',
   ]);

@@ -319,6 +319,26 @@ export const STEP_RULES = {
     effect: 'none',
     wipeWarning: null,
   },
+  BeginUpgradeReplacement: {
+    deadlineMs: 10 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: true,
+    effect: 'none',
+    wipeWarning: 'the machine is then replaced and wiped',
+  },
+  EndUpgradeReplacement: {
+    deadlineMs: 10 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'none',
+    wipeWarning: null,
+  },
   UpgradeTalos: {
     // The machine pulls the installer image before it answers.
     deadlineMs: 15 * MINUTE_MS,
@@ -672,6 +692,16 @@ export const STEP_RULES = {
     awaitsHealthChecks: false,
     effect: 'discardsData',
     wipeWarning: 'the machine is then wiped and replaced',
+  },
+  RebuildFromSurvivor: {
+    deadlineMs: 30 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'discardsData',
+    wipeWarning: 'the control plane is then wiped and restored',
   },
   RefuseReplacement: {
     deadlineMs: 10 * SECOND_MS,

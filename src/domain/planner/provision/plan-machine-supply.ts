@@ -19,6 +19,8 @@ import { maxSurgeOf, poolRequests } from '../observe/supply/observe-turnover';
 import { aliveRequests, wantedRequests } from '../observe/supply/observe-requests';
 import { workersWantedAgain } from '../observe/supply/wanted-again';
 import { chooseUnnamed, planRequestRemoval, wantedWorkers } from './plan-worker-removal';
+import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
+import { whyUnwanted } from '../observe/changes/replacement-terms';
 
 export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {
   const parts = snapshot.sets.map((set) => planSet(snapshot, set));
@@ -136,7 +138,8 @@ function planGrowth(snapshot: ClusterSnapshot, set: MachineSetView, requestSetId
       ? 'new machines replace old ones'
       : `${alive.length} of ${counted(set.replicas, 'machine is', 'machines are')} requested`;
   const fields = { setId: set.id, requestSetId, alive: wanted, surge: surgeFor(snapshot, set) };
-  return { steps: [step('CreateRequests', set.name, because, fields)], waiting: [] };
+  const terms = wantsUpgradeSuccessor(snapshot, set) && { isOptional: true as const };
+  return { steps: [step('CreateRequests', set.name, because, { ...fields, ...terms })], waiting: [] };
 }
 
 /** Such a pool asks for no worker until an old one has left, and none may leave. */
@@ -155,8 +158,22 @@ function planReissues(snapshot: ClusterSnapshot, set: MachineSetView): ClusterSt
 }
 
 /** A move that is about to be suspended adds no further member. */
-const wantedMembers = (snapshot: ClusterSnapshot, set: MachineSetView): number =>
-  mustSuspendMove(snapshot) ? set.replicas : wantedRequests(set, aliveRequests(snapshot, set.id));
+function wantedMembers(snapshot: ClusterSnapshot, set: MachineSetView): number {
+  if (wantsUpgradeSuccessor(snapshot, set)) {
+    return set.replicas + 1;
+  }
+  return mustSuspendMove(snapshot) ? set.replicas : wantedRequests(set, aliveRequests(snapshot, set.id));
+}
+
+/** A replacement that ends in this plan gets no machine. */
+function wantsUpgradeSuccessor(snapshot: ClusterSnapshot, set: MachineSetView): boolean {
+  const running = runningReplacement(snapshot);
+  return (
+    running?.old.setId === set.id &&
+    snapshot.providerRoom === 'spare' &&
+    whyUnwanted(snapshot, running) === undefined
+  );
+}
 
 /** Updates the number and size of the machines requested for a set, unless its machine class was deleted. */
 function resize(

@@ -42,6 +42,7 @@ import {
 } from '../observe/health/unhealthy-machines';
 import { awaitsSuccessor, mayAwaitSuccessor } from '../observe/supply/observe-turnover';
 import { rebuildSource } from '../observe/etcd/observe-backups';
+import { findBrokenPair } from '../observe/etcd/broken-pair';
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
   const membership = observeMembership(snapshot);
@@ -117,6 +118,11 @@ function objectToPowerCycle(snapshot: ClusterSnapshot, machine: MachineView): st
       ? 'the request has ended'
       : refuseRequest(snapshot, machine, machine.repairAsked)?.message;
   }
+  const restoresQuorum = findBrokenPair(snapshot)?.lost === machine && !isProtected(machine);
+  return restoresQuorum ? undefined : objectToRepair(snapshot, machine);
+}
+
+function objectToRepair(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   const set = snapshot.sets.find(({ id }) => id === machine.setId);
   const problems = set === undefined ? [] : healthProblems(snapshot, set);
   const problem = problems.find((one) => one.machine === machine && one.overdue);

@@ -13,7 +13,7 @@ import {
 } from '../model/cluster-snapshot';
 import { whyKeepData } from '../observe/etcd/last-copy';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { removalUnderWay, memberOf } from '../observe/etcd/leaving-machines';
+import { hasLeftEtcd, removalUnderWay, memberOf } from '../observe/etcd/leaving-machines';
 import type { Refusal } from '../model/plan';
 import {
   healthProblems,
@@ -28,6 +28,7 @@ import { joiningMachines } from '../observe/etcd/joining-machines';
 import { dataDiskDepartures, mayServeData } from '../observe/supply/observe-data-disks';
 import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
 import { NODE_STILL_READY } from './hung-talos-api';
+import { waitsToJoin } from '../observe/etcd/quorum-loss';
 
 /** How many times a replacement machine that fails early is itself replaced. */
 export const MAX_RETRIES = 3;
@@ -262,9 +263,20 @@ function refuseLoss(
       };
 }
 
-/** Whether the machine is the only etcd member. Machines added by a resize do not count until they have a config. */
-export const isOnlyMember = ({ machines }: ClusterSnapshot, { id, role, setId }: MachineView): boolean =>
-  role === 'control-plane' && !machines.some((m) => m.setId === setId && m.id !== id && hasConfig(m));
+/**
+ * Whether the machine is the only etcd member. Machines added by a resize do not count until they have a config. Beside a
+ * single machine, neither does a successor that still waits to join, nor one that has left.
+ */
+export function isOnlyMember(snapshot: ClusterSnapshot, { id, role, setId }: MachineView): boolean {
+  const isSingle = controlPlaneSet(snapshot)?.replicas === 1 && snapshot.cluster.bootstrappedAt !== undefined;
+  const isOutside = (other: MachineView): boolean => waitsToJoin(other) || hasLeftEtcd(other);
+  return (
+    role === 'control-plane' &&
+    !snapshot.machines.some(
+      (m) => m.setId === setId && m.id !== id && hasConfig(m) && !(isSingle && isOutside(m)),
+    )
+  );
+}
 
 /** A reachable machine that was told to bootstrap may hold the only copy of etcd. */
 const isStartingEtcd = ({ cluster, machines }: ClusterSnapshot, machineId: string): boolean =>

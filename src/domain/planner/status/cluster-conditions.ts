@@ -10,6 +10,7 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
+import type { SentUpgrade } from '../model/machine-view';
 import { backupConditions } from '../backups/backup-conditions';
 import { caRotationConditions } from '../config/plan-ca-rotation';
 import { admissionConditions } from './admission-conditions';
@@ -37,6 +38,7 @@ import { heldReason, describeHold, talosHoldOf } from '../observe/changes/upgrad
 import { autoscalingConditions, awaitedWorkers } from '../autoscaling/autoscaling-condition';
 import { leavingMembers } from '../observe/supply/member-machines';
 import { aliveRequests } from '../observe/supply/observe-requests';
+import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 
 const draft = (
   type: ConditionType,
@@ -126,6 +128,10 @@ function configuredCondition(snapshot: ClusterSnapshot): ConditionDraft {
     : draft('ConfigApplied', 'False', 'WaitingForConfig', message);
 }
 
+const describeFailure = (hostnames: string, { failure, successorFault }: SentUpgrade): string =>
+  successorFault ??
+  `${hostnames} ${failure === 'RolledBack' ? 'booted its previous image' : 'did not come back in time'}`;
+
 /** TalosUpToDate does not affect Ready: the control plane serves during a rolling upgrade. */
 function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'TalosUpToDate';
@@ -134,9 +140,7 @@ function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const names = (machines: readonly MachineView[]): string => machines.map((m) => m.hostname).join(', ');
   const [broken] = failed;
   if (broken?.upgrade?.failure !== undefined) {
-    const what =
-      broken.upgrade.failure === 'RolledBack' ? 'booted its previous image' : 'did not come back in time';
-    const message = `${names(failed)} ${what}; the upgrade to ${target} is halted until it is retried`;
+    const message = `${describeFailure(names(failed), broken.upgrade)}; the upgrade to ${target} is halted until it is retried`;
     return draft(type, 'False', broken.upgrade.failure, message);
   }
   if (inFlight.length + behind.length > 0) {
@@ -145,7 +149,7 @@ function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
     const what = isOnlyImage && behind.length > 0 ? `the new image of Talos ${target}` : `Talos ${target}`;
     const message = `${left} of ${counted(activeMachines(snapshot).length, 'machine')} not yet on ${what}`;
     const isLocked = inFlight.length === 0 && behind.every((m) => m.locked);
-    const hold = talosHoldOf(snapshot);
+    const hold = runningReplacement(snapshot) === undefined ? talosHoldOf(snapshot) : undefined;
     return hold !== undefined && inFlight.length === 0 && !isLocked
       ? draft(type, 'False', heldReason(hold), `${message}: ${describeHold(hold)}`)
       : draft(type, 'False', isLocked ? 'Locked' : 'Upgrading', message);

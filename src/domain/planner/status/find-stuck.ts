@@ -175,7 +175,7 @@ function halted(snapshot: ClusterSnapshot): Draft[] {
             name: hostname,
             waitsFor: upgrade.failure,
             since: upgrade.sentAt,
-            message: `the upgrade to ${upgrade.target} failed; the rollout is halted`,
+            message: `${upgrade.successorFault ?? `the upgrade to ${upgrade.target} failed`}; the rollout is halted`,
             action,
           } as const,
         ],

@@ -15,6 +15,7 @@ import { observeMembership } from '../observe/etcd/observe-membership';
 import { healthProblems, isStartupOverdue } from '../observe/health/unhealthy-machines';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
 import { aliveRequests } from '../observe/supply/observe-requests';
+import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 
 const draft = (
   type: ConditionType,
@@ -38,6 +39,9 @@ export function sizeCondition(snapshot: ClusterSnapshot): ConditionDraft {
   }
   if (aliveRequests(snapshot, set.id).some((r) => r.outdated)) {
     return draft(SIZED, 'False', 'Replacing', 'replacing machines with an outdated spec');
+  }
+  if (runningReplacement(snapshot)?.request !== undefined) {
+    return draft(SIZED, 'False', 'Replacing', 'replacing the machine to upgrade Talos');
   }
   const leaving = leavingMachines(snapshot).filter((d) => !d.handedOver);
   return voters > set.replicas || leaving.length > 0 || surplusOf(snapshot, set) > 0

@@ -1,7 +1,7 @@
 /**
  * Upgrades Talos machine by machine: etcd followers, the etcd leader, then the worker sets by name. Only one
  * control-plane machine goes down at a time, and none while a voter is unhealthy. Each machine is drained first. The
- * first failure halts the upgrade.
+ * first failure halts the upgrade. `plan-upgrade-replacement.ts` can spare the only control-plane machine its reboot.
  */
 import { findUnreadyPod } from '../../machines/component-instances';
 import { describeTimeWait } from '../../machines/describe-unready';
@@ -30,6 +30,7 @@ import {
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
+import { awaitSuccessor, beginReplacement } from './plan-upgrade-replacement';
 
 /** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;
@@ -141,8 +142,10 @@ function nextMachines(snapshot: ClusterSnapshot, rollout: Rollout): Decision {
 
 function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }: Rollout): Decision {
   return (
+    awaitSuccessor(snapshot, next) ??
     awaitFreshBackup(snapshot) ??
     whyNotInterrupt(snapshot, next, { action: 'UpgradeTalos', what: 'the upgrade' }) ??
+    beginReplacement(snapshot, next, target) ??
     upgradeOf(snapshot, next, target, 'upgrading the control plane, one machine at a time')
   );
 }

@@ -37,6 +37,7 @@ import { backupFrom } from '../../../database/statements/json-columns';
 import { recordEvent } from '../../../database/statements/write-cluster-state';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { clusterChanged, writeOutbox } from '../../../database/statements/write-outbox';
+import { survivorOf } from '../../../domain/backups/order-sources';
 
 type Tx = Prisma.TransactionClient;
 
@@ -155,6 +156,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       ),
       machines: machines.map(({ id, hostname, facts, talosEndpoint, kubernetesEndpoint }) => ({
         hostname: hostname ?? id,
+        isSurvivor: id === survivorOf(backupFrom(cluster.backup ?? {}), now),
         facts: facts as unknown as MachineFacts,
         talosEndpoint,
         kubernetesEndpoint,

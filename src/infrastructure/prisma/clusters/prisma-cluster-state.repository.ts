@@ -13,7 +13,11 @@ import type {
   NodeTask,
   WorkloadRestart,
 } from '../../../domain/planner/model/cluster-view';
-import type { ImageReplacement, SentUpgrade } from '../../../domain/planner/model/machine-view';
+import type {
+  ImageReplacement,
+  SentUpgrade,
+  UpgradeReplacement,
+} from '../../../domain/planner/model/machine-view';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
 import type { Repair } from '../../../domain/machines/repair';
@@ -25,6 +29,8 @@ import type {
 } from '../../../reconcile/cluster/cluster-rows';
 import type {
   Abandonment,
+  BackupTerms,
+  Rebuild,
   ClusterEvent,
   ClusterStateRepository,
   ConfigState,
@@ -82,12 +88,14 @@ import {
 } from '../../../database/statements/write-restore';
 import {
   cancelRebuild,
+  rebuildFromSurvivor,
   recordRepair,
   remediate,
   renewPowerCycle,
   requestPower,
   withdrawPowerCycle,
 } from '../remediation/write-remediation';
+import { withProviderRoom } from '../provision/read-provider-room';
 
 export class PrismaClusterStateRepository extends MachineRemovalWrites {
   withEvent(event: ClusterEvent): ClusterStateRepository {
@@ -96,7 +104,7 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
 
   async load(clusterId: string): Promise<ClusterRows | undefined> {
     const records = await readClusterRecords(this.prisma, clusterId);
-    return records && withQuotas(this.prisma, rowsOf(records));
+    return records && withProviderRoom(this.prisma, await withQuotas(this.prisma, rowsOf(records)));
   }
 
   writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void> {
@@ -143,9 +151,9 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     lease: Lease,
     cluster: ClusterRow,
     set: MachineSetView,
-    { alive, surge }: Pick<StepOf<'CreateRequests'>, 'alive' | 'surge'>,
+    { alive, surge, isOptional }: Pick<StepOf<'CreateRequests'>, 'alive' | 'surge' | 'isOptional'>,
   ): Promise<void> {
-    return this.write(lease, (tx) => addRequests(tx, cluster, set, alive, { surge }));
+    return this.write(lease, (tx) => addRequests(tx, cluster, set, alive, { surge, isOptional }));
   }
 
   allocateMachine(
@@ -201,9 +209,9 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     cluster: ClusterRow,
     reason: BackupReason,
     at: Date,
-    goal?: string,
+    terms?: BackupTerms,
   ): Promise<void> {
-    return this.write(lease, (tx) => askForBackup(tx, cluster, reason, at, goal));
+    return this.write(lease, (tx) => askForBackup(tx, cluster, reason, at, terms));
   }
 
   beginRestore(lease: Lease, rows: ClusterRows, at: Date, keptRequestIds: readonly string[]): Promise<void> {
@@ -331,6 +339,10 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     return this.write(lease, (tx) => remediate(tx, cluster, set, start));
   }
 
+  rebuildFromSurvivor(lease: Lease, cluster: ClusterRow, rebuild: Rebuild): Promise<void> {
+    return this.write(lease, (tx) => rebuildFromSurvivor(tx, cluster, rebuild));
+  }
+
   cancelRebuild(lease: Lease, cluster: ClusterRow, at: Date): Promise<void> {
     return this.write(lease, (tx) => cancelRebuild(tx, cluster, at));
   }
@@ -391,6 +403,15 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
 
   recordUpgradeSent(lease: Lease, machineId: string, { sentAt, ...upgrade }: SentUpgrade): Promise<void> {
     return this.changeMachine(lease, machineId, { upgrade: { ...upgrade, sentAt: sentAt.toISOString() } });
+  }
+
+  recordUpgradeReplacement(
+    lease: Lease,
+    machineId: string,
+    upgradeReplacement: UpgradeReplacement | null,
+    failed?: SentUpgrade,
+  ): Promise<void> {
+    return this.changeMachine(lease, machineId, { upgradeReplacement, upgrade: failed });
   }
 
   recordUpgradeEnd(lease: Lease, machineId: string, failure: SentUpgrade['failure'] | null): Promise<void> {

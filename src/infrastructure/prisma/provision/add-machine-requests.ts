@@ -15,6 +15,8 @@ interface RequestTerms {
   readonly isNewSet?: true;
   /** A remediation has just given up one machine, and gets one new machine whatever the quotas say. */
   readonly isRemediation?: true;
+  /** The machine only spares an upgrade its reboot. */
+  readonly isOptional?: true | undefined;
   readonly surge?: Predecessors;
 }
 
@@ -43,7 +45,7 @@ export async function addRequests(
     schematicId,
     className: set.supply?.className,
   };
-  const repairs = terms.isNewSet ? 0 : await countRepairs(tx, set, requestSetId);
+  const repairs = (terms.isNewSet ?? terms.isOptional) ? 0 : await countRepairs(tx, set, requestSetId);
   const orderedBy = cluster.tenantId;
   const common = {
     tenantId,

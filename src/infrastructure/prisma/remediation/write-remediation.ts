@@ -6,11 +6,13 @@ import { DomainError } from '../../../domain/shared/errors';
 import { Prisma } from '../../../generated/prisma/client';
 import { newId } from '../../../platform/ids';
 import type { ClusterRow, MachineRow } from '../../../reconcile/cluster/cluster-rows';
-import type { RemediationStart } from '../../../reconcile/cluster/cluster-state.repository';
+import type { Rebuild, RemediationStart } from '../../../reconcile/cluster/cluster-state.repository';
 import { addRequests } from '../provision/add-machine-requests';
 import { json } from '../../../database/statements/json-columns';
 import { replaceRestore } from '../../../database/statements/write-restore';
 import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-restore';
+import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
+import type { RestoreView } from '../../../domain/planner/model/cluster-view';
 
 type Tx = Prisma.TransactionClient;
 
@@ -100,17 +102,23 @@ export async function remediate(
     data: { ...row, ...start, arithmetic: json(arithmetic), replacementRequestId },
   });
   if (restoreFrom !== undefined) {
-    const source = {
-      backupId: restoreFrom.id,
-      clusterId,
-      takenAt: restoreFrom.takenAt,
-      formerNodes: [start.hostname],
-    };
-    const cause = { by: REBUILD_ACTOR, reason: start.message, at, ...(isFenced && { replaces: requestId }) };
-    await replaceRestore(tx, cluster, { ...source, ...cause });
+    const restore = restoreOf(cluster, { ...start, restoreFrom, at });
+    await replaceRestore(tx, cluster, { ...restore, ...(isFenced && { replaces: requestId }) });
   }
   await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId, kind: 'replace' } });
 }
+
+export async function rebuildFromSurvivor(tx: Tx, cluster: ClusterRow, rebuild: Rebuild): Promise<void> {
+  const { requestId: id, at } = rebuild;
+  await requestDeprovision(tx, cluster.id, id, at);
+  await openGate(tx, cluster.id, id, 'MachineGone', at);
+  await replaceRestore(tx, cluster, { ...restoreOf(cluster, rebuild), replaces: id, isFromSurvivor: true });
+}
+
+const restoreOf = (
+  { id: clusterId }: ClusterRow,
+  { hostname, message: reason, restoreFrom: { id: backupId, takenAt }, at }: Omit<Rebuild, 'requestId'>,
+): RestoreView => ({ backupId, clusterId, takenAt, formerNodes: [hostname], by: REBUILD_ACTOR, reason, at });
 
 /** Keeps a lost machine that has returned, and cancels its replacement. A new fencing token blocks any late agent. */
 export async function cancelRebuild(tx: Tx, cluster: ClusterRow, at: Date): Promise<void> {

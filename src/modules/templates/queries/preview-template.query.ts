@@ -7,6 +7,7 @@ import {
 } from '../../../domain/preview/list-consequences';
 import { removalConsequences } from '../../../domain/preview/volume-consequences';
 import { DomainError } from '../../../domain/shared/errors';
+import { Config } from '../../../platform/config/config';
 import { ClusterMachineRepository } from '../../clusters/machines/cluster-machine.repository';
 import { ClusterVolumes } from '../../clusters/ports/cluster-volumes';
 import { RequestedClassRepository } from '../../machines/requested-class.repository';
@@ -43,6 +44,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     private readonly restores: RestoreAdmission,
     private readonly requests: RequestedClassRepository,
     private readonly volumes: ClusterVolumes,
+    private readonly config: Config,
   ) {}
 
   async execute({ tenantId, source, terms, caller }: PreviewTemplate): Promise<SyncPreview> {
@@ -55,8 +57,9 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
         outcome = { ...outcome, warnings: [...outcome.warnings, ...lockoutWarnings] };
         await this.restores.admit(tx, outcome, terms.role);
       }
+      const inPlace = !this.config.values.UPGRADE_BY_REPLACEMENT;
       return {
-        preview: await this.standbys.explain(previewSync(compiled, outcome, machines)),
+        preview: await this.standbys.explain(previewSync(compiled, outcome, machines, inPlace)),
         running: machines,
       };
     });

@@ -36,8 +36,8 @@ export async function beginRestore(
   const { archive, keys } = requireBackups(tools.backups);
   try {
     const name = { clusterId: restore.clusterId, id: restore.backupId };
-    // An automatic rebuild skips verifying the backup: it has no data left to lose, and can fall back to an older one.
-    if (restore.by !== REBUILD_ACTOR) {
+    // The rebuild of an only member skips verifying the backup: it has no data left to lose, and can use an older one.
+    if (restore.by !== REBUILD_ACTOR || restore.isFromSurvivor === true) {
       await archive.verify(name, await keys.load(restore.clusterId));
     }
   } catch (error) {

@@ -53,6 +53,8 @@ export interface ConfigSettings {
   readonly startupLimitMs?: number;
   /** How long a machine's outage takes to be confirmed; absent for the default. */
   readonly outageLimitMs?: number;
+  /** No Talos upgrade replaces a machine. */
+  readonly upgradesInPlace?: boolean;
 }
 
 export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {

@@ -74,6 +74,17 @@ export function remediate(
     });
 }
 
+export function rebuildFromSurvivor(
+  { store, now }: StepTools,
+  { requestId, restoreFrom, target: hostname, because: message }: StepOf<'RebuildFromSurvivor'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  return store
+    .withEvent(warning('Rebuilding', `${hostname}: ${message}`))
+    .rebuildFromSurvivor(lease, rows.cluster, { requestId, hostname, message, restoreFrom, at: now() });
+}
+
 export function refuseReplacement(
   tools: StepTools,
   { target: hostname, markedId, reason, because }: StepOf<'RefuseReplacement'>,

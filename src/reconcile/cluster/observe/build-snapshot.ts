@@ -40,6 +40,8 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
     now,
     ...(settings.startupLimitMs !== undefined && { startupLimitMs: settings.startupLimitMs }),
     ...(settings.platformNetworks && { platformNetworks: settings.platformNetworks }),
+    ...(settings.upgradesInPlace && { upgradesInPlace: true }),
+    providerRoom: rows.providerRoom,
     cluster: clusterViewOf(rows, settings, now),
     sets: sets.map((set) => {
       const revert = revertOf(rows, set.id);

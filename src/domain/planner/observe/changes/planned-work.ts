@@ -6,6 +6,7 @@ import { isUpgrading } from './observe-talos-versions';
 import { isLeaving } from '../../../machines/departure';
 import { mustLeaveFirst } from './leaving-in-rotation';
 import { behind } from './observe-rotation';
+import { runningReplacement } from './observe-upgrade-replacement';
 
 export function hasPlannedWork(snapshot: ClusterSnapshot): boolean {
   const { restore, caRotation } = snapshot.cluster;
@@ -19,6 +20,7 @@ export function hasPlannedWork(snapshot: ClusterSnapshot): boolean {
     hasFailedCheck(snapshot, 'Kubernetes') && open.every(({ machine }) => machine.role === 'worker');
   return (
     restore !== undefined ||
+    runningReplacement(snapshot) !== undefined ||
     (caRotation !== undefined && !awaitsMove && !awaitsRemoval) ||
     inFlight.length > 0 ||
     (open.length > 0 && !holdsOnlyWorkers) ||

@@ -6,6 +6,7 @@ import { oncePer } from '../../../shared/once-per';
 import {
   controlPlaneSet,
   activeMachines,
+  isInService,
   type ClusterSnapshot,
   type MachineRequestView,
   type MachineView,
@@ -154,6 +155,26 @@ const isLastServer = (snapshot: ClusterSnapshot, machine: MachineView): boolean 
   !hasOutage(machine, 'serving') &&
   !stayingMachines(snapshot).some(({ facts }) => facts !== undefined && servesKubernetes(facts));
 
+/** Whether the machine has left etcd, even if no member list shows that now. Talos stops the etcd of one that leaves. */
+export function hasLeftEtcd({ removal, facts }: MachineView): boolean {
+  const { etcd, services, stage } = facts ?? {};
+  const hasStopped =
+    services?.['etcd']?.state === 'Finished' && stage !== 'rebooting' && stage !== 'shutting down';
+  const { leftAt, leaveAskedAt } = removal ?? {};
+  return etcd === undefined && (leftAt !== undefined || (leaveAskedAt !== undefined && hasStopped));
+}
+
+/** A former member cannot be wiped while the only member is down, so it must not block that member's repair. */
+const awaitsOnlyMember = (
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  { machine }: LeavingMachine,
+): boolean =>
+  !membership.known &&
+  isInService(snapshot) &&
+  controlPlaneSet(snapshot)?.replicas === 1 &&
+  hasLeftEtcd(machine);
+
 /** Finds a control-plane machine removal that still blocks other disruptions. */
 export function removalUnderWay(
   snapshot: ClusterSnapshot,
@@ -164,6 +185,7 @@ export function removalUnderWay(
       !d.handedOver &&
       !isStuck(snapshot, membership, d) &&
       !awaitsOnlyReset(snapshot, membership, d) &&
+      !awaitsOnlyMember(snapshot, membership, d) &&
       !awaitingWipe(snapshot).includes(d) &&
       !awaitsReplacement(snapshot, membership, d),
   );

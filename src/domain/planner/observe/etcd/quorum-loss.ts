@@ -45,7 +45,7 @@ export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
 }
 
 /** It answers, has not been healthy since its installation or wipe, and its etcd has not started. */
-const waitsToJoin = ({ facts, history }: MachineView): boolean =>
+export const waitsToJoin = ({ facts, history }: MachineView): boolean =>
   facts?.contact === 'configured' &&
   facts.etcd === undefined &&
   facts.services?.['etcd']?.state === 'Preparing' &&

@@ -10,6 +10,7 @@ import { adviseStarting } from '../advise-starting';
 import { controlPlaneRequests } from '../../observe/supply/observe-move';
 import { isProviderOffline } from '../../observe/supply/observe-requests';
 import { isRunByPlatform } from '../../observe/supply/is-run-by-platform';
+import { rebuildsFromSurvivor } from '../../remediation/plan-pair-recovery';
 
 const platform = (next: string): Advice => ({ actor: 'platform', next });
 const tenant = (next: string): Advice => ({ actor: 'tenant', next });
@@ -54,6 +55,9 @@ export function adviseOnQuorumLoss(snapshot: ClusterSnapshot): Advice {
   const { managed, backup } = snapshot.cluster;
   if (planRemediation(snapshot).steps.some((step) => step.type === 'Remediate' && step.restoreFrom)) {
     return platform('The platform rebuilds the control plane from the newest backup.');
+  }
+  if (rebuildsFromSurvivor(snapshot)) {
+    return platform('The platform restores etcd from the member that still runs.');
   }
   const doubtful = adviseOnDoubtfulLoss(snapshot);
   if (doubtful !== undefined) {

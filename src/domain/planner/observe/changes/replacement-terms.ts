@@ -1,0 +1,46 @@
+/** When a Talos upgrade may replace the only control-plane machine, and when that is no longer wanted. */
+import { hasOutage } from '../../../machines/machine-outages';
+import {
+  controlPlaneSet,
+  isProtected,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../../model/cluster-snapshot';
+import { hasConfig } from '../health/machine-health';
+import type { RunningReplacement } from './observe-upgrade-replacement';
+import { upgradeHoldOf } from './upgrade-hold';
+
+/** What rules a replacement out, also after it has begun. */
+export function whyNotReplace(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  const { cluster, requests, upgradesInPlace } = snapshot;
+  const set = controlPlaneSet(snapshot);
+  const isOutdated = requests.some(({ id, outdated }) => id === machine.requestId && outdated);
+  if (set?.sourceKind !== 'managed' || set.replicas !== 1 || isOutdated) {
+    return 'the control plane is being changed';
+  }
+  if (cluster.restore !== undefined) {
+    return 'etcd is being restored';
+  }
+  if (upgradesInPlace === true || cluster.spec.features.backupIntervalSeconds === 0) {
+    return 'upgrades by replacement need backups, and the platform must allow them';
+  }
+  return isProtected(machine) ? 'the machine is locked or protected' : undefined;
+}
+
+/** A successor that has its config is past the point at which a pause of the rollout stops it, like a rebooting machine. */
+export function whyUnwanted(
+  snapshot: ClusterSnapshot,
+  { old, successor, target }: RunningReplacement,
+): string | undefined {
+  if (snapshot.cluster.spec.talosVersion !== target) {
+    return 'the template has another Talos version now';
+  }
+  if (upgradeHoldOf(snapshot) !== undefined && !(successor && hasConfig(successor))) {
+    return 'upgrades are on hold';
+  }
+  // A rebuild must request its own machine, because providers keep more room for a repair.
+  if (successor === undefined && hasOutage(old, 'silence')) {
+    return 'the machine needs a repair first';
+  }
+  return whyNotReplace(snapshot, old);
+}

@@ -1,0 +1,212 @@
+import { A_SPEC, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { ago, also, healthy, LATE, living, word } from '../../../../test/support/a-running-control-plane';
+import { WEEKDAYS } from '../../maintenance/maintenance-window';
+import { STARTUP_LIMIT_MS } from '../../machines/startup-progress';
+import type { ClusterSpec } from '../../clusters/cluster-spec';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { ROOM_LIMIT_MS, SECOND_VOTER_LIMIT_MS } from '../observe/changes/replacement-failure';
+import { planCluster } from '../plan-cluster';
+
+const TARGET = '1.13.10';
+const specOf = (more: Partial<ClusterSpec> = {}, backupIntervalSeconds = 300): ClusterSpec => ({
+  ...A_SPEC,
+  talosVersion: TARGET,
+  features: { ...A_SPEC.features, backupIntervalSeconds },
+  ...more,
+});
+const backup = { failures: 0, newest: { id: 'b1', takenAt: ago(60_000) } };
+
+/** The only machine `a` runs the previous patch release. */
+const due = (): SnapshotBuilder => living(1).with({ spec: specOf(), backup, hiddenNodes: true });
+
+const begun = (msAgo = 1_000): SnapshotBuilder =>
+  due().marked('a', { upgradeReplacement: { state: 'running', target: TARGET, at: ago(msAgo) } });
+
+const withVoter = (): SnapshotBuilder =>
+  begun()
+    .machine('b', 'ready', { history: { ...healthy, memberId: 'b' } })
+    .seen('b', { talosVersion: TARGET });
+
+const registered = (holders?: readonly string[]): SnapshotBuilder =>
+  due()
+    .with({ hiddenNodes: false })
+    .seen('a', { nodeReady: true })
+    .set({
+      id: 'cps',
+      name: 'control-planes',
+      replicas: 1,
+      ...(holders && { turnover: { claims: { holders, triedAt: LATE.getTime() } } }),
+    });
+
+const CLOSED = {
+  days: WEEKDAYS,
+  start: '03:00',
+  timeZone: 'UTC',
+  durationSeconds: 3600,
+  excludedDates: [],
+};
+const PLATFORMS = { requested: 0, settled: 0, platformVersions: ['talosVersion'] } as const;
+const outsideWindow = (given: SnapshotBuilder): SnapshotBuilder =>
+  given.with({ spec: specOf({ maintenanceWindow: CLOSED }), maintenance: PLATFORMS });
+
+const PAUSED = { ...word, kind: 'paused', talosVersion: TARGET, kubernetesVersion: '1.36.3' } as const;
+
+type Row = [name: string, given: SnapshotBuilder, steps: string[], more?: Partial<ClusterSnapshot>];
+
+function check(...[, given, expected, more]: Row): void {
+  const { steps } = planCluster({ ...given.build(), ...more });
+  const described = steps.map((one) =>
+    one.type === 'EndUpgradeReplacement' ? one.outcome : `${one.type} ${one.target}`,
+  );
+  expect(described).toEqual(expected);
+}
+const table = (rows: readonly Row[]): void => rows.forEach((row) => test(row[0], () => check(...row)));
+
+const REBOOT = ['UpgradeTalos a'];
+
+describe('the only machine', () => {
+  table([
+    ['is replaced for a patch release', due(), ['BeginUpgradeReplacement a']],
+    ['waits for the maintenance window', outsideWindow(due()), []],
+    ['waits for a fresh backup', due().with({ backup: { failures: 0 } }), ['AskForBackup demo']],
+    [
+      'waits for the health checks',
+      due().with({ spec: specOf({ healthChecks: [{ name: 'web', content: '', intervalSeconds: 30 }] }) }),
+      ['RunHealthChecks a'],
+    ],
+    [
+      'reboots for a minor release',
+      due().with({ spec: specOf({ talosVersion: '1.14.0' }), managed: false }),
+      REBOOT,
+    ],
+    ['reboots without backups', due().with({ spec: specOf({}, 0), unprotectedUpgrade: true }), REBOOT],
+    ['reboots if it is protected', due().marked('a', { kept: word }), REBOOT],
+    ['reboots if the operator has turned replacements off', due(), REBOOT, { upgradesInPlace: true }],
+    [
+      'reboots once no room was found',
+      due().marked('a', { upgradeReplacement: { state: 'in-place', target: TARGET, at: T0 } }),
+      REBOOT,
+    ],
+    [
+      'is not rebooted while a resize replaces it',
+      due()
+        .requested('a', { outdated: true })
+        .request('b', { createdAt: ago(1_000) }),
+      [],
+    ],
+    ['has its volumes listed if it is a Node', registered(), ['ListClaims a']],
+    ['is replaced if its Node has none', registered([]), ['BeginUpgradeReplacement a']],
+    ['reboots if its Node has a claimed local volume', registered(['a']), REBOOT],
+  ]);
+});
+
+describe('a replacement', () => {
+  const SPARE = { providerRoom: 'spare' } as const;
+  const late = { createdAt: ago(STARTUP_LIMIT_MS), neverClaimed: false };
+  const giveUp = (outcome: string): string[] => [outcome, 'RequestDeprovision b'];
+  table([
+    ['requests a machine if there is room', begun(), ['CreateRequests control-planes'], SPARE],
+    ['still does so after a long pause', begun(3_000_000), ['CreateRequests control-planes'], SPARE],
+    ['waits for room', begun(), [], { providerRoom: 'none' }],
+    ['becomes a reboot without room', begun(ROOM_LIMIT_MS), ['in-place'], { providerRoom: 'none' }],
+    [
+      'becomes a reboot if the provider is full',
+      begun().request('b', { ...late, phase: 'Failed', lacksCapacity: true }),
+      giveUp('in-place'),
+    ],
+    [
+      'gives its machine up for a repair',
+      begun().machine('b', 'maintenance'),
+      ['RequestDeprovision b'],
+      { providerRoom: 'needed' },
+    ],
+    [
+      'halts if the provider delivers no machine that boots',
+      begun().request('b', { ...late, phase: 'Provisioned' }),
+      giveUp('halted'),
+    ],
+    ['lets its machine join', begun().machine('b', 'maintenance'), ['ApplyConfig b']],
+    [
+      'becomes a reboot if its machine has another Talos installed',
+      begun().machine('b', 'maintenance').seen('b', { isInstalled: true, talosVersion: '1.13.5' }),
+      giveUp('in-place'),
+    ],
+    ['halts if the installed image does not boot', begun().machine('b', 'installing'), giveUp('halted')],
+    ['removes the old machine when the new one serves', withVoter(), ['RequestDeprovision a']],
+    ['finishes after the window has closed', outsideWindow(withVoter()), ['RequestDeprovision a']],
+    ['finishes in a paused rollout', withVoter().with({ upgradeHold: PAUSED }), ['RequestDeprovision a']],
+    [
+      'stops in a paused rollout if its machine has no config',
+      begun().machine('b', 'maintenance').with({ upgradeHold: PAUSED }),
+      giveUp('withdrawn'),
+    ],
+    [
+      'stops if the version is reverted',
+      withVoter().with({ spec: specOf({ talosVersion: A_SPEC.talosVersion }) }),
+      giveUp('withdrawn'),
+    ],
+    [
+      'halts if a voter does not start its API server',
+      withVoter()
+        .seen('b', { kubernetesReady: false })
+        .marked('b', { history: { memberId: 'b', unhealthySince: ago(SECOND_VOTER_LIMIT_MS) } }),
+      giveUp('halted'),
+    ],
+  ]);
+
+  test('that failed halts the upgrade, and names the new machine', () => {
+    const successorFault = 'the new machine b did not become healthy';
+    const upgrade = {
+      kind: 'upgrade',
+      target: TARGET,
+      sentAt: T0,
+      bootId: 'boot',
+      failure: 'RolledBack',
+    } as const;
+    const plan = planCluster(
+      due()
+        .marked('a', { upgrade: { ...upgrade, successorFault } })
+        .build(),
+    );
+    expect(plan.steps).toEqual([]);
+    expect(plan.conditions.find(({ type }) => type === 'TalosUpToDate')).toMatchObject({
+      reason: 'RolledBack',
+      message: `${successorFault}; the upgrade to ${TARGET} is halted until it is retried`,
+    });
+  });
+});
+
+describe('one of two voters is lost:', () => {
+  const SINCE = ago(10 * 60_000);
+  const RUNNING = { etcd: { state: 'Running', healthy: false } };
+  /** A probe gets no etcd status from `a`. */
+  const broken = (is: 'down' | 'gone', state: 'running' | 'stopped' | 'absent'): SnapshotBuilder =>
+    living(1, '')
+      .with({ spec: specOf({ talosVersion: A_SPEC.talosVersion }), backup })
+      .machine('a', 'waiting', { history: { ...healthy, memberId: 'a', unhealthySince: SINCE } })
+      .seen('a', { stage: 'running', services: RUNNING })
+      .machine('b', is, {
+        facts: { contact: 'unreachable' },
+        history: { ...healthy, memberId: 'b', unhealthySince: SINCE, silentSince: SINCE },
+        power: { askedAt: LATE, report: { state, at: LATE } },
+      })
+      .members(also('b'));
+  const cycled = { repair: { action: 'PowerCycle', at: ago(6 * 60_000) } } as const;
+  const older = { backup: { failures: 0, newest: { id: 'b0', takenAt: T0 } } };
+  table([
+    ['it is power-cycled', broken('down', 'running'), ['RepairMachine b']],
+    ['nothing is wiped while it may run', broken('down', 'running').marked('b', cycled), []],
+    [
+      'the other is backed up before anything is wiped',
+      broken('gone', 'absent').with(older),
+      ['AskForBackup demo'],
+    ],
+    ['that backup is restored', broken('gone', 'absent'), ['RebuildFromSurvivor b']],
+    ['also if it stays off', broken('down', 'stopped').marked('b', cycled), ['RebuildFromSurvivor b']],
+    [
+      'a voter that was told to leave may lack writes, so it is not used',
+      broken('gone', 'absent').marked('a', { removal: { leaveAskedAt: SINCE } }),
+      [],
+    ],
+  ]);
+});

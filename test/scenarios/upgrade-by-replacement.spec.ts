@@ -1,0 +1,110 @@
+/** Tests a one-machine control plane's Talos patch release by a new machine, on real etcd. */
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
+
+let world: ClusterFixture;
+beforeAll(async () => {
+  world = await ClusterFixture.start({}, 'real');
+}, LIMIT_MS);
+afterAll(() => world.stop(), LIMIT_MS);
+
+const OLD = { talosVersion: '1.13.8', kubernetesVersion: '1.35.4' };
+const NEW = '1.13.9';
+const COREFILE = '/api/v1/namespaces/kube-system/configmaps/coredns';
+
+const rows = async (text: string, id: string): Promise<object[]> =>
+  (await world.sql.query<object>(text, [id])).rows;
+
+const versionsOf = (id: string): Promise<object[]> =>
+  rows(`SELECT hostname, facts ->> 'talosVersion' AS version FROM machines WHERE cluster_id = $1`, id);
+
+const write = (id: string, Corefile: string): Promise<unknown> =>
+  world.kubernetes(id, `${COREFILE}?fieldManager=kubectl`, { data: { Corefile } });
+
+/** Returns the cluster's ID and its machine's hostname. */
+async function create(name: string): Promise<{ id: string; old: string }> {
+  const id = await world.create(name, 'xs', 1, 3600, undefined, OLD);
+  await world.hideNodes(id);
+  await eventually('created', async () => (await world.operation(id, 'create')) === 'Succeeded', LIMIT_MS);
+  await eventually('backed up', async () => (await world.backups(id)).length > 0, LIMIT_MS);
+  const [old = ''] = await world.machines(id);
+  return { id, old };
+}
+
+/** Stores what an agent of the provider would report. */
+async function reportRoom(gibibytes: number): Promise<void> {
+  const memory = { id: 'memory', total: 2 ** 40, promised: 0, available: gibibytes * 2 ** 30 };
+  await world.sql.query(
+    `INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, capacity)
+     SELECT id, tenant_id, id, 'agent', '', $1 FROM providers
+     ON CONFLICT (id) DO UPDATE SET capacity = EXCLUDED.capacity`,
+    [{ reportedAt: new Date(), domains: [{ name: '', memory }] }],
+  );
+}
+
+const settlesOnOneMachine = (id: string): Promise<unknown> =>
+  eventually(
+    'one machine serves',
+    async () => (await versionsOf(id)).length === 1 && (await world.state(id)) === 'Ready',
+    LIMIT_MS,
+  );
+
+test(
+  'a patch release waits for spare room, and arrives on a new machine without a reboot or more usage',
+  async () => {
+    const { id, old } = await create('patched');
+    await write(id, 'mine');
+    const usage = `SELECT * FROM usage_periods WHERE cluster_id = $1`;
+    const before = await rows(usage, id);
+    // One more machine fits, and a repair may need that room.
+    await reportRoom(3);
+    await world.upgrade(id, { talosVersion: NEW }, 'upgrade');
+    await eventually('no room', async () => (await world.explain(id)).includes('waiting for room'), LIMIT_MS);
+    await reportRoom(64);
+    await eventually(
+      'upgraded',
+      async () => (await world.operation(id, 'upgrade')) === 'Succeeded',
+      LIMIT_MS,
+    );
+    await settlesOnOneMachine(id);
+
+    expect(await versionsOf(id)).toEqual([{ hostname: expect.not.stringMatching(old), version: NEW }]);
+    expect(await world.disruptions(id)).toEqual(['BeginUpgradeReplacement', 'ApplyConfig', 'LeaveEtcd']);
+    expect(await world.kubernetes(id, COREFILE)).toMatchObject({ data: { Corefile: 'mine' } });
+    expect(
+      await rows(`SELECT spec -> 'isRepair' AS repair FROM machine_requests WHERE cluster_id = $1`, id),
+    ).toEqual([{ repair: null }]);
+    expect(before).toHaveLength(1);
+    expect(await rows(usage, id)).toEqual(before);
+  },
+  3 * LIMIT_MS,
+);
+
+test(
+  'a successor that dies as a voter halts the upgrade, and the writes after the last backup are recovered',
+  async () => {
+    const { id, old } = await create('recovered');
+    // The database ignores the old machine's removal, so that both stay voters until the fault.
+    await world.sql.query(`
+      CREATE FUNCTION keep_member() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+      CREATE TRIGGER keep_member BEFORE UPDATE OF deprovision_requested_at ON machine_requests
+      FOR EACH ROW WHEN (OLD.name = '${old}') EXECUTE FUNCTION keep_member()`);
+    await world.upgrade(id, { talosVersion: NEW }, 'upgrade');
+    const serving = `SELECT 1 FROM machines WHERE cluster_id = $1 AND facts ->> 'kubernetesReady' = 'true'`;
+    await eventually('both serve', async () => (await rows(serving, id)).length === 2, LIMIT_MS);
+    await write(id, 'after the backup');
+    await world.lose(id, (await world.machines(id)).find((hostname) => hostname !== old) ?? '');
+
+    await eventually('restored', async () => (await world.events(id, 'Restored')).length > 0, LIMIT_MS);
+    await settlesOnOneMachine(id);
+    expect(await versionsOf(id)).toEqual([{ hostname: old, version: OLD.talosVersion }]);
+    expect(await world.kubernetes(id, COREFILE)).toMatchObject({ data: { Corefile: 'after the backup' } });
+    expect(await world.operation(id, 'upgrade')).toBe('Failed');
+    // A fleet upgrade counts the failure as the platform's, because it names a managed machine.
+    expect(await rows('SELECT stuck FROM clusters WHERE id = $1', id)).toMatchObject([
+      { stuck: [{ name: old, waitsFor: 'RolledBack' }] },
+    ]);
+    expect(await world.events(id, 'RolledBack')).toEqual([expect.stringContaining('stopped answering')]);
+  },
+  3 * LIMIT_MS,
+);
