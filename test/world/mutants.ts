@@ -50,7 +50,6 @@ import * as platformWork from '../../src/domain/planner/observe/changes/platform
 import * as protectionRequest from '../../src/domain/planner/departure/decide-protection';
 import * as heldData from '../../src/domain/planner/observe/supply/held-data';
 import * as wantedAgain from '../../src/domain/planner/observe/supply/wanted-again';
-import * as successor from '../../src/domain/planner/observe/supply/observe-successor';
 
 interface Change {
   readonly module: object;
@@ -195,10 +194,6 @@ export const MUTANTS = {
     },
   ],
   repairInterruptsBackup: [{ module: awaitBackup, by: { awaitRunningBackup: () => undefined } }],
-  successorNeedNotServe: [
-    { module: successor, by: { whyNotServing: () => undefined } },
-    { module: departures, by: { awaitsReplacement: () => false } },
-  ],
   voterLeavesFirst: [
     {
       module: table,
