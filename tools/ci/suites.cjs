@@ -218,7 +218,7 @@ const SUITES = [
       simulate(1, 0, '--replacements'),
     ],
     covers: [...RECONCILING, 'test/world/'],
-    seconds: 110,
+    seconds: 200,
     load: 'background',
   },
   {

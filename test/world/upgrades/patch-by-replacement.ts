@@ -42,7 +42,7 @@ const fail =
     }
   };
 
-export const EVENTS = {
+const EVENTS = {
   'the old machine is destroyed': fail('old', 'destroyed'),
   'the old machine hangs': fail('old', 'hangs'),
   'the old machine stops': fail('old', 'stops'),
