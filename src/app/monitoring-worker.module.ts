@@ -1,5 +1,6 @@
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { BullmqCollectionQueue } from '../infrastructure/bullmq/bullmq-collection-queue';
+import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
@@ -7,15 +8,22 @@ import { ClientIdentities } from '../infrastructure/talos/connection/client-iden
 import { CollectionRepository } from '../modules/monitoring/collection.repository';
 import { ControlPlaneRepository } from '../modules/monitoring/control-plane.repository';
 import { MetricsCollector } from '../modules/monitoring/metrics-collector';
+import { FleetMetricsRepository, MetricsRepository } from '../modules/monitoring/metrics.repository';
+import { SizeNotices } from '../modules/monitoring/size-notices';
+import { EventRepository } from '../modules/events/event.repository';
+import { SizeRepository } from '../modules/sizes/size.repository';
 import { Config } from '../platform/config/config';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { createJsonLogger } from '../platform/logging/json-logger';
 import { Metrics } from '../platform/metrics/metrics';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { reasonOf } from '../reconcile/runtime/reason-of';
-import { connectQueue } from './jobs.module';
+import { connectQueue, JobsModule } from './jobs.module';
 
-@Module({})
+@Module({
+  imports: [JobsModule],
+  providers: [SizeNotices, FleetMetricsRepository, MetricsRepository, SizeRepository, EventRepository],
+})
 export class MonitoringWorkerModule implements OnModuleInit {
   constructor(
     @Inject(Config) private readonly config: Config,
@@ -24,7 +32,11 @@ export class MonitoringWorkerModule implements OnModuleInit {
     @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
     @Inject(ClusterSecrets) private readonly secrets: ClusterSecrets,
     @Inject(ClientIdentities) private readonly identities: ClientIdentities,
-  ) {}
+    @Inject(PeriodicJobs) jobs: PeriodicJobs,
+    @Inject(SizeNotices) notices: SizeNotices,
+  ) {
+    jobs.register('sizeAdvice', (signal) => notices.announce(Date.now(), signal));
+  }
 
   async onModuleInit(): Promise<void> {
     const { values } = this.config;

@@ -69,6 +69,7 @@ export function readOptions(env: Environment): DataCenterOptions {
     ...(env['SIMULATOR_LINK'] === 'true' && { link: true }),
     ...(env['SIMULATOR_LINK'] === 'shared' && { link: 'shared' as const }),
     partitions: env['SIMULATOR_PARTITIONS'] === 'true',
+    oomKills: env['SIMULATOR_OOM_KILLS'] === 'true',
     binaries: readBinarySettings(env),
     ...(memoryMb ? { memoryBytes: Number(memoryMb) * 1e6 } : {}),
   };

@@ -62,6 +62,8 @@ export interface DataCenterOptions {
   readonly binaries?: BinarySettings;
   /** The memory limit for all real control planes together. Defaults to the host's available memory. */
   readonly memoryBytes?: number;
+  /** Kills a real API server that outgrows its machine. Needs Linux. */
+  readonly oomKills?: boolean;
   /** Messages for the user, as opposed to the log. */
   readonly notify?: (text: string) => void;
   readonly log?: (line: string) => void;
@@ -85,6 +87,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   readonly backendFor: MachineEnvironment['backendFor'];
   readonly binaries: BinaryResolver;
   readonly memory: MemoryBudget;
+  readonly oomKills: boolean;
   readonly ports: PortChooser;
   private readonly warnings = new Set<string>();
   private readonly machines = new Map<string, SimulatedMachine>();
@@ -119,6 +122,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
     this.kubernetes = options.kubernetes ?? 'simulated';
     this.backendFor = options.backendFor;
     this.memory = new MemoryBudget(options.memoryBytes);
+    this.oomKills = options.oomKills === true;
     this.published = new PublishedPorts(options.host);
     this.sharesLink = options.link === 'shared';
     this.latencyMs = options.latencyMs ?? 300;

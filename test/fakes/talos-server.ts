@@ -45,7 +45,7 @@ export interface FakeTalosOptions {
   readonly issuedAt?: Date;
   /**
    * By method name (`version`, `bootstrap`), and by resource type for the state service. Absent: UNIMPLEMENTED. Of the
-   * newer services `images.pull` and `lifecycle.upgrade`, and `etcdSnapshot`: each a list of messages.
+   * newer services `images.pull` and `lifecycle.upgrade`, `etcdSnapshot` and `dmesg`: each a list of messages.
    */
   readonly answers: Readonly<Record<string, unknown>>;
 }
@@ -85,6 +85,7 @@ export async function startFakeTalos({
   server.addService(MachineServiceService, {
     ...Object.fromEntries(methods.map((m) => [m, answer(m, m)])),
     etcdSnapshot: stream('etcdSnapshot'),
+    dmesg: stream('dmesg'),
     ...('read' in answers && { read: stream('read') }),
   });
   server.addService(ImageServiceService, { pull: stream('images.pull') });
@@ -105,8 +106,11 @@ export async function startFakeTalos({
 }
 
 /** What the state service answers for a resource whose spec is this YAML. */
-export const resourceOf = (yamlSpec: string, id = ''): unknown => ({
-  resource: { metadata: Metadata.fromPartial({ id }), spec: { protoSpec: Buffer.alloc(0), yamlSpec } },
+export const resourceOf = (yamlSpec: string, id = '', created?: Date): unknown => ({
+  resource: {
+    metadata: Metadata.fromPartial({ id, created }),
+    spec: { protoSpec: Buffer.alloc(0), yamlSpec },
+  },
 });
 
 async function credentials(

@@ -8,6 +8,11 @@ import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import type { ControlPlane } from '../../src/modules/monitoring/control-planes';
 import { type CollectionJob, MetricsCollector } from '../../src/modules/monitoring/metrics-collector';
 import { getClusterMetrics } from '../../src/modules/monitoring/monitoring.schemas';
+import { FleetMetricsRepository, MetricsRepository } from '../../src/modules/monitoring/metrics.repository';
+import { SizeNotices } from '../../src/modules/monitoring/size-notices';
+import { EventRepository } from '../../src/modules/events/event.repository';
+import { SizeRepository } from '../../src/modules/sizes/size.repository';
+import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import type { ResponseOf } from '../../src/platform/http/route';
 import { type Answered, createTestApi, managedTemplate, TENANTS, type TestApi } from '../support/api';
 
@@ -146,6 +151,48 @@ describe('collection', () => {
       expect((await get('staff', `tenants/acme/clusters/twin/${route}`)).status).toBe(200);
       expect((await get('staff', `tenants/globex/clusters/twin/${route}`)).status).toBe(404);
     }
+  });
+});
+
+describe('sizing advice', () => {
+  const heapOf = (tenant: 'acme' | 'globex'): number => (tenant === 'acme' ? 800 : 300) * 2 ** 20;
+  const noticesOf = async (tenant: 'acme' | 'globex'): Promise<unknown[]> =>
+    (await get(tenant, `tenants/${tenant}/events`)).body.items.filter(
+      ({ reason }: { reason: string }) => reason === 'LargerSizeAdvised',
+    );
+
+  test('is announced to the tenant whose heap stays high, and again only after a week', async () => {
+    await prisma.cluster.updateMany({ data: { managed: true } });
+    const notices = new SizeNotices(
+      api.app.get(TenantUnitOfWork),
+      new FleetMetricsRepository(prisma),
+      new MetricsRepository(),
+      new SizeRepository(prisma),
+      new EventRepository(),
+    );
+    let now = floorTo(Date.now(), MINUTE) + 10 * MINUTE;
+    const runFor = async (minutes: number): Promise<void> => {
+      for (const end = now + minutes * MINUTE; now < end; now += MINUTE) {
+        await collect(now, ({ clusterId }) => {
+          const liveHeapBytes = heapOf(clusterId === ids.acme ? 'acme' : 'globex');
+          return {
+            apiReady: true,
+            api: { startTime: 1, requests: 1, errors: 0, latency: {}, liveHeapBytes },
+          };
+        });
+      }
+      await notices.announce(now);
+    };
+    await runFor(29);
+    expect(await noticesOf('acme')).toEqual([]);
+    await runFor(1);
+    await runFor(1);
+    const message = expect.stringMatching(/^API server heap .* size s\.$/);
+    expect(await noticesOf('acme')).toMatchObject([{ message, count: 1 }]);
+    expect(await noticesOf('globex')).toEqual([]);
+    await api.sql.query(`UPDATE events SET last_at = last_at - interval '8 days'`);
+    await notices.announce(now);
+    expect(await noticesOf('acme')).toMatchObject([{ count: 2 }]);
   });
 });
 

@@ -68,6 +68,7 @@ export const SYNONYMS: readonly (readonly [asked: string, written: string])[] = 
   ['ha, highly available, redundant, redundancy, fault tolerant', 'high availability, several machines'],
   ['os, operating system', 'talos'],
   ['ram', 'memory'],
+  ['oom, oomkilled', 'overloaded'],
   ['hypervisor', 'host, provider'],
   ['nvidia, cuda, graphics card', 'gpu'],
   ['shell', 'ssh'],

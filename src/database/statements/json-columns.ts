@@ -50,6 +50,7 @@ export function historyFrom(stored: unknown): MachineHistory {
     staleRootCaAt,
     leaderlessSince,
     agentlessSince,
+    overloadedAt,
     ...texts
   } = rest as Record<string, string>;
   return {
@@ -70,6 +71,7 @@ export function historyFrom(stored: unknown): MachineHistory {
     ...dated('staleRootCaAt', staleRootCaAt),
     ...dated('leaderlessSince', leaderlessSince),
     ...dated('agentlessSince', agentlessSince),
+    ...dated('overloadedAt', overloadedAt),
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),
   };

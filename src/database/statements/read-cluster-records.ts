@@ -26,6 +26,8 @@ export interface ClusterRecords {
   >[];
   /** The classes that its sets name. The tenant's own class hides an offered one of the same name. */
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
+  /** The sizes that the operator has added or edited. */
+  readonly sizes: readonly Prisma.SizeTierGetPayload<object>[];
   readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
   readonly breakers: readonly { readonly id: string }[];
   /** The backup that a worker is taking now, if any. */
@@ -115,6 +117,7 @@ export async function readClusterRecords(
           ORDER BY name, default_quota NULLS FIRST
         ) k
       ),
+      'sizes', (SELECT json_agg(s) FROM size_tiers s),
       'freezes', (SELECT json_agg(f) FROM platform_freezes f),
       'breakers', (SELECT json_agg(json_build_object('id', id)) FROM remediation_breakers WHERE released_at IS NULL),
       'runningBackups', (

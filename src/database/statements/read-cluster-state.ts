@@ -36,6 +36,7 @@ import {
   upgradeHoldFrom,
   etcdUpkeepFrom,
 } from './json-columns';
+import { sizesOf } from './size-rows';
 import type { Turnover } from '../../domain/clusters/turnover';
 import { requestsOf, wasReshaped } from './request-rows';
 import { resolveSelectors } from './resolve-selectors';
@@ -65,6 +66,7 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
     ),
     requests: requestsOf(records, supplies, marks),
     machines: machines.map((m) => machineOf(m, records)),
+    sizes: sizesOf(records.sizes),
     named: namedOf(records),
     remediations: records.remediations.map(remediationOf),
     marks,

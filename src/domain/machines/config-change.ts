@@ -136,7 +136,7 @@ export function isNodeMissingForOtherReasons(
   return role === 'control-plane' || (hasSameKubelet && facts.bootId === baseline.bootId);
 }
 
-const hasSamePods = ({ podSpecs = {} }: Baseline, facts: MachineFacts | undefined): boolean =>
+export const hasSamePods = ({ podSpecs = {} }: Baseline, facts: MachineFacts | undefined): boolean =>
   API_SERVER in podSpecs &&
   Object.entries(podSpecs).every(([name, spec]) => facts?.staticPodSpecs?.[name] === spec);
 

@@ -58,6 +58,8 @@ export interface ContainerFact {
   readonly waiting?: string;
   /** The kubelet's delay before the next start. It doubles with each crash, and unlike `restarts` a reboot resets it. */
   readonly backOffSeconds?: number;
+  /** When it last ended, if that was by SIGKILL. By the machine's clock, in ISO 8601. */
+  readonly killedAt?: string;
 }
 
 /** By Quorate's clock, the machine's certificate is `expired` or `early`. By the machine's, Quorate's is `refused`. */
@@ -154,6 +156,13 @@ export interface MachineFacts {
   readonly apiServerRejectsFlags?: true;
   /** That error, without secrets and addresses. */
   readonly apiServerError?: string;
+  /**
+   * The latest times in this boot, by the machine's clock, at which the API server was killed for lack of memory. Like
+   * `memoryRatio`, they are read only after a kill or in an outage.
+   */
+  readonly apiServerKills?: readonly string[];
+  /** The share of the machine's memory that is in use. */
+  readonly memoryRatio?: number;
   /** The Talos API is unreachable, but the API server answers, ready or not. */
   readonly kubernetesAnswers?: true;
   /** That API server also answers /readyz with ok. */

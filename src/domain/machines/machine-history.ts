@@ -4,6 +4,7 @@ import { advanceDisk, type DiskState } from './installation';
 import type { MachineFacts } from './machine-facts';
 import { evaluateMachineHealth, lacksNode } from './evaluate-machine-health';
 import { failingKinds, isSilent, OUTAGE_LIMIT_MS, trackOutages, type Outages } from './machine-outages';
+import { trackOverload } from './memory-overload';
 import { advanceStartup, type StartupProgress } from './startup-progress';
 
 export interface MachineHistory extends StartupProgress {
@@ -48,6 +49,8 @@ export interface MachineHistory extends StartupProgress {
   /** Since when every probe of its API server has found an expired leader lease, or no konnectivity agent. */
   readonly leaderlessSince?: Date;
   readonly agentlessSince?: Date;
+  /** When a probe last showed that its API server lacks memory. Absent once that has ended. */
+  readonly overloadedAt?: Date;
   /** Its latest addresses, which no other machine may claim while it is unreachable. */
   readonly addresses?: readonly string[];
   /** The names for which its API server serves a chain. Absent until the chain's file is seen, and after a wipe. */
@@ -124,6 +127,7 @@ export function remember(
     ...(overlay && { overlay }),
     ...rememberBreak(history, factsAt, timing),
     ...rememberApiReturn(history, outages, at),
+    ...rememberOverload(history, facts, outages, at),
     ...rememberNode(history, facts),
     ...rememberNodeId(history, facts),
     ...rememberDisk(history, facts),
@@ -147,6 +151,16 @@ function rememberApiReturn(history: MachineHistory, outages: Outages | undefined
   const wasDown = history.healthyAt !== undefined && history.outages?.serving !== undefined;
   const apiReturnedAt = wasDown && outages?.serving === undefined ? at : history.apiReturnedAt;
   return apiReturnedAt === undefined ? {} : { apiReturnedAt };
+}
+
+function rememberOverload(
+  history: MachineHistory,
+  facts: MachineFacts,
+  outages: Outages | undefined,
+  at: Date,
+): MachineHistory {
+  const overloadedAt = trackOverload(history.overloadedAt, facts, outages, at);
+  return overloadedAt === undefined ? {} : { overloadedAt };
 }
 
 function rememberOutages(

@@ -10,6 +10,8 @@ export const OUTAGE_LIMIT_MS = 2 * 60_000;
 /** How many probes in a row must fail to confirm an outage, however long it has lasted. */
 export const OUTAGE_PROBES = 3;
 
+const FULL_MEMORY = 0.9;
+
 export interface Outage {
   /** When the first probe failed, moved forward by any time in which Quorate did not probe. */
   readonly since: Date;
@@ -40,6 +42,8 @@ const CHECKS = {
   /** The API server does not serve. Behind an unreachable Talos API, any answer counts as serving. */
   kubernetes: ({ kubernetesReady, kubernetesAnswers }, role) =>
     role === 'control-plane' && kubernetesReady !== true && kubernetesAnswers !== true,
+  /** The API server is not ready and the memory is full. A machine can thrash like this without killing anything. */
+  memory: ({ kubernetesReady, memoryRatio = 0 }) => kubernetesReady === false && memoryRatio >= FULL_MEMORY,
   /** The etcd member is not a voter with a leader and intact data. */
   etcd: ({ etcd }, role) =>
     role === 'control-plane' &&

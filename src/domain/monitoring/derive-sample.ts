@@ -10,6 +10,8 @@ export interface ApiServerCounters {
   readonly requests: number;
   readonly errors: number;
   readonly latency: Buckets;
+  /** What its last garbage collection could not free. A server that was built before Go 1.21 does not report it. */
+  readonly liveHeapBytes?: number;
 }
 
 export interface EtcdCounters {
@@ -82,6 +84,7 @@ function gauges({ at, caExpiresAt, machines }: Scrape): MetricValues {
     etcdUsedBytes: worst(all, (m) => m.etcdUsedBytes),
     etcdQuotaRatio: worst(all, ({ etcd, etcdSizeBytes = NaN }) => etcd && etcdSizeBytes / etcd.quotaBytes),
     memoryRatio: worst(all, (m) => m.memoryRatio),
+    apiServerHeapBytes: worst(all, (m) => m.api?.liveHeapBytes),
     diskRatio: worst(all, (m) => m.diskRatio),
     certificateValidSeconds: isCertificateKnown ? (expiresAt - at) / 1000 : undefined,
   };

@@ -94,3 +94,16 @@ test('recommends the next tier with more of the scarce resource, for sustained l
   expect(adviseSize(etcd(20), { size: 'm' })).toEqual([]);
   expect(adviseSize(etcd(80), { size: 'm' })).toMatchObject([{ resource: 'etcd quota', size: 'l' }]);
 });
+
+test.each([
+  [800, 'xs', [{ resource: 'API server heap', size: 's' }]],
+  [700, 'xs', []],
+  [800, 's', []],
+  [2000, 'm', [{ resource: 'API server heap', size: 'l' }]],
+  [2000, null, []],
+])('a live heap of %i MiB on size %s gets the advice %j', (mib, size, advice) => {
+  const lastHour = Array.from({ length: 40 }, () =>
+    sample({ apiServerHeapBytes: mib * 2 ** 20, memoryRatio: 0.7 }),
+  );
+  expect(adviseSize(lastHour, size === null ? null : { size })).toMatchObject(advice);
+});

@@ -16,6 +16,7 @@ export const METRIC_NAMES = [
   'memoryRatio',
   'diskRatio',
   'certificateValidSeconds',
+  'apiServerHeapBytes',
 ] as const;
 export type MetricName = (typeof METRIC_NAMES)[number];
 export type MetricValues = Readonly<Partial<Record<MetricName, number | undefined>>>;
@@ -29,6 +30,7 @@ const COMBINED: Partial<Record<MetricName, (a: number, b: number) => number>> = 
   etcdFsyncP99Seconds: Math.max,
   etcdLeaderChanges: (a, b) => a + b,
   certificateValidSeconds: Math.min,
+  apiServerHeapBytes: Math.max,
 };
 
 export const RAW_RETENTION_MS = 24 * HOUR_MS;

@@ -1,5 +1,6 @@
 /** Which events become notifications. Every other event notifies nobody. */
 import type { NotificationType } from './notification';
+import { SIZE_ADVISED } from '../monitoring/advise-size';
 import { VERDICT_EVENTS, WORKER_EVENTS } from '../planner/status/verdict/record-verdict';
 import { PROVIDER_EVENTS } from '../providers/provider-alerts';
 
@@ -51,6 +52,7 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'OperatorRestore', subject: 'cluster', type: 'cluster.restore_requested', summary: 'is to be restored from a backup by a platform operator' },
   { reason: 'Restored', subject: 'cluster', type: 'cluster.restored', summary: 'was restored from a backup' },
   { reason: CLUSTER_EXPORTED, subject: 'cluster', type: 'cluster.exported', summary: 'was exported with the key of its Secrets' },
+  { reason: SIZE_ADVISED, subject: 'cluster', type: 'cluster.undersized', summary: 'is outgrowing its control plane' },
   { reason: 'RemediationReplaced', subject: 'cluster', type: 'machine.replaced', summary: 'had a machine replaced' },
   { reason: WORKER_EVENTS.lost, subject: 'cluster', type: 'workers.lost', summary: 'has lost workers' },
   { reason: WORKER_EVENTS.recovered, subject: 'cluster', type: 'workers.recovered', summary: 'has its workers again' },

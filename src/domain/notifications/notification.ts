@@ -5,6 +5,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'cluster.restore_requested',
   'cluster.restored',
   'cluster.exported',
+  'cluster.undersized',
   'machine.replaced',
   'workers.lost',
   'workers.recovered',

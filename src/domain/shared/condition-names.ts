@@ -189,6 +189,7 @@ type MachineReason =
   | 'Returning'
   | 'StaticPodsReady'
   | 'StaticPodsNotReady'
+  | 'Overloaded'
   | 'NodeReady'
   | 'NodeNotReady'
   | 'TalosReady'

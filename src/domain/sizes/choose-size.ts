@@ -1,5 +1,12 @@
 /** Decides which resources a cluster gets for the size that its template names. */
-import { BUILT_IN_TIERS, type ChosenSize, hasResources, type SizeTier } from './size-tiers';
+import {
+  BUILT_IN_TIERS,
+  type ChosenSize,
+  hasResources,
+  offeredTiers,
+  type SizeTier,
+  type TierResources,
+} from './size-tiers';
 
 export interface SizeRequest {
   readonly size: string;
@@ -24,6 +31,16 @@ export function chooseSize(
   const { machines, shape, etcdQuotaBytes } = offered;
   return hasResources({ size }, offered) ? { size } : { size, tier: { machines, shape, etcdQuotaBytes } };
 }
+
+/** The smallest offered size that has more of a resource, and no fewer machines. `tiers` are sorted from small to large. */
+export const largerSize = (
+  current: TierResources,
+  tiers: readonly SizeTier[],
+  capacity: (tier: TierResources) => number,
+): SizeTier | undefined =>
+  offeredTiers(tiers).find(
+    (other) => other.machines >= current.machines && capacity(other) > capacity(current),
+  );
 
 /** Adds the built-in sizes that the operator has not edited, and sorts all from small to large. */
 export function withBuiltIn<T extends SizeTier>(stored: readonly T[], complete: (tier: SizeTier) => T): T[] {

@@ -26,6 +26,7 @@ export class JobIntervals {
   patchUpgrades = 20_000;
   configUpgrades = 20_000;
   supportWarnings = 3_600_000;
+  sizeAdvice = 300_000;
   standbys = 10_000;
   auditDelivery = 15_000;
   auditCleanup = 60_000;

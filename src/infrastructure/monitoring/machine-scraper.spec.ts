@@ -23,6 +23,7 @@ apiserver_request_duration_seconds_bucket{verb="GET",le="0.1"} 7
 apiserver_request_duration_seconds_bucket{verb="PUT",le="0.1"} 1
 apiserver_request_duration_seconds_bucket{verb="WATCH",le="0.1"} 50
 process_start_time_seconds 12
+go_gc_heap_live_bytes 1.5e+08
 `;
 type Respond = (response: ServerResponse) => unknown;
 const plain: Respond = (response) => response.end(METRICS);
@@ -88,6 +89,7 @@ async function read(
 test('sums the series, without the latency of watches', async () => {
   expect((await read(gzipped(METRICS)))?.api).toEqual({
     startTime: 12,
+    liveHeapBytes: 150e6,
     requests: 105,
     errors: 5,
     latency: { '0.1': 8 },

@@ -5,6 +5,7 @@ import { readSamples } from './read-exposition';
 const START_TIME = 'process_start_time_seconds';
 const REQUESTS = 'apiserver_request_total';
 const LATENCY = 'apiserver_request_duration_seconds_bucket';
+const LIVE_HEAP = 'go_gc_heap_live_bytes';
 const QUOTA = 'etcd_server_quota_backend_bytes';
 const LEADER_CHANGES = 'etcd_server_leader_changes_seen_total';
 const FSYNC = 'etcd_disk_wal_fsync_duration_seconds_bucket';
@@ -15,10 +16,13 @@ const MAX_BUCKETS = 40;
 
 export async function readApiServerCounters(body: AsyncIterable<Buffer>): Promise<ApiServerCounters> {
   const counters = { startTime: 0, requests: 0, errors: 0 };
+  const heap: { liveHeapBytes?: number } = {};
   const latency = new Map<string, number>();
-  await readSamples(body, [START_TIME, REQUESTS, LATENCY], (name, labels, value) => {
+  await readSamples(body, [START_TIME, LIVE_HEAP, REQUESTS, LATENCY], (name, labels, value) => {
     if (name === START_TIME) {
       counters.startTime = value;
+    } else if (name === LIVE_HEAP) {
+      heap.liveHeapBytes = value;
     } else if (name === REQUESTS) {
       counters.requests += value;
       counters.errors += labels.includes('code="5') ? value : 0;
@@ -29,7 +33,7 @@ export async function readApiServerCounters(body: AsyncIterable<Buffer>): Promis
   if (counters.requests === 0) {
     throw new Error(`${REQUESTS} is missing`);
   }
-  return { ...counters, latency: Object.fromEntries(latency) };
+  return { ...counters, ...heap, latency: Object.fromEntries(latency) };
 }
 
 export async function readEtcdCounters(body: AsyncIterable<Buffer>): Promise<EtcdCounters> {

@@ -2,6 +2,7 @@ import type { MachineReading } from '../../domain/monitoring/derive-sample';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import { type ClientIdentity, type TalosConnection, unary } from '../talos/connection/talos-connection';
 import { withConnection } from '../talos/connection/shared-connections';
+import { readMemoryRatio } from '../talos/probe/read-memory';
 
 type Part = Partial<MachineReading>;
 
@@ -37,9 +38,9 @@ async function cpu({ machine }: TalosConnection, deadline: number): Promise<Part
   return { cpu: { busySeconds, totalSeconds: busySeconds + times.idle + times.iowait } };
 }
 
-async function memory({ machine }: TalosConnection, deadline: number): Promise<Part> {
-  const info = (await unary(machine, MachineServiceService.memory, {}, deadline)).messages[0]?.meminfo;
-  return info === undefined ? {} : { memoryRatio: 1 - Number(info.memavailable) / Number(info.memtotal) };
+async function memory(connection: TalosConnection, deadline: number): Promise<Part> {
+  const memoryRatio = await readMemoryRatio(connection, deadline);
+  return memoryRatio === undefined ? {} : { memoryRatio };
 }
 
 async function disk({ machine }: TalosConnection, deadline: number): Promise<Part> {

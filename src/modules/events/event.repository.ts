@@ -39,6 +39,12 @@ export class EventRepository {
     return recordEvent(clientOf(tx), { tenantId: tx.tenantId, id }, { type: 'Normal', ...event });
   }
 
+  async messagesSince(tx: TenantTx, clusterId: string, reason: string, since: Date): Promise<string[]> {
+    const where = { tenantId: tx.tenantId, clusterId, reason, lastAt: { gte: since } };
+    const rows = await clientOf(tx).event.findMany({ where, select: { message: true } });
+    return rows.map(({ message }) => message);
+  }
+
   async findById(tx: TenantTx, id: string): Promise<EventRow | undefined> {
     const row = await clientOf(tx).event.findUnique({ where: { id } });
     return row === null ? undefined : (await this.named(tx, [row]))[0];

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { WAITS_FOR_DISCOVERY } from '../../domain/planner/observe/health/observe-discovery';
 import { REBUILD_ACTOR } from '../../domain/planner/observe/etcd/observe-restore';
 import { TENANT_WAITS } from '../../domain/planner/status/stuck-drains';
+import { OVERLOADED } from '../../domain/planner/observe/health/observe-overload';
 import { NOT_MACHINE_FAULT } from '../../domain/planner/remediation/replacement-rules';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
@@ -12,7 +13,7 @@ import type { RunningVersions } from '../../domain/version/running-versions';
 import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 
 /** A JSON path filter for the stuck objects that do not wait for their tenant. */
-const CONCERNS_OPERATOR = [NOT_MACHINE_FAULT, ...TENANT_WAITS]
+const CONCERNS_OPERATOR = [NOT_MACHINE_FAULT, OVERLOADED, ...TENANT_WAITS]
   .map((wait) => `@.waitsFor != "${wait}"`)
   .join(' && ');
 

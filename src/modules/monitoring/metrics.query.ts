@@ -17,7 +17,7 @@ import type { ResponseOf } from '../../platform/http/route';
 import { SizeRepository } from '../sizes/size.repository';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ControlPlaneAccess } from './control-plane-access';
-import { currentSample, FleetMetricsRepository, MetricsRepository } from './metrics.repository';
+import { chosenSizeOf, currentSample, FleetMetricsRepository, MetricsRepository } from './metrics.repository';
 import { getClusterMetrics, listFleetMetrics, presentCurrent, presentValue } from './monitoring.schemas';
 import { presentVerdict } from '../clusters/verdict.schemas';
 
@@ -47,7 +47,6 @@ export class GetClusterMetricsHandler implements IQueryHandler<GetClusterMetrics
     range,
   }: GetClusterMetrics): Promise<ResponseOf<typeof getClusterMetrics>> {
     const cluster = await this.access.cluster(caller, name);
-    const { size, tier } = cluster;
     const now = Date.now();
     const intervalMs = this.config.values.MONITORING_INTERVAL_SECONDS * 1000;
     const grid = gridOf(range, now, intervalMs);
@@ -68,11 +67,7 @@ export class GetClusterMetricsHandler implements IQueryHandler<GetClusterMetrics
         ...uptime,
         unknownSeconds: unknownSeconds(uptime, coverage),
       },
-      advice: adviseSize(
-        lastHour,
-        size === null ? null : { size, ...(tier && { tier }) },
-        await this.sizes.list(),
-      ),
+      advice: adviseSize(lastHour, chosenSizeOf(cluster), await this.sizes.list()),
       markers: markers.map((marker) => ({ ...marker, at: timeOf(marker.at) })),
       stepSeconds: grid.stepMs / 1000,
       times: grid.times.map((at) => timeOf(new Date(at))),

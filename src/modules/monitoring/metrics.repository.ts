@@ -4,7 +4,7 @@ import { currentVerdict } from '../../database/statements/verdict-status';
 import { isFresh } from '../../domain/monitoring/derive-sample';
 import { byMetric, type Sample, type Uptime } from '../../domain/monitoring/samples';
 import type { Grid } from '../../domain/monitoring/time-series';
-import type { TierResources } from '../../domain/sizes/size-tiers';
+import type { ChosenSize, TierResources } from '../../domain/sizes/size-tiers';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
@@ -40,6 +40,9 @@ export const currentSample = (
   now: number,
   intervalMs: number,
 ): Sample | undefined => (latest !== null && isFresh(scrapedAt ?? 0, now, intervalMs) ? latest : undefined);
+
+export const chosenSizeOf = ({ size, tier }: MonitoredCluster): ChosenSize | null =>
+  size === null ? null : { size, ...(tier && { tier }) };
 
 const COLUMNS = Prisma.sql`
   c.id, c.name, c.managed, ${currentVerdict('c')} AS verdict,
@@ -107,6 +110,12 @@ export class MetricsRepository {
 @Injectable()
 export class FleetMetricsRepository {
   constructor(private readonly prisma: SystemPrisma) {}
+
+  /** Lists all tenants' clusters that have been Ready and are not being deleted. */
+  listMonitored(): Promise<(MonitoredCluster & { readonly tenantId: string })[]> {
+    return this.prisma.$queryRaw`
+      SELECT ${COLUMNS}, c.tenant_id AS "tenantId" FROM ${CLUSTERS} WHERE c.state = ANY (${MONITORED_STATES})`;
+  }
 
   /** Lists managed control planes with their uptime since `from`. */
   list(from: number): Promise<FleetMonitor[]> {

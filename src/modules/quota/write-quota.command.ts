@@ -5,7 +5,8 @@ import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { OTHER_SIZES, type SizeLimits } from '../../domain/quota/size-quotas';
-import { SizeRepository, type SizeRow } from '../sizes/size.repository';
+import type { SizeRow } from '../../database/statements/size-rows';
+import { SizeRepository } from '../sizes/size.repository';
 import { QuotaRepository, type QuotaLimits } from './quota.repository';
 import { QuotaDefaultsRepository } from './quota-defaults.repository';
 

@@ -1,18 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
-import { withBuiltIn } from '../../domain/sizes/choose-size';
-import type { ChosenSize, SizeTier, TierResources } from '../../domain/sizes/size-tiers';
-import type { Prisma } from '../../generated/prisma/client';
+import type { ChosenSize } from '../../domain/sizes/size-tiers';
 import { json } from '../../database/statements/json-columns';
+import { sizesOf, type SizeRow } from '../../database/statements/size-rows';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-
-export interface SizeRow extends SizeTier {
-  readonly retired: boolean;
-  /** Starts at 1. */
-  readonly version: number;
-}
 
 /** The number of clusters with one size and the same resources. */
 export interface SizeUse {
@@ -26,18 +19,6 @@ export function existingSize(size: SizeRow | undefined, name: string): SizeRow {
   }
   return size;
 }
-
-const sizesOf = (rows: readonly Prisma.SizeTierGetPayload<object>[]): SizeRow[] =>
-  withBuiltIn<SizeRow>(
-    rows.map(({ name, resources, description, retired, version }) => ({
-      ...(resources as unknown as TierResources),
-      name,
-      description,
-      retired,
-      version,
-    })),
-    (tier) => ({ ...tier, retired: false, version: 1 }),
-  );
 
 /** Sizes belong to the platform tenant, and every tenant's templates name them, so reads work across tenants. */
 @Injectable()

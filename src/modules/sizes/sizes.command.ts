@@ -4,7 +4,8 @@ import { refuseOtherVersion } from '../../platform/http/if-match';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { existingSize, SizeRepository, type SizeRow } from './size.repository';
+import type { SizeRow } from '../../database/statements/size-rows';
+import { existingSize, SizeRepository } from './size.repository';
 
 export class PutSize extends Command<SizeRow> {
   constructor(

@@ -3,7 +3,7 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { etagOf, HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
-import type { SizeRow } from './size.repository';
+import type { SizeRow } from '../../database/statements/size-rows';
 import { PutSize, SetSizeRetired } from './sizes.command';
 import { CountSizeUses, GetSize, ListSizes } from './sizes.query';
 import { getSize, listSizes, presentSize, putSize, restoreSize, retireSize } from './sizes.schemas';

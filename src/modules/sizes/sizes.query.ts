@@ -1,5 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { existingSize, SizeRepository, type SizeRow, type SizeUse } from './size.repository';
+import type { SizeRow } from '../../database/statements/size-rows';
+import { existingSize, SizeRepository, type SizeUse } from './size.repository';
 
 export class ListSizes extends Query<readonly SizeRow[]> {}
 

@@ -3,7 +3,8 @@ import { GIB } from '../../domain/shared/units';
 import { BUILT_IN_TIERS, hasResources } from '../../domain/sizes/size-tiers';
 import { Count, Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
-import type { SizeRow, SizeUse } from './size.repository';
+import type { SizeRow } from '../../database/statements/size-rows';
+import type { SizeUse } from './size.repository';
 
 const gibibytes = (min: number, max: number) => {
   const range = `must be between ${min} and ${max} GiB`;

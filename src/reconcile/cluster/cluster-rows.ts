@@ -50,6 +50,7 @@ import type { CredentialRecord } from '../../domain/rotation/credential-record';
 import type { Condition } from '../../domain/shared/condition';
 import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import type { MoveView } from '../../domain/planner/model/move-view';
+import type { SizeTier } from '../../domain/sizes/size-tiers';
 import type { Hold } from '../../domain/shared/hold';
 import type { YamlVersion } from '../../domain/manifest/manifest-json';
 import type { ObjectRef } from '../../domain/manifest/read-manifest';
@@ -228,6 +229,7 @@ export interface ClusterRows {
   readonly requests: readonly MachineRequestView[];
   readonly machines: readonly MachineRow[];
   readonly quotas?: readonly MachineQuota[];
+  readonly sizes?: readonly SizeTier[];
   readonly named: readonly NamedMachineRow[];
   readonly remediations: readonly RemediationView[];
   readonly marks: readonly MarkRow[];

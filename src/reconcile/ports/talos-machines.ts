@@ -33,6 +33,8 @@ export interface TalosTarget {
   readonly watchesPeers?: boolean;
   /** Whether a probe also lists the running containers of the static pods. */
   readonly watchesContainers?: boolean;
+  /** Whether a probe of a control-plane machine also reads its memory, although no pod status shows a kill. */
+  readonly watchesMemory?: boolean;
   /** The Node of a ready worker, which a probe asks the API server to reach through konnectivity. */
   readonly agentNode?: string | undefined;
   /** The Nodes whose pending requests for serving certificates a probe of a control-plane machine also lists. */

@@ -40,6 +40,8 @@ export interface MachineEnvironment {
   readonly backendFor?: ((machine: Machine) => KubeBackend) | undefined;
   readonly binaries: BinaryResolver;
   readonly memory: MemoryBudget;
+  /** A real API server is killed when it outgrows its machine. */
+  readonly oomKills: boolean;
   readonly ports: PortChooser;
   /** Shows a warning to the user who runs the installation. Repeats are dropped. */
   warn(text: string): void;

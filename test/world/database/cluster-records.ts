@@ -49,6 +49,7 @@ export async function readClusterRecords(
     remediations: (await prisma.remediation.findMany(remediations)).reverse(),
     providers: await prisma.provider.findMany({}),
     classes: await prisma.machineClass.findMany({ where: { tenantId: cluster.tenantId } }),
+    sizes: [],
     freezes: await prisma.platformFreeze.findMany({}),
     breakers: await prisma.remediationBreaker.findMany({ where: { releasedAt: null } }),
     runningBackups: await prisma.backupSchedule.findMany({

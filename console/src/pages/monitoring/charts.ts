@@ -46,6 +46,13 @@ export const CHARTS: Readonly<Record<string, readonly ChartSpec[]>> = {
         ['latencyP50Seconds', 'p50'],
       ],
     },
+    {
+      title: 'Live heap',
+      unit: orDash(bytes),
+      top: 2 ** 20,
+      steps: POWERS_OF_TWO,
+      lines: [['apiServerHeapBytes', 'Largest']],
+    },
   ],
   etcd: [
     {

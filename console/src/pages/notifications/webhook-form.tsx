@@ -17,6 +17,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'cluster.restore_requested': 'A platform operator requested a restore',
   'cluster.restored': 'Data was restored',
   'cluster.exported': 'Cluster was exported',
+  'cluster.undersized': 'A larger control plane is advised',
   'workers.lost': 'Cluster has lost workers',
   'workers.recovered': 'Cluster has its workers again',
   'machine.replaced': 'Machine was replaced',

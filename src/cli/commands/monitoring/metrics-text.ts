@@ -21,6 +21,7 @@ const ROWS: Readonly<Record<Metric, readonly [title: string, unit: Unit]>> = {
   errorsPerSecond: ['API errors (5xx)', rate],
   latencyP50Seconds: ['API latency p50', milliseconds],
   latencyP99Seconds: ['API latency p99', milliseconds],
+  apiServerHeapBytes: ['API server live heap', mebibytes],
   etcdSizeBytes: ['etcd size', mebibytes],
   etcdUsedBytes: ['etcd in use', mebibytes],
   etcdQuotaRatio: ['etcd quota used', percent],
@@ -54,7 +55,9 @@ export function metricsText(
   range: string,
 ): string {
   const { ratio, downSeconds, unknownSeconds } = availability;
-  const table = renderTable(Object.keys(ROWS) as Metric[], [
+  // An older server lacks the newer metrics.
+  const metrics = (Object.keys(ROWS) as Metric[]).filter((name) => name in series);
+  const table = renderTable(metrics, [
     { title: 'METRIC', cell: (name) => ROWS[name][0] },
     { title: 'NOW', cell: (name) => ROWS[name][1](current[name]) },
     { title: 'PEAK', cell: (name) => ROWS[name][1](peakOf(series[name])) },

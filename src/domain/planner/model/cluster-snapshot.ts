@@ -7,7 +7,7 @@ import type { ProviderHealth } from '../../providers/evaluate-heartbeat';
 import type { MachineQuota } from '../../quota/machine-quotas';
 import type { ObjectFault } from '../../manifest/object-error';
 import type { Hold } from '../../shared/hold';
-import type { MachineShape } from '../../sizes/size-tiers';
+import type { MachineShape, SizeTier } from '../../sizes/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { GrowthLimit } from './autoscaling-view';
 import type {
@@ -232,6 +232,8 @@ export interface ClusterSnapshot {
   readonly machines: readonly MachineView[];
   /** The tenant's quotas. They are read only while a pool changes. */
   readonly quotas?: readonly MachineQuota[] | undefined;
+  /** The platform's sizes, from small to large; absent for the built-in ones. */
+  readonly sizes?: readonly SizeTier[] | undefined;
   readonly wanted: readonly WantedMachineView[];
   readonly unregistered: readonly UnregisteredSchematic[];
   readonly manifests: readonly ManifestView[];

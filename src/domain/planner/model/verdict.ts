@@ -12,6 +12,7 @@ export type VerdictReason =
   | 'PlannedWork'
   | 'MachinesUnhealthy'
   | 'EtcdFull'
+  | 'Overloaded'
   | 'ControllersStalled'
   | 'WorkersUnreachable'
   | 'Unconfirmed'

@@ -22,6 +22,7 @@ import {
 import { step, type ClusterStep } from '../model/cluster-step';
 import { memberOf } from '../observe/etcd/leaving-machines';
 import { lacksDiscovery } from '../observe/health/observe-discovery';
+import { OUT_OF_MEMORY, overloadedMachines } from '../observe/health/observe-overload';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { hasPlannedWork } from '../observe/changes/planned-work';
 import { planRequestedRepair, refuseRequest } from './plan-requested-repair';
@@ -61,10 +62,16 @@ export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => 
       ...[requested, ...parts].flatMap((p) => p.followUps ?? []),
     ],
     steps: [...requested.steps, ...automatic],
-    waiting: [requested, ...parts].flatMap((p) => p.waiting),
+    waiting: [...[requested, ...parts].flatMap((p) => p.waiting), ...watchOverloads(snapshot)],
     refused: parts.flatMap((p) => p.refused ?? []),
   };
 });
+
+/** Between two kills the machine is healthy. Its cluster must not become idle then, or the verdict would not follow. */
+const watchOverloads = (snapshot: ClusterSnapshot): Decision['waiting'] =>
+  overloadedMachines(snapshot)
+    .filter(({ history }) => history.unhealthySince === undefined)
+    .map(({ hostname }) => ({ on: hostname, message: OUT_OF_MEMORY }));
 
 function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
   const toRepair = healthProblems(snapshot, set).filter(({ machine }) => !awaitsSuccessor(snapshot, machine));

@@ -13,6 +13,7 @@ import { observeMembership } from '../observe/etcd/observe-membership';
 import { awaitRunningBackup, tryBackup } from '../disruption/await-backup';
 import { hasHungTooLong, HUNG_LIMIT_MS, maySpareHungMachine, NODE_STILL_READY } from './hung-talos-api';
 import { NOT_MACHINE_FAULT } from './replacement-rules';
+import { isOverloaded, OVERLOADED } from '../observe/health/observe-overload';
 import type { HealthProblem } from '../observe/health/unhealthy-machines';
 
 /** How long to wait for a machine to recover after each repair action, before trying the next. */
@@ -33,7 +34,14 @@ export const REPAIR_WORDS: Readonly<Record<RepairAction, string>> = {
 };
 
 /** Reasons for refusing to replace a machine that also rule out repairing it. */
-const NO_REPAIR_REASONS: readonly string[] = ['Kept', 'Locked', 'NotOwned', 'RemediationPaused', 'RepairOff'];
+const NO_REPAIR_REASONS: readonly string[] = [
+  'Kept',
+  'Locked',
+  'NotOwned',
+  'RemediationPaused',
+  'RepairOff',
+  OVERLOADED,
+];
 /** Reasons for refusing to replace the only control-plane machine. They still allow repairing it. */
 const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
 
@@ -118,19 +126,28 @@ export function sendRepair(
 
 /** Finds the control-plane machine that a repair is rebooting or power-cycling. No other is disrupted meanwhile. */
 export const restartingMachine = (snapshot: ClusterSnapshot): MachineView | undefined =>
-  snapshot.machines.find(
-    ({ role, gone, repair, repairAsked, history }) =>
-      role === 'control-plane' &&
-      !gone &&
-      (repair?.action === 'Reboot' || repair?.action === 'PowerCycle') &&
-      isUnderWay(snapshot, repair) &&
-      (repairAsked !== undefined || !hasBootedSince(repair, history)) &&
-      // A machine may look healthy just after a repair was sent, while its reboot is still pending.
-      (history.unhealthySince !== undefined ||
-        (repair.request === undefined
-          ? snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE_MS
-          : repair.request.at === repairAsked?.at.toISOString())),
-  );
+  snapshot.machines
+    .filter((machine) => !isBackOverloaded(machine))
+    .find(
+      ({ role, gone, repair, repairAsked, history }) =>
+        role === 'control-plane' &&
+        !gone &&
+        (repair?.action === 'Reboot' || repair?.action === 'PowerCycle') &&
+        isUnderWay(snapshot, repair) &&
+        (repairAsked !== undefined || !hasBootedSince(repair, history)) &&
+        // A machine may look healthy just after a repair was sent, while its reboot is still pending.
+        (history.unhealthySince !== undefined ||
+          (repair.request === undefined
+            ? snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE_MS
+            : repair.request.at === repairAsked?.at.toISOString())),
+    );
+
+/** It will not become healthy, so a resize must not wait for that. */
+function isBackOverloaded(machine: MachineView): boolean {
+  const { repair, repairAsked, history, facts } = machine;
+  const isBack = repair !== undefined && (history.returnedAt ?? repair.at) > repair.at;
+  return isBack && repairAsked === undefined && facts?.etcd?.leaderId !== undefined && isOverloaded(machine);
+}
 
 /** A requested restart is over when the machine has booted, so a later failure is a new one. */
 const hasBootedSince = ({ request }: Repair, { bootId }: MachineView['history']): boolean =>

@@ -22,6 +22,7 @@ import {
 } from '../observe/health/unhealthy-machines';
 import { hasConfig } from '../observe/health/machine-health';
 import { isAvailable } from '../observe/health/is-available';
+import { isOverloaded, OVERLOADED } from '../observe/health/observe-overload';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { joiningMachines } from '../observe/etcd/joining-machines';
@@ -69,6 +70,9 @@ export function refuseReplacement(
   const hold = refuseHeld(snapshot, set, machine, no);
   if (hold !== undefined || request === undefined) {
     return hold;
+  }
+  if (isOverloaded(machine) && !isRequested(snapshot, machine)) {
+    return no(OVERLOADED, 'another machine of the same size would run out of memory too');
   }
   // Without a control plane no worker is healthy, which `refuseLoss` reports.
   if (isTenantControlled && (set.role === 'control-plane' || isAvailable(snapshot))) {

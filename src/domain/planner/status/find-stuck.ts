@@ -28,6 +28,8 @@ import {
 import { stuckDrains } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
 import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
+import { OVERLOADED } from '../observe/health/observe-overload';
+import { stuckOverload } from './advise-on-overload';
 import { TENANT_FLAG } from './ways-out';
 import { stuckRotation } from './stuck-rotation';
 
@@ -60,6 +62,7 @@ export function findStuck(
     ...drafts.map((draft) => ({ ...draft, forceable: false })),
     ...stuckDrains(snapshot),
     ...stuckRotation(snapshot),
+    ...stuckOverload(snapshot),
     ...stuckInstallations(snapshot),
     ...unwiped(snapshot),
     ...snapshot.requests.flatMap((r) => stuckRequestOf(snapshot, r) ?? []),
@@ -345,7 +348,7 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
   return overdue.flatMap(({ machine, since }) => {
     const no = refused.find(({ target }) => target === machine.hostname);
     const words = waiting.find(({ on }) => on === machine.hostname)?.message ?? '';
-    return no === undefined
+    return no === undefined || no.reason === OVERLOADED
       ? []
       : [
           {

@@ -13,6 +13,7 @@ export const STATIC_PODS = ['k8s', 'StaticPods.kubernetes.talos.dev'] as const;
 export const STATIC_POD_STATUSES = ['k8s', 'StaticPodStatuses.kubernetes.talos.dev'] as const;
 
 const KubeletSpec = z.object({ image: z.string() });
+const Terminated = z.object({ exitCode: z.number(), finishedAt: z.string().nullish() }).optional();
 const ContainerStatus = z.object({
   name: z.string(),
   image: z.string(),
@@ -21,8 +22,10 @@ const ContainerStatus = z.object({
   state: z
     .object({
       waiting: z.object({ reason: z.string().optional(), message: z.string().optional() }).optional(),
+      terminated: Terminated,
     })
     .optional(),
+  lastState: z.object({ terminated: Terminated }).optional(),
 });
 const PodStatus = z.object({
   conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
@@ -65,12 +68,19 @@ const containerFact = ({
   containerID,
   restartCount,
   state,
+  lastState,
 }: z.output<typeof ContainerStatus>): ContainerFact => ({
   ...(containerID !== undefined && { id: containerID.replace(/^\w+:\/\//, '').slice(0, 12) }),
   restarts: restartCount,
   ...(state?.waiting?.reason !== undefined && { waiting: state.waiting.reason }),
   ...backOffOf(state?.waiting?.message),
+  ...killOf(state?.terminated ?? lastState?.terminated),
 });
+
+const SIGKILL_EXIT_CODE = 137;
+
+const killOf = (end: z.output<typeof Terminated>): Pick<ContainerFact, 'killedAt'> =>
+  end?.exitCode === SIGKILL_EXIT_CODE && end.finishedAt ? { killedAt: end.finishedAt } : {};
 
 /** Parses a message such as `back-off 2m40s restarting failed container`. */
 export function backOffOf(message = ''): Pick<ContainerFact, 'backOffSeconds'> {

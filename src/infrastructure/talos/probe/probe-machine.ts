@@ -4,6 +4,7 @@ import { readConfig } from '../machine-config-calls';
 import { findFatalError, hasFlagError } from '../../../domain/kubernetes/find-fatal-error';
 import { trustedBundle } from '../../../domain/machine-config/secrets/rotate-cas';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
+import { isRecentKill } from '../../../domain/machines/memory-overload';
 import type { ConfiguredTarget, TalosTarget } from '../../../reconcile/ports/talos-machines';
 import { doesKubernetesAnswer, isKubernetesReady } from '../../kubernetes/kubernetes-readiness';
 import { isTransportFailure, messageOf } from '../connection/call-failures';
@@ -21,6 +22,7 @@ import { inspectTls } from './inspect-tls';
 import { listContainers } from './list-containers';
 import { readLog } from '../read-log';
 import { readAffiliates } from './read-affiliates';
+import { memoryFacts } from './read-memory';
 import { readNetwork, readPeersUp } from './read-network';
 import { rotationFacts } from './read-rotation';
 import { schematicFacts } from '../read-running-image';
@@ -177,15 +179,32 @@ async function probeAsCluster(
       ]);
       const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers, ...rotation };
       const lacksLeader = target.role === 'control-plane' && all.etcd?.leaderId === undefined;
-      const [log, affiliates] = await Promise.all([
+      const [log, affiliates, memory] = await Promise.all([
         apiServerLogFacts(connection, all, timeoutMs),
         lacksLeader ? readAffiliates(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
+        mayLackMemory(target, all) ? memoryFacts(connection, Date.now() + timeoutMs) : {},
       ]);
       return {
-        facts: { ...all, ...(containers && runningContainers(containers, all)), ...log, ...affiliates },
+        facts: {
+          ...all,
+          ...(containers && runningContainers(containers, all)),
+          ...log,
+          ...affiliates,
+          ...memory,
+        },
       };
     },
   );
+}
+
+/** The kernel log is long, so it is read only on suspicion. */
+function mayLackMemory(
+  { watchesMemory }: TalosTarget,
+  { containers, staticPodSpecs }: MachineFacts,
+): boolean {
+  const { killedAt } = containers?.['kube-apiserver'] ?? {};
+  const wasKilled = killedAt !== undefined && isRecentKill(killedAt, new Date());
+  return wasKilled || (watchesMemory === true && staticPodSpecs !== undefined);
 }
 
 /** Talos reads logs from the container runtime, so they stay current when pod statuses do not. */

@@ -22,6 +22,7 @@ const GAUGES: Readonly<Record<MetricName, readonly [name: string, help: string]>
   etcdLeaderChanges: ['etcd_leader_changes', 'Leader changes in the latest collection interval.'],
   cpuRatio: ['cpu_ratio', 'CPU use of the busiest machine.'],
   memoryRatio: ['memory_ratio', 'Memory use of the fullest machine.'],
+  apiServerHeapBytes: ['api_live_heap_bytes', 'Live heap of the largest API server.'],
   diskRatio: ['disk_ratio', 'Disk use of the fullest machine.'],
   certificateValidSeconds: [
     'certificate_valid_seconds',

@@ -53,6 +53,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
     }),
     requests,
     quotas: rows.quotas,
+    sizes: rows.sizes,
     machines: rows.machines
       .flatMap((machine) => machineViewOf(rows, machine, settings))
       .map((machine) => ({ ...machine, departure: readDeparture(rows, machine) })),

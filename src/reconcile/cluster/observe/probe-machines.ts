@@ -1,7 +1,7 @@
 /** Probes a cluster's machines before planning. An unreachable machine is a probe result, not an error. */
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { remember } from '../../../domain/machines/machine-history';
-import { isTalosDown } from '../../../domain/machines/machine-outages';
+import { hasOutage, isTalosDown } from '../../../domain/machines/machine-outages';
 import { isGone } from '../../../domain/machines/machine-presence';
 import { refuseImpostor } from '../../../domain/machines/refuse-impostor';
 import type { MachineView } from '../../../domain/planner/model/cluster-snapshot';
@@ -92,6 +92,7 @@ export async function probeMachines(
           ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
           ...(cluster.restore !== undefined && { watchesRootCa: true }),
           ...rotationTerms(rows),
+          ...memoryTerms(machine),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
         const facts = refuseImpostor(machine.id, found);
@@ -125,6 +126,9 @@ function rotationTerms(rows: ClusterRows): Pick<TalosTarget, 'watchesChain' | 'd
     ...(nodes?.renewals === 'blocked' && { distrustsOldKubelets: true }),
   };
 }
+
+const memoryTerms = (machine: MachineRow): Pick<TalosTarget, 'watchesMemory'> =>
+  hasOutage(machine, 'serving') || machine.history.overloadedAt !== undefined ? { watchesMemory: true } : {};
 
 function workersOf({ sets, machines }: ClusterRows): MachineRow[] {
   const pools = new Set(sets.flatMap(({ id, role }) => (role === 'worker' ? id : [])));

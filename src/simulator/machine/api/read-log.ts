@@ -59,10 +59,13 @@ export function listContainers({ kube, hostname }: Machine, namespace: string): 
 }
 
 /** Talos sends one message for each kernel record. */
-export const readKernelLog = ({ talosVersion, bootId, kernelLog }: Machine): Data[] =>
-  [
+export function readKernelLog({ talosVersion, bootId, kernelLog }: Machine): Data[] {
+  const banner = [
     `Talos v${talosVersion}`,
     `boot ID ${bootId}`,
     'no kernel runs here: this machine is simulated',
-    ...kernelLog.lines,
-  ].map((text) => toMessage(`kern:    info: [${new Date().toISOString()}]: ${text}`));
+  ];
+  return [...banner.map((text) => ({ at: kernelLog.bootedAt, text })), ...kernelLog.records].map(
+    ({ at, text }) => toMessage(`kern:    info: [${at.toISOString()}]: ${text}`),
+  );
+}

@@ -1,24 +1,18 @@
 /** CPU, memory and disk of a simulated machine: a fixed share for Talos, plus what its real processes and files use. */
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { CPUStat, type MachineServiceServer } from '../../../generated/proto/talos/machine/machine';
 import type { Machine } from '../machine-environment';
+import { processesIn } from '../process-usage';
 import { unary } from './serve-call';
 
 const TALOS = { cpuShare: 0.02, memoryBytes: 256 * 2 ** 20, diskBytes: 2 ** 30 };
-const TICKS_PER_SECOND = 100;
-const PAGE_BYTES = 4096;
-
-interface ProcessUsage {
-  readonly cpuSeconds: number;
-  readonly memoryBytes: number;
-}
 
 export function usageCalls(machine: Machine): Pick<MachineServiceServer, 'memory' | 'mounts' | 'systemStat'> {
   const { record, world } = machine;
   const createdAt = Date.now();
   const dir = (): string => world.files.dir(record.ref) + path.sep;
-  const used = async (what: keyof ProcessUsage): Promise<number> =>
+  const used = async (what: 'cpuSeconds' | 'memoryBytes'): Promise<number> =>
     world.engine.kind === 'real' ? sum((await processesIn(dir())).map((usage) => usage[what])) : 0;
   return {
     systemStat: unary(machine, 'SystemStat', async () => {
@@ -61,27 +55,4 @@ async function bytesIn(dir: string): Promise<number> {
       ),
     ),
   );
-}
-
-/** The simulator's descendants whose arguments name the directory. Empty on systems without /proc. */
-async function processesIn(dir: string, pid = String(process.pid)): Promise<ProcessUsage[]> {
-  const read = (file: string): Promise<string> => readFile(`/proc/${pid}/${file}`, 'utf8').catch(() => '');
-  const isSimulator = pid === String(process.pid);
-  if (!isSimulator && !(await read('cmdline')).includes(dir)) {
-    return [];
-  }
-  const children = (await read(`task/${pid}/children`)).match(/\d+/g) ?? [];
-  const below = (await Promise.all(children.map((child) => processesIn(dir, child)))).flat();
-  // utime, stime and rss of proc_pid_stat(5), counted from the field after the command name.
-  const {
-    11: user = 0,
-    12: system = 0,
-    21: pages = 0,
-  } = (await read('stat'))
-    .replace(/^.*\) /, '')
-    .split(' ')
-    .map(Number);
-  return isSimulator
-    ? below
-    : [...below, { cpuSeconds: (user + system) / TICKS_PER_SECOND, memoryBytes: pages * PAGE_BYTES }];
 }

@@ -6,6 +6,7 @@ import { ApiKubelet } from '../../control-plane/api-kubelet';
 import { clusterManifests, createManifests } from '../../control-plane/cluster-manifests';
 import { allowedEnvironment, filterExtraArgs } from '../../control-plane/extra-args';
 import { KubeletIdentity, type ServingApi } from '../../control-plane/kubelet-identity';
+import { describeKill, untilOutOfMemory } from '../../control-plane/oom-killer';
 import { renderComponent } from '../../control-plane/render-component';
 import type { SimulatedNode } from '../../kubernetes/node-objects';
 import { SupervisedProcess } from '../../../platform/supervised-process';
@@ -137,6 +138,9 @@ export class RealBackend implements KubeBackend {
       running.abort();
       client.close();
     };
+    if (name === 'kube-apiserver' && this.machine.world.oomKills) {
+      this.killWhenOutOfMemory(name, dir, child, running.signal).catch(() => undefined);
+    }
     let healthy = false;
     const watch = async (): Promise<void> => {
       while (!(await client.probe(name === 'kube-apiserver' ? '/readyz' : '/healthz'))) {
@@ -159,6 +163,17 @@ export class RealBackend implements KubeBackend {
         return child.stop(how);
       },
     };
+  }
+
+  private async killWhenOutOfMemory(
+    name: string,
+    dir: string,
+    child: SupervisedProcess,
+    running: AbortSignal,
+  ): Promise<void> {
+    const victim = await untilOutOfMemory(dir, this.machine.record.memoryBytes, running);
+    this.machine.kernelLog.write(describeKill(name, victim));
+    await child.stop('kill');
   }
 
   private apiServers(): ServingApi[] {

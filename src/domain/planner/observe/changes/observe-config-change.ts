@@ -1,6 +1,7 @@
 /** Decides whether to wait for, accept or roll back an unverified config change. */
 import {
   findChangeProblem,
+  hasSamePods,
   isNodeMissingForOtherReasons,
   lacksPodStatuses,
   NO_EVIDENCE_WAIT_MS,
@@ -13,6 +14,7 @@ import { activeMachines, type ClusterSnapshot, type MachineView } from '../../mo
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from '../health/is-available';
 import { mayReturn } from '../health/machine-health';
+import { isOverloaded, OUT_OF_MEMORY } from '../health/observe-overload';
 import { observeMembership } from '../etcd/observe-membership';
 
 /** How long a reachable machine may take to become healthy with a new config. */
@@ -120,6 +122,9 @@ function judge(
       ? { outcome: 'over', message: 'the config is verified' }
       : { outcome: 'pending', message: 'the config was not acknowledged' };
   }
+  if (isOverloadedAnyway(machine, change)) {
+    return { outcome: 'stalled', message: OUT_OF_MEMORY };
+  }
   if (problem.isFinal !== true && !isOverdue(snapshot, machine, change)) {
     return { ...problem, outcome: 'pending' };
   }
@@ -132,6 +137,10 @@ function judge(
   const isConfigAtFault = problem.isFinal === true || isRestHealthy(snapshot, machine);
   return { ...problem, outcome: isConfigAtFault ? 'roll-back' : 'stalled' };
 }
+
+/** A config that left the static pods as they were did not overload the machine, and must not hold up the resize that it may be for. */
+const isOverloadedAnyway = (machine: MachineView, { baseline }: ConfigChange): boolean =>
+  isOverloaded(machine) && hasSamePods(baseline, machine.facts);
 
 /**
  * Whether verifying a config change has timed out. The timeout restarts after a reboot, a missing Node or a

@@ -19,6 +19,7 @@ import type { ConditionReason } from '../../../shared/condition-names';
 import { describeInstallTrouble } from './describe-installation';
 import { awaitsInstallRetry } from './observe-installation';
 import { dependsOnDiscovery } from './observe-discovery';
+import { isOverloaded, OUT_OF_MEMORY, OVERLOADED } from './observe-overload';
 import { awaitsSuccessor } from '../supply/observe-turnover';
 import { isOutOfSpace } from '../etcd/observe-etcd-space';
 
@@ -70,7 +71,7 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
         !isUpgrading(m),
     )
     .flatMap((machine) => {
-      const problem = healthProblem(snapshot, machine);
+      const problem = blameOverload(healthProblem(snapshot, machine));
       return (awaitsSuccessor(snapshot, machine) ? problem : askedFor(machine, problem)) ?? [];
     });
 }
@@ -99,6 +100,12 @@ export function needsRestartForWipe(snapshot: ClusterSnapshot, machine: MachineV
     stayingMachines(snapshot).every(({ id }) => isVoter(membership, id))
   );
 }
+
+/** The cluster's users create the load, and no repair would remove it. */
+const blameOverload = (problem: HealthProblem | undefined): HealthProblem | undefined =>
+  problem !== undefined && isOverloaded(problem.machine)
+    ? { ...problem, isTenantControlled: true, reason: OVERLOADED, message: OUT_OF_MEMORY }
+    : problem;
 
 /** A replacement that a user requested skips the health timeouts, and applies to healthy machines too. */
 function askedFor(machine: MachineView, problem: HealthProblem | undefined): HealthProblem | undefined {

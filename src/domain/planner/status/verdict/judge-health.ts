@@ -12,9 +12,11 @@ import type { Advice, Alarm, Verdict, VerdictReason } from '../../model/verdict'
 import { leavingMachines } from '../../observe/etcd/leaving-machines';
 import { hasConfig } from '../../observe/health/machine-health';
 import { isCutOffFromWorkers, stalledControllers } from '../../observe/health/observe-controllers';
+import { isOverloaded, OVERLOADED, overloadedMachines } from '../../observe/health/observe-overload';
 import { isOutOfSpace } from '../../observe/etcd/observe-etcd-space';
 import { REBUILD_ACTOR } from '../../observe/etcd/observe-restore';
 import { detectQuorumLoss } from '../../observe/etcd/quorum-loss';
+import { adviseOnOverload } from '../advise-on-overload';
 import { PROVIDER_LIMIT_MS } from '../stuck-requests';
 import {
   adviseOnAgents,
@@ -99,8 +101,14 @@ function judgeServing(snapshot: ClusterSnapshot): Verdict {
   const machines = snapshot.machines.filter((m) => m.role === 'control-plane' && !leaving.has(m));
   const failed = machines.filter((machine) => hasFailed(snapshot, machine));
   const missing = unfinishedReplacements(snapshot, failed);
-  if (failed.length + missing > 0) {
+  if (missing > 0 || !failed.every(isOverloaded)) {
     return judgeMachines(snapshot, failed, missing);
+  }
+  if (machines.some(isOverloaded)) {
+    const message = `${SERVING}, but an API server keeps running out of memory.`;
+    // Each restart serves for a while, and must not make the next kill a new outage to announce.
+    const alarm = snapshot.cluster.alarm === 'unavailable' ? 'unavailable' : 'at-risk';
+    return { ...alarming(snapshot, 'at-risk', OVERLOADED, message, adviseOnOverload(snapshot)), alarm };
   }
   const available = { status: 'available', message: `${SERVING}.`, ...NOBODY } as const;
   const next = 'Planned work restarts parts of the control plane, so open connections may be reset.';
@@ -198,8 +206,17 @@ function plannedDowntimeEnd(snapshot: ClusterSnapshot, servers: readonly Machine
   return ends.length === 0 ? undefined : new Date(Math.max(...ends));
 }
 
+/** The kills confirm the outage. A machine that Quorate cannot reach may serve, and a lost quorum needs other advice. */
+const isDownFromOverload = (snapshot: ClusterSnapshot): boolean =>
+  overloadedMachines(snapshot).some(({ facts }) => facts?.link !== 'Unknown') &&
+  detectQuorumLoss(snapshot) === undefined;
+
 function judgeSilence(snapshot: ClusterSnapshot, servers: readonly MachineView[]): Verdict {
   const { now, cluster } = snapshot;
+  if (isDownFromOverload(snapshot)) {
+    const message = `${DOWN}, because the API server keeps running out of memory. ${PODS}`;
+    return alarming(snapshot, 'unavailable', OVERLOADED, message, adviseOnOverload(snapshot));
+  }
   const plannedEnd = plannedDowntimeEnd(snapshot, servers);
   if (cluster.alarm !== 'unavailable' && plannedEnd !== undefined) {
     return {

@@ -27,7 +27,9 @@ export function recordVerdict(
   const alarm = openAlarm(before?.alarm, verdict);
   const since = startOf(before, verdict, now);
   const stored = { ...shown, ...(alarm && { alarm }), ...(since !== undefined && { since }) };
-  if (!isNews(before?.alarm, alarm)) {
+  // An overload is often known only after its outage was announced, and then the tenant must act.
+  const isNewOverload = verdict.reason === 'Overloaded' && before?.reason !== 'Overloaded';
+  if (!isNews(before?.alarm, alarm) && !isNewOverload) {
     return { stored };
   }
   const message = `${verdict.message} ${verdict.next}`.trim();

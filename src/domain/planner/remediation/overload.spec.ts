@@ -1,0 +1,159 @@
+import { A_SPEC, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { ago, also, LATE, living, word } from '../../../../test/support/a-running-control-plane';
+import { probed, UNREACHABLE, type Phase } from '../../../../test/support/probe-history';
+import type { ClusterSpec } from '../../clusters/cluster-spec';
+import type { MachineFacts } from '../../machines/machine-facts';
+import { GIB, MINUTE_MS } from '../../shared/units';
+import { BUILT_IN_TIERS } from '../../sizes/size-tiers';
+import type { ClusterPlan } from '../model/cluster-plan';
+import type { StoredVerdict } from '../model/verdict';
+import { planCluster } from '../plan-cluster';
+import { recordVerdict } from '../status/verdict/record-verdict';
+
+const DOWN = { ready: false, kubernetesReady: false, staticPods: { 'kube-apiserver': false } };
+const killed = (...minutesAgo: number[]): Partial<MachineFacts> => ({
+  apiServerKills: minutesAgo.map((minutes) => ago(minutes * MINUTE_MS).toISOString()),
+});
+const KILLED = { ...DOWN, ...killed(9, 4) };
+const FULL = { ...DOWN, memoryRatio: 0.95 };
+
+const sized = (size: string): ClusterSpec => ({
+  ...A_SPEC,
+  controlPlane: { ...A_SPEC.controlPlane, source: { kind: 'managed', provider: 'default', size } },
+});
+
+/** A control plane of size xs with a backup, whose machine has gone through the phases. */
+const xs = (...phases: Phase[]): SnapshotBuilder =>
+  probed(living(1), 'a', ...phases)
+    .marked('a', { memoryBytes: 2 * GIB, power: { askedAt: LATE } })
+    .with({ spec: sized('xs'), backup: { failures: 0, newest: { id: 'b1', takenAt: ago(10_000) } } });
+
+const planOf = (given: SnapshotBuilder): ClusterPlan => planCluster(given.build());
+const stepsOf = (given: SnapshotBuilder): string[] =>
+  planOf(given)
+    .steps.filter(({ type }) => type !== 'CheckPower')
+    .map((step) => `${step.type === 'RepairMachine' ? step.action : step.type} ${step.target}`);
+const repaired = (action: 'Reboot' | 'PowerCycle', minutes: number) =>
+  ({ repair: { action, at: ago(minutes * MINUTE_MS) } }) as const;
+
+// prettier-ignore
+test.each<[string, string, string[], SnapshotBuilder]>([
+  ['was killed twice', 'Overloaded', [], xs([KILLED, 600])],
+  ['was killed twice, although its stale pod status is ready', 'Overloaded', [], xs([{ kubernetesReady: false, ...killed(9, 4) }, 600])],
+  ['has no memory left', 'Overloaded', [], xs([FULL, 600])],
+  ['was killed twice, and its machine missed one probe', 'Overloaded', [], xs([KILLED, 600], [UNREACHABLE, 0])],
+  ['was killed twice before a reboot erased the log', 'Overloaded', [], xs([{ ...DOWN, ...killed(12, 9) }, 300], [DOWN, 360])],
+  ['was killed once', 'ApiDown', ['RestartKubelet a'], xs([{ ...DOWN, ...killed(4) }, 600])],
+  ['was killed twice an hour ago', 'ApiDown', ['RestartKubelet a'], xs([{ ...DOWN, ...killed(65, 60) }, 600])],
+  ['had no memory left in one probe', 'ApiDown', ['RestartKubelet a'], xs([DOWN, 600], [FULL, 0])],
+  ['was killed twice, and then its machine stopped answering', 'ApiDown', ['PowerCycle a'], xs([KILLED, 300], [UNREACHABLE, 130])],
+])('an API server that %s has the verdict %s and gets the repairs %j', (_what, reason, steps, given) => {
+  expect(planOf(given).verdict).toMatchObject({ status: 'unavailable', reason });
+  expect(stepsOf(given)).toEqual(steps);
+});
+
+test('a member whose etcd fails while memory is free is repaired, although its API server was killed', () => {
+  const etcd = { memberId: 'c', members: [], isLearner: false, alarms: ['CORRUPT'] };
+  expect(stepsOf(probed(living(3), 'c', [{ ...KILLED, etcd }, 600]))).toEqual(['RestartKubelet c']);
+});
+
+test('after every repair has failed, an overloaded cluster is advised a resize, and only another one a restore', () => {
+  const adviceOf = (facts: Partial<MachineFacts>): string =>
+    JSON.stringify(planOf(xs([facts, 1200]).marked('a', repaired('PowerCycle', 6))).stuck);
+  expect(adviceOf(DOWN)).toContain('backup restore');
+  expect(adviceOf(KILLED)).not.toMatch(/restore|replace/);
+  expect(adviceOf(KILLED)).toContain('quorate cluster resize demo s');
+});
+
+test.each<[string, Partial<Parameters<SnapshotBuilder['with']>[0]>, number, string, string]>([
+  ['xs', { spec: sized('xs') }, 2, 'tenant', 'quorate cluster resize demo s'],
+  ['s, whose machines are those of m', { spec: sized('s') }, 4, 'tenant', 'quorate cluster resize demo l'],
+  ['xl', { spec: sized('xl') }, 16, 'tenant', 'No size has more memory'],
+  ['xs that is being resized', { spec: sized('s') }, 2, 'platform', 'resizing the control plane to s'],
+  ['xs that is paused', { pause: word }, 2, 'tenant', 'Resume the cluster'],
+])('the verdict on an overloaded %s says what to do', (_what, cluster, gib, actor, next) => {
+  const given = xs([KILLED, 600])
+    .with(cluster)
+    .marked('a', { memoryBytes: gib * GIB });
+  expect(planOf(given).verdict).toMatchObject({ actor, next: expect.stringContaining(next) });
+});
+
+test('the advice passes over a size that the operator has retired', () => {
+  const sizes = BUILT_IN_TIERS.map((tier) => ({ ...tier, retired: tier.name === 's' }));
+  expect(planCluster({ ...xs([KILLED, 600]).build(), sizes }).verdict.next).toContain('resize demo m');
+});
+
+test('between two kills the cluster is at risk, and is not left idle', () => {
+  const { verdict, explain, watchedForMs } = planOf(xs([KILLED, 60], [killed(9, 4), 20]));
+  expect(verdict).toMatchObject({ status: 'at-risk', reason: 'Overloaded', actor: 'tenant' });
+  expect(explain.waiting).toMatchObject([{ on: 'a', message: expect.stringContaining('out of memory') }]);
+  expect(watchedForMs).toBeUndefined();
+});
+
+test('the verdict ends once the API server has not been killed for a while', () => {
+  expect(planOf(xs([{ ...DOWN, ...killed(32, 30) }, 60], [killed(32, 30), 1800])).verdict.reason).toBe(
+    'Serving',
+  );
+});
+
+test('an API server that was slow to start on a full machine is not overloaded once it serves', () => {
+  expect(planOf(xs([FULL, 180], [{ memoryRatio: 0.95 }, 0])).verdict.reason).toBe('Serving');
+});
+
+test('an overload is announced once, also after its outage, however often the API server restarts', () => {
+  const down = xs([KILLED, 600]);
+  const up = xs([KILLED, 60], [killed(9, 4), 20]);
+  let stored: StoredVerdict | undefined;
+  const announced = [xs([DOWN, 600]), down, up, down, up, down].map((given) => {
+    const recorded = recordVerdict(stored, planOf(given.with({ alarm: stored?.alarm })).verdict, LATE);
+    ({ stored } = recorded);
+    return recorded.event?.message.includes('resize demo s');
+  });
+  expect(announced).toEqual([false, true, undefined, undefined, undefined, undefined]);
+});
+
+test('of three overloaded members, one that becomes unreachable is repaired, and the others are not', () => {
+  const given = probed(probed(living(3), 'a', [KILLED, 600]), 'b', [KILLED, 600]);
+  probed(given, 'c', [KILLED, 300], [UNREACHABLE, 300])
+    .members(also('c'))
+    .marked('c', { power: { askedAt: LATE } });
+  expect(stepsOf(given)).toEqual(['PowerCycle c']);
+});
+
+test('a user may still replace an overloaded member', () => {
+  const given = probed(living(3), 'c', [KILLED, 600]).marked('c', { replacementAsked: word });
+  expect(stepsOf(given)).toEqual(['Remediate c']);
+});
+
+describe('in a resize, the larger machine joins', () => {
+  const resizing = (given: SnapshotBuilder): SnapshotBuilder =>
+    given
+      .with({ spec: sized('s') })
+      .requested('a', { outdated: true })
+      .machine('b', 'maintenance');
+
+  test('while the API server is down', () => {
+    expect(stepsOf(resizing(xs([KILLED, 600])))).toEqual(['ApplyConfig b']);
+  });
+
+  test('once the machine is back from a reboot that was sent before the overload was known', () => {
+    const rebooted = (...phases: Phase[]): string[] =>
+      stepsOf(resizing(xs(...phases).marked('a', repaired('Reboot', 3))));
+    expect(rebooted([DOWN, 600], [UNREACHABLE, 60], [KILLED, 60])).toEqual(['ApplyConfig b']);
+    expect(rebooted([KILLED, 600])).toEqual([]);
+  });
+
+  test('although the config with the new etcd quota cannot be verified', () => {
+    const podSpecs = { 'kube-apiserver': 'same' };
+    const baseline = { passing: ['APIServerReady'], components: {}, podSpecs };
+    const configChange = { hash: 'hash', sentAt: ago(MINUTE_MS), baseline };
+    const changed = (spec: string): string[] =>
+      stepsOf(
+        resizing(
+          xs([{ ...KILLED, staticPodSpecs: { 'kube-apiserver': spec } }, 600]).marked('a', { configChange }),
+        ),
+      );
+    expect(changed('same')).toEqual(['ApplyConfig b']);
+    expect(changed('another')).toEqual([]);
+  });
+});
