@@ -26,6 +26,7 @@ const BENCHMARKS = [
   { name: 'cold-start', file: './cold-start.mjs' },
   { name: 'standby', file: './standby.mjs' },
   { name: 'detection', file: './detection.mjs' },
+  { name: 'sizes', file: './sizes.mjs' },
   { name: 'scale', file: './scale.mjs' },
 ];
 
