@@ -50,6 +50,7 @@ import * as platformWork from '../../src/domain/planner/observe/changes/platform
 import * as protectionRequest from '../../src/domain/planner/departure/decide-protection';
 import * as heldData from '../../src/domain/planner/observe/supply/held-data';
 import * as wantedAgain from '../../src/domain/planner/observe/supply/wanted-again';
+import * as successor from '../../src/domain/planner/observe/supply/observe-successor';
 
 interface Change {
   readonly module: object;
@@ -194,6 +195,16 @@ export const MUTANTS = {
     },
   ],
   repairInterruptsBackup: [{ module: awaitBackup, by: { awaitRunningBackup: () => undefined } }],
+  successorNeedNotServe: [
+    {
+      module: successor,
+      by: {
+        whyNotServing: (snapshot: ClusterSnapshot, machine: MachineView | undefined) =>
+          departures.isVoter(observeMembership(snapshot), machine?.id ?? '') ? undefined : 'it is no voter',
+      },
+    },
+    { module: departures, by: { awaitsReplacement: () => false } },
+  ],
   voterLeavesFirst: [
     {
       module: table,
