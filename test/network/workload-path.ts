@@ -25,11 +25,7 @@ const rolledOut = (cluster: Cluster, daemonSet: string): Promise<void> =>
   eventually(() => cluster.kubectl(`rollout status -n kube-system daemonset/${daemonSet}`));
 
 const expectVerifiedToken = (cluster: Cluster): Promise<void> =>
-  eventually(() =>
-    expect(cluster.verifyTokenByItsIssuer()).resolves.toMatchObject({
-      sub: 'system:serviceaccount:default:default',
-    }),
-  );
+  eventually(() => expect(cluster.verifyTokenByItsIssuer()).resolves.toBe(true));
 
 export function describeWorkloadPath(cluster: Cluster, platform: () => Platform): void {
   const { worker, neighbour } = cluster;

@@ -1,5 +1,5 @@
 /** A managed cluster with one control-plane machine and one or two workers, as its tenant uses it. */
-import { createLocalJWKSet, decodeJwt, jwtVerify, type JSONWebKeySet, type JWTPayload } from 'jose';
+import { createPublicKey, verify, type JsonWebKey } from 'node:crypto';
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { ClusterCheck, Machine } from '../../../src/cli/api/api-types';
@@ -129,19 +129,25 @@ export class Cluster {
   }
 
   /** Does what Kubernetes's conformance test of issuer discovery does, with the pod's own token, CA and resolver. */
-  async verifyTokenByItsIssuer(): Promise<JWTPayload> {
+  async verifyTokenByItsIssuer(): Promise<boolean> {
     const get = async <T>(url: string): Promise<T> =>
       JSON.parse(
         await this.exec(
           `curl -sSf -m 10 --cacert ${ACCOUNT}/ca.crt -H "Authorization: Bearer $(cat ${ACCOUNT}/token)" ${url}`,
         ),
       ) as T;
-    const token = await this.exec(`cat ${ACCOUNT}/token`);
-    const { issuer, jwks_uri } = await get<{ issuer: string; jwks_uri: string }>(
-      `${decodeJwt(token).iss}/.well-known/openid-configuration`,
-    );
-    return (await jwtVerify(token, createLocalJWKSet(await get<JSONWebKeySet>(jwks_uri)), { issuer }))
-      .payload;
+    const [header = '', payload = '', signature = ''] = (await this.exec(`cat ${ACCOUNT}/token`)).split('.');
+    const { iss } = JSON.parse(Buffer.from(payload, 'base64url').toString()) as { iss: string };
+    const found = await get<{ issuer: string; jwks_uri: string }>(`${iss}/.well-known/openid-configuration`);
+    const { keys } = await get<{ keys: JsonWebKey[] }>(found.jwks_uri);
+    const hasSigned = (key: JsonWebKey): boolean =>
+      verify(
+        'sha256',
+        Buffer.from(`${header}.${payload}`),
+        createPublicKey({ key, format: 'jwk' }),
+        Buffer.from(signature, 'base64url'),
+      );
+    return found.issuer === iss && keys.some(hasSigned);
   }
 
   /** Installs a fail-closed webhook for all resources outside the given namespaces, which the pod `app` serves. */

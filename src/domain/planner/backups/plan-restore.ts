@@ -13,7 +13,7 @@ import { nodeNameOf } from '../../machines/reported-names';
 import { unwipedMachines } from '../observe/etcd/observe-restore';
 import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 import { needsNodeSync } from '../observe/changes/observe-rotation';
-import { awaitsExtensionCas } from '../config/plan-extension-cas';
+import { awaitsExtensionCas } from '../observe/changes/observe-extension-cas';
 import { CURRENT_CA_LIMIT_MS, whoLacksCurrentCa } from './await-current-ca';
 import { awaitUndoBackup } from './await-undo-backup';
 import { chooseKeptForRestore } from './keep-for-restore';

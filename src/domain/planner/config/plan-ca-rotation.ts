@@ -21,7 +21,8 @@ import {
   withoutChain,
 } from '../observe/changes/observe-rotation';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
-import { areExtensionCasSettled, planExtensionCas } from './plan-extension-cas';
+import { areExtensionCasSettled } from '../observe/changes/observe-extension-cas';
+import { planExtensionCas } from './plan-extension-cas';
 import { areNodeCredentialsSettled, planNodeCredentials } from './plan-node-credentials';
 import { isToLeave } from '../observe/supply/observe-turnover';
 
