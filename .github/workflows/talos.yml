@@ -6,10 +6,10 @@ on:
     inputs:
       talos-version:
         description: Talos version to install
-        default: 1.14.6
+        default: 1.14.5
       upgrade-talos:
-        description: Talos version to upgrade to
-        default: 1.14.7
+        description: Talos version to upgrade to; the next patch release must exist too
+        default: 1.14.6
       kubernetes-version:
         description: Kubernetes version to install
         default: 1.36.8
@@ -17,7 +17,7 @@ on:
         description: Kubernetes version to upgrade to
         default: 1.37.4
       stages:
-        description: Comma-separated stages; empty for all but outage
+        description: Comma-separated stages of the first cluster; empty for the default ones
         default: ''
 
 permissions:
@@ -28,6 +28,14 @@ jobs:
     # It needs /dev/kvm, 12 GiB of memory and 60 GiB of disk for the VMs.
     runs-on: ubuntu-24.04
     timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - cluster: growing
+            stages: ${{ inputs.stages }}
+          - cluster: one-machine
+            stages: add-workers,add-ons,start-writers,upgrade-kubernetes,upgrade-talos,rotate-ca,patch-talos,resize
     env:
       HOST: 192.168.122.1
       LIBVIRT_IMAGES_DIR: /mnt/libvirt-images
@@ -73,7 +81,7 @@ jobs:
           UPGRADE_TALOS: ${{ inputs.upgrade-talos }}
           KUBERNETES_VERSION: ${{ inputs.kubernetes-version }}
           UPGRADE_KUBERNETES: ${{ inputs.upgrade-kubernetes }}
-          STAGES: ${{ inputs.stages }}
+          STAGES: ${{ matrix.stages }}
         run: |
           sudo env "PATH=$PATH" "TMPDIR=$SUITE_DIR" "LIBVIRT_IMAGES_DIR=$LIBVIRT_IMAGES_DIR" \
             npm run test:talos -- --managed --host "$HOST" --small-machines \
@@ -91,6 +99,6 @@ jobs:
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
-          name: logs
+          name: logs-${{ matrix.cluster }}
           path: ${{ runner.temp }}/logs
           retention-days: 7

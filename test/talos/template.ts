@@ -7,7 +7,7 @@ export const CLUSTER = 'talos-test';
 /** The machine class of the workers that a provider creates. */
 export const WORKER_CLASS = 'talos-test';
 
-export type Size = 'xs' | 'm';
+export type Size = 'xs' | 's' | 'm';
 
 /** The parts of the template that stages change. */
 export interface DesiredState {

@@ -1,8 +1,15 @@
 /** The arithmetic behind the report of `npm run test:talos -- --agent`. */
-import { findOverlaps, judgeUpgrade, type Poll } from '../talos/agent-mode/upgrade-rules';
+import { compareMedians } from '../talos/agent-mode/creation-times';
+import {
+  findOverlaps,
+  judgeOverlaps,
+  judgeWriteGap,
+  writeGapLimitMs,
+  type Poll,
+} from '../talos/agent-mode/upgrade-rules';
 import {
   findMissing,
-  longestGapMs,
+  measureGaps,
   parseWrites,
   sumFigures,
   type Write,
@@ -29,7 +36,15 @@ it.each([
   ['a slow pod records a write from before the last earlier one', [10], [8, 11], 1],
   ['there is one write', [], [5], 0],
 ])('when %s, the longest gap counts the writes of both pods', (_, earlier, writes, seconds) => {
-  expect(longestGapMs(writesAt(...earlier), writesAt(...writes))).toBe(seconds * 1000);
+  expect(measureGaps(writesAt(...earlier), writesAt(...writes)).longestGapMs).toBe(seconds * 1000);
+});
+
+it('with gaps of 1, 2, 3 and 9 s, counts the last two as outages, and sums them', () => {
+  expect(measureGaps(writesAt(10), writesAt(11, 13, 16, 25))).toEqual({
+    longestGapMs: 9000,
+    outages: 2,
+    totalOutageMs: 12_000,
+  });
 });
 
 it('counts a missing write as discarded within 2 s of the restored period, and as lost outside it', () => {
@@ -47,10 +62,17 @@ it('without a restore, counts every missing write as lost', () => {
 
 it('sums the writes of all stages, and keeps their longest outage', () => {
   const stages = [
-    { longestGapMs: 9000, acknowledged: 10, discarded: 3, lost: 0 },
-    { longestGapMs: 2000, acknowledged: 5, discarded: 1, lost: 2 },
+    { longestGapMs: 9000, outages: 2, totalOutageMs: 12_000, acknowledged: 10, discarded: 3, lost: 0 },
+    { longestGapMs: 3000, outages: 1, totalOutageMs: 3000, acknowledged: 5, discarded: 1, lost: 2 },
   ];
-  expect(sumFigures(stages)).toEqual({ longestGapMs: 9000, acknowledged: 15, discarded: 4, lost: 2 });
+  expect(sumFigures(stages)).toEqual({
+    longestGapMs: 9000,
+    outages: 3,
+    totalOutageMs: 15_000,
+    acknowledged: 15,
+    discarded: 4,
+    lost: 2,
+  });
 });
 
 it.each([
@@ -68,16 +90,49 @@ it('reports each period in which two API servers fail consecutive polls', () => 
   ]);
 });
 
+it('names two API servers that were down together, and the period', () => {
+  expect(judgeOverlaps(polls('ab', 'ab'))).toEqual([
+    'The API servers of a and b were down together from 00:00:00 to 00:00:01 UTC.',
+  ]);
+});
+
 it.each([
-  ['a gap of 10 s', polls('a', 'a'), 10_000, []],
-  ['no writer pods', polls('a', 'a'), undefined, []],
-  ['a gap of 10.1 s', polls(''), 10_100, ['No pod could write for 10.1 s; the limit is 10.0 s.']],
-  [
-    'two API servers down',
-    polls('ab', 'ab'),
-    1000,
-    ['The API servers of a and b were down together from 00:00:00 to 00:00:01 UTC.'],
-  ],
-])('an upgrade with %s breaks exactly the expected rules', (_, rounds, gap, problems) => {
-  expect(judgeUpgrade(rounds, gap)).toEqual(problems);
+  ['resize', 1, 10_000],
+  ['upgrade-talos', 1, 10_000],
+  ['patch-talos', 1, 10_000],
+  ['upgrade-kubernetes', 1, 25_000],
+  ['rotate-ca', 1, 25_000],
+  ['upgrade-kubernetes', 3, 10_000],
+  ['rotate-ca', 3, 10_000],
+  ['restore', 3, undefined],
+] as const)('the stage %s with %d machines limits a gap to %s ms', (name, machines, limitMs) => {
+  expect(writeGapLimitMs(name, { machines, isMinorUpgrade: false })).toBe(limitMs);
+});
+
+it('a minor upgrade of Talos limits the gap of three machines, but not of one', () => {
+  const limitOf = (machines: number): number | undefined =>
+    writeGapLimitMs('upgrade-talos', { machines, isMinorUpgrade: true });
+  expect([limitOf(3), limitOf(1)]).toEqual([10_000, undefined]);
+});
+
+it.each([
+  ['a gap of 9.9 s', 9900, 10_000, []],
+  ['no writer pods', undefined, 10_000, []],
+  ['no limit', 60_000, undefined, []],
+  ['a gap of 10 s', 10_000, 10_000, ['No pod could write for 10.0 s; it must be under 10.0 s.']],
+])('a stage with %s has exactly the expected problems', (_, gapMs, limitMs, problems) => {
+  expect(judgeWriteGap(gapMs, limitMs)).toEqual(problems);
+});
+
+it("compares the medians of three creations, and judges only the ratio to Talos's defaults", () => {
+  const times = {
+    quorate: [200_000, 30_000, 40_000],
+    default: [80_000, 100_000, 9000],
+    fast: [32_000, 1000, 50_000],
+  };
+  expect(compareMedians(times, 0.5)).toEqual({
+    text: '40.0 s with Quorate; 0.50x of 80.0 s by hand (the limit is 0.5x); 1.25x of 32.0 s by hand with the same kubelet setting',
+    isMet: true,
+  });
+  expect(compareMedians(times, 0.49).isMet).toBe(false);
 });

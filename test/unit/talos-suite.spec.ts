@@ -33,6 +33,7 @@ it.each([
   [`${AGENT} --stages grow,reboot`, /no stage "reboot"/],
   [`${AGENT} --stages grow --outage-minutes 1`, /needs the stage outage/],
   [`${AGENT} --stages grow --downloads files`, /needs the stage application/],
+  [`${AGENT} --stages grow,resize`, /resize needs a control plane of one machine/],
   [`${AGENT} --stages lose-leader`, /lose-leader needs grow/],
   [`${AGENT} --stages upgrade-talos --talos-version 1.14.2`, /Use a version newer/],
   [`${AGENT} --stages grow --baseline`, /instead of the stages/],

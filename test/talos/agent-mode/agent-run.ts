@@ -18,7 +18,7 @@ export interface AgentRun {
   readonly options: AgentOptions;
 }
 
-export const MACHINES_OF_SIZE = { xs: 1, m: 3 } as const;
+export const MACHINES_OF_SIZE = { xs: 1, s: 1, m: 3 } as const;
 
 /** Waits for the heartbeat of a provider's agent. */
 export function waitForAgent(cluster: TestCluster, tenant: 'platform' | 'demo', name: string): Promise<void> {

@@ -1,12 +1,13 @@
 /** `--baseline`: how long a control plane takes with Quorate, against `talosctl` by hand on the same machines. */
 import assert from 'node:assert/strict';
 import { assertSucceeded } from '../assertions';
-import type { Stage } from '../run-stages';
+import { MissedTarget, type Stage } from '../run-stages';
 import { CLUSTER, type Size } from '../template';
 import type { TestCluster } from '../test-cluster';
 import { waitForAgent, type AgentRun } from './agent-run';
 import { ByHand } from './by-hand';
 import { PLATFORM_PROVIDER, remove } from './change-stages';
+import { compareMedians, type CreationTimes } from './creation-times';
 import { listMachines } from './direct-access';
 import {
   RETRY_MS,
@@ -21,15 +22,15 @@ interface Comparison {
   readonly size: Size;
   readonly goal: string;
   readonly milestone: Milestone;
+  readonly maxRatio: number;
 }
 
 const COMPARISONS: readonly Comparison[] = [
-  { size: 'xs', goal: "a Deployment's first pod object", milestone: waitForFirstPod },
-  { size: 'm', goal: 'three ready API servers', milestone: waitForThreeApiServers },
+  { size: 'xs', goal: "a Deployment's first pod object", milestone: waitForFirstPod, maxRatio: 0.5 },
+  { size: 'm', goal: 'three ready API servers', milestone: waitForThreeApiServers, maxRatio: 0.8 },
 ];
 
-const describeRatio = (goal: string, quorateMs: number, byHandMs: number): string =>
-  `${goal} after ${formatSeconds(quorateMs)}, against ${formatSeconds(byHandMs)} by hand: ${(quorateMs / byHandMs).toFixed(2)}x`;
+const ROUNDS = [1, 2, 3];
 
 /** Only one control plane exists at a time, so that they do not compete for the host. */
 export function baselineStages({ cluster, agents }: AgentRun): Stage[] {
@@ -41,25 +42,42 @@ export function baselineStages({ cluster, agents }: AgentRun): Stage[] {
       return run();
     },
   });
-  return COMPARISONS.flatMap(({ size, goal, milestone }) => {
-    let byHandMs = 0;
-    return [
-      stage(`${size} by hand`, async () => {
+  return COMPARISONS.flatMap(({ size, goal, milestone, maxRatio }) => {
+    const times: CreationTimes = { quorate: [], default: [], fast: [] };
+    const record = (way: keyof CreationTimes, ms: number): string => {
+      times[way].push(ms);
+      return `${goal} after ${formatSeconds(ms)}`;
+    };
+    const byHandStages = (round: number, kubelet: 'default' | 'fast'): Stage[] => [
+      stage(`${size} by hand with the ${kubelet} kubelet, round ${round}`, async () => {
         byHand ??= await ByHand.start(cluster, agents);
         await byHand.destroy();
         const start = performance.now();
-        await milestone(cluster, await byHand.create(size));
-        byHandMs = performance.now() - start;
-        return `${goal} after ${formatSeconds(byHandMs)}`;
+        await milestone(cluster, await byHand.create(size, kubelet));
+        return record(kubelet, performance.now() - start);
       }),
       {
         ...stage(`destroy ${size} by hand`, async () => byHand?.destroy()),
         runsAfterFailure: () => byHand?.hasMachines === true,
       },
-      stage(`${size} with Quorate`, async () =>
-        describeRatio(goal, await timeQuorate(cluster, size, milestone), byHandMs),
+    ];
+    const roundStages = (round: number): Stage[] => [
+      ...byHandStages(round, 'default'),
+      ...byHandStages(round, 'fast'),
+      stage(`${size} with Quorate, round ${round}`, async () =>
+        record('quorate', await timeQuorate(cluster, size, milestone)),
       ),
       { ...stage(`delete ${size}`, () => remove({ cluster })), runsAfterFailure: () => cluster.created },
+    ];
+    return [
+      ...ROUNDS.flatMap(roundStages),
+      stage(`medians of ${size}`, async () => {
+        const { text, isMet } = compareMedians(times, maxRatio);
+        if (!isMet) {
+          throw new MissedTarget(text);
+        }
+        return text;
+      }),
     ];
   });
 }

@@ -18,6 +18,15 @@ const OUTCOME_POLL_MS = 100;
 /** The disk that Quorate prefers. The default of `talosctl` is /dev/sda. */
 const INSTALL_DISK = '/dev/vda';
 
+/** The setting with which Quorate's machines see a new static pod sooner. */
+const FAST_KUBELET = { httpCheckFrequency: '2s' };
+
+/** Since Talos 1.14, a generated config has a document for the kubelet, and then refuses the old field. */
+const fastKubeletPatch = (config: string): object =>
+  /^kind: KubeletConfig$/m.test(config)
+    ? { apiVersion: 'v1alpha1', kind: 'KubeletConfig', config: FAST_KUBELET }
+    : { machine: { kubelet: { extraConfig: FAST_KUBELET } } };
+
 async function talosctl(cwd: string, ...args: string[]): Promise<void> {
   const env = { ...process.env, TALOSCONFIG: join(cwd, 'talosconfig') };
   await promisify(execFile)('talosctl', args, { cwd, env, timeout: TALOSCTL_MS });
@@ -57,7 +66,7 @@ export class ByHand {
     return this.requests.length > 0;
   }
 
-  async create(size: Size): Promise<NewControlPlane> {
+  async create(size: Size, kubelet: 'default' | 'fast'): Promise<NewControlPlane> {
     const { installation, options } = this.cluster;
     const machines = await this.provision(size);
     const [first] = machines;
@@ -79,6 +88,7 @@ export class ByHand {
       `--install-disk=${options.installDisk ?? INSTALL_DISK}`,
       ...options.patchFiles.map((file) => `--config-patch=@${file}`),
     );
+    const patch = fastKubeletPatch(readFileSync(join(cwd, 'controlplane.yaml'), 'utf8'));
     await Promise.all(
       machines.map((machine) =>
         retry(
@@ -86,6 +96,7 @@ export class ByHand {
           '--insecure',
           `--nodes=${talosEndpointOf(machine)}`,
           '--file=controlplane.yaml',
+          ...(kubelet === 'fast' ? [`--config-patch=${JSON.stringify(patch)}`] : []),
         ),
       ),
     );

@@ -1,5 +1,6 @@
 /** The stages that create, change and delete the cluster through its template. */
 import assert from 'node:assert/strict';
+import semver from 'semver';
 import { assertSecret, assertSucceeded, writeSecret } from '../assertions';
 import { upgradeKubernetes, waitForWorkloadNetwork } from '../managed-stages';
 import { badConfig, deleteCluster, takeBackup } from '../stages';
@@ -47,6 +48,15 @@ export async function grow({ cluster, options }: AgentRun): Promise<void> {
   await assertSecret(cluster, 'after-create');
 }
 
+/** The size `s` has a larger machine than `xs`, so a new one takes over. */
+export async function resize({ cluster }: AgentRun): Promise<void> {
+  const [before] = await waitForControlPlane(cluster);
+  assertSucceeded(await cluster.sync({ size: 's' }));
+  await waitForControlPlane(cluster, before);
+  await waitForWorkloadNetwork(cluster);
+  await assertSecret(cluster, 'after-create');
+}
+
 export async function rollBackBadConfig({ cluster }: AgentRun): Promise<void> {
   await badConfig(cluster);
   await waitForApiServers(cluster);
@@ -64,9 +74,17 @@ function waitForApiServers(cluster: TestCluster): Promise<void> {
 export const upgradeKubernetesWatched = ({ cluster }: AgentRun): Promise<Poll[] | undefined> =>
   watchUpgrade(cluster, () => upgradeKubernetes(cluster));
 
-export function upgradeTalosWatched({ cluster }: AgentRun): Promise<Poll[] | undefined> {
+export const isMinorUpgrade = (from: string, to: string): boolean => semver.minor(from) !== semver.minor(to);
+
+/** Upgrades Talos to the patch release after the one that the cluster runs. */
+export function patchTalos({ cluster }: AgentRun): Promise<Poll[] | undefined> {
+  const next = semver.inc(cluster.desired.talosVersion, 'patch');
+  assert.ok(next);
+  return upgradeTalosWatched(cluster, next);
+}
+
+export function upgradeTalosWatched(cluster: TestCluster, version: string): Promise<Poll[] | undefined> {
   return watchUpgrade(cluster, async () => {
-    const { upgradeTalos: version } = cluster.options;
     assertSucceeded(await cluster.sync({ talosVersion: version }));
     for (const machine of await reachMachines(cluster.installation)) {
       const { talosVersion } = await cluster.eventually(`${machine.ref} to answer`, () => probe(machine));
@@ -77,7 +95,7 @@ export function upgradeTalosWatched({ cluster }: AgentRun): Promise<Poll[] | und
   });
 }
 
-/** Returns the polls of the API servers, or nothing for one machine, whose API an upgrade must interrupt. */
+/** Returns the polls of the API servers, or nothing for one machine, which only the writers judge. */
 async function watchUpgrade(cluster: TestCluster, upgrade: () => Promise<void>): Promise<Poll[] | undefined> {
   const machines = await waitForControlPlane(cluster);
   const work = async (): Promise<void> => {

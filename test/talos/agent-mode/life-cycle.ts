@@ -2,7 +2,7 @@
 import { checkCluster } from '../managed-stages';
 import { MissedTarget, type Stage } from '../run-stages';
 import { installAddOns, waitForAddOns } from './add-ons';
-import type { AgentRun } from './agent-run';
+import { MACHINES_OF_SIZE, type AgentRun } from './agent-run';
 import { application, removeApplication } from './application';
 import * as changes from './change-stages';
 import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './failure-stages';
@@ -11,7 +11,7 @@ import { outage } from './outage';
 import { replacePool } from './replace-pool';
 import { rotateCa, rotateIdentity } from './rotate-ca';
 import type { StageName } from './stage-names';
-import { judgeTrafficGap, judgeUpgrade, judgeWriteGap, type Poll } from './upgrade-rules';
+import { judgeOverlaps, judgeTrafficGap, judgeWriteGap, writeGapLimitMs, type Poll } from './upgrade-rules';
 import { describeFigures, sumFigures } from './write-history';
 import { describeTraffic } from './traffic';
 import type { Writers } from './writers';
@@ -42,20 +42,15 @@ const ACTIONS: Readonly<Record<Exclude<StageName, 'application'>, Action>> = {
   move,
   'bad-config': changes.rollBackBadConfig,
   'upgrade-kubernetes': changes.upgradeKubernetesWatched,
-  'upgrade-talos': changes.upgradeTalosWatched,
+  'upgrade-talos': ({ cluster }) => changes.upgradeTalosWatched(cluster, cluster.options.upgradeTalos),
   'rotate-ca': rotateCa,
   'rotate-identity': rotateIdentity,
+  'patch-talos': changes.patchTalos,
+  resize: changes.resize,
   restore: restoreBackup,
   'check-again': check,
   delete: removeClusters,
 };
-
-/** The stages besides upgrades in which some pod must always be able to write. */
-const KEEP_WRITING: readonly StageName[] = ['reboot-member', 'outage', 'move'];
-
-/** A rotation restarts each API server, so it needs three. */
-const mustKeepWriting = (name: StageName, { cluster }: AgentRun): boolean =>
-  KEEP_WRITING.includes(name) || (name === 'rotate-ca' && cluster.desired.size === 'm');
 
 export function lifeCycleStages(run: AgentRun): Stage[] {
   return run.options.stages.map((name) => ({
@@ -71,7 +66,12 @@ async function runStage(name: StageName, run: AgentRun): Promise<string | undefi
   if (name === 'application') {
     return application(run);
   }
+  const { talosVersion } = cluster.desired;
   const polls = await ACTIONS[name](run);
+  const limitMs = writeGapLimitMs(name, {
+    machines: MACHINES_OF_SIZE[cluster.desired.size],
+    isMinorUpgrade: changes.isMinorUpgrade(talosVersion, cluster.desired.talosVersion),
+  });
   if (cluster.desired.hasAddOns === true && name !== 'delete') {
     await waitForAddOns(cluster);
   }
@@ -79,8 +79,8 @@ async function runStage(name: StageName, run: AgentRun): Promise<string | undefi
   const trafficGapMs = name === 'outage' ? await run.traffic.measure() : undefined;
   const lost = figures?.firstLost;
   const problems = [
-    ...(polls ? judgeUpgrade(polls, figures?.longestGapMs) : []),
-    ...(mustKeepWriting(name, run) ? judgeWriteGap(figures?.longestGapMs) : []),
+    ...(polls ? judgeOverlaps(polls) : []),
+    ...judgeWriteGap(figures?.longestGapMs, limitMs),
     ...(name === 'outage' ? judgeTrafficGap(trafficGapMs) : []),
     ...(lost
       ? [`The first lost write is ${lost.name}, acknowledged at ${new Date(lost.at).toISOString()}.`]

@@ -20,14 +20,19 @@ export const STAGE_NAMES = [
   'upgrade-talos',
   'rotate-ca',
   'rotate-identity',
+  'patch-talos',
+  'resize',
   'restore',
   'check-again',
   'delete',
 ] as const;
 export type StageName = (typeof STAGE_NAMES)[number];
 
-/** `outage` takes 40 minutes, and `application` needs an agent with service addresses. */
-const ON_REQUEST: readonly StageName[] = ['application', 'outage'];
+/**
+ * `outage` takes 40 minutes, `application` needs an agent with service addresses, `patch-talos` needs another release, and
+ * `resize` a control plane that has not grown.
+ */
+const ON_REQUEST: readonly StageName[] = ['application', 'outage', 'patch-talos', 'resize'];
 export const DEFAULT_STAGES: readonly StageName[] = STAGE_NAMES.filter((name) => !ON_REQUEST.includes(name));
 
 const ALWAYS: readonly StageName[] = ['create', 'delete'];
@@ -49,7 +54,7 @@ export const DESTROYING_STAGES: readonly StageName[] = ['lose-only-machine', 'lo
 
 /**
  * Reads a comma-separated list. The stages keep their fixed order, and `create` and `delete` always run.
- * @throws Error for an unknown stage, or one that needs a stage that the list lacks.
+ * @throws Error for an unknown stage, or one that needs a stage that the list lacks or cannot follow another.
  */
 export function selectStages(list: string): readonly StageName[] {
   const asked = list.split(',').map((name) => name.trim());
@@ -63,6 +68,9 @@ export function selectStages(list: string): readonly StageName[] {
     if (needed !== undefined && !selected.includes(needed)) {
       throw new Error(`The stage ${name} needs ${needed}. Add it to the list.`);
     }
+  }
+  if (selected.includes('resize') && selected.includes('grow')) {
+    throw new Error('The stage resize needs a control plane of one machine. Remove grow from the list.');
   }
   return selected;
 }

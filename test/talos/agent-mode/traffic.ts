@@ -5,7 +5,7 @@ import type { TestCluster } from '../test-cluster';
 import { create, readyPods } from './add-ons';
 import { reachMachines, readFile } from './direct-access';
 import { POLICY_PORT } from './policy-webhook';
-import { formatSeconds, longestGapMs, parseWrites, type Write } from './write-history';
+import { formatSeconds, measureGaps, parseWrites, type Write } from './write-history';
 import { TRAFFIC_FILE, trafficManifest } from './writer-manifests';
 
 export const describeTraffic = (gapMs: number | undefined): string =>
@@ -45,7 +45,7 @@ export class Traffic {
     }
     const gaps = (await this.waitForTraffic()).map((requests, index) => {
       const earlier = this.earlier[index] ?? [];
-      return longestGapMs(earlier, requests.slice(earlier.length));
+      return measureGaps(earlier, requests.slice(earlier.length)).longestGapMs;
     });
     for (const path of this.paths) {
       await this.cluster.kubernetes('DELETE', path);

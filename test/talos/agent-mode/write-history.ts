@@ -27,17 +27,32 @@ export function parseWrites(records: string): Write[] {
   }));
 }
 
-/** The longest time in which no writer succeeded, from the last of the `earlier` writes to the last of `writes`. */
-export function longestGapMs(earlier: readonly Write[], writes: readonly Write[]): number {
+/** Each pod writes about once a second, so a shorter gap is no outage. */
+const MIN_OUTAGE_MS = 2_000;
+
+export interface Gaps {
+  readonly longestGapMs: number;
+  /** The number of gaps of more than 2 seconds, and their sum. */
+  readonly outages: number;
+  readonly totalOutageMs: number;
+}
+
+/** Measures the times in which no writer succeeded, from the last of the `earlier` writes to the last of `writes`. */
+export function measureGaps(earlier: readonly Write[], writes: readonly Write[]): Gaps {
   const times = writes.map(({ at }) => at).sort((a, b) => a - b);
   let previous =
     earlier.length === 0 ? (times[0] ?? 0) : earlier.reduce((last, { at }) => Math.max(last, at), 0);
-  let longest = 0;
+  const gaps: number[] = [];
   for (const at of times) {
-    longest = Math.max(longest, at - previous);
+    gaps.push(at - previous);
     previous = Math.max(previous, at);
   }
-  return longest;
+  const outages = gaps.filter((gap) => gap > MIN_OUTAGE_MS);
+  return {
+    longestGapMs: Math.max(0, ...gaps),
+    outages: outages.length,
+    totalOutageMs: outages.reduce((total, gap) => total + gap, 0),
+  };
 }
 
 export interface MissingWrites {
@@ -57,8 +72,7 @@ export function findMissing(
   return { discarded: missing.filter(isDiscarded), lost: missing.filter((write) => !isDiscarded(write)) };
 }
 
-export interface WriteFigures {
-  readonly longestGapMs: number;
+export interface WriteFigures extends Gaps {
   readonly acknowledged: number;
   readonly discarded: number;
   readonly lost: number;
@@ -68,6 +82,8 @@ export function sumFigures(stages: readonly WriteFigures[]): WriteFigures {
   const sum = (key: keyof WriteFigures): number => stages.reduce((total, stage) => total + stage[key], 0);
   return {
     longestGapMs: Math.max(0, ...stages.map((stage) => stage.longestGapMs)),
+    outages: sum('outages'),
+    totalOutageMs: sum('totalOutageMs'),
     acknowledged: sum('acknowledged'),
     discarded: sum('discarded'),
     lost: sum('lost'),
@@ -76,6 +92,11 @@ export function sumFigures(stages: readonly WriteFigures[]): WriteFigures {
 
 export const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-export function describeFigures({ longestGapMs: gap, acknowledged, discarded, lost }: WriteFigures): string {
-  return `longest API outage ${formatSeconds(gap)}; ${acknowledged} writes acknowledged, ${discarded} discarded by a restore, ${lost} lost`;
+export function describeFigures(figures: WriteFigures): string {
+  const { longestGapMs, outages, totalOutageMs, acknowledged, discarded, lost } = figures;
+  return [
+    `longest API outage ${formatSeconds(longestGapMs)}`,
+    `${formatSeconds(totalOutageMs)} without writes in ${outages} ${outages === 1 ? 'outage' : 'outages'}`,
+    `${acknowledged} writes acknowledged, ${discarded} discarded by a restore, ${lost} lost`,
+  ].join('; ');
 }

@@ -6,7 +6,7 @@ import type { TestCluster } from '../test-cluster';
 import { reachMachines, readFile } from './direct-access';
 import {
   findMissing,
-  longestGapMs,
+  measureGaps,
   parseWrites,
   type DiscardedPeriod,
   type Write,
@@ -59,7 +59,7 @@ export class Writers {
     writes.forEach((write) => this.counted.set(write.name, write));
     [...discarded, ...lost].forEach(({ name }) => this.reportedMissing.add(name));
     const figures = {
-      longestGapMs: longestGapMs(earlier, writes),
+      ...measureGaps(earlier, writes),
       acknowledged: writes.length,
       discarded: discarded.length,
       lost: lost.length,
