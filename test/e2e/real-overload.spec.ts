@@ -10,7 +10,7 @@ import { connectToShop, installation, sh, startSites, sync } from './support/sit
 
 const SECRETS = '/api/v1/namespaces/default/secrets';
 /** Secrets of 1 MB. CRDs would fill the heap too, but with pointers, and collecting those takes many CPU minutes. */
-const COUNT = 300;
+const MAX_SECRETS = 700;
 
 const verdictOfShop = async (): Promise<StoredVerdict> =>
   (JSON.parse(await sh('quorate cluster get shop -o json')) as { verdict: StoredVerdict }).verdict;
@@ -25,17 +25,14 @@ async function isOverloaded(): Promise<boolean> {
   return rows.length > 0;
 }
 
-/** Stores the Secrets, and then lists them after each restart, as a controller would. Returns how many it stored. */
+/** Stores more Secrets whenever the API server is up, so that no restart can make them fit. Returns how many it stored. */
 async function loadUntilOverloaded(client: KubeconfigClient): Promise<number> {
   let stored = 0;
   await until('the control plane is overloaded', STEP_MS, async () => {
     if (await isOverloaded()) {
       return true;
     }
-    if (stored === COUNT) {
-      await sh(`kubectl get --raw ${SECRETS} > /dev/null`);
-    }
-    while (stored < COUNT && (await isStored(client, stored))) {
+    while (stored < MAX_SECRETS && (await isStored(client, stored))) {
       stored += 1;
     }
     return false;
