@@ -83,7 +83,7 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
     if (hasTenantCause(cluster) || (!isUnhealthy && cluster.failedOn?.includes('managed') === false)) {
       return { state: 'Waiting', message: ANOTHER_CHANGE };
     }
-    return failure === undefined ? unhealthy(cluster) : { state: 'Failed', message: failure.message };
+    return { ...unhealthy(cluster), ...(failure && { message: failure.message }) };
   }
   const outcome: Outcome =
     missing.length === 0 && !becameUnready(cluster)

@@ -2,6 +2,7 @@
 import { HALTS } from '../planner/status/condition-queries';
 import {
   degraded,
+  hasOverload,
   isBlockedByWebhook,
   isLongDegraded,
   isOutsideWindow,
@@ -57,7 +58,7 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
     return {
       state: 'Failed',
       message: failure.message,
-      isTenantFailure: failsOnOwnMachines(cluster) || isBlockedByWebhook(cluster),
+      isTenantFailure: failsOnOwnMachines(cluster) || isBlockedByWebhook(cluster) || hasOverload(cluster),
     };
   }
   if (aborted !== undefined) {

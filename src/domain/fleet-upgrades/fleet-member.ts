@@ -2,6 +2,7 @@
 import { RECONNECT_MS } from '../machines/machine-history';
 import type { UpgradeTiming } from '../maintenance/upgrade-start';
 import type { StoredMove } from '../planner/model/move-view';
+import { OVERLOADED } from '../planner/observe/health/observe-overload';
 import { UPGRADES } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 
@@ -131,6 +132,10 @@ export const hasOwnChange = ({ hasChanged, isRestoring, isRotating }: MemberClus
 export const isBlockedByWebhook = ({ conditions }: MemberCluster): boolean =>
   conditions.some(({ reason }) => reason === 'BlockedByWebhook');
 
+/** The tenant's load is the likely cause. A release or a config may need more memory too, so it counts as a tenant's failure. */
+export const hasOverload = ({ conditions }: MemberCluster): boolean =>
+  conditions.some(({ reason }) => reason === OVERLOADED);
+
 /** Whether the tenant's own change, its webhook or the data that filled etcd explains why the cluster is unhealthy. */
 export const hasTenantCause = (cluster: MemberCluster): boolean =>
   hasOwnChange(cluster) || readyOf(cluster)?.reason === 'NoSpace' || isBlockedByWebhook(cluster);
@@ -138,9 +143,10 @@ export const hasTenantCause = (cluster: MemberCluster): boolean =>
 export const unhealthy = (cluster: MemberCluster): Outcome => ({
   state: 'Failed',
   message: `unhealthy since the upgrade: ${readyOf(cluster)?.message ?? ''}`,
+  ...(hasOverload(cluster) && { isTenantFailure: true }),
 });
 
 export const degraded = (cluster: MemberCluster): Outcome => ({
   ...unhealthy(cluster),
-  isTenantFailure: cluster.isSelfHosted === true || hasTenantCause(cluster),
+  isTenantFailure: cluster.isSelfHosted === true || hasTenantCause(cluster) || hasOverload(cluster),
 });

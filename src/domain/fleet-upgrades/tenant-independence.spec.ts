@@ -31,6 +31,8 @@ const degraded = (reason: Condition['reason']): Partial<MemberCluster> => ({
 
 const BLOCKED = lacks('LeadersElected', 'BlockedByWebhook');
 
+const OVERLOADED = lacks('APIServerAvailable', 'Overloaded');
+
 const begun = (name: string, cluster: Partial<MemberCluster>, minutes = 10): FleetMember => ({
   clusterId: name,
   name,
@@ -80,6 +82,11 @@ describe.each([true, false])(
       ['that is self-hosted and rolled back', { ...ROLLED_BACK, isSelfHosted: true }],
       ['that is self-hosted and degraded', { ...degraded('QuorumLost'), isSelfHosted: true }],
       ['whose tenant has filled etcd', degraded('NoSpace')],
+      ['whose tenant has overloaded it', degraded('Overloaded')],
+      [
+        'whose API server ran out of memory when it restarted',
+        { conditions: [lacks('TalosUpToDate', 'UpgradeTimedOut'), OVERLOADED], failedOn: ['managed'] },
+      ],
       [
         'that rolled back while a webhook blocks its leases',
         { conditions: [...ROLLED_BACK.conditions, BLOCKED] },
@@ -188,6 +195,10 @@ describe('the rollout of a platform config', () => {
       { conditions: [...rolledBack.conditions, BLOCKED], failedOn: ['managed'] },
     ],
     ['with a blocking disruption budget', { conditions: [lacks('ConfigUpToDate', 'DisruptionBudget')] }],
+    [
+      'that rolled back while it is overloaded',
+      { conditions: [...rolledBack.conditions, OVERLOADED], failedOn: ['managed'] },
+    ],
     ['that rotates its CAs', { conditions: [lacks('ConfigUpToDate', 'Applying')], isRotating: true }],
   ])('goes on to the next tenant past a canary %s', (_, cluster) => {
     expect(plan([begun('bad/a', cluster)], config)).toMatchObject(GOES_ON);
@@ -195,6 +206,12 @@ describe('the rollout of a platform config', () => {
 
   test('halts at a rollback on a managed machine', () => {
     expect(plan([begun('a/a', { ...rolledBack, failedOn: ['managed'] })], config).state).toBe('Halted');
+  });
+
+  test("halts when it has overloaded two tenants' clusters", () => {
+    const members = ['a/a', 'b/a'].map((name) => begun(name, degraded('Overloaded')));
+    expect(plan(members.slice(1), config).state).toBe('Running');
+    expect(plan(members, config).state).toBe('Halted');
   });
 
   test('names a canary that has made no progress for 30 minutes', () => {

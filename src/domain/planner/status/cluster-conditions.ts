@@ -21,6 +21,7 @@ import { machinesCondition, sizeCondition } from './size-conditions';
 import { awaitedLeaders } from '../observe/health/awaited-leaders';
 import { provesQuorum } from '../observe/health/is-available';
 import { isMachineReady } from '../observe/health/machine-health';
+import { OUT_OF_MEMORY, OVERLOADED, overloadedMachines } from '../observe/health/observe-overload';
 import { discoveryCondition } from '../membership/plan-affiliate-cleanup';
 import { bootstrapManifestConditions } from '../manifests/plan-bootstrap-manifests';
 import { manifestConditions } from '../manifests/plan-manifests';
@@ -224,8 +225,11 @@ function apiServerCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { machines, replicas } = controlPlaneMachines(snapshot);
   const answering = machines.filter((m) => m.facts?.kubernetesReady === true).length;
   const message = `the Kubernetes API is available on ${answering} of ${counted(replicas, 'machine')}`;
-  return answering >= replicas && replicas > 0
-    ? draft('APIServerAvailable', 'True', 'Answers', message)
+  if (answering >= replicas && replicas > 0) {
+    return draft('APIServerAvailable', 'True', 'Answers', message);
+  }
+  return overloadedMachines(snapshot).length > 0
+    ? draft('APIServerAvailable', 'False', OVERLOADED, `${message}: ${OUT_OF_MEMORY}`)
     : draft('APIServerAvailable', 'False', answering > 0 ? 'PartlyAvailable' : 'NotAvailable', message);
 }
 

@@ -144,6 +144,7 @@ const CONTROL_PLANE_DETAILS: readonly string[] = [
   'NotServing',
   'NotAvailable',
   'PartlyAvailable',
+  'Overloaded',
   'MembersUnhealthy',
   'MembershipUnknown',
   'QuorumLost',
