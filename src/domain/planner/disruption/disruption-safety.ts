@@ -10,6 +10,7 @@ import {
 } from '../model/cluster-snapshot';
 import { isLeader, isMachineReady } from '../observe/health/machine-health';
 import { observeMembership } from '../observe/etcd/observe-membership';
+import { awaitsResize } from '../observe/health/observe-overload';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasFreshBackup } from '../observe/etcd/observe-backups';
 
@@ -27,6 +28,10 @@ export function whyNotInterrupt(
     steps: [],
     waiting: [{ on: hostname, message: `${what} is blocked: ${why}` }],
   });
+  // It would not come back healthy, and the resize would wait until the reboot times out.
+  if (awaitsResize(snapshot, machine)) {
+    return waiting('the machine is overloaded, so its replacement goes first');
+  }
   const unfit = whyNotHealthy(snapshot, isRemediable(snapshot, machine) ? machine : undefined);
   if (unfit !== undefined) {
     return waiting(unfit);

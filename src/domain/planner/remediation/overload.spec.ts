@@ -17,6 +17,8 @@ const killed = (...minutesAgo: number[]): Partial<MachineFacts> => ({
 const KILLED = { ...DOWN, ...killed(9, 4) };
 const FULL = { ...DOWN, memoryRatio: 0.95 };
 
+const NO_LEADER = { etcd: { memberId: 'a', members: [], isLearner: false, alarms: [] } };
+
 const sized = (size: string): ClusterSpec => ({
   ...A_SPEC,
   controlPlane: { ...A_SPEC.controlPlane, source: { kind: 'managed', provider: 'default', size } },
@@ -55,6 +57,26 @@ test.each<[string, string, string[], SnapshotBuilder]>([
 test('a member whose etcd fails while memory is free is repaired, although its API server was killed', () => {
   const etcd = { memberId: 'c', members: [], isLearner: false, alarms: ['CORRUPT'] };
   expect(stepsOf(probed(living(3), 'c', [{ ...KILLED, etcd }, 600]))).toEqual(['RestartKubelet c']);
+});
+
+test('a member whose etcd stops with its memory full is repaired, if the others carry the same load', () => {
+  const etcd = { ...NO_LEADER.etcd, memberId: 'c' };
+  expect(stepsOf(probed(living(3), 'c', [{ ...FULL, etcd }, 600]))).toEqual(['RestartKubelet c']);
+});
+
+test.each([
+  ['protected', { kept: word }],
+  ['locked', { locked: true }],
+  ['under an open circuit breaker', { remediationPaused: true }],
+] as const)('a cluster whose overloaded machine is %s is stuck only for its overload', (_what, mark) => {
+  const { stuck } = planOf(xs([KILLED, 600]).marked('a', mark));
+  expect(stuck.map(({ waitsFor }) => waitsFor)).toEqual(['Overloaded']);
+});
+
+test('the conditions name an overload, which tells a fleet rollout that the tenant must act', () => {
+  const reasonOf = (facts: Partial<MachineFacts>): string | undefined =>
+    planOf(xs([facts, 600])).conditions.find(({ type }) => type === 'Ready')?.reason;
+  expect([reasonOf(KILLED), reasonOf(DOWN)]).toEqual(['Overloaded', 'NotAvailable']);
 });
 
 test('after every repair has failed, an overloaded cluster is advised a resize, and only another one a restore', () => {
@@ -123,6 +145,46 @@ test('of three overloaded members, one that becomes unreachable is repaired, and
 test('a user may still replace an overloaded member', () => {
   const given = probed(living(3), 'c', [KILLED, 600]).marked('c', { replacementAsked: word });
   expect(stepsOf(given)).toEqual(['Remediate c']);
+});
+
+test.each([
+  ['stays', 4, []],
+  ['leaves', 2, ['RequestDeprovision a']],
+])(
+  'beside an overloaded successor of 2 GiB that is ready, the old machine %s if it has %i GiB',
+  (_, gib, steps) => {
+    const given = probed(living(1, 'ab'), 'b', [killed(9, 4), 20])
+      .requested('a', { outdated: true })
+      .marked('a', { memoryBytes: gib * GIB })
+      .marked('b', { memoryBytes: 2 * GIB });
+    expect(stepsOf(given)).toEqual(steps);
+  },
+);
+
+describe('while a resize waits for its machine', () => {
+  const resizing = (given: SnapshotBuilder): SnapshotBuilder =>
+    given.with({ spec: sized('s') }).requested('a', { outdated: true });
+  const onOld = (given: SnapshotBuilder): string[] => stepsOf(given).filter((one) => one.endsWith(' a'));
+
+  test('an only machine whose etcd has stopped is rebooted, which it is not otherwise', () => {
+    const thrashing = (): SnapshotBuilder =>
+      xs([{ ...FULL, ...NO_LEADER, staticPods: {} }, 600]).with({ backup: { failures: 0 } });
+    expect(onOld(thrashing())).toEqual([]);
+    expect(onOld(resizing(thrashing()))).toEqual(['Reboot a']);
+  });
+
+  test('such a machine is neither rebuilt nor advised a restore when its repairs have failed', () => {
+    const given = resizing(xs([{ ...FULL, ...NO_LEADER }, 1200]).marked('a', repaired('PowerCycle', 6)));
+    expect(onOld(given)).toEqual([]);
+    expect(JSON.stringify(planOf(given).stuck)).not.toContain('restore');
+  });
+
+  test('an overloaded machine is not rebooted for a Talos upgrade', () => {
+    const behind = (): SnapshotBuilder =>
+      xs([{ ...KILLED, talosVersion: '1.12.6' }, 600]).with({ unprotectedUpgrade: true });
+    expect(onOld(behind())).toEqual(['UpgradeTalos a']);
+    expect(onOld(resizing(behind()))).toEqual([]);
+  });
 });
 
 describe('in a resize, the larger machine joins', () => {

@@ -22,7 +22,7 @@ import {
 } from '../observe/health/unhealthy-machines';
 import { hasConfig } from '../observe/health/machine-health';
 import { isAvailable } from '../observe/health/is-available';
-import { isOverloaded, OVERLOADED } from '../observe/health/observe-overload';
+import { isBeyondRepair, OVERLOADED } from '../observe/health/observe-overload';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { joiningMachines } from '../observe/etcd/joining-machines';
@@ -71,7 +71,7 @@ export function refuseReplacement(
   if (hold !== undefined || request === undefined) {
     return hold;
   }
-  if (isOverloaded(machine) && !isRequested(snapshot, machine)) {
+  if (isBeyondRepair(snapshot, machine) && !isRequested(snapshot, machine)) {
     return no(OVERLOADED, 'another machine of the same size would run out of memory too');
   }
   // Without a control plane no worker is healthy, which `refuseLoss` reports.

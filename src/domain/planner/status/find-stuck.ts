@@ -28,7 +28,7 @@ import {
 import { stuckDrains } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
 import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
-import { OVERLOADED } from '../observe/health/observe-overload';
+import { isOverloaded } from '../observe/health/observe-overload';
 import { stuckOverload } from './advise-on-overload';
 import { TENANT_FLAG } from './ways-out';
 import { stuckRotation } from './stuck-rotation';
@@ -335,7 +335,7 @@ function unsparable(snapshot: ClusterSnapshot): Draft[] {
     }));
 }
 
-/** Reports machines that stay unhealthy because their replacement is refused. */
+/** Reports machines that stay unhealthy because their replacement is refused. An overload has its own advice. */
 function unreplaced(snapshot: ClusterSnapshot): Draft[] {
   if (snapshot.cluster.deleteRequestedAt !== undefined) {
     return [];
@@ -348,7 +348,7 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
   return overdue.flatMap(({ machine, since }) => {
     const no = refused.find(({ target }) => target === machine.hostname);
     const words = waiting.find(({ on }) => on === machine.hostname)?.message ?? '';
-    return no === undefined || no.reason === OVERLOADED
+    return no === undefined || isOverloaded(machine)
       ? []
       : [
           {

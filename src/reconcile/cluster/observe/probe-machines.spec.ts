@@ -37,6 +37,20 @@ test('a control plane that was probed just before its first worker got a config 
   expect(probe.mock.calls).toMatchObject([[{ role: 'control-plane', hasWorkers: true }]]);
 });
 
+test.each([
+  [10, undefined],
+  [30, true],
+])(
+  'with an API server that has been down for %i s, a probe watches the memory: %s',
+  async (seconds, watches) => {
+    const probe = jest.fn().mockResolvedValue({ contact: 'unreachable' });
+    const serving = { since: new Date(NOW.getTime() - seconds * 1000), probes: 3 };
+    const rows = clusterRows({ machines: [aMachineRow('a', { history: { outages: { serving } } })] });
+    await probeMachines(stepTools({ talos: { probe } }), rows, { now: () => NOW, secrets: undefined });
+    expect(probe.mock.calls.map(([target]) => target.watchesMemory)).toEqual([watches]);
+  },
+);
+
 test('members that were probed at different moments of a change are probed again', async () => {
   const members = ['a', 'b'].map((id) => ({ id, hostname: id, isLearner: false }));
   const joined = { id: 'c', hostname: 'c', isLearner: true };

@@ -1,7 +1,7 @@
 /** Probes a cluster's machines before planning. An unreachable machine is a probe result, not an error. */
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { remember } from '../../../domain/machines/machine-history';
-import { hasOutage, isTalosDown } from '../../../domain/machines/machine-outages';
+import { isLasting, isTalosDown } from '../../../domain/machines/machine-outages';
 import { isGone } from '../../../domain/machines/machine-presence';
 import { refuseImpostor } from '../../../domain/machines/refuse-impostor';
 import type { MachineView } from '../../../domain/planner/model/cluster-snapshot';
@@ -92,7 +92,7 @@ export async function probeMachines(
           ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
           ...(cluster.restore !== undefined && { watchesRootCa: true }),
           ...rotationTerms(rows),
-          ...memoryTerms(machine),
+          ...memoryTerms(machine, terms.now()),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
         const facts = refuseImpostor(machine.id, found);
@@ -127,8 +127,12 @@ function rotationTerms(rows: ClusterRows): Pick<TalosTarget, 'watchesChain' | 'd
   };
 }
 
-const memoryTerms = (machine: MachineRow): Pick<TalosTarget, 'watchesMemory'> =>
-  hasOutage(machine, 'serving') || machine.history.overloadedAt !== undefined ? { watchesMemory: true } : {};
+/** Full memory is an outage of its own, which must be confirmed before the first repair is due. */
+function memoryTerms({ history }: MachineRow, now: Date): Pick<TalosTarget, 'watchesMemory'> {
+  const { serving } = history.outages ?? {};
+  const isDown = serving !== undefined && isLasting(serving, now);
+  return isDown || history.overloadedAt !== undefined ? { watchesMemory: true } : {};
+}
 
 function workersOf({ sets, machines }: ClusterRows): MachineRow[] {
   const pools = new Set(sets.flatMap(({ id, role }) => (role === 'worker' ? id : [])));

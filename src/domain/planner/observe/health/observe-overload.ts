@@ -4,6 +4,7 @@
  */
 import { hasOutage } from '../../../machines/machine-outages';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
+import { isAvailable } from './is-available';
 
 export const OVERLOADED = 'Overloaded';
 export const OUT_OF_MEMORY = 'the API server keeps running out of memory';
@@ -17,3 +18,16 @@ export const isOverloaded = (machine: MachineView): boolean =>
 
 export const overloadedMachines = (snapshot: ClusterSnapshot): readonly MachineView[] =>
   activeMachines(snapshot).filter(isOverloaded);
+
+/** Whether the machine is overloaded, and a resize is about to replace it. */
+export const awaitsResize = ({ requests }: ClusterSnapshot, machine: MachineView): boolean =>
+  isOverloaded(machine) && requests.some(({ id, outdated }) => outdated && id === machine.requestId);
+
+/**
+ * Whether the machine is overloaded, and no repair would help. One whose etcd has stopped too needs one if other members
+ * carry the same load, or if a resize waits: no machine can join while a voter is down.
+ */
+export function isBeyondRepair(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const needsEtcd = hasOutage(machine, 'etcd') && (isAvailable(snapshot) || awaitsResize(snapshot, machine));
+  return isOverloaded(machine) && !needsEtcd;
+}

@@ -19,7 +19,7 @@ import type { ConditionReason } from '../../../shared/condition-names';
 import { describeInstallTrouble } from './describe-installation';
 import { awaitsInstallRetry } from './observe-installation';
 import { dependsOnDiscovery } from './observe-discovery';
-import { isOverloaded, OUT_OF_MEMORY, OVERLOADED } from './observe-overload';
+import { isBeyondRepair, OUT_OF_MEMORY, OVERLOADED } from './observe-overload';
 import { awaitsSuccessor } from '../supply/observe-turnover';
 import { isOutOfSpace } from '../etcd/observe-etcd-space';
 
@@ -71,7 +71,7 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
         !isUpgrading(m),
     )
     .flatMap((machine) => {
-      const problem = blameOverload(healthProblem(snapshot, machine));
+      const problem = blameOverload(snapshot, healthProblem(snapshot, machine));
       return (awaitsSuccessor(snapshot, machine) ? problem : askedFor(machine, problem)) ?? [];
     });
 }
@@ -102,8 +102,11 @@ export function needsRestartForWipe(snapshot: ClusterSnapshot, machine: MachineV
 }
 
 /** The cluster's users create the load, and no repair would remove it. */
-const blameOverload = (problem: HealthProblem | undefined): HealthProblem | undefined =>
-  problem !== undefined && isOverloaded(problem.machine)
+const blameOverload = (
+  snapshot: ClusterSnapshot,
+  problem: HealthProblem | undefined,
+): HealthProblem | undefined =>
+  problem !== undefined && isBeyondRepair(snapshot, problem.machine)
     ? { ...problem, isTenantControlled: true, reason: OVERLOADED, message: OUT_OF_MEMORY }
     : problem;
 

@@ -10,6 +10,7 @@ import { isVoter, stayingMachines } from '../etcd/leaving-machines';
 import { observeMembership } from '../etcd/observe-membership';
 import { hasTimedOut } from '../health/has-timed-out';
 import { isMachineReady } from '../health/machine-health';
+import { isOverloaded, OUT_OF_MEMORY } from '../health/observe-overload';
 import { isMoving, servesWorkers } from './observe-move';
 
 /** How long a successor is awaited for something that the tenant can block, such as its agents or its Node. */
@@ -31,6 +32,10 @@ export function whyNotServing(
   }
   if (old === undefined || hasOutage(old, 'serving')) {
     return undefined;
+  }
+  // It is ready between two kills. The tenant ends this wait by choosing a size that holds the load.
+  if (isOverloaded(successor) && (successor.memoryBytes ?? 0) < (old.memoryBytes ?? 0)) {
+    return OUT_OF_MEMORY;
   }
   if (successor.facts?.kubernetesReady !== true) {
     return 'its API server is not ready';
