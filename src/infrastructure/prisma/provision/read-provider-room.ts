@@ -71,15 +71,25 @@ async function hasRefusedRepair(tx: Tx, ofProvider: OfProvider): Promise<boolean
       phase: { in: ['Pending', 'Claimed', 'Provisioning', 'Failed'] },
       deprovisionRequestedAt: null,
     },
-    select: { clusterId: true, lastError: true },
+    select: { id: true, clusterId: true, spec: true, lastError: true },
   });
-  const clusterIds = open
-    .filter(({ lastError }) => isCapacityError((lastError as { code?: string } | null)?.code))
-    .map(({ clusterId }) => clusterId);
-  if (clusterIds.length === 0) {
+  // A new cluster's first machines are no repair, even if it starts from a backup.
+  const refused = open.filter(
+    ({ spec, lastError }) =>
+      (spec as { isRepair?: true }).isRepair === true &&
+      isCapacityError((lastError as { code?: string } | null)?.code),
+  );
+  if (refused.length === 0) {
     return false;
   }
-  const repairs = await tx.remediation.count({ where: { clusterId: { in: clusterIds }, endedAt: null } });
+  const clusterIds = refused.map(({ clusterId }) => clusterId);
+  const repairs = await tx.remediation.count({
+    where: {
+      clusterId: { in: clusterIds },
+      replacementRequestId: { in: refused.map(({ id }) => id) },
+      endedAt: null,
+    },
+  });
   const clusters = await tx.cluster.findMany({
     where: { id: { in: clusterIds } },
     select: { restore: true },
