@@ -3,6 +3,7 @@
  * violation.
  */
 import { COMPONENT_NAMES, COMPONENTS, type ComponentVersions } from '../../src/domain/kubernetes/components';
+import type { RestoreView } from '../../src/domain/planner/model/cluster-view';
 import type { Row } from './database/match-row';
 import { keepsHeldData, keepsWantedWorker } from './departures/wipe-invariants';
 import { sparesLostSite } from './placement/placement-invariants';
@@ -102,9 +103,10 @@ export const INVARIANTS = {
     // Nobody has a kubeconfig before the first bootstrap is recorded.
     const hasClients = bootstrappedAt !== null || restore !== null;
     const live = liveRevision(world, kind === 'Recover' ? world.center.etcdOf(machine) : before.etcd);
-    // A write is also kept by the backup that is being restored.
-    const { backupId } = (restore ?? {}) as { backupId?: string };
-    const after = Math.max(live, backupId === undefined ? 0 : world.backups.revisionOf(backupId));
+    // Between the wipe of the last of two voters and its recovery, only its own backup has the writes.
+    const { backupId = '', isFromSurvivor } = (restore ?? {}) as Partial<RestoreView>;
+    const isHeldByBackup = kind === 'Reset' && isFromSurvivor === true;
+    const after = Math.max(live, isHeldByBackup ? world.backups.revisionOf(backupId) : 0);
     const isLoss = hasClients && isInService(world, machine) && after < before.liveRevision;
     return isLoss &&
       !world.exemptions.excuse({

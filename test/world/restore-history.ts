@@ -6,13 +6,13 @@ import type { Machine } from './universe/machine';
 import type { Action } from './universe/talos-api';
 import type { World } from './universe/world';
 import { identityOf } from './universe/world-secrets';
-import type { Etcd } from './universe/etcd';
+import type { Etcd, Member } from './universe/etcd';
 
 const MINUTE = 60_000;
 
 const restoreOf = ({ database }: World, clusterId: string) =>
   database.table('cluster').rows.find((row) => row['id'] === clusterId)?.['restore'] as
-    | { readonly by: string; readonly at: string; readonly begunAt?: string }
+    | { readonly by: string; readonly at: string; readonly begunAt?: string; readonly isFromSurvivor?: true }
     | null
     | undefined;
 
@@ -88,17 +88,24 @@ export const RESTORE_INVARIANTS = {
       : undefined;
   },
 
-  /** Only a person may decide that a majority of several voters is lost. Of two, each has every write. */
+  /** Only a person may decide that a majority of several voters is lost. The one exception loses no write. */
   rebuildsOnlySingleMember: (
     world: World,
     { kind, machine }: Action,
     { voters, etcd }: { voters: number; etcd: Etcd | undefined },
-  ): string | undefined =>
-    kind === 'Recover' &&
-    restoreOf(world, machine.clusterId)?.by === REBUILD_ACTOR &&
-    voters > (machine.snapshot === etcd?.revision ? 2 : 1)
+  ): string | undefined => {
+    const restore = restoreOf(world, machine.clusterId);
+    const exists = ({ machineId }: Member): boolean =>
+      world.center.machines.some((m) => m.id === machineId && m.exists);
+    const keepsAllOfPair =
+      restore?.isFromSurvivor === true &&
+      voters === 2 &&
+      machine.snapshot === etcd?.revision &&
+      etcd?.voters.every(exists) === false;
+    return kind === 'Recover' && restore?.by === REBUILD_ACTOR && voters > 1 && !keepsAllOfPair
       ? `${machine.ref} restored an etcd of ${voters} voters, and nobody had asked for that`
-      : undefined,
+      : undefined;
+  },
 
   /** A requested restore wipes an undisturbed etcd only after a backup of it. */
   backsUpBeforeRestore: (

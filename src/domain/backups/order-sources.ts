@@ -10,7 +10,7 @@ export interface BackupSource {
   readonly isSurvivor?: boolean;
 }
 
-/** The planner renews its request for as long as the other voter stays away. */
+/** The planner renews its request until the backup exists. */
 const SURVIVOR_MS = 10 * MINUTE_MS;
 
 /** The ID of the machine that may be backed up without a leader now, if there is one. */

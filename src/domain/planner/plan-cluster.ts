@@ -27,6 +27,7 @@ import { planMove } from './moves/plan-move';
 import { planMachineSupply } from './provision/plan-machine-supply';
 import { planManifests } from './manifests/plan-manifests';
 import { planNodeReturn } from './remediation/plan-node-return';
+import { withdrawSurvivorRestore } from './remediation/plan-pair-recovery';
 import { planPowerChecks } from './remediation/plan-power-checks';
 import { planRejoins } from './provision/plan-rejoin';
 import { planSchematics } from './provision/plan-schematics';
@@ -105,7 +106,12 @@ function planFeatures(snapshot: ClusterSnapshot): Contribution {
 
 /** Each of these steps makes all other steps obsolete. */
 function findOverridingStep(snapshot: ClusterSnapshot): ClusterStep | undefined {
-  return dropEndedRestore(snapshot) ?? withdrawOperatorRestore(snapshot) ?? abandonLostMachines(snapshot);
+  return (
+    dropEndedRestore(snapshot) ??
+    withdrawOperatorRestore(snapshot) ??
+    withdrawSurvivorRestore(snapshot) ??
+    abandonLostMachines(snapshot)
+  );
 }
 
 /** Drops the steps that must not run now, whichever feature planned them. */

@@ -119,12 +119,12 @@ export class Backups {
     }
   }
 
-  /** etcd gives a snapshot without a leader, but a learner gives none. */
+  /** etcd gives a snapshot without a leader, and so does a learner. */
   private survivorOf(row: Row, etcd: Etcd | undefined): Member | undefined {
     const machineId = survivorOf(backupFrom(row['backup'] ?? {}), new Date(this.clock.now));
     const machine = this.center.machines.find(({ id }) => id === machineId);
     return machine?.answersPlatform === true
-      ? etcd?.voters.find(({ id }) => id === machine.memberId)
+      ? etcd?.members.find(({ id }) => id === machine.memberId)
       : undefined;
   }
 

@@ -10,7 +10,7 @@ import type { RestoreView } from '../model/cluster-view';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { mayServe } from '../observe/health/is-available';
 import { hasConfig } from '../observe/health/machine-health';
-import { unwipedMachines } from '../observe/etcd/observe-restore';
+import { hasWipeBegun, unwipedMachines } from '../observe/etcd/observe-restore';
 import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 import { mayEtcdBeHealthy } from './await-undo-backup';
 
@@ -70,7 +70,7 @@ function whyWithdraw(snapshot: ClusterSnapshot, restore: RestoreView): string | 
   }
   // Verifying the backup takes minutes, in which no machine is probed.
   const revived = unwipedMachines(snapshot).find(showsLife);
-  return revived === undefined || snapshot.machines.some((m) => mayBeWiped(m, begunAt))
+  return revived === undefined || hasWipeBegun(snapshot)
     ? undefined
     : `the cluster responds again on ${revived.hostname}`;
 }
@@ -79,9 +79,3 @@ const showsLife = ({ facts }: MachineView): boolean =>
   facts?.kubernetesReady === true ||
   facts?.kubernetesAnswers === true ||
   (facts?.etcd?.leaderId !== undefined && facts.etcd.alarms.every((alarm) => alarm === 'NOSPACE'));
-
-/** A reset call that failed may have arrived all the same. */
-function mayBeWiped({ role, resetSentAt, resetAttempts }: MachineView, begunAt: Date): boolean {
-  const sentAt = resetAttempts?.lastAt ?? resetSentAt;
-  return role === 'control-plane' && sentAt !== undefined && sentAt >= begunAt;
-}

@@ -10,7 +10,8 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { stayingMachines } from '../observe/etcd/leaving-machines';
 import { nodeNameOf } from '../../machines/reported-names';
-import { unwipedMachines } from '../observe/etcd/observe-restore';
+import { findRevivedSurvivor } from '../observe/etcd/broken-pair';
+import { findUnfenced, unwipedMachines } from '../observe/etcd/observe-restore';
 import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 import { needsNodeSync } from '../observe/changes/observe-rotation';
 import { awaitsExtensionCas } from '../observe/changes/observe-extension-cas';
@@ -23,16 +24,13 @@ const RESET_AGAIN_MS = 5 * 60_000;
 
 /** Starting a restore has top priority: it makes all plans for the old etcd obsolete. */
 export function planRestoreStart(snapshot: ClusterSnapshot): Decision {
-  const { cluster, machines } = snapshot;
-  const { restore, name } = cluster;
+  const { restore, name } = snapshot.cluster;
   if (restore === undefined || restore.begunAt !== undefined) {
     return NOTHING;
   }
-  const lost = machines.find(
-    (m) => restore.replaces !== undefined && m.requestId === restore.replaces && m.destroyed !== true,
-  );
+  const lost = findUnfenced(snapshot);
   if (lost !== undefined) {
-    return awaitFence(lost);
+    return awaitFence(snapshot, lost);
   }
   const because = `restoring etcd to the backup from ${formatTime(restore.takenAt)}`;
   const keptRequestIds = chooseKeptForRestore(snapshot);
@@ -44,12 +42,13 @@ export function planRestoreStart(snapshot: ClusterSnapshot): Decision {
  * Waits for the provider to destroy a lost machine before its cluster is rebuilt. Until then the rebuild can be
  * cancelled.
  */
-function awaitFence(lost: MachineView): Decision {
+function awaitFence(snapshot: ClusterSnapshot, lost: MachineView): Decision {
   const { hostname, history } = lost;
   const isBack = history.silentSince === undefined || confirmedPower(lost) === 'running';
+  const back = isBack ? lost : findRevivedSurvivor(snapshot);
   return {
     steps: [],
-    followUps: isBack ? [step('CancelRebuild', hostname, 'the machine is running again', {})] : [],
+    followUps: back ? [step('CancelRebuild', back.hostname, 'the machine is running again', {})] : [],
     holds: `${hostname} is being fenced for a rebuild`,
     waiting: [{ on: hostname, message: 'waiting for the provider to remove the machine before the rebuild' }],
   };

@@ -3,13 +3,15 @@
  * machine, and backs up the other. Only if the provider confirms that the first stays off is etcd restored from that
  * backup.
  */
+import { survivorOf } from '../../backups/order-sources';
 import { confirmedPower } from '../../machines/machine-presence';
 import { awaitBackup, awaitRunningBackup } from '../disruption/await-backup';
-import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
+import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import { isProtected, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { step } from '../model/cluster-step';
-import { findBrokenPair, type BrokenPair } from '../observe/etcd/broken-pair';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { findBrokenPair, findRevivedSurvivor, type BrokenPair } from '../observe/etcd/broken-pair';
 import { whyKeepData } from '../observe/etcd/last-copy';
+import { findUnfenced, hasWipeBegun, unwipedMachines } from '../observe/etcd/observe-restore';
 import { REPAIR_WAIT_MS } from './plan-repair';
 
 export function planPairRecovery(snapshot: ClusterSnapshot): Decision {
@@ -31,10 +33,25 @@ export function rebuildsFromSurvivor(snapshot: ClusterSnapshot): boolean {
   return (
     pair?.isDataComplete === true &&
     mayRepair(snapshot, pair.lost) &&
+    !isProtected(pair.other) &&
     isOff(pair.lost) &&
     backup?.failures === 0 &&
     spec.features.backupIntervalSeconds > 0
   );
+}
+
+/** Keeps a survivor that serves again, until its wipe. While the lost machine exists, `CancelRebuild` keeps both. */
+export function withdrawSurvivorRestore(snapshot: ClusterSnapshot): ClusterStep | undefined {
+  const { name, restore } = snapshot.cluster;
+  const revived = findRevivedSurvivor(snapshot);
+  if (revived === undefined) {
+    return undefined;
+  }
+  const isInTime =
+    restore?.begunAt === undefined
+      ? findUnfenced(snapshot) === undefined
+      : unwipedMachines(snapshot).includes(revived) && !hasWipeBegun(snapshot);
+  return isInTime ? step('WithdrawRestore', name, `${revived.hostname} has served again`, {}) : undefined;
 }
 
 const mayRepair = ({ requests }: ClusterSnapshot, lost: MachineView): boolean =>
@@ -50,8 +67,15 @@ function backUpSurvivor(
   { other, since, isDataComplete }: BrokenPair,
 ): Contribution {
   const backup = isDataComplete ? awaitBackup(snapshot, 'request', since) : undefined;
-  const steps = backup?.steps.map((one) => ({ ...one, survivorId: other.id })) ?? [];
-  return { steps, waiting: backup?.waiting ?? [] };
+  if (backup === undefined) {
+    return NOTHING;
+  }
+  // Any other request since the failure, such as a user's, finds no member to back up.
+  const { cluster, now } = snapshot;
+  const isAsked = backup.steps.length === 0 && survivorOf(cluster.backup ?? {}, now) === other.id;
+  const because = `backing up ${other.hostname}, which has etcd's data`;
+  const ask = step('AskForBackup', cluster.name, because, { occasion: 'request', survivorId: other.id });
+  return { steps: isAsked ? [] : [ask], waiting: backup.waiting };
 }
 
 /** etcd has no quorum anyway, so a power cycle interrupts nothing. Undefined once it was tried, or if it cannot help. */
@@ -83,6 +107,9 @@ function rebuild(
   const hasAllWrites = isDataComplete && restoreFrom !== undefined && restoreFrom.takenAt >= since;
   if (!hasAllWrites || !isOff(lost) || whyKeepData(snapshot, lost) !== undefined) {
     return NOTHING;
+  }
+  if (isProtected(other)) {
+    return waitingFor(other.hostname, 'the machine is protected, so it is not wiped for a restore');
   }
   const because = `the machine is lost, so etcd is restored from the backup that ${other.hostname} has just made`;
   const fields = { requestId: lost.requestId ?? '', restoreFrom };

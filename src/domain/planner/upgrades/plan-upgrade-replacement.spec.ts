@@ -141,8 +141,8 @@ describe('a replacement', () => {
       giveUp('withdrawn'),
     ],
     [
-      'stops if the version is reverted',
-      withVoter().with({ spec: specOf({ talosVersion: A_SPEC.talosVersion }) }),
+      'stops if the version is raised again',
+      withVoter().with({ spec: specOf({ talosVersion: '1.13.11' }) }),
       giveUp('withdrawn'),
     ],
     [
@@ -208,5 +208,82 @@ describe('one of two voters is lost:', () => {
       broken('gone', 'absent').marked('a', { removal: { leaveAskedAt: SINCE } }),
       [],
     ],
+    [
+      'neither is a member that has not voted since a restore',
+      broken('gone', 'absent').with({ bootstrappedAt: ago(9 * 60_000) }),
+      [],
+    ],
+    [
+      'a backup from while it still answered is not restored',
+      broken('gone', 'absent')
+        .marked('b', {
+          history: { ...healthy, memberId: 'b', silentSince: ago(4 * 60_000) },
+        })
+        .with({ backup: { failures: 0, newest: { id: 'b0', takenAt: ago(5 * 60_000) } } }),
+      ['AskForBackup demo'],
+    ],
+    [
+      "a user's request for a backup does not delay that of the other",
+      broken('gone', 'absent').with({ backup: { ...older.backup, askedAt: ago(1_000) } }),
+      ['AskForBackup demo'],
+    ],
+    [
+      'that backup is requested once',
+      broken('gone', 'absent').with({
+        backup: { ...older.backup, askedAt: ago(1_000), survivor: { machineId: 'a', askedAt: ago(1_000) } },
+      }),
+      [],
+    ],
+    ['the other is not wiped if it is protected', broken('gone', 'absent').marked('a', { kept: word }), []],
   ]);
+
+  describe("the restore of the other's backup", () => {
+    const restore = {
+      backupId: 'b1',
+      clusterId: 'c1',
+      takenAt: ago(60_000),
+      formerNodes: ['b'],
+      by: 'platform',
+      reason: 'lost',
+      at: ago(30_000),
+      replaces: 'request-b',
+      isFromSurvivor: true,
+    } as const;
+    const BEGUN = { restore: { ...restore, begunAt: ago(10_000) }, bootstrappedAt: undefined };
+    const HANDED_OVER = { deprovisionRequestedAt: ago(30_000), gateOpenedAt: ago(30_000) };
+    const fencing = (): SnapshotBuilder =>
+      broken('gone', 'absent').with({ restore }).requested('b', HANDED_OVER);
+    const fenced = (): SnapshotBuilder => fencing().marked('b', { destroyed: true });
+    const serves = { kubernetesReady: true };
+    const served = { history: { ...healthy, memberId: 'a', apiReturnedAt: ago(20_000) } };
+    const replaced = { upgradeReplacement: { state: 'running', target: TARGET, at: T0 } } as const;
+    const DECISIONS = ['BeginRestore', 'ResetMachine', 'CancelRebuild', 'WithdrawRestore'];
+
+    test.each<[string, SnapshotBuilder, string[]]>([
+      ['waits until the lost machine is destroyed', fencing(), []],
+      ['is cancelled if the other serves meanwhile', fencing().seen('a', serves), ['CancelRebuild']],
+      ['then begins', fenced(), ['BeginRestore']],
+      ['is withdrawn if the other serves then', fenced().seen('a', serves), ['WithdrawRestore']],
+      ['also if it served only for a while', fenced().marked('a', served), ['WithdrawRestore']],
+      ['also just before the wipe', fenced().with(BEGUN).seen('a', serves), ['WithdrawRestore']],
+      [
+        'goes on once the wipe was ordered',
+        fenced()
+          .with(BEGUN)
+          .seen('a', serves)
+          .marked('a', { resetSentAt: ago(5_000) }),
+        [],
+      ],
+    ])('%s', (_, given, expected) => {
+      const types = planCluster(given.build()).steps.map(({ type }) => type);
+      expect(types.filter((type) => DECISIONS.includes(type))).toEqual(expected);
+    });
+
+    test('halts an upgrade whose old machine it has taken back', () => {
+      const given = fenced()
+        .with({ ...BEGUN, spec: specOf() })
+        .marked('a', replaced);
+      expect(planCluster(given.build()).steps).toContainEqual(expect.objectContaining({ outcome: 'halted' }));
+    });
+  });
 });

@@ -90,11 +90,7 @@ export function planReplacementEnd(snapshot: ClusterSnapshot): Decision {
     return NOTHING;
   }
   const { old, successor, target } = running;
-  const unwanted = whyUnwanted(snapshot, running);
-  const ending: Ending | undefined =
-    unwanted === undefined
-      ? (findReplacementFailure(snapshot, running) ?? findObstacle(snapshot, successor))
-      : { outcome: 'withdrawn', because: unwanted };
+  const ending = findEnding(snapshot, running);
   if (ending === undefined) {
     const isInTheWay = snapshot.providerRoom === 'needed' && !(successor && hasConfig(successor));
     return isInTheWay ? atOnce(old, giveUpSuccessor(snapshot, running, 'its room is needed')) : NOTHING;
@@ -103,6 +99,17 @@ export function planReplacementEnd(snapshot: ClusterSnapshot): Decision {
   const fields = { machineId: old.id, to: target, outcome, schematicId: old.wantedSchematic };
   const end = step('EndUpgradeReplacement', old.hostname, because, fields);
   return atOnce(old, [end, ...giveUpSuccessor(snapshot, running, because)]);
+}
+
+function findEnding(snapshot: ClusterSnapshot, running: RunningReplacement): Ending | undefined {
+  // The restore has taken the old machine back, because its successor was lost after its removal was requested.
+  if (snapshot.cluster.restore?.isFromSurvivor === true) {
+    return { outcome: 'halted', because: 'the new machine stopped answering' };
+  }
+  const unwanted = whyUnwanted(snapshot, running);
+  return unwanted === undefined
+    ? (findReplacementFailure(snapshot, running) ?? findObstacle(snapshot, running.successor))
+    : { outcome: 'withdrawn', because: unwanted };
 }
 
 /** These steps change only records. No planner of lower priority acts until they have run. */

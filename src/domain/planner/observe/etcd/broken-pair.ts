@@ -2,7 +2,7 @@
  * A one-machine control plane has two etcd members while its machine is replaced, and loses its quorum with either
  * voter. Each acknowledged write is on both voters, so the one that still runs has all the data.
  */
-import { hasOutage } from '../../../machines/machine-outages';
+import { hasOutage, servesKubernetes } from '../../../machines/machine-outages';
 import {
   controlPlaneSet,
   isInService,
@@ -18,7 +18,7 @@ export interface BrokenPair {
   readonly other: MachineView;
   /** The other machine was seen to be a voter, and was never told to leave. */
   readonly isDataComplete: boolean;
-  /** When the other machine's etcd stopped serving. */
+  /** From when neither machine was seen to serve. An earlier backup may lack writes. */
   readonly since: Date;
 }
 
@@ -32,8 +32,39 @@ export function findBrokenPair(snapshot: ClusterSnapshot): BrokenPair | undefine
   }
   const lost = pair.find((machine) => hasOutage(machine, 'silence'));
   const other = pair.find(waitsForLeader);
-  const since = other?.history.outages?.etcd?.since;
-  return lost && other && since && { lost, other, since, isDataComplete: isCompleteVoter(other) };
+  return lost && other && describePair(snapshot, lost, other);
+}
+
+function describePair(
+  { cluster }: ClusterSnapshot,
+  lost: MachineView,
+  other: MachineView,
+): BrokenPair | undefined {
+  const stoppedAt = other.history.outages?.etcd?.since;
+  if (stoppedAt === undefined) {
+    return undefined;
+  }
+  // The other machine's outage may have begun with its Talos API alone, while etcd still took writes.
+  const since = new Date(Math.max(stoppedAt.getTime(), lost.history.silentSince?.getTime() ?? 0));
+  // A machine keeps its member ID through a restore, so it must have voted since.
+  const hasVoted = stoppedAt > (cluster.bootstrappedAt ?? stoppedAt);
+  return { lost, other, since, isDataComplete: hasVoted && isCompleteVoter(other) };
+}
+
+/**
+ * Finds a machine that has served since the survivor's backup was taken. Restoring that backup would lose writes. A
+ * probe cannot tell a member without a leader from one that is only too slow to answer.
+ */
+export function findRevivedSurvivor({ cluster, machines }: ClusterSnapshot): MachineView | undefined {
+  const { isFromSurvivor, takenAt } = cluster.restore ?? {};
+  const hasServed = ({ role, gone, facts, history: { apiReturnedAt } }: MachineView): boolean =>
+    role === 'control-plane' &&
+    !gone &&
+    facts !== undefined &&
+    (servesKubernetes(facts) ||
+      facts.etcd?.leaderId !== undefined ||
+      (apiReturnedAt !== undefined && takenAt !== undefined && apiReturnedAt > takenAt));
+  return isFromSurvivor === true ? machines.find(hasServed) : undefined;
 }
 
 /** Talos lists etcd's alarms through the leader, so a probe may get no status from such a member at all. */
@@ -48,5 +79,6 @@ function waitsForLeader(machine: MachineView): boolean {
   );
 }
 
+/** A learner lists no alarms, so only a voter with a leader has ever shown its member ID. */
 const isCompleteVoter = ({ history, facts, removal }: MachineView): boolean =>
   history.memberId !== undefined && facts?.etcd?.isLearner !== true && removal?.leaveAskedAt === undefined;

@@ -27,6 +27,22 @@ export function unwipedMachines({ cluster, machines }: ClusterSnapshot): readonl
       );
 }
 
+/** Whether the restore has told a machine to wipe itself. A reset call that failed may have arrived all the same. */
+export function hasWipeBegun({ cluster, machines }: ClusterSnapshot): boolean {
+  const begunAt = cluster.restore?.begunAt;
+  const mayBeWiped = ({ role, resetSentAt, resetAttempts }: MachineView): boolean => {
+    const sentAt = resetAttempts?.lastAt ?? resetSentAt;
+    return role === 'control-plane' && sentAt !== undefined && begunAt !== undefined && sentAt >= begunAt;
+  };
+  return machines.some(mayBeWiped);
+}
+
+/** The lost machine that its provider must destroy before an automatic rebuild begins. */
+export function findUnfenced({ cluster, machines }: ClusterSnapshot): MachineView | undefined {
+  const replaces = cluster.restore?.replaces;
+  return machines.find((m) => replaces !== undefined && m.requestId === replaces && m.destroyed !== true);
+}
+
 /**
  * Whether the etcd that `member` reports came from the backup. A new machine joins the previous etcd instead if a
  * machine that its provider reported destroyed is still running.
