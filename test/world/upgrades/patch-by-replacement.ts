@@ -18,10 +18,11 @@ export type Phase = (typeof PHASES)[number];
 interface Pair {
   readonly old: Machine;
   readonly successor: Machine | undefined;
-  readonly from: string;
 }
 
 type Event = (simulation: IncidentTarget, cluster: LivingCluster, pair: Pair) => void | Promise<void>;
+
+const nextPatch = (version: string): string => version.replace(/\d+$/, (patch) => String(Number(patch) + 1));
 
 const FAULTS = {
   destroyed: (machine) => (machine.exists = false),
@@ -53,7 +54,7 @@ const EVENTS = {
   'the new machine stops': fail('successor', 'stops'),
   'the new machine stops for good': fail('successor', 'breaks'),
   'the new machine reboots': fail('successor', 'reboots'),
-  'nothing fails': (simulation, { name }, { old }) => expectNoReboot(simulation, name, old),
+  'nothing fails': () => undefined,
   'new API servers start late': ({ world: { faultRates, clock } }) => {
     faultRates.lateParts = 1;
     clock.after(2 * MINUTE, () => (faultRates.lateParts = 0));
@@ -65,8 +66,8 @@ const EVENTS = {
     faults.isFull = true;
     world.clock.after(lasting(simulation, 20 * MINUTE) - world.clock.now, () => (faults.isFull = isFull));
   },
-  'the version is reverted': ({ orders }, { tenant, name }, { from }) =>
-    orders.change(tenant, name, (spec) => ({ ...spec, talosVersion: from })),
+  'the version is raised again': ({ orders }, { tenant, name }) =>
+    orders.change(tenant, name, (spec) => ({ ...spec, talosVersion: nextPatch(spec.talosVersion) })),
   'the cluster is paused': (simulation, cluster) => HOLDS.pause(simulation, cluster, 0.9),
   'the rollout is paused': (simulation, cluster) => HOLDS.holdUpgrade(simulation, cluster, 0.5),
   'a machine is protected': (simulation, cluster) => HOLDS.protectMachine(simulation, cluster, 0.5),
@@ -84,6 +85,18 @@ const EVENTS = {
 export type EventName = keyof typeof EVENTS;
 export const EVENT_NAMES = Object.keys(EVENTS) as EventName[];
 
+/** After these, the upgrade must still end on a new machine, without a reboot. */
+const HARMLESS: readonly EventName[] = [
+  'nothing fails',
+  'new API servers start late',
+  'the new machine reboots',
+  'the version is raised again',
+  'the cluster is paused',
+  'the cluster is resized to s',
+  'the cluster is resized to m',
+  'the CAs are rotated',
+];
+
 /** Applies only if no other incident could be the cause. */
 function expectNoReboot(
   { world, atDeletion, isUndisturbed }: IncidentTarget,
@@ -92,7 +105,8 @@ function expectNoReboot(
 ): void {
   const { talosVersion } = old;
   atDeletion.push(() => {
-    const [machine] = controlPlaneOf(world, name);
+    // The cluster is Ready while its provider still has the wiped old machine.
+    const machine = controlPlaneOf(world, name).find(({ memberId }) => memberId !== undefined);
     const hasRebooted =
       world.exemptions.applied.includes('singleMemberRestart') || old.talosVersion !== talosVersion;
     if (isUndisturbed && (hasRebooted || machine === old || machine?.talosVersion === talosVersion)) {
@@ -138,17 +152,19 @@ export async function patchByReplacement(simulation: IncidentTarget, luck: numbe
   const index = Math.floor(luck * PHASES.length * EVENT_NAMES.length);
   const wanted = Math.floor(index / EVENT_NAMES.length);
   const event = EVENT_NAMES[index % EVENT_NAMES.length] ?? 'nothing fails';
-  const from = old.talosVersion;
   const end = clock.now + WATCH_MS;
   let isWatching = true;
   const look = (): void => {
     const successor = isWatching ? controlPlaneOf(world, cluster.name).find((m) => m !== old) : undefined;
-    const pair = { old, successor, from };
+    const pair = { old, successor };
     const phase = isWatching ? phaseOf(world, pair) : undefined;
     if (phase !== undefined && PHASES.indexOf(phase) >= wanted) {
       isWatching = false;
       world.note('--', phase, event);
       lasting(simulation, FAULT_NOTICE_MS);
+      if (HARMLESS.includes(event)) {
+        expectNoReboot(simulation, cluster.name, old);
+      }
       clock.after(0, () => void EVENTS[event](simulation, cluster, pair));
     }
   };
@@ -166,7 +182,7 @@ export async function patchByReplacement(simulation: IncidentTarget, luck: numbe
   };
   world.onCommit.push(look);
   poll();
-  const talosVersion = from.replace(/\d+$/, (patch) => String(Number(patch) + 1));
+  const talosVersion = nextPatch(old.talosVersion);
   const platform = again(luck) < 0.5 ? { isPatch: true, isImmediate: false } : undefined;
   await orders.change(cluster.tenant, cluster.name, (spec) => ({ ...spec, talosVersion }), platform);
 }

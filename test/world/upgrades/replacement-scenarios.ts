@@ -38,5 +38,5 @@ export const REPLACEMENT_SCENARIOS: readonly NamedScenario[] = [
   scenarioOf('requested', 'new API servers start late'),
   scenarioOf('voter', 'the new machine is destroyed'),
   scenarioOf('voter', 'the new machine hangs'),
-  scenarioOf('installing', 'the version is reverted'),
+  scenarioOf('installing', 'the version is raised again'),
 ];
