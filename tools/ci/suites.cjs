@@ -447,7 +447,7 @@ const SUITES = [
       'test/e2e/package.spec.ts': 600,
       'test/e2e/real-control-plane.spec.ts': 300,
       'test/e2e/real-moves.spec.ts': 420,
-      'test/e2e/real-overload.spec.ts': 240,
+      'test/e2e/real-overload.spec.ts': 360,
       'test/e2e/real-recoveries.spec.ts': 300,
       'test/e2e/real-rotation.spec.ts': 360,
     },

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import {
   EtcdMembershipError,
@@ -40,6 +40,13 @@ export function isSupportedEtcd(output: string): boolean {
 }
 
 export const hasEtcdData = (seat: EtcdSeat): boolean => existsSync(path.join(seat.dataDir, 'member'));
+
+/** The size of a member's database and log, with a snapshot that it is receiving. */
+const storedBytes = ({ dataDir }: EtcdSeat): number =>
+  ['snap', 'wal']
+    .map((name) => path.join(dataDir, 'member', name))
+    .flatMap((dir) => (existsSync(dir) ? readdirSync(dir).map((file) => path.join(dir, file)) : []))
+    .reduce((sum, file) => sum + (statSync(file, { throwIfNoEntry: false })?.size ?? 0), 0);
 
 export class RealEtcd implements EtcdEngine {
   readonly kind = 'real';
@@ -130,7 +137,7 @@ class RealMember implements RunningEtcdMember {
 
   constructor(
     private readonly process: SupervisedProcess,
-    seat: EtcdSeat,
+    private readonly seat: EtcdSeat,
   ) {
     this.client = new GatewayClient(seat.clientPort);
     this.store = new GatewayStore(this.client, () => process.running);
@@ -140,9 +147,15 @@ class RealMember implements RunningEtcdMember {
     });
   }
 
-  /** Waits until the process responds, and reads its member ID. */
+  /** Waits until the process responds, and reads its member ID. A new member first copies all data, however long that takes. */
   async identify(): Promise<void> {
-    for (const end = Date.now() + START_DEADLINE_MS; Date.now() < end;) {
+    let largest = 0;
+    for (let end = Date.now() + START_DEADLINE_MS; Date.now() < end;) {
+      const bytes = storedBytes(this.seat);
+      if (bytes > largest) {
+        largest = bytes;
+        end = Date.now() + START_DEADLINE_MS;
+      }
       if (!this.process.running) {
         throw new EtcdMembershipError('removed', 'etcd exited at startup; see its log');
       }
