@@ -74,7 +74,7 @@ export function apiDowntime(
 function describeRestarts(restarts: number, machines: number, size: string): string {
   const times = restarts === 1 ? 'once' : `at most ${restarts === 2 ? 'twice' : `${restarts} times`}`;
   return machines < 2
-    ? `the Kubernetes API is unavailable for about a minute while the API server restarts, because ${size}; it restarts ${times}, and workloads keep running`
+    ? `the Kubernetes API is unavailable for up to a minute while the API server restarts, because ${size}; it restarts ${times}, and workloads keep running`
     : `the Kubernetes API stays available, because ${size}; each API server restarts ${times}, which resets its open connections`;
 }
 

@@ -40,7 +40,7 @@ test.each<[Draft, Draft, RegExp]>([
     { talos: '1.13.9' },
     /is unavailable for a few minutes during each reboot, because the control plane has 1 machine/,
   ],
-  [{}, { kubernetes: '1.34.3' }, /is unavailable for about a minute .* it restarts once/],
+  [{}, { kubernetes: '1.34.3' }, /is unavailable for up to a minute .* it restarts once/],
   [{}, { kubernetes: '1.35.4' }, /it restarts at most twice/],
   [{ hiddenNodes: true }, { kubernetes: '1.35.4' }, /it restarts once/],
   [{}, { kubernetes: '1.34.3', patch: FLAG }, /it restarts at most twice/],
@@ -51,7 +51,7 @@ test.each<[Draft, Draft, RegExp]>([
     { patch: '{cluster: {scheduler: {config: {percentageOfNodesToScore: 50}}}}' },
     /is unavailable .* it restarts once/,
   ],
-  [{}, { patch: FLAG }, /is unavailable for about a minute/],
+  [{}, { patch: FLAG }, /is unavailable for up to a minute/],
   [{}, { patch: '{machine: {nodeLabels: {a: b}}}' }, /^$/],
   [
     { size: 'm' },
