@@ -1,16 +1,10 @@
 import { withBuiltIn } from '../../domain/sizes/choose-size';
-import type { SizeTier, TierResources } from '../../domain/sizes/size-tiers';
+import type { StoredTier, TierResources } from '../../domain/sizes/size-tiers';
 import type { Prisma } from '../../generated/prisma/client';
 
-export interface SizeRow extends SizeTier {
-  readonly retired: boolean;
-  /** Starts at 1. */
-  readonly version: number;
-}
-
 /** All sizes from small to large, including built-in and retired ones. */
-export const sizesOf = (rows: readonly Prisma.SizeTierGetPayload<object>[]): SizeRow[] =>
-  withBuiltIn<SizeRow>(
+export const sizesOf = (rows: readonly Prisma.SizeTierGetPayload<object>[]): StoredTier[] =>
+  withBuiltIn<StoredTier>(
     rows.map(({ name, resources, description, retired, version }) => ({
       ...(resources as unknown as TierResources),
       name,

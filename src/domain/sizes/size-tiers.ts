@@ -26,6 +26,12 @@ export interface SizeTier extends TierResources {
   readonly retired?: boolean;
 }
 
+export interface StoredTier extends SizeTier {
+  readonly retired: boolean;
+  /** Starts at 1. */
+  readonly version: number;
+}
+
 /** A cluster's size. It keeps the resources that the size had when it was chosen. */
 export interface ChosenSize {
   readonly size: string;

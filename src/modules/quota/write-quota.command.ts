@@ -5,7 +5,7 @@ import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { OTHER_SIZES, type SizeLimits } from '../../domain/quota/size-quotas';
-import type { SizeRow } from '../../database/statements/size-rows';
+import type { StoredTier } from '../../domain/sizes/size-tiers';
 import { SizeRepository } from '../sizes/size.repository';
 import { QuotaRepository, type QuotaLimits } from './quota.repository';
 import { QuotaDefaultsRepository } from './quota-defaults.repository';
@@ -78,7 +78,7 @@ export class WriteQuotaDefaultsHandler implements ICommandHandler<WriteQuotaDefa
   }
 }
 
-function refuseUnknownSizes(limits: SizeLimits | undefined, sizes: readonly SizeRow[]): void {
+function refuseUnknownSizes(limits: SizeLimits | undefined, sizes: readonly StoredTier[]): void {
   const names = sizes.map(({ name }) => name);
   const unknown = Object.keys(limits ?? {}).find((name) => name !== OTHER_SIZES && !names.includes(name));
   if (unknown !== undefined) {

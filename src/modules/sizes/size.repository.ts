@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
-import type { ChosenSize } from '../../domain/sizes/size-tiers';
+import type { ChosenSize, StoredTier } from '../../domain/sizes/size-tiers';
 import { json } from '../../database/statements/json-columns';
-import { sizesOf, type SizeRow } from '../../database/statements/size-rows';
+import { sizesOf } from '../../database/statements/size-rows';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
@@ -13,7 +13,7 @@ export interface SizeUse {
   readonly clusters: number;
 }
 
-export function existingSize(size: SizeRow | undefined, name: string): SizeRow {
+export function existingSize(size: StoredTier | undefined, name: string): StoredTier {
   if (size === undefined) {
     throw new DomainError('not-found', 'TIER_NOT_FOUND', `size ${name} not found`);
   }
@@ -26,7 +26,7 @@ export class SizeRepository {
   constructor(private readonly prisma: SystemPrisma) {}
 
   /** All sizes from small to large, including built-in and retired ones. */
-  async list(): Promise<readonly SizeRow[]> {
+  async list(): Promise<readonly StoredTier[]> {
     return sizesOf(await this.prisma.sizeTier.findMany());
   }
 
@@ -37,13 +37,13 @@ export class SizeRepository {
   }
 
   /** Locks this size name until the transaction ends, even if no such size exists. */
-  async lock(tx: TenantTx, name: string): Promise<SizeRow | undefined> {
+  async lock(tx: TenantTx, name: string): Promise<StoredTier | undefined> {
     const client = clientOf(tx);
     await client.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended(${`size:${name}`}, 0))`;
     return sizesOf(await client.sizeTier.findMany({ where: { name } })).find((one) => one.name === name);
   }
 
-  async put(tx: TenantTx, { name, description, retired, version, ...resources }: SizeRow): Promise<void> {
+  async put(tx: TenantTx, { name, description, retired, version, ...resources }: StoredTier): Promise<void> {
     const key = { tenantId: tx.tenantId, name };
     const values = { description, retired, version, resources: json(resources) };
     await clientOf(tx).sizeTier.upsert({

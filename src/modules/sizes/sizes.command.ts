@@ -1,13 +1,12 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import type { SizeTier } from '../../domain/sizes/size-tiers';
+import type { SizeTier, StoredTier } from '../../domain/sizes/size-tiers';
 import { refuseOtherVersion } from '../../platform/http/if-match';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import type { SizeRow } from '../../database/statements/size-rows';
 import { existingSize, SizeRepository } from './size.repository';
 
-export class PutSize extends Command<SizeRow> {
+export class PutSize extends Command<StoredTier> {
   constructor(
     readonly invocation: Invocation,
     readonly size: SizeTier,
@@ -25,7 +24,7 @@ export class PutSizeHandler implements ICommandHandler<PutSize> {
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, size, ifMatch }: PutSize): Promise<SizeRow> {
+  execute({ invocation, size, ifMatch }: PutSize): Promise<StoredTier> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const { name, machines, shape, etcdQuotaBytes } = size;
       const { version = 0, retired = false } = (await this.sizes.lock(tx, name)) ?? {};
@@ -44,7 +43,7 @@ export class PutSizeHandler implements ICommandHandler<PutSize> {
   }
 }
 
-export class SetSizeRetired extends Command<SizeRow> {
+export class SetSizeRetired extends Command<StoredTier> {
   constructor(
     readonly invocation: Invocation,
     readonly name: string,
@@ -62,7 +61,7 @@ export class SetSizeRetiredHandler implements ICommandHandler<SetSizeRetired> {
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, name, retired }: SetSizeRetired): Promise<SizeRow> {
+  execute({ invocation, name, retired }: SetSizeRetired): Promise<StoredTier> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const before = existingSize(await this.sizes.lock(tx, name), name);
       if (before.retired === retired) {

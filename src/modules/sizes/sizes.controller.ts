@@ -3,7 +3,7 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { etagOf, HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
-import type { SizeRow } from '../../database/statements/size-rows';
+import type { StoredTier } from '../../domain/sizes/size-tiers';
 import { PutSize, SetSizeRetired } from './sizes.command';
 import { CountSizeUses, GetSize, ListSizes } from './sizes.query';
 import { getSize, listSizes, presentSize, putSize, restoreSize, retireSize } from './sizes.schemas';
@@ -50,7 +50,7 @@ export class SizesController {
     );
   }
 
-  private async present(size: SizeRow): Promise<Size> {
+  private async present(size: StoredTier): Promise<Size> {
     return presentSize(size, await this.queries.execute(new CountSizeUses()));
   }
 }

@@ -1,14 +1,14 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import type { SizeRow } from '../../database/statements/size-rows';
+import type { StoredTier } from '../../domain/sizes/size-tiers';
 import { existingSize, SizeRepository, type SizeUse } from './size.repository';
 
-export class ListSizes extends Query<readonly SizeRow[]> {}
+export class ListSizes extends Query<readonly StoredTier[]> {}
 
 @QueryHandler(ListSizes)
 export class ListSizesHandler implements IQueryHandler<ListSizes> {
   constructor(private readonly sizes: SizeRepository) {}
 
-  execute(): Promise<readonly SizeRow[]> {
+  execute(): Promise<readonly StoredTier[]> {
     return this.sizes.list();
   }
 }
@@ -24,7 +24,7 @@ export class CountSizeUsesHandler implements IQueryHandler<CountSizeUses> {
   }
 }
 
-export class GetSize extends Query<SizeRow> {
+export class GetSize extends Query<StoredTier> {
   constructor(readonly name: string) {
     super();
   }
@@ -34,7 +34,7 @@ export class GetSize extends Query<SizeRow> {
 export class GetSizeHandler implements IQueryHandler<GetSize> {
   constructor(private readonly sizes: SizeRepository) {}
 
-  async execute({ name }: GetSize): Promise<SizeRow> {
+  async execute({ name }: GetSize): Promise<StoredTier> {
     return existingSize(
       (await this.sizes.list()).find((size) => size.name === name),
       name,

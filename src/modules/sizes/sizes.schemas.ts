@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import { GIB } from '../../domain/shared/units';
-import { BUILT_IN_TIERS, hasResources } from '../../domain/sizes/size-tiers';
+import { BUILT_IN_TIERS, hasResources, type StoredTier } from '../../domain/sizes/size-tiers';
 import { Count, Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
-import type { SizeRow } from '../../database/statements/size-rows';
 import type { SizeUse } from './size.repository';
 
 const gibibytes = (min: number, max: number) => {
@@ -54,7 +53,7 @@ export const SizeView = z
   })
   .meta({ id: 'Size' });
 
-export function presentSize(size: SizeRow, uses: readonly SizeUse[]): z.output<typeof SizeView> {
+export function presentSize(size: StoredTier, uses: readonly SizeUse[]): z.output<typeof SizeView> {
   const { name, machines, shape, etcdQuotaBytes, description, retired, version } = size;
   const own = uses.filter(({ chosen }) => chosen.size === name);
   const count = (some: readonly SizeUse[]): number => some.reduce((sum, { clusters }) => sum + clusters, 0);
