@@ -238,7 +238,12 @@ test('a store that hangs for one tenant does not delay the backups of others', a
   const start = world.now();
   while (ended < others.length && world.now().getTime() - start.getTime() < HOUR) {
     await worker.poll();
-    await until('those of others have ended', async () => began > 0 && began === ended);
+    await until('a backup of another tenant has begun', async () => began > 0);
+    // The worker goes on with its backlog, so the time limit is for each backup and not for all of them.
+    while (began !== ended) {
+      const before = ended;
+      await until('a backup of another tenant has ended', async () => ended > before);
+    }
     world.pass(new JobIntervals().backups);
   }
   expect(hanging).toHaveLength(BACKUP_WORKER_DEFAULTS.limits.perTenant);
