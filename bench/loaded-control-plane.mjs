@@ -108,7 +108,7 @@ export class LoadedControlPlane {
       const kind = `/apis/${groupOf(n)}/v1/kind${n}s`;
       if (!this.#watches.has(kind)) {
         await until(`${kind} is served`, () => this.#call('GET', kind), WAIT_MS);
-        const watch = await this.#send('GET', `${kind}?watch=true`);
+        const watch = await this.#send('GET', `${kind}?watch=true&resourceVersion=0`);
         this.#watches.set(kind, watch.on('error', () => undefined).resume());
       }
     }
