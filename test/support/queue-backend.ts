@@ -1,6 +1,8 @@
 import { Redis } from 'ioredis';
 import type { Client } from 'pg';
 
+const DEADLOCK_DETECTED = '40P01';
+
 /**
  * The queue that a suite's workers share: PostgreSQL, or with TEST_REDIS_URL a Redis database of its own, since a server of
  * Redis is shared by suites that run side by side.
@@ -14,7 +16,14 @@ export function queueBackend(): { readonly QUEUE_URL?: string } {
 export async function flushQueue(sql: Client): Promise<void> {
   const { QUEUE_URL: url } = queueBackend();
   if (url === undefined) {
-    await sql.query('DELETE FROM bullmq.job; DELETE FROM bullmq.scheduler');
+    const flush = (): Promise<unknown> => sql.query('DELETE FROM bullmq.job; DELETE FROM bullmq.scheduler');
+    // A running worker locks these rows in another order, and PostgreSQL may end either side of the deadlock.
+    await flush().catch((error: unknown) => {
+      if ((error as { code?: string }).code !== DEADLOCK_DETECTED) {
+        throw error;
+      }
+      return flush();
+    });
   } else {
     const redis = new Redis(url);
     await redis.flushdb().finally(() => redis.disconnect());
