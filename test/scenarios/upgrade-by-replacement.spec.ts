@@ -1,4 +1,5 @@
 /** Tests a one-machine control plane's Talos patch release by a new machine, on real etcd. */
+import { FleetUpgradeWorkerModule } from '../../src/app/fleet-upgrade-worker.module';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
 
@@ -105,6 +106,64 @@ test(
       { stuck: [{ name: old, waitsFor: 'RolledBack' }] },
     ]);
     expect(await world.events(id, 'RolledBack')).toEqual([expect.stringContaining('stopped answering')]);
+  },
+  3 * LIMIT_MS,
+);
+
+test(
+  'an image that does not install leaves the old machine serving, and halts a fleet upgrade before the next cluster',
+  async () => {
+    const [canary, next] = await Promise.all([create('canary'), create('next')]);
+    const ids = [canary.id, next.id];
+    const put = world.cloud.put.bind(world.cloud);
+    const faulty = jest.spyOn(world.cloud, 'put').mockImplementation(async (ref, body) => {
+      const created = await put(ref, body);
+      await world.cloud.setFault(ref, { kind: 'fail-install' });
+      return created;
+    });
+    // The fleet upgrade syncs the stored spec, which must agree with the machine set.
+    await world.sql.query(
+      `UPDATE clusters c SET spec = jsonb_set(spec, '{controlPlane,source}', s.source)
+       FROM machine_sets s WHERE s.cluster_id = c.id AND c.id = ANY ($1)`,
+      [ids],
+    );
+    await world.sql.query(
+      `WITH run AS (
+         INSERT INTO fleet_upgrades (id, tenant_id, talos_version, tenants, stages, soak_seconds, at_once, stop_after, reason, by, started_at)
+         SELECT gen_random_uuid(), id, $2, '{}', '{1}', 0, 1, 1, 'patch', 'operator', now() FROM tenants WHERE kind = 'platform'
+         RETURNING id, tenant_id)
+       INSERT INTO fleet_upgrade_clusters (tenant_id, fleet_upgrade_id, position, cluster_id, name)
+       SELECT run.tenant_id, run.id, array_position($1::uuid[], c.id), c.id, 'acme/' || c.name
+       FROM run, clusters c WHERE c.id = ANY ($1::uuid[])`,
+      [ids, NEW],
+    );
+    await world.restartWorker(undefined, FleetUpgradeWorkerModule);
+    const stopped = `SELECT FROM fleet_upgrades WHERE talos_version = $1 AND state <> 'Running'`;
+    await eventually('the fleet upgrade stops', async () => (await rows(stopped, NEW)).length > 0, LIMIT_MS);
+    await settlesOnOneMachine(canary.id);
+    faulty.mockRestore();
+
+    const { rows: members } = await world.sql.query(
+      `SELECT u.state AS run, m.state, m.message, m.tenant_failure IS TRUE AS "isTenants", c.spec ->> 'talosVersion' AS talos
+       FROM fleet_upgrades u JOIN fleet_upgrade_clusters m ON m.fleet_upgrade_id = u.id JOIN clusters c ON c.id = m.cluster_id
+       WHERE u.talos_version = $1 ORDER BY m.position`,
+      [NEW],
+    );
+    expect(members).toMatchObject([
+      {
+        run: 'Halted',
+        state: 'Failed',
+        isTenants: false,
+        message: expect.stringContaining('could not install'),
+      },
+      { state: 'Waiting', talos: OLD.talosVersion },
+    ]);
+    expect(await versionsOf(canary.id)).toEqual([{ hostname: canary.old, version: OLD.talosVersion }]);
+    expect(await world.disruptions(canary.id)).toEqual([
+      'BeginUpgradeReplacement',
+      'ApplyConfig',
+      'RecordFailedInstall',
+    ]);
   },
   3 * LIMIT_MS,
 );
