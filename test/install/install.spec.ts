@@ -179,7 +179,7 @@ step('the KubeVirt agent registers from its pod', async () => {
 step('a machine behind NAT joins with the printed kernel arguments', async () => {
   const [join = '', list = ''] = section('Join the machine at home');
   const kernelArgs = /^\s*(siderolink\.api=.*)/m.exec(await shell.run(join))?.[1]?.split(' ');
-  const body = JSON.stringify({ talosVersion: 'v1.13.9', kernelArgs });
+  const body = JSON.stringify({ talosVersion: /--talos (\S+)/.exec(join)?.[1], kernelArgs });
   expect(await callSimulator(worker, 'PUT', '/machines/worker', body)).toContain(201);
   await eventually(() => expect(shell.run(list)).resolves.toContain('Connected'));
 });

@@ -11,6 +11,7 @@ import { ShellFaults, type HostFaults } from './host-faults';
 import { Lab, SITE } from './lab';
 import { readStageOptions, USAGE, type StageOptions } from './options';
 import { SCENARIOS, type Scenario } from './scenarios';
+import { TENANCY_SCENARIOS } from './tenancy-scenarios';
 
 type Print = (line: string) => void;
 
@@ -84,7 +85,7 @@ async function runScenarios(
       `the conformance check passes, with ${link === undefined ? 'simulated' : 'real'} joins`,
       () => checkConformance(lab, link).then(() => undefined),
     ],
-    ...Object.entries(SCENARIOS),
+    ...Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS }),
     ...Object.entries(FAULT_SCENARIOS).map(([title, scenario]): [string, Scenario] => [
       title,
       async () => (faults === undefined ? 'it needs --disposable-hosts' : scenario(lab, faults)),

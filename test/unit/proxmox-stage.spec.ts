@@ -7,6 +7,7 @@ import { FAULT_SCENARIOS } from '../proxmox/fault-scenarios';
 import { Lab } from '../proxmox/lab';
 import { main } from '../proxmox/run-stage';
 import { SCENARIOS } from '../proxmox/scenarios';
+import { TENANCY_SCENARIOS } from '../proxmox/tenancy-scenarios';
 
 let fake: FakeProxmox;
 let lab: Lab;
@@ -31,7 +32,7 @@ it('the provider passes every conformance check, and leaves no VM, volume or joi
   expect(fake.hosts.flatMap(({ volumes }) => [...volumes])).toEqual([]);
 });
 
-it.each(Object.entries({ ...SCENARIOS, ...FAULT_SCENARIOS }))('%s', async (_, scenario) => {
+it.each(Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS, ...FAULT_SCENARIOS }))('%s', async (_, scenario) => {
   await expect(scenario(lab, new FakeFaults(fake))).resolves.toBeUndefined();
 });
 

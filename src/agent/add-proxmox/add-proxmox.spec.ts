@@ -24,11 +24,12 @@ const run = (
   argv: string[],
   answer: string,
   stored: Settings = { PROXMOX_TOKEN: fake.token },
+  imageFactory = 'https://factory.example',
 ): Promise<Settings> =>
   addProxmox(
     argv,
     stored,
-    'https://factory.example',
+    imageFactory,
     {
       say: (text) => void said.push(text),
       ask: async () => answer,
@@ -105,7 +106,7 @@ it.each<[string, () => unknown]>([
   ],
   [
     'pve2 cannot download Talos from https://factory.example',
-    () => (fake.host('pve2').reachesImageFactory = false),
+    () => fake.host('pve2').blockedServers.add('factory.example'),
   ],
   ['The processor of pve3 lacks aes', () => (fake.host('pve3').cpuFlags = 'sse4_2')],
   [
@@ -119,6 +120,20 @@ it.each<[string, () => unknown]>([
 ])('a lack names its fix: %s', async (fix, remove) => {
   remove();
   await expect(add()).rejects.toThrow(fix);
+});
+
+it("a host that reaches the public Image Factory, but not its downloads' server, is refused", async () => {
+  fake.host('pve2').blockedServers.add('assets.factory.talos.dev');
+  await expect(run([fake.url, ...NETWORK], 'y', undefined, 'https://factory.talos.dev')).rejects.toThrow(
+    'pve2 cannot download Talos from https://assets.factory.talos.dev',
+  );
+  await expect(add()).resolves.toBeDefined();
+});
+
+it("Proxmox VE 8.3 gets a warning about the guest agent's extension", async () => {
+  fake.release = '8.3';
+  await add();
+  expect(said).toContainEqual(expect.stringMatching(/^Warning: pve1 .* qemu-guest-agent/));
 });
 
 it("a gateway that is the host's own address needs a resolver and the rule for its NAT", async () => {

@@ -12,6 +12,7 @@ import { readZoneOf } from '../providers/proxmox/read-host';
 import { Reader, SettingsError } from '../sdk/agent-settings';
 import { messageOf } from '../sdk/provider-connection';
 import { findLacks } from './find-lacks';
+import { findWarnings } from './find-warnings';
 import { describeLacks } from './lack';
 
 const LIMIT_MS = 5 * 60_000;
@@ -85,6 +86,9 @@ export async function addProxmox(
     const gaps = await findGaps(api, await readHosts(api), access);
     if (gaps.length > 0 && !acceptsSharedNetwork) {
       throw new SettingsError(describeGaps(gaps));
+    }
+    for (const warning of await findWarnings(api)) {
+      operator.say(`Warning: ${warning}`);
     }
     const shared = gaps[0] === undefined ? '' : `, but clusters are not isolated: ${gaps[0].reason}`;
     operator.say(`Proxmox is ready${shared}.`);

@@ -12,6 +12,9 @@ import { lack, type Lack } from './lack';
 
 /** Without it, the firewall tracks a machine's connection before the host routes it, and the host then skips its NAT. */
 const ZONE_RULE = 'iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1';
+const PUBLIC_FACTORY = 'https://factory.talos.dev';
+/** The public Image Factory redirects downloads here, but not the HEAD requests with which Proxmox probes a URL. */
+const PUBLIC_ASSETS = 'https://assets.factory.talos.dev';
 /** The processor flag that sets each of QEMU's generic models apart from the one below it. */
 const CPU_FLAGS: Partial<Record<string, string>> = {
   'x86-64-v2': 'sse4_2',
@@ -48,9 +51,11 @@ export async function findUsabilityLacks(
 
 /** Returns why a machine on this host would not boot or join. */
 export async function findHostLacks(api: ProxmoxApi, host: string, options: ProxmoxOptions): Promise<Lack[]> {
+  const { imageFactory } = options;
   return [
     ...(await findCpuLack(api, host, options)),
-    ...(await findDownloadLack(api, host, options)),
+    ...(await findDownloadLack(api, host, imageFactory)),
+    ...(imageFactory === PUBLIC_FACTORY ? await findDownloadLack(api, host, PUBLIC_ASSETS) : []),
     ...(await findVlanLack(api, host, options)),
     ...(await findGatewayLacks(api, host, options)),
   ];
@@ -79,10 +84,10 @@ async function findCpuLack(api: ProxmoxApi, host: string, { cpuType }: ProxmoxOp
 async function findDownloadLack(
   api: ProxmoxApi,
   host: string,
-  { imageFactory }: ProxmoxOptions,
+  server: string,
 ): Promise<Lack[]> {
   try {
-    await api.get(`/nodes/${host}/query-url-metadata`, { url: `${imageFactory}/versions` });
+    await api.get(`/nodes/${host}/query-url-metadata`, { url: `${server}/versions` });
     return [];
   } catch (error) {
     if (!(error instanceof ProxmoxError)) {
@@ -92,7 +97,7 @@ async function findDownloadLack(
     const cause = /'500 (.*)'/.exec(error.message)?.[1];
     return cause === undefined
       ? []
-      : [lack(`${host} cannot download Talos from ${imageFactory}: ${cause}. Fix its DNS, route or proxy.`)];
+      : [lack(`${host} cannot download Talos from ${server}: ${cause}. Fix its DNS, route or proxy.`)];
   }
 }
 

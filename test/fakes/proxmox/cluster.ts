@@ -50,7 +50,8 @@ export interface FakeHost {
   staleVms?: ReadonlyMap<number, FakeVm>;
   /** Another host takes too long to pass an upload on to this one. */
   hasSlowSsh: boolean;
-  reachesImageFactory: boolean;
+  /** The names of the servers that it cannot reach. */
+  readonly blockedServers: Set<string>;
   cpuFlags: string;
   memoryBytes: number;
   /** The storage is thin, so disks take none of its free space. */
@@ -123,7 +124,7 @@ export class FakeCluster {
     guard: 'running',
     corosync: 'running',
     hasSlowSsh: false,
-    reachesImageFactory: true,
+    blockedServers: new Set(),
     cpuFlags: 'sse4_2 popcnt ssse3 aes avx avx2',
     memoryBytes: 64 * GIB,
     freeDiskBytes: 1000 * GIB,
@@ -243,6 +244,21 @@ export class FakeCluster {
   async stop(vm: FakeVm): Promise<void> {
     await this.guests.stop(vm);
     Object.assign(vm, { isRunning: false, halt: undefined });
+  }
+
+  /** No guest runs the agent. Proxmox falls back to ACPI for such a guest only since qemu-server 8.3.4. */
+  async shutDown(vm: FakeVm): Promise<void> {
+    if (vm.config['agent'] === '1' && Number(this.release) < 8.4) {
+      throw new Error('VM quit/powerdown failed - got timeout');
+    }
+    await this.stop(vm);
+  }
+
+  /** The MTU that the guest is told. Version 8 tells it the bridge's only on request. */
+  guestMtu({ config: { net0 = '' } }: FakeVm): number {
+    const bridge = this.bridgeSettings.get(/bridge=([^,]+)/.exec(net0)?.[1] ?? '');
+    const inherits = /,mtu=1(,|$)/.test(net0) || Number(this.release) >= 9;
+    return inherits ? Number(bridge?.['mtu'] ?? 1500) : 1500;
   }
 
   /** Proxmox removes the VM even if it cannot free its volumes. */

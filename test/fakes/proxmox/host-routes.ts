@@ -71,8 +71,8 @@ export const HOST_ROUTES: Routes = {
       return { vmid, dev: `net${number}`, in: '0', out: '0' };
     }),
   'GET /nodes/{node}/query-url-metadata': (call) => {
-    if (!auditHost(call, 'Sys.AccessNetwork').reachesImageFactory) {
-      const { host } = new URL(call.given['url'] ?? '');
+    const { host } = new URL(call.given['url'] ?? '');
+    if (auditHost(call, 'Sys.AccessNetwork').blockedServers.has(host)) {
       throw new ApiError(500, `invalid server response: '500 Can't connect to ${host}:443'`);
     }
     return { mimetype: 'application/json' };

@@ -16,7 +16,7 @@ const OPTIONS_BY_PRIVILEGE = Object.entries({
   'VM.Config.CPU': /^(cpu|cores)$/,
   'VM.Config.Memory': /^(memory|balloon)$/,
   'VM.Config.HWType': /^(scsihw|smbios1|serial\d)$/,
-  'VM.Config.Options': /^(name|description|onboot|ostype)$/,
+  'VM.Config.Options': /^(name|description|onboot|ostype|agent)$/,
   'VM.Config.Disk': /^(boot|(scsi|virtio)\d)$/,
   'VM.Config.CDROM': /^ide\d$/,
   'VM.Config.Network': /^(net\d|ipconfig\d|nameserver)$/,
@@ -152,6 +152,7 @@ export const VM_ROUTES: Routes = {
       qmpstatus: isRunning ? (halt ?? 'running') : 'stopped',
       uptime,
       lock: config['lock'],
+      ...(config['agent'] === '1' && { agent: 1 }),
       ha: { managed: 0 },
     };
   },

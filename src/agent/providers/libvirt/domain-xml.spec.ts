@@ -15,6 +15,7 @@ describe(domainXml.name, () => {
     ['the request ID as its UUID', `<uuid>${fields.id}</uuid>`],
     ['its memory in bytes', `<memory unit='b'>4294967296</memory>`],
     ['its CPUs', '<vcpu>2</vcpu>'],
+    ["the guest agent's channel", `<target type='virtio' name='org.qemu.guest_agent.0'/>`],
     ['a MAC address derived from the ID', `<mac address='52:8a:0c:3a:1f:01'/>`],
   ])('gives the machine %s', (_what, line) => {
     expect(domainXml(fields)).toContain(line);

@@ -25,6 +25,10 @@ const dataDiskXml = (file: string): string => `
       <serial>${DATA_DISK_SERIAL}</serial>
     </disk>`;
 
+/**
+ * Talos does not finish booting while the extension qemu-guest-agent lacks its channel. libvirt shuts a guest down by ACPI
+ * if no agent is connected to that.
+ */
 export function domainXml(fields: DomainFields): string {
   const { name, id, shape, network, diskFile, dataDiskFile, imageFile } = fields;
   return `<domain type='kvm'>
@@ -56,6 +60,7 @@ export function domainXml(fields: DomainFields): string {
       <source network='${escaped(network)}'/>
       <model type='virtio'/>
     </interface>
+    <channel type='unix'><target type='virtio' name='org.qemu.guest_agent.0'/></channel>
     <rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>
     <console type='pty'/>
     <video><model type='vga'/></video>

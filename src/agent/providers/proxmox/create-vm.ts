@@ -9,6 +9,7 @@ import { isLeftoverRecord, recordLeftovers } from './leftovers';
 import { OwnedVm } from './owned-vm';
 import { isIdTaken, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
+import { readRelease } from './read-host';
 import { destroyVm } from './remove-vm';
 import { addressOf, newVmConfig } from './vm-config';
 import type { Machine, Survey, VmFinder } from './vm-finder';
@@ -79,8 +80,9 @@ async function createAt(
   if (record !== undefined) {
     await new OwnedVm(api, record, record.identity).destroy();
   }
+  const config = newVmConfig(request, address, await readRelease(api, host), options);
   try {
-    await api.change('POST', `/nodes/${host}/qemu`, { vmid, ...newVmConfig(request, address, options) });
+    await api.change('POST', `/nodes/${host}/qemu`, { vmid, ...config });
     return true;
   } catch (error) {
     if (isIdTaken(error)) {

@@ -60,7 +60,12 @@ export async function readZoneOf(api: ProxmoxApi, name: string): Promise<Zone | 
 }
 
 /** Such as 8.4. */
-export async function readRelease(api: ProxmoxApi, host?: string): Promise<{ major: number; minor: number }> {
+export interface Release {
+  readonly major: number;
+  readonly minor: number;
+}
+
+export async function readRelease(api: ProxmoxApi, host?: string): Promise<Release> {
   const { release } = await api.get<{ release: string }>(
     `${host === undefined ? '' : `/nodes/${host}`}/version`,
   );

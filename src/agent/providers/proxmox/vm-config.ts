@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { DATA_DISK_SERIAL, type WorkRequest } from '../../sdk/infra-provider';
 import type { Parameters } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
+import type { Release } from './read-host';
 
 export const MIB = 2 ** 20;
 export const GIB = 2 ** 30;
@@ -94,8 +95,19 @@ export function macOf(uuid: string): string {
   return `02${bytes.replace(/../g, ':$&')}`;
 }
 
+/**
+ * Talos does not finish booting while the extension qemu-guest-agent lacks its channel. Before qemu-server 8.3.4, a host
+ * asks only the agent to shut down a VM that has the channel, and so kills a guest without the extension after a timeout.
+ */
+export const getsAgentChannel = ({ major, minor }: Release): boolean => major > 8 || minor >= 4;
+
 /** The VM starts with empty drives, so that it cannot boot Talos before it has its firewall. */
-export function newVmConfig(request: WorkRequest, address: string, options: SiteOptions): Parameters {
+export function newVmConfig(
+  request: WorkRequest,
+  address: string,
+  release: Release,
+  options: SiteOptions,
+): Parameters {
   const { id: uuid, name, shape, clusterId = uuid, controlPlane = false } = request;
   const { site, pool, storage, bridge, vlan, range, gateway, nameservers } = options;
   return {
@@ -117,8 +129,10 @@ export function newVmConfig(request: WorkRequest, address: string, options: Site
     ide2: EMPTY_DRIVE,
     boot: 'order=scsi0;ide0;ide2',
     serial0: 'socket',
+    ...(getsAgentChannel(release) && { agent: 1 }),
     onboot: 1,
-    net0: `virtio=${macOf(uuid)},bridge=${bridge},firewall=1${vlan === '' ? '' : `,tag=${vlan}`}`,
+    // The MTU 1 stands for the bridge's, which version 8 does not tell the guest by default.
+    net0: `virtio=${macOf(uuid)},bridge=${bridge},firewall=1,mtu=1${vlan === '' ? '' : `,tag=${vlan}`}`,
     ipconfig0: `ip=${address}/${range.prefixLength},gw=${gateway}`,
     nameserver: nameservers.join(' '),
   };
