@@ -154,7 +154,7 @@ export const FAULT_SCENARIOS: Readonly<Record<string, Scenario<[HostFaults]>>> =
   ) => {
     const { request, vm } = await lab.create();
     await vm.stop();
-    await faults.addHiddenDisk(vm.place);
+    await faults.moveToHiddenStorage(vm.place);
     await faults.setStorageActive(vm.place.host, HIDDEN_STORAGE, false);
     await lab.remove(request);
     await faults.setStorageActive(vm.place.host, HIDDEN_STORAGE, true);

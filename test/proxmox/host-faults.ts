@@ -15,8 +15,8 @@ export interface HostFaults {
   /** The volumes of a VM ID on the host's storage, whether or not the VM exists. */
   volumes(place: VmPlace, storage: string): Promise<string[]>;
   setStorageActive(host: string, storage: string, isActive: boolean): Promise<void>;
-  /** Gives a stopped VM a second disk, on the hidden storage. */
-  addHiddenDisk(place: VmPlace): Promise<void>;
+  /** Moves a stopped VM's system disk to the hidden storage. */
+  moveToHiddenStorage(place: VmPlace): Promise<void>;
   /** Deletes a stopped VM's config and leaves its volumes, as removing a lost host does. */
   forgetVm(place: VmPlace, pool: string): Promise<void>;
   /** Runs the command that the provider advises for leftover volumes. */
@@ -60,11 +60,11 @@ export class ShellFaults implements HostFaults {
     await this.run(host, `pvesm set ${storage} --disable ${Number(!isActive)}`);
   }
 
-  async addHiddenDisk({ host, vmid }: VmPlace): Promise<void> {
+  async moveToHiddenStorage({ host, vmid }: VmPlace): Promise<void> {
     const folder = `/var/lib/${HIDDEN_STORAGE}`;
     await this.run(host, `pvesm add dir ${HIDDEN_STORAGE} --path ${folder} --content images --nodes ${host}`);
     this.removals.push([host, `pvesm remove ${HIDDEN_STORAGE} && rm -r ${folder}`]);
-    await this.run(host, `qm set ${vmid} --scsi1 ${HIDDEN_STORAGE}:1`);
+    await this.run(host, `qm disk move ${vmid} scsi0 ${HIDDEN_STORAGE} --delete 1`);
   }
 
   async forgetVm({ host, vmid }: VmPlace, pool: string): Promise<void> {

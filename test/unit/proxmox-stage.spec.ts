@@ -33,6 +33,7 @@ it('the provider passes every conformance check, and leaves no VM, volume or joi
 });
 
 it.each(Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS, ...FAULT_SCENARIOS }))('%s', async (_, scenario) => {
+  fake.addStorage('second');
   await expect(scenario(lab, new FakeFaults(fake))).resolves.toBeUndefined();
 });
 

@@ -87,7 +87,7 @@ export async function addProxmox(
     if (gaps.length > 0 && !acceptsSharedNetwork) {
       throw new SettingsError(describeGaps(gaps));
     }
-    for (const warning of await findWarnings(api)) {
+    for (const warning of await findWarnings(api, access)) {
       operator.say(`Warning: ${warning}`);
     }
     const shared = gaps[0] === undefined ? '' : `, but clusters are not isolated: ${gaps[0].reason}`;

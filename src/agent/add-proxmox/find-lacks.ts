@@ -1,11 +1,13 @@
 /** Checks that a Proxmox cluster is ready for the provider, and names the commands that fix each lack. */
+import { takeCensus, type Census } from '../providers/proxmox/census';
 import { findRoom } from '../providers/proxmox/choose-host';
 import { readHosts, readPrivileges } from '../providers/proxmox/cluster-view';
 import { requiredGrants } from '../providers/proxmox/privileges';
 import type { ProxmoxApi } from '../providers/proxmox/proxmox-api';
 import type { ProxmoxOptions } from '../providers/proxmox/proxmox-options';
 import { readAddresses, readRelease } from '../providers/proxmox/read-host';
-import { addressOf, GIB } from '../providers/proxmox/vm-config';
+import { guestAddressesOf } from '../providers/proxmox/used-addresses';
+import { GIB } from '../providers/proxmox/vm-config';
 import { VmFinder } from '../providers/proxmox/vm-finder';
 import { findHostLacks, findUsabilityLacks } from './find-host-lacks';
 import { lack, type Lack } from './lack';
@@ -24,12 +26,18 @@ export async function findLacks(api: ProxmoxApi, options: ProxmoxOptions): Promi
   if (privileges.length > 0) {
     return privileges;
   }
+  const census = await takeFullCensus(api, options);
   const setup = [
     ...(await findMissingPool(api, options)),
     ...(await findLacksOfHosts(api, options)),
-    ...(await findUsedServiceAddresses(api, options)),
+    ...(await findUsedServiceAddresses(api, census, options)),
   ];
-  return setup.length > 0 ? setup : findLackOfRoom(api, options);
+  return setup.length > 0 ? setup : findLackOfRoom(api, census, options);
+}
+
+/** The setup belongs to no site. */
+export async function takeFullCensus(api: ProxmoxApi, options: ProxmoxOptions): Promise<Census> {
+  return takeCensus(api, await new VmFinder({ ...options, site: '' }).survey(api));
 }
 
 async function findMissingPrivileges(api: ProxmoxApi, options: ProxmoxOptions): Promise<Lack[]> {
@@ -84,13 +92,12 @@ async function findLacksOfHosts(api: ProxmoxApi, options: ProxmoxOptions): Promi
 }
 
 /** Proxmox knows a VM's address only if cloud-init sets it, as it does for every machine of Quorate. */
-async function findUsedServiceAddresses(api: ProxmoxApi, options: ProxmoxOptions): Promise<Lack[]> {
+async function findUsedServiceAddresses(api: ProxmoxApi, census: Census, options: ProxmoxOptions): Promise<Lack[]> {
   if (options.serviceRange.length === 0) {
     return [];
   }
-  const { hosts, vms } = await new VmFinder({ ...options, site: '' }).survey(api, true);
-  const users = new Map(vms.map(({ vmid, config }) => [addressOf(config), `VM ${vmid}`]));
-  for (const { name, ip, isOnline } of hosts) {
+  const users = new Map<string | undefined, string>(guestAddressesOf(census).map(({ address, vmid }) => [address, `VM ${vmid}`]));
+  for (const { name, ip, isOnline } of census.hosts) {
     [ip, ...(isOnline ? await readAddresses(api, name) : [])].forEach((one) =>
       users.set(one, `the host ${name}`),
     );
@@ -104,13 +111,11 @@ async function findUsedServiceAddresses(api: ProxmoxApi, options: ProxmoxOptions
 }
 
 /** Settings can still be changed when Quorate's own machines have filled the hosts. */
-async function findLackOfRoom(api: ProxmoxApi, options: ProxmoxOptions): Promise<Lack[]> {
-  const site = { ...options, site: '' };
-  const survey = await new VmFinder(site).survey(api);
-  if (survey.vms.some(({ identity, isInPool }) => identity !== undefined && isInPool)) {
+async function findLackOfRoom(api: ProxmoxApi, census: Census, options: ProxmoxOptions): Promise<Lack[]> {
+  if (census.vms.some(({ identity, isInPool }) => identity !== undefined && isInPool)) {
     return [];
   }
-  const hosts = await findRoom(api, survey, { shape: SMALLEST }, site);
+  const hosts = await findRoom(api, census, { shape: SMALLEST }, { ...options, site: '' });
   const reasons = hosts.map(({ name, obstacle }) => `${name} ${obstacle?.reason ?? ''}`);
   return hosts.some(({ obstacle }) => obstacle === undefined)
     ? []

@@ -14,15 +14,17 @@ import { HANG_UP, reachHost, type Call, type Routes } from './route';
 export const TALOS_IMAGE = /\/image\/([0-9a-f]{64})\/v([1-9][^/]*)\/(\w+)-amd64\.iso$/;
 
 /** An offline host sends no statistics. */
-function vmResource(cluster: FakeCluster, { vmid, host, pool, config, isRunning, halt }: FakeVm): object {
+function vmResource(cluster: FakeCluster, vm: FakeVm): object {
+  const { vmid, host, pool, config, isRunning, halt } = vm;
+  const type = vm.isContainer === true ? 'lxc' : 'qemu';
   const statistics = {
     status: isRunning ? (halt ?? 'running') : 'stopped',
     maxmem: Number(config['memory'] ?? 512) * 2 ** 20,
     maxcpu: Number(config['cores'] ?? 1) * Number(config['sockets'] ?? 1),
   };
   return {
-    id: `qemu/${vmid}`,
-    type: 'qemu',
+    id: `${type}/${vmid}`,
+    type,
     vmid,
     node: host,
     ...(cluster.host(host).isOnline && config['lock'] !== 'create' ? statistics : { status: 'unknown' }),

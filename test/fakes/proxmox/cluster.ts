@@ -60,6 +60,8 @@ export interface FakeHost {
   readonly inactiveStorages: Set<string>;
   /** The IDs of the volumes for disks and cloud-init images. */
   readonly volumes: Set<string>;
+  /** What LVM prints with each of its commands. */
+  lvmWarnings: string[];
   bridges: string[];
   /** By volume ID. No storage for ISOs is shared. */
   readonly isos: Map<string, Iso>;
@@ -75,7 +77,13 @@ export interface FakeVm {
   readonly vmid: number;
   host: string;
   pool?: string;
+  /** It is a container. */
+  isContainer?: boolean;
   config: Fields;
+  /** Options that wait for the next start. */
+  pending?: Fields;
+  /** The volumes that a snapshot uses. */
+  snapshotted?: string[];
   isRunning: boolean;
   /** QEMU's state, if the running VM is halted. */
   halt?: 'paused' | 'io-error' | undefined;
@@ -100,10 +108,16 @@ export const uuidOf = ({ config }: FakeVm): string => /uuid=([^,]+)/.exec(config
 export const isMember = ({ isOnline, corosync }: FakeHost): boolean => isOnline && corosync === 'running';
 
 /** The disks and the cloud-init image that a VM's config names. */
-export const volumesOf = ({ config }: FakeVm): string[] =>
-  Object.entries(config)
+export const volumesOf = ({ config, pending = {} }: FakeVm): string[] =>
+  [...Object.entries(config), ...Object.entries(pending)]
     .filter(([key]) => /^(scsi|virtio|ide|unused)\d$/.test(key))
     .flatMap(([, value]) => /^[^:,]+:vm-[^,]+/.exec(value)?.[0] ?? []);
+
+/** A detached disk gets the lowest free number. */
+export function addUnused(config: Fields, volume: string): void {
+  const keys = [...Array(10).keys()].map((n) => `unused${n}`);
+  config[keys.find((key) => !(key in config))!] = volume;
+}
 
 /** A call in process takes one turn of the event loop, so a task outlasts as many calls on any host. */
 const TASK_TURNS = 8;
@@ -131,12 +145,12 @@ export class FakeCluster {
     totalDiskBytes: 1000 * GIB,
     inactiveStorages: new Set(),
     volumes: new Set(),
+    lvmWarnings: [],
     bridges: ['vmbr0', 'vmbr1'],
     isos: new Map(),
   }));
   readonly vms = new Map<number, FakeVm>();
   readonly pools = new Set(['quorate']);
-  /** The content type of each storage. */
   /** The storages for disks that all hosts have in common. Each host still reports the sizes. */
   readonly sharedStorages = new Set<string>();
   /** The SHA-256 fingerprint of the cluster's CA. */
@@ -144,6 +158,7 @@ export class FakeCluster {
     .toString('hex')
     .toUpperCase()
     .replaceAll(/..(?!$)/g, '$&:');
+  /** The content type of each storage. */
   readonly storages = new Map([
     ['local-lvm', 'images'],
     ['quorate-iso', 'iso'],
@@ -229,6 +244,40 @@ export class FakeCluster {
     return Object.assign(this.addVm(vmid, host, config), { isRunning: true });
   }
 
+  /** Adds a storage for disks, on which the token may allocate space unless it is hidden. */
+  addStorage(name: string, { isHidden = false } = {}): void {
+    this.storages.set(name, 'images');
+    this.acl.set(`/storage/${name}`, isHidden ? [] : ['Datastore.AllocateSpace']);
+  }
+
+  /** The drive keeps its options. Its volume gets the lowest free number on the new storage. */
+  moveDisk(vm: FakeVm, key: string, storage: string, deletesSource = true): void {
+    const [source = '', ...options] = vm.config[key]?.split(',') ?? [];
+    const { volumes } = this.host(vm.host);
+    const target = [...Array(volumes.size + 1).keys()]
+      .map((n) => `${storage}:vm-${vm.vmid}-disk-${n}`)
+      .find((one) => !volumes.has(one))!;
+    volumes.add(target);
+    vm.config[key] = [target, ...options].join(',');
+    if (deletesSource) {
+      this.free(vm, source);
+    } else {
+      addUnused(vm.config, source);
+    }
+  }
+
+  /** Proxmox frees only the volumes that the VM owns. */
+  free({ vmid, host }: FakeVm, volume: string): void {
+    const { volumes, inactiveStorages } = this.host(host);
+    const storage = volume.split(':')[0] ?? '';
+    if (inactiveStorages.has(storage)) {
+      throw new Error(`storage '${storage}' is not online`);
+    }
+    if (volume.includes(`:vm-${vmid}-`)) {
+      volumes.delete(volume);
+    }
+  }
+
   async start(vm: FakeVm): Promise<void> {
     const drives = this.isosOf(vm).map((volume) => {
       const iso = this.host(vm.host).isos.get(volume);
@@ -264,15 +313,12 @@ export class FakeCluster {
   /** Proxmox removes the VM even if it cannot free its volumes. */
   async destroy(vm: FakeVm, log: string[] = []): Promise<void> {
     await this.guests.destroy(vm);
-    const { volumes, inactiveStorages } = this.host(vm.host);
+    log.push(...this.host(vm.host).lvmWarnings);
     for (const volume of volumesOf(vm)) {
-      const storage = volume.split(':')[0] ?? '';
-      if (inactiveStorages.has(storage)) {
-        log.push(
-          `WARN: Could not remove disk '${volume}', check manually: storage '${storage}' is not online`,
-        );
-      } else {
-        volumes.delete(volume);
+      try {
+        this.free(vm, volume);
+      } catch (error) {
+        log.push(`WARN: Could not remove disk '${volume}', check manually: ${(error as Error).message}`);
       }
     }
     this.vms.delete(vm.vmid);

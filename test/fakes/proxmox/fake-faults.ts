@@ -16,10 +16,8 @@ export class FakeFaults implements HostFaults {
     this.fake.hosts.forEach(({ inactiveStorages }) => inactiveStorages[isActive ? 'delete' : 'add'](storage));
   }
 
-  async addHiddenDisk({ host, vmid }: VmPlace): Promise<void> {
-    const volume = `${HIDDEN_STORAGE}:vm-${vmid}-disk-0`;
-    this.fake.host(host).volumes.add(volume);
-    this.fake.vms.get(vmid)!.config['scsi1'] = `${volume},size=1G`;
+  async moveToHiddenStorage({ vmid }: VmPlace): Promise<void> {
+    this.fake.moveDisk(this.fake.vms.get(vmid)!, 'scsi0', HIDDEN_STORAGE);
   }
 
   async forgetVm({ vmid }: VmPlace): Promise<void> {

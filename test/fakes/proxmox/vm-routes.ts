@@ -1,5 +1,5 @@
 /** VMs: creation, configuration, power and destruction. */
-import { ApiError, digestOf, GIB, type FakeVm, type Fields } from './cluster';
+import { addUnused, ApiError, digestOf, GIB, type FakeVm, type Fields } from './cluster';
 import {
   reachHost,
   reachVm,
@@ -17,7 +17,7 @@ const OPTIONS_BY_PRIVILEGE = Object.entries({
   'VM.Config.Memory': /^(memory|balloon)$/,
   'VM.Config.HWType': /^(scsihw|smbios1|serial\d)$/,
   'VM.Config.Options': /^(name|description|onboot|ostype|agent)$/,
-  'VM.Config.Disk': /^(boot|(scsi|virtio)\d)$/,
+  'VM.Config.Disk': /^(boot|(scsi|virtio|unused)\d)$/,
   'VM.Config.CDROM': /^ide\d$/,
   'VM.Config.Network': /^(net\d|ipconfig\d|nameserver)$/,
 });
@@ -71,6 +71,23 @@ function allocate({ cluster }: Call, vm: FakeVm, options: Fields): Fields {
   return { ...options, ...Object.fromEntries(drives) };
 }
 
+/** A disk becomes unused. An unused disk and the cloud-init image are freed. */
+function deleteOption({ cluster }: Call, vm: FakeVm, key: string): void {
+  const [volume, storage] = /^([^:,]+):vm-[^,]+/.exec(vm.config[key] ?? '') ?? [];
+  if (volume !== undefined && key.startsWith('unused')) {
+    cluster.require(`/storage/${storage}`, 'Datastore.AllocateSpace');
+    if (vm.snapshotted?.includes(volume) === true) {
+      throw new Error(`unable to delete '${volume}' - volume is still in use (snapshot?)`);
+    }
+    cluster.free(vm, volume);
+  } else if (volume?.endsWith('cloudinit') === true) {
+    cluster.free(vm, volume);
+  } else if (volume !== undefined) {
+    addUnused(vm.config, volume);
+  }
+  vm.config = without(vm.config, key);
+}
+
 /** Locks are checked in the task, so the call itself succeeds. */
 function startVmTask(
   call: Call,
@@ -120,8 +137,17 @@ export const VM_ROUTES: Routes = {
     return cluster.startTask(name, 'qmcreate', vmid, create, () => cluster.vms.delete(vm.vmid));
   },
   [`GET ${VM}/config`]: (call) => {
-    const { config } = reachVm(call, 'VM.Audit');
-    return { ...withNumbers(config, 'cores', 'balloon', 'onboot'), digest: digestOf(config) };
+    const { config, pending } = reachVm(call, 'VM.Audit');
+    const shown = call.given['current'] === '1' ? config : { ...config, ...pending };
+    return { ...withNumbers(shown, 'cores', 'balloon', 'onboot'), digest: digestOf(config) };
+  },
+  'GET /nodes/{node}/lxc/{vmid}/config': (call) => reachVm(call, 'VM.Audit').config,
+  [`POST ${VM}/move_disk`]: (call) => {
+    const { cluster, given } = call;
+    const { disk = '', storage = '' } = given;
+    const vm = reachVm(call, 'VM.Config.Disk');
+    cluster.require(`/storage/${storage}`, 'Datastore.AllocateSpace');
+    return startVmTask(call, vm, 'qmmove', () => cluster.moveDisk(vm, disk, storage, given['delete'] === '1'));
   },
   [`POST ${VM}/config`]: (call) => {
     const vm = reachVm(call, ...OPTIONS_BY_PRIVILEGE.map(([privilege]) => privilege));
@@ -133,15 +159,12 @@ export const VM_ROUTES: Routes = {
     });
     return startVmTask(call, vm, 'qmconfig', () => {
       requireDigest(call, digestOf(vm.config));
-      const unused = deleted
-        .filter((key) => /^(scsi|virtio)\d$/.test(key))
-        .flatMap((key) => vm.config[key]?.split(',')[0] ?? [])
-        .map((volume, n): [string, string] => [`unused${n}`, volume]);
-      vm.config = {
-        ...without(vm.config, ...deleted),
-        ...allocate(call, vm, options),
-        ...Object.fromEntries(unused),
-      };
+      const allocated = allocate(call, vm, options);
+      deleted.forEach((key) => deleteOption(call, vm, key));
+      vm.config = { ...vm.config, ...allocated };
+      if (!vm.isRunning) {
+        Object.assign(vm, { config: { ...vm.pending, ...vm.config }, pending: {} });
+      }
     });
   },
   [`GET ${VM}/status/current`]: (call) => {

@@ -36,10 +36,11 @@ export function networkOf(cidr: string): string {
   return `${numberToIpv4(value - (value % 2 ** (32 - Number(bits))))}/${Number(bits)}`;
 }
 
-/** Whether an address lies in the range's subnet, but not in the range, as a gateway does. */
-export function isBeside({ addresses, prefixLength }: AddressRange, address: string): boolean {
+export function isInSubnet({ addresses, prefixLength }: AddressRange, address: string): boolean {
   const subnetOf = (one: string): number => ipv4ToNumber(one) >>> (32 - prefixLength);
-  return (
-    isIPv4(address) && subnetOf(address) === subnetOf(addresses[0] ?? '') && !addresses.includes(address)
-  );
+  return isIPv4(address) && subnetOf(address) === subnetOf(addresses[0] ?? '');
 }
+
+/** Whether an address lies in the range's subnet, but not in the range, as a gateway does. */
+export const isBeside = (range: AddressRange, address: string): boolean =>
+  isInSubnet(range, address) && !range.addresses.includes(address);

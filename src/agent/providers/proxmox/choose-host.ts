@@ -1,12 +1,12 @@
 /** Places machines. Hosts are the failure domains. */
 import { ProviderError, totalDiskBytes, type MachineShape, type WorkRequest } from '../../sdk/infra-provider';
 import { leastUsedDomain } from '../../sdk/least-used-domain';
-import { promisedOn, readPromisedBytes } from './promised-disks';
+import type { Census } from './census';
+import { promisedOn } from './promised-disks';
 import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
 import { findStorage, readBridges, readStorages, type Storage } from './read-host';
-import { GIB, MIB } from './vm-config';
-import type { Survey } from './vm-finder';
+import { GIB, identityOf, MIB } from './vm-config';
 
 /** The remaining memory is for the host and QEMU overhead. */
 const SHARE_FOR_GUESTS = 0.9;
@@ -17,6 +17,8 @@ export interface HostSize {
   readonly maxcpu?: number;
   readonly maxmem?: number;
 }
+
+type Demand = Pick<WorkRequest, 'shape' | 'isRepair'>;
 
 interface Obstacle {
   readonly isCapacity: boolean;
@@ -31,12 +33,12 @@ export const readHostSizes = (api: ProxmoxApi): Promise<HostSize[]> =>
 /** Of the hosts with room, returns the one with the fewest machines of the request's cluster and role. */
 export async function chooseHost(
   api: ProxmoxApi,
-  survey: Survey,
+  census: Census,
   request: WorkRequest,
   options: SiteOptions,
 ): Promise<string> {
-  const hosts = await findRoom(api, survey, request, options);
-  const peers = survey.vms.filter(
+  const hosts = await findRoom(api, census, request, options);
+  const peers = census.vms.filter(
     ({ identity }) =>
       identity !== undefined &&
       identity.keptUntil === undefined &&
@@ -60,35 +62,50 @@ export async function chooseHost(
 /** Returns each host with the reason why it cannot take the machine, if there is one. */
 export async function findRoom(
   api: ProxmoxApi,
-  survey: Survey,
-  request: Pick<WorkRequest, 'shape' | 'isRepair'>,
+  census: Census,
+  request: Demand,
   options: SiteOptions,
 ): Promise<{ name: string; obstacle: Obstacle | undefined }[]> {
   const sizes = await readHostSizes(api);
-  const promised =
-    request.isRepair === true ? undefined : await readPromisedBytes(api, survey, options.storage);
-  return inBatches(survey.hosts, async ({ name, isOnline }) => {
+  return inBatches(census.hosts, async ({ name, isOnline }) => {
     const size = sizes.find(({ node, status }) => node === name && status === 'online');
     const obstacle =
       isOnline && size !== undefined
-        ? (computeObstacle(size, survey, request.shape) ??
-          (await setupObstacle(api, name, request.shape, promised, options)))
+        ? (computeObstacle(size, census, request.shape) ??
+          (await setupObstacle(api, name, census, request, options)))
         : { isCapacity: false, reason: 'is offline' };
     return { name, obstacle };
   });
 }
 
-/** Counts the memory of running guests and of all machines, used or not, because overcommit kills machines later. */
+/** Whether other guests have taken the room that the host had for the machine. The census must lack the machine's VM. */
+export async function isOverbooked(
+  api: ProxmoxApi,
+  host: string,
+  census: Census,
+  request: WorkRequest,
+  options: SiteOptions,
+): Promise<boolean> {
+  const size = (await readHostSizes(api)).find(({ node, status }) => node === host && status === 'online');
+  const disks = findStorage(await readStorages(api, host), options.storage, 'images');
+  const obstacle =
+    (size && computeObstacle(size, census, request.shape)) ??
+    (disks && overcommitObstacle(host, disks, census, request, options));
+  return obstacle !== undefined;
+}
+
+/** Counts the memory of running guests and of all providers' machines, used or not, because overcommit kills machines later. */
 export function measureMemory(
   { node, maxmem = 0 }: HostSize,
-  survey: Survey,
+  census: Census,
 ): { promised: number; free: number } {
-  const promised = survey.guests
+  const promised = census.guests
     .filter((guest) => guest.node === node)
     .map(({ vmid, status, maxmem: bytes = 0 }) => {
-      const vm = survey.vms.find((one) => one.vmid === vmid);
-      if (vm?.identity !== undefined && vm.identity.keptUntil === undefined) {
-        return Number(vm.config.memory) * MIB || bytes;
+      const config = census.configs.get(vmid);
+      const identity = config && identityOf(config);
+      if (identity !== undefined && identity.keptUntil === undefined) {
+        return Number(config?.memory) * MIB || bytes;
       }
       return status === 'stopped' || status === 'unknown' ? 0 : bytes;
     })
@@ -96,12 +113,12 @@ export function measureMemory(
   return { promised, free: maxmem * SHARE_FOR_GUESTS - promised };
 }
 
-function computeObstacle(host: HostSize, survey: Survey, shape: MachineShape): Obstacle | undefined {
+function computeObstacle(host: HostSize, census: Census, shape: MachineShape): Obstacle | undefined {
   const { maxcpu = 0 } = host;
   if (shape.cpus > maxcpu) {
     return { isCapacity: true, reason: `has ${maxcpu} of ${shape.cpus} CPUs` };
   }
-  const { free } = measureMemory(host, survey);
+  const { free } = measureMemory(host, census);
   return shape.memoryBytes > free
     ? { isCapacity: true, reason: `has ${gib(free)} of ${gib(shape.memoryBytes)} of memory` }
     : undefined;
@@ -129,14 +146,14 @@ export async function readDiskStorage(
   }
 }
 
-/** @param promised is undefined for a repair, which only needs the free space. */
 async function setupObstacle(
   api: ProxmoxApi,
   host: string,
-  shape: MachineShape,
-  promised: ReadonlyMap<string, number> | undefined,
+  census: Census,
+  request: Demand,
   options: SiteOptions,
 ): Promise<Obstacle | undefined> {
+  const { shape } = request;
   const disks = await readDiskStorage(api, host, options);
   if (typeof disks === 'string') {
     return { isCapacity: false, reason: disks };
@@ -148,18 +165,19 @@ async function setupObstacle(
       reason: `has ${gib(avail)} of ${gib(totalDiskBytes(shape))} on ${disks.storage}`,
     };
   }
-  return promised && overcommitObstacle(host, disks, shape, promised, options.diskOvercommit);
+  return overcommitObstacle(host, disks, census, request, options);
 }
 
+/** A repair only needs the free space. */
 function overcommitObstacle(
   host: string,
   disks: Storage,
-  shape: MachineShape,
-  promisedByHost: ReadonlyMap<string, number>,
-  ratio: number,
+  census: Census,
+  { shape, isRepair = false }: Demand,
+  { diskOvercommit: ratio }: SiteOptions,
 ): Obstacle | undefined {
   const { storage, total = 0 } = disks;
-  const promised = promisedOn(disks, host, promisedByHost);
+  const promised = promisedOn(disks, host, census);
   const reason = `has promised ${gib(promised)} of the ${gib(total)} on ${storage}, and ${gib(totalDiskBytes(shape))} more would exceed PROXMOX_DISK_OVERCOMMIT=${ratio}`;
-  return promised + totalDiskBytes(shape) > total * ratio ? { isCapacity: true, reason } : undefined;
+  return !isRepair && promised + totalDiskBytes(shape) > total * ratio ? { isCapacity: true, reason } : undefined;
 }

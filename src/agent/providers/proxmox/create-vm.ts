@@ -1,33 +1,30 @@
-/**
- * Creates a machine's VM. Each VM ID stands for one address, and Proxmox gives an ID to only one caller, so agents that
- * share a range never assign an address twice.
- */
+/** Creates a machine's VM, although other agents may want the same ID, address or room at that moment. */
 import { ProviderError, type WorkRequest } from '../../sdk/infra-provider';
-import { chooseHost } from './choose-host';
-import { readTrustedAddresses } from './isolation/protect';
-import { isLeftoverRecord, recordLeftovers } from './leftovers';
+import { takeCensus, withoutGuest } from './census';
+import { chooseHost, isOverbooked } from './choose-host';
+import { mayHaveBooted } from './first-boot';
+import { freeSlots, type Slot } from './free-slots';
+import { turnIntoRecord } from './leftovers';
 import { OwnedVm } from './owned-vm';
 import { isIdTaken, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
 import { readRelease } from './read-host';
 import { destroyVm } from './remove-vm';
-import { addressOf, newVmConfig } from './vm-config';
+import { guestAddressesOf } from './used-addresses';
+import { addressOf, identityOf, newVmConfig, type VmConfig } from './vm-config';
 import type { Machine, Survey, VmFinder } from './vm-finder';
-import { disksBefore, volumesOf } from './volumes';
+import { disksBefore } from './volumes';
 
 const ATTEMPTS = 10;
+/** How often a VM looks whether its rival has given way. */
+const RIVAL_POLLS = 15;
 
-interface Slot {
-  readonly vmid: number;
-  readonly address: string;
-  /** The record of leftover volumes that holds this ID. */
-  readonly record?: Machine | undefined;
-}
-
+/** @param assigned the service addresses that Quorate has assigned. */
 export async function createVm(
   api: ProxmoxApi,
   finder: VmFinder,
   request: WorkRequest,
+  assigned: readonly string[],
   options: SiteOptions,
 ): Promise<void> {
   const tried = new Set<number>();
@@ -35,12 +32,13 @@ export async function createVm(
   const copiesIn = (survey: Survey): Machine[] =>
     finder.machinesOf(survey).filter(({ identity }) => identity.uuid === request.id);
   while (refusals < ATTEMPTS) {
-    const survey = await finder.settledSurvey(api);
-    if (copiesIn(survey).length > 0) {
+    const census = await takeCensus(api, await finder.settledSurvey(api));
+    if (copiesIn(census).length > 0) {
       return;
     }
-    const host = await chooseHost(api, survey, request, options);
-    const [slot, next] = (await freeSlots(api, survey, options)).filter(({ vmid }) => !tried.has(vmid));
+    const host = await chooseHost(api, census, request, options);
+    const slots = await freeSlots(api, census, assigned, options);
+    const [slot, next] = slots.filter(({ vmid }) => !tried.has(vmid));
     if (slot === undefined) {
       const message = `all ${options.range.addresses.length} addresses or their VM IDs are in use; extend PROXMOX_ADDRESSES at its end`;
       throw new ProviderError('CAPACITY_DEPLETED', message);
@@ -55,18 +53,17 @@ export async function createVm(
     if (own === undefined) {
       return;
     }
-    const leftovers = disksBefore(own.config);
-    const skipsId = leftovers.length > 0 && next !== undefined && next.record === undefined;
+    const skipsId = disksBefore(own.config).length > 0 && next !== undefined && next.record === undefined;
     // A delayed call of the previous lease holder may have created a VM too. This one has never run.
     if (copies.length === 1 && !skipsId) {
-      return;
+      if (await keepsItsPlace(api, finder, own, request, options)) {
+        return;
+      }
+      refusals += 1;
     }
-    await destroyVm(api, new OwnedVm(api, own, own.identity), options);
-    if (leftovers.length > 0) {
-      await recordLeftovers(api, own, leftovers, options);
-    }
+    await discard(api, own, options);
   }
-  throw new ProviderError('DEPENDENCY', `other VMs took the chosen ID ${ATTEMPTS} times in a row`);
+  throw new ProviderError('DEPENDENCY', `other VMs took the chosen ID or room ${ATTEMPTS} times in a row`);
 }
 
 /** Returns false if another VM took the ID first. */
@@ -92,27 +89,39 @@ async function createAt(
   }
 }
 
-/** The IDs with leftover volumes come last. They are used when no other is free, and their volumes stay untouched. */
-export async function freeSlots(
+/**
+ * An agent with other IDs may have found the same room or address free. Each looks again once its VM exists, so at least
+ * one sees the other's. If both do, the VM with the higher ID gives way, and the other waits for that.
+ */
+async function keepsItsPlace(
   api: ProxmoxApi,
-  survey: Survey,
-  { range, firstVmId, pool }: SiteOptions,
-): Promise<Slot[]> {
-  const ids = new Set(survey.guests.map(({ vmid }) => vmid));
-  const addresses = new Set([
-    ...(await readTrustedAddresses(api, survey, pool)),
-    ...survey.vms.map(({ config }) => addressOf(config)),
-  ]);
-  // A record to which an operator has attached a volume would delete it.
-  const records = survey.vms
-    .filter((vm): vm is Machine => vm.identity !== undefined && vm.isInPool)
-    .filter((vm) => isLeftoverRecord(vm) && volumesOf(vm.config).length === 0);
-  const slots = range.addresses
-    .map((address, n) => ({ address, vmid: firstVmId + n }))
-    .filter(({ address }) => !addresses.has(address))
-    .map((slot) => ({ ...slot, record: records.find(({ vmid }) => vmid === slot.vmid) }));
-  return [
-    ...slots.filter(({ vmid }) => !ids.has(vmid)),
-    ...slots.filter(({ record }) => record !== undefined),
-  ];
+  finder: VmFinder,
+  { vmid, host, config }: Machine,
+  request: WorkRequest,
+  options: SiteOptions,
+): Promise<boolean> {
+  for (let poll = 1; ; poll += 1) {
+    const others = withoutGuest(await takeCensus(api, await finder.survey(api)), vmid);
+    const sharesAddress = guestAddressesOf(others).some(({ address }) => address === addressOf(config));
+    if (!sharesAddress && !(await isOverbooked(api, host, others, request, options))) {
+      return true;
+    }
+    const hasRival = [...others.configs].some(([id, other]) => id > vmid && isNewMachine(other));
+    if (!hasRival || poll === RIVAL_POLLS) {
+      return false;
+    }
+    await api.pause();
+  }
+}
+
+function isNewMachine(config: VmConfig): boolean {
+  const identity = identityOf(config);
+  return identity !== undefined && identity.keptUntil === undefined && !mayHaveBooted(config);
+}
+
+/** Removes a VM that has never run. If it found the disks of an earlier VM with its ID, it stays as their record. */
+function discard(api: ProxmoxApi, own: Machine, options: SiteOptions): Promise<void> {
+  const vm = new OwnedVm(api, own, own.identity);
+  const leftovers = disksBefore(own.config);
+  return leftovers.length > 0 ? turnIntoRecord(api, vm, leftovers) : destroyVm(api, vm, options);
 }

@@ -1,41 +1,42 @@
 /** Measures each host's room by the rules of `chooseHost`. */
 import { ProviderError, type DomainCapacity, type ResourceCapacity } from '../../sdk/infra-provider';
+import type { Census } from './census';
 import { measureMemory, readDiskStorage, readHostSizes, type HostSize } from './choose-host';
-import { freeSlots } from './create-vm';
-import { promisedOn, readPromisedBytes } from './promised-disks';
+import { freeSlots } from './free-slots';
+import { promisedOn } from './promised-disks';
 import { inBatches, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
 import type { Storage } from './read-host';
-import type { Survey } from './vm-finder';
 
+/** @param assigned the service addresses that Quorate has assigned. */
 export async function measureCapacity(
   api: ProxmoxApi,
-  survey: Survey,
+  census: Census,
+  assigned: readonly string[],
   options: SiteOptions,
 ): Promise<DomainCapacity[]> {
   const cluster = await readClusterId(api);
   const sizes = await readHostSizes(api);
-  const promisedDisks = await readPromisedBytes(api, survey, options.storage);
   const { addresses: range } = options.range;
-  const free = (await freeSlots(api, survey, options)).length;
+  const free = (await freeSlots(api, census, assigned, options)).length;
   // Agents share a range if it has the same first address and first VM ID.
   const id = `${cluster}/${options.firstVmId}/${range[0] ?? ''}`;
   const addresses = { id, total: range.length, promised: range.length - free, available: free };
-  return inBatches(survey.hosts, async ({ name, isOnline }): Promise<DomainCapacity> => {
+  return inBatches(census.hosts, async ({ name, isOnline }): Promise<DomainCapacity> => {
     const host = `${cluster}/${name}`;
     const size = sizes.find(({ node, status }) => node === name && status === 'online');
     if (!isOnline || size === undefined) {
       // The ID still says which providers have machines there.
       return { name, problem: 'is offline', memory: { id: host, total: 0, promised: 0 } };
     }
-    const compute = measureCompute(host, size, survey);
+    const compute = measureCompute(host, size, census);
     const disks = await readDiskStorage(api, name, options);
     if (typeof disks === 'string') {
       return { name, problem: disks, ...compute };
     }
     const storage = {
       id: `${disks.shared === 1 ? cluster : host}:${disks.storage}`,
-      ...measureStorage(disks, promisedOn(disks, name, promisedDisks), options.diskOvercommit),
+      ...measureStorage(disks, promisedOn(disks, name, census), options.diskOvercommit),
     };
     return { name, ...compute, storage, addresses };
   });
@@ -54,10 +55,10 @@ async function readClusterId(api: ProxmoxApi): Promise<string> {
 }
 
 /** Processors are shared without a limit, but no VM may have more than its host. */
-function measureCompute(id: string, size: HostSize, survey: Survey): Pick<DomainCapacity, 'memory' | 'cpus'> {
+function measureCompute(id: string, size: HostSize, census: Census): Pick<DomainCapacity, 'memory' | 'cpus'> {
   const { node, maxcpu = 0, maxmem = 0 } = size;
-  const { promised, free } = measureMemory(size, survey);
-  const running = survey.guests.filter(
+  const { promised, free } = measureMemory(size, census);
+  const running = census.guests.filter(
     (guest) => guest.node === node && guest.status !== 'stopped' && guest.status !== 'unknown',
   );
   const cpus = running.reduce((sum, guest) => sum + (guest.maxcpu ?? 0), 0);

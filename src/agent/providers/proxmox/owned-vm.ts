@@ -50,6 +50,11 @@ export class OwnedVm {
     return config;
   }
 
+  /** The config as it will be once its pending changes are in force. */
+  nextConfig(): Promise<VmConfig> {
+    return this.get('/config');
+  }
+
   get<T>(path: string): Promise<T> {
     return this.api.get(`${pathOf(this.place)}${path}`);
   }

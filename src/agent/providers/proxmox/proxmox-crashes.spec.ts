@@ -87,6 +87,26 @@ it.each([
   expect(steps).toBe(2);
 });
 
+it("a crash at any step of a removal, then a retry, leaves someone else's disk, and names all that remains", async () => {
+  const added = 'local-lvm:vm-8000-disk-5';
+  const steps = await crashAtEachChange(
+    async (bench, request) => {
+      const { vm } = await bench.create(request);
+      bench.fake.host(vm.host).volumes.add(added);
+      vm.config['scsi1'] = added;
+    },
+    (bench, request, signal) => bench.deprovision(request, bench.provider, signal),
+    async (bench, request) => {
+      await bench.deprovision(request);
+      expect(await bench.provider.list(NEVER)).toEqual([]);
+      const volumes = bench.fake.hosts.flatMap((host) => [...host.volumes]);
+      expect(volumes).toContain(added);
+      expect(volumes.filter((volume) => bench.provider.problem?.includes(volume) !== true)).toEqual([]);
+    },
+  );
+  expect(steps).toBe(3);
+});
+
 describe('after a creation that keeps the ISOs', () => {
   const kept = (request: WorkRequest): WorkRequest => ({ ...request, reportsInstallation: true });
   const prepare = (bench: ProviderBench, request: WorkRequest): Promise<unknown> =>

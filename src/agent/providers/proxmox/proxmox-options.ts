@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { isHttpUrl, type Reader } from '../../sdk/agent-settings';
-import { isBeside, MAX_ADDRESSES, networkOf, parseAddressRange, type AddressRange } from './address-range';
+import { isBeside, isInSubnet, MAX_ADDRESSES, networkOf, parseAddressRange, type AddressRange } from './address-range';
 
 export interface ProxmoxAccess {
   /** Hosts of one Proxmox cluster. The first one that answers and has quorum is used. */
@@ -116,7 +116,7 @@ type Network = Pick<ProxmoxOptions, 'range' | 'gateway' | 'nameservers'>;
 
 /** Whether a cluster may have this as a service address, as far as the settings tell. */
 export const mayServe = ({ range, gateway, nameservers }: Network, address: string): boolean =>
-  isBeside(range, address) && address !== gateway && !nameservers.includes(address);
+  isInSubnet(range, address) && address !== gateway && !nameservers.includes(address);
 
 function readServices(
   env: Reader,
@@ -127,7 +127,7 @@ function readServices(
     parseAddressRange(value.endsWith(`/${prefixLength}`) ? value : `${value}/${prefixLength}`)?.addresses ??
     [];
   const isFree = (value: string): boolean =>
-    parse(value).length > 0 && parse(value).every((one) => mayServe(network, one));
+    parse(value).length > 0 && parse(value).every((one) => mayServe(network, one) && !addresses.includes(one));
   const range = env.optional(
     'PROXMOX_SERVICE_ADDRESSES',
     '',

@@ -14,6 +14,7 @@ import {
   type WorkRequest,
 } from '../../sdk/infra-provider';
 import { missingForRejoin } from '../../sdk/installations';
+import { takeCensus } from './census';
 import { chooseHost } from './choose-host';
 import { readHosts } from './cluster-view';
 import { createVm } from './create-vm';
@@ -71,6 +72,8 @@ export class ProxmoxProvider implements BaseProvider {
   private readonly finder: VmFinder;
   private readonly isos: IsoStorage;
   private readonly isolation: SiteIsolation;
+  /** The service addresses in Quorate's latest answer. */
+  private assigned: readonly string[] = [];
   private changing: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -148,7 +151,8 @@ export class ProxmoxProvider implements BaseProvider {
 
   async capacity(signal: AbortSignal): Promise<readonly DomainCapacity[]> {
     const api = this.apiFor(signal);
-    return measureCapacity(api, await this.finder.survey(api), this.options);
+    const census = await takeCensus(api, await this.finder.survey(api));
+    return measureCapacity(api, census, this.assigned, this.options);
   }
 
   /** Also removes the join ISOs that no machine needs, such as one on a host that was offline, and expired ones. */
@@ -189,7 +193,10 @@ export class ProxmoxProvider implements BaseProvider {
     const firewalls = new ServiceFirewalls(this.finder, this.options);
     return {
       range: { first, last: serviceRange.at(-1) ?? first },
-      assign: (all, signal) => this.inTurn(() => firewalls.assign(this.apiFor(signal), all)),
+      assign: (all, signal) => {
+        this.assigned = all.map(({ address }) => address);
+        return this.inTurn(() => firewalls.assign(this.apiFor(signal), all));
+      },
       list: (signal) => firewalls.list(this.apiFor(signal)),
     };
   }
@@ -213,11 +220,12 @@ export class ProxmoxProvider implements BaseProvider {
     }
     await progress('fetch-image', 1, STEPS, `Downloading the Talos ${request.talosVersion} image`);
     // No VM is created for an image that does not exist. The host is chosen again after the download.
-    const host = await chooseHost(api, await this.finder.survey(api), request, this.options);
+    const census = await takeCensus(api, await this.finder.survey(api));
+    const host = await chooseHost(api, census, request, this.options);
     await this.isos.fetchTalos(api, host, request);
     // From here on, the reference tells later attempts that a VM may exist.
     await progress('create-machine', 2, STEPS, 'Creating the machine', this.refOf(request.id));
-    await this.inTurn(() => createVm(api, this.finder, request, this.options));
+    await this.inTurn(() => createVm(api, this.finder, request, this.assigned, this.options));
     const vm = await this.finder.find(api, request.id);
     if (vm === undefined) {
       throw new ProviderError('DEPENDENCY', 'the new VM was deleted before it booted');

@@ -113,7 +113,7 @@ export function newVmConfig(
   return {
     name,
     pool,
-    description: 'Managed by Quorate. Do not change its name, SMBIOS settings, network or firewall.',
+    description: 'Managed by Quorate. Do not change its name, SMBIOS settings, network or firewall, and do not detach its disks.',
     smbios1: smbiosOf({ uuid, site, clusterId, isControlPlane: controlPlane }),
     ostype: 'l26',
     cpu: options.cpuType,
@@ -135,19 +135,5 @@ export function newVmConfig(
     net0: `virtio=${macOf(uuid)},bridge=${bridge},firewall=1,mtu=1${vlan === '' ? '' : `,tag=${vlan}`}`,
     ipconfig0: `ip=${address}/${range.prefixLength},gw=${gateway}`,
     nameserver: nameservers.join(' '),
-  };
-}
-
-/** Leaves a VM that has no network and cannot boot. Proxmox lists the detached disks as unused. */
-export function keptVmConfig(identity: VmIdentity, config: VmConfig, keptUntil: string): Parameters {
-  // An unused disk has no size in the config, so the description has it.
-  const size = propertyOf(config.scsi0, 'size') ?? '0';
-  const dataSize = propertyOf(config.virtio0, 'size');
-  const dataDisk = dataSize === undefined ? '' : ` and its data disk (size=${dataSize})`;
-  return {
-    smbios1: smbiosOf({ ...identity, keptUntil }),
-    description: `Quorate keeps this VM's unused disk (size=${size})${dataDisk} until ${keptUntil}. To keep it longer, move the VM out of its pool.`,
-    onboot: 0,
-    delete: config.virtio0 === undefined ? 'scsi0,net0' : 'scsi0,virtio0,net0',
   };
 }

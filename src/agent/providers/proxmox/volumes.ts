@@ -1,7 +1,8 @@
 /** The volumes that a VM's config names. The token cannot list a storage's disks, so the configs are all it knows. */
+import { DATA_DISK_SERIAL } from '../../sdk/infra-provider';
 import type { OwnedVm } from './owned-vm';
 import { ProxmoxError, type Parameters } from './proxmox-api';
-import { GIB, type VmConfig } from './vm-config';
+import { GIB, identityOf, propertyOf, type VmConfig } from './vm-config';
 
 const DRIVE = /^(scsi|ide|sata|virtio|efidisk|tpmstate|unused|mp|rootfs)\d*$/;
 const UNITS = ['', 'K', 'M', 'G', 'T'];
@@ -11,6 +12,8 @@ const VOLUME_EXISTS = /already exists|file exists/i;
 const UNKNOWN_BYTES = 20 * GIB;
 
 export interface Volume {
+  /** Its place in the config, such as `scsi0` or `unused1`. */
+  readonly key: string;
   /** Such as `local-lvm:vm-8000-disk-0`. */
   readonly id: string;
   readonly storage: string;
@@ -22,21 +25,64 @@ const sizesIn = (text: string): number[] =>
     ([, amount, unit = '']) => Number(amount) * 1024 ** UNITS.indexOf(unit),
   );
 
-/** The description of a VM with kept disks has their sizes, in the order of `unused0` and `unused1`. */
-const unusedBytes = ({ description = '' }: VmConfig, key: string): number =>
-  sizesIn(description)[Number(key.slice('unused'.length))] ?? UNKNOWN_BYTES;
+/** An unused disk has neither a size nor a role in the config, so the description of a VM with kept disks has this. */
+export const describeKeptDisk = ({ id, bytes }: Volume): string => `(size=${bytes / GIB}G, ${id})`;
 
-/** The disks and the cloud-init image of a VM or a container, without ISO images. */
+/** Up to 0.6.0, the description has no IDs, and its sizes are in the order of `unused0` and `unused1`. */
+const keptDisksOf = ({ description = '' }: VmConfig): { id: string | undefined; bytes: number | undefined }[] =>
+  [...description.matchAll(/\((size=[^,)]+)(?:, ([^)]+))?\)/g)].map(([, size = '', id]) => ({
+    id,
+    bytes: sizesIn(size)[0],
+  }));
+
+function unusedBytes(config: VmConfig, key: string, id: string): number {
+  const kept = keptDisksOf(config);
+  const disk = kept[0]?.id === undefined ? kept[Number(key.slice('unused'.length))] : kept.find((one) => one.id === id);
+  return disk?.bytes ?? UNKNOWN_BYTES;
+}
+
+/** The disks and the cloud-init image of a VM or a container, without ISO images and the host's own devices. */
 export function volumesOf(config: VmConfig): Volume[] {
   return Object.entries(config).flatMap(([key, value]) => {
     const drive = DRIVE.test(key) ? String(value) : '';
-    const [id, storage] = /^([^:,=]+):(?!iso\/)[^,]+/.exec(drive) ?? [];
-    const otherwise = key.startsWith('unused') ? unusedBytes(config, key) : 0;
-    return id === undefined || storage === undefined
-      ? []
-      : { id, storage, bytes: sizesIn(drive)[0] ?? otherwise };
+    const [id, storage] = /^([^:,=/]+):(?!iso\/)[^,]+/.exec(drive) ?? [];
+    if (id === undefined || storage === undefined) {
+      return [];
+    }
+    const otherwise = key.startsWith('unused') ? unusedBytes(config, key, id) : 0;
+    return { key, id, storage, bytes: sizesIn(drive)[0] ?? otherwise };
   });
 }
+
+export const isCloudInit = ({ id }: Volume): boolean => /vm-\d+-cloudinit/.test(id);
+
+/**
+ * The volumes that Quorate created. A machine's disks are known by their drives and the data disk's serial, because a move
+ * to another storage keeps those and changes the volumes' IDs. If that move keeps its source, that is the operator's copy.
+ */
+export function ownVolumesOf(config: VmConfig): Volume[] {
+  const volumes = volumesOf(config);
+  const hasDataDisk = propertyOf(config.virtio0, 'serial') === DATA_DISK_SERIAL;
+  const disks =
+    identityOf(config)?.keptUntil === undefined
+      ? volumes.filter(({ key }) => key === 'scsi0' || (key === 'virtio0' && hasDataDisk))
+      : keptVolumesOf(config);
+  return [...disks, ...volumes.filter(isCloudInit)];
+}
+
+function keptVolumesOf(config: VmConfig): Volume[] {
+  const unused = volumesOf(config).filter(({ key }) => key.startsWith('unused'));
+  const kept = keptDisksOf(config);
+  if (kept[0]?.id !== undefined) {
+    return unused.filter(({ id }) => kept.some((one) => one.id === id));
+  }
+  // Without IDs, Quorate's disks cannot be told from a further one.
+  return unused.length <= Math.max(1, kept.length) ? unused : [];
+}
+
+/** Proxmox destroys only the volumes that a VM owns, and most storages have the owner's ID in a volume's name. */
+export const isOfAnotherVm = ({ id }: Volume, vmid: number): boolean =>
+  Number(/[:/](?:vm|base)-(\d+)-[^/]*$/.exec(id)?.[1] ?? vmid) !== vmid;
 
 /** Proxmox gives a new disk the lowest free number, so each number that it skipped is a disk that an earlier VM with this ID left. */
 export function disksBefore({ scsi0 = '', virtio0 = scsi0 }: VmConfig): string[] {

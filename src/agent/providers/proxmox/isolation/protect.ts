@@ -3,7 +3,7 @@ import { isIPv4 } from 'node:net';
 import { ProviderError } from '../../../sdk/infra-provider';
 import type { Host } from '../cluster-view';
 import { CLUSTER_SET, firewallRules, HOSTS_SET, OWN_SET, SERVICE_SET } from './firewall-rules';
-import { OwnedVm, pathOf } from '../owned-vm';
+import { OwnedVm, pathOf, type VmPlace } from '../owned-vm';
 import { inBatches, ProxmoxError, type ProxmoxApi } from '../proxmox-api';
 import { hostOf } from '../proxmox-connection';
 import { mayServe, type ProxmoxOptions } from '../proxmox-options';
@@ -45,6 +45,12 @@ export async function readFleet(
   return { survey, machines: finder.liveMachinesOf(survey), hostsSet };
 }
 
+/** Whether a cluster may have the service address. No range is asked, so changing the ranges revokes nothing. */
+export const isUsable = ({ hostsSet, survey }: Fleet, options: ProxmoxOptions, address: string): boolean =>
+  mayServe(options, address) &&
+  !hostsSet.addresses.includes(address) &&
+  survey.vms.every(({ config }) => addressOf(config) !== address);
+
 /** The set's entries, without its exceptions. */
 export async function readSet(vm: OwnedVm, name: string): Promise<string[]> {
   const entries = await vm.get<SetEntry[]>(`/firewall/ipset/${name}`);
@@ -63,10 +69,11 @@ export async function isFirewallOn(api: ProxmoxApi, machine: Machine): Promise<b
 export async function protect(
   api: ProxmoxApi,
   machine: Machine,
-  { survey, machines, hostsSet }: Fleet,
+  fleet: Fleet,
   options: ProxmoxOptions,
   assigned?: readonly string[],
 ): Promise<void> {
+  const { survey, machines, hostsSet } = fleet;
   const { config, identity, vmid } = machine;
   const address = addressOf(config);
   const unfiltered = Object.entries(config).find(
@@ -87,7 +94,7 @@ export async function protect(
   const existing = await readSetNames(vm);
   const { serviceSet, served } = await planServiceSet(vm, existing, options, assigned);
   const sets = [
-    { name: OWN_SET, addresses: [address], isPartial: false, afterRules: served },
+    { name: OWN_SET, addresses: [address], isPartial: false, afterRules: served.filter((one) => isUsable(fleet, options, one)) },
     // A member on an offline host may still be running.
     { name: CLUSTER_SET, addresses: members, isPartial: survey.unread.length > 0 },
     hostsSet,
@@ -114,7 +121,7 @@ async function planServiceSet(
   const served = assigned ?? (exists ? await readSet(vm, SERVICE_SET) : []);
   return {
     serviceSet: [{ name: SERVICE_SET, addresses: assigned ?? [], isPartial: assigned === undefined }],
-    served: served.filter((one) => mayServe(options, one)),
+    served,
   };
 }
 
@@ -131,15 +138,17 @@ export async function readTrustedAddresses(
     const identity = vms.find((vm) => vm.vmid === vmid)?.identity;
     return identity === undefined ? type === 'qemu' && its === pool : identity.keptUntil === undefined;
   });
-  const sets = await inBatches(trusting, async ({ vmid, node }) => {
-    try {
-      return await api.get<SetEntry[]>(`${pathOf({ vmid, host: node })}/firewall/ipset/${CLUSTER_SET}`);
-    } catch (error) {
-      if (error instanceof ProxmoxError && error.message.includes('no such IPSet')) {
-        return [];
-      }
-      throw error;
+  const sets = await inBatches(trusting, ({ vmid, node }) => readSetIfThere(api, { vmid, host: node }, CLUSTER_SET));
+  return new Set(sets.flat());
+}
+
+export async function readSetIfThere(api: ProxmoxApi, place: VmPlace, name: string): Promise<string[]> {
+  try {
+    return (await api.get<SetEntry[]>(`${pathOf(place)}/firewall/ipset/${name}`)).map(({ cidr }) => cidr);
+  } catch (error) {
+    if (error instanceof ProxmoxError && error.message.includes('no such IPSet')) {
+      return [];
     }
-  });
-  return new Set(sets.flat().map(({ cidr }) => cidr));
+    throw error;
+  }
 }

@@ -4,12 +4,12 @@ import { messageOf } from '../../../sdk/provider-connection';
 import { mayHaveBooted } from '../first-boot';
 import { OwnedVm } from '../owned-vm';
 import { inBatches, type ProxmoxApi } from '../proxmox-api';
-import { mayServe, type SiteOptions } from '../proxmox-options';
+import type { SiteOptions } from '../proxmox-options';
 import { addressOf } from '../vm-config';
 import type { Machine, VmFinder } from '../vm-finder';
 import { OWN_SET, SERVICE_SET } from './firewall-rules';
 import { HOST_MARKER, MARKER_POLLS, readMarkers, serviceMarkerOf } from './guard';
-import { protect, readFleet, readSet, type Fleet } from './protect';
+import { isUsable, protect, readFleet, readSet, type Fleet } from './protect';
 import { readSetNames } from './sync-firewall';
 
 interface Worker {
@@ -40,7 +40,7 @@ export class ServiceFirewalls {
    */
   async assign(api: ProxmoxApi, all: readonly ServiceAddress[]): Promise<void> {
     const fleet = await readFleet(api, this.finder, await this.finder.survey(api), this.options);
-    const unusable = all.filter(({ address }) => !this.isUsable(fleet, address));
+    const unusable = all.filter(({ address }) => !isUsable(fleet, this.options, address));
     const wantedBy = ({ machine }: Worker): string[] =>
       all.flatMap((one) =>
         one.clusterId === machine.identity.clusterId && !unusable.includes(one) ? one.address : [],
@@ -81,7 +81,7 @@ export class ServiceFirewalls {
     if (unread !== undefined) {
       throw new ProviderError('DEPENDENCY', `no release is confirmed while ${unread.reason}`);
     }
-    const used = this.options.serviceRange.find((one) => !this.isUsable(fleet, one));
+    const used = this.options.serviceRange.find((one) => !isUsable(fleet, this.options, one));
     if (used !== undefined) {
       throw new ProviderError(
         'INVALID_CONFIG',
@@ -90,17 +90,8 @@ export class ServiceFirewalls {
     }
     return (await this.readWorkers(api, fleet)).flatMap((worker) =>
       heldBy(worker)
-        .filter((address) => this.isUsable(fleet, address))
+        .filter((address) => isUsable(fleet, this.options, address))
         .map((address) => ({ address, clusterId: worker.machine.identity.clusterId })),
-    );
-  }
-
-  /** Whether a cluster may have the address. It need not be in the current range, so changing that range revokes nothing. */
-  private isUsable({ hostsSet, survey }: Fleet, address: string): boolean {
-    return (
-      mayServe(this.options, address) &&
-      !hostsSet.addresses.includes(address) &&
-      survey.vms.every(({ config }) => addressOf(config) !== address)
     );
   }
 
