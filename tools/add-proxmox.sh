@@ -12,7 +12,12 @@ Usage: sh tools/add-proxmox.sh URL... --addresses FIRST-LAST/PREFIX --gateway AD
   --gateway                their default gateway
   --nameservers            their resolvers (default: the gateway)
   --storage                for disks (default: local-lvm)
-  --disk-overcommit        all disks may add up to this many times the storage's size (default: 2)
+  --worker-storage         for workers' disks, so that they cannot slow etcd (default: the same)
+  --worker-disk-rate       the MiB a second that each disk of a worker may read, and write; 0 removes the limit
+  --worker-disk-iops       the same, in operations a second
+  --worker-network-rate    the MiB a second that a worker may send, and receive; 0 removes the limit
+  --memory-reserve         what each host keeps for itself, such as 16GiB or 10%,pve2=32GiB (default: 10%)
+  --disk-overcommit        all disks may add up to this many times their storage's size (default: 2)
   --cpu-type               the processor model, such as x86-64-v3 or host (default: x86-64-v2-AES)
   --iso-storage            for ISO images (default: quorate-iso)
   --pool                   the resource pool (default: quorate)

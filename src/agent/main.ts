@@ -80,10 +80,10 @@ async function providerOf(
       return new OmniBridge({ ...provider, template, proxy, env: process.env, log });
     }
     case 'libvirt': {
-      const { uri, network, directory, imageFactory } = provider;
+      const { uri, network, directory, imageFactory, memoryReserve } = provider;
       const images = new TalosImages(imageFactory, directory, site, proxy);
       const virsh = new VirshCommand(uri, process.env['PATH']);
-      return new LibvirtProvider({ virsh, images, site, network, directory, link });
+      return new LibvirtProvider({ virsh, images, site, network, directory, link, memoryReserve });
     }
   }
 }

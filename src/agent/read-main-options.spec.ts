@@ -26,6 +26,7 @@ describe(readMainOptions.name, () => {
       uri: 'qemu:///system',
       network: 'default',
       directory: '/var/lib/libvirt/images',
+      memoryReserve: [],
       imageFactory: 'https://factory.talos.dev',
     });
   });
@@ -38,6 +39,7 @@ describe(readMainOptions.name, () => {
 
   it.each([
     ['AGENT_SITE', 'My Lab', 'lower-case letters, digits and hyphens'],
+    ['LIBVIRT_MEMORY_RESERVE', '16', 'an amount such as 10% or 16GiB'],
     ['LIBVIRT_IMAGES_DIR', 'images', 'an absolute path'],
     ['IMAGE_FACTORY_URL', 'http://factory.example.com', 'an https:// URL or a loopback http:// URL'],
   ])('refuses %s=%s: it must be %s', (key, value, expected) => {

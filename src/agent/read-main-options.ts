@@ -8,6 +8,7 @@ import {
   type HttpProxy,
 } from '../platform/network/proxy/http-proxy';
 import { readKubeVirtOptions, type KubeVirtOptions } from './providers/kubevirt/kubevirt-options';
+import { readMemoryReserve, type MemoryReserve } from './providers/memory-reserve';
 import { readOmniOptions, type OmniOptions } from './providers/omni/omni-options';
 import { readProxmoxOptions, type ProxmoxOptions } from './providers/proxmox/proxmox-options';
 import {
@@ -32,6 +33,7 @@ export interface LibvirtOptions {
   readonly uri: string;
   readonly network: string;
   readonly directory: string;
+  readonly memoryReserve: MemoryReserve;
   readonly imageFactory: string;
 }
 
@@ -117,6 +119,7 @@ function readLibvirt(reader: Reader): LibvirtOptions {
     uri: reader.optional('LIBVIRT_URI', 'qemu:///system'),
     network: reader.optional('LIBVIRT_NETWORK', 'default'),
     directory: reader.optional('LIBVIRT_IMAGES_DIR', ...directory),
+    memoryReserve: readMemoryReserve(reader, 'LIBVIRT_MEMORY_RESERVE', { hasHosts: false }),
     imageFactory: readImageFactory(reader),
   };
 }

@@ -2,10 +2,13 @@
 import assert from 'node:assert/strict';
 import { findWarnings } from '../../src/agent/add-proxmox/find-warnings';
 import { networkOf } from '../../src/agent/providers/proxmox/address-range';
-import { pathOf } from '../../src/agent/providers/proxmox/owned-vm';
+import { pathOf, type OwnedVm } from '../../src/agent/providers/proxmox/owned-vm';
+import type { ProxmoxProvider } from '../../src/agent/providers/proxmox/proxmox-provider';
 import { findStorage, readRelease, readStorages } from '../../src/agent/providers/proxmox/read-host';
-import { getsAgentChannel, GIB, propertyOf } from '../../src/agent/providers/proxmox/vm-config';
+import { getsAgentChannel, GIB, MIB, propertyOf } from '../../src/agent/providers/proxmox/vm-config';
 import { volumesOf } from '../../src/agent/providers/proxmox/volumes';
+import { ProviderError } from '../../src/agent/sdk/infra-provider';
+import { messageOf } from '../../src/agent/sdk/provider-connection';
 import { NEVER, type Lab } from './lab';
 import type { Scenario } from './scenarios';
 
@@ -17,6 +20,13 @@ async function findSecondStorage(lab: Lab, host: string): Promise<string | undef
   return all
     .map(({ storage }) => storage)
     .find((name) => name !== first && name !== isoStorage && findStorage(all, name, 'images') !== undefined);
+}
+
+/** QEMU's process, which a restart replaces. */
+async function readProcessId(vm: OwnedVm): Promise<number> {
+  const { pid } = await vm.get<{ pid?: number }>('/status/current');
+  assert.ok(pid, `${vm.label} does not run`);
+  return pid;
 }
 
 /** A part of the stage's range, as a value of PROXMOX_ADDRESSES. */
@@ -31,6 +41,72 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
     const { status, agent } = await vm.get<{ status: string; agent?: number }>('/status/current');
     const hasChannel = getsAgentChannel(await readRelease(lab.api, vm.place.host));
     assert.deepEqual([status, agent === 1], ['running', hasChannel]);
+  },
+
+  "a worker's volumes are on the workers' storage, and a control plane's are not": async (lab) => {
+    const [host = ''] = await lab.hosts();
+    const second = await findSecondStorage(lab, host);
+    if (second === undefined) {
+      return NEEDS_STORAGE;
+    }
+    const provider = lab.newProvider({ PROXMOX_WORKER_STORAGE: second });
+    for (const controlPlane of [false, true]) {
+      const { vm } = await lab.create({ controlPlane }, provider);
+      const storages = new Set(volumesOf(await vm.config()).map(({ storage }) => storage));
+      assert.deepEqual([...storages], [controlPlane ? lab.options.storage : second]);
+    }
+    return undefined;
+  },
+
+  'a worker starts with its limits, and changes and loses them while it runs': async (lab) => {
+    const limitedTo = (limit: string): ProxmoxProvider =>
+      lab.newProvider({
+        PROXMOX_WORKER_DISK_RATE: limit,
+        PROXMOX_WORKER_DISK_IOPS: limit,
+        PROXMOX_WORKER_NETWORK_RATE: limit,
+      });
+    const { vm } = await lab.create({ shape: { ...lab.request().shape, dataDiskBytes: GIB } }, limitedTo('100'));
+    // This config has only what is in force.
+    const readLimits = async (): Promise<(string | undefined)[]> => {
+      const { scsi0, virtio0, net0 } = await vm.config();
+      const ofDisks = ['mbps_rd', 'mbps_wr', 'iops_rd', 'iops_wr'].flatMap((key) => [propertyOf(scsi0, key), propertyOf(virtio0, key)]);
+      return [...new Set([...ofDisks, propertyOf(net0, 'rate')])];
+    };
+    const pid = await readProcessId(vm);
+    assert.deepEqual(await readLimits(), ['100']);
+    assert.doesNotMatch((await lab.audit(limitedTo('200'))).problem, /limits/);
+    assert.deepEqual(await readLimits(), ['200']);
+    await lab.audit(limitedTo('0'));
+    assert.deepEqual([await readLimits(), await readProcessId(vm)], [[undefined], pid]);
+  },
+
+  'a control plane starts with its CPU weight, and one without it gets it while it runs': async (lab) => {
+    const { vm } = await lab.create({ controlPlane: true });
+    const pid = await readProcessId(vm);
+    assert.equal((await vm.config()).cpuunits, 1000);
+    await vm.configure({ delete: 'cpuunits' });
+    assert.doesNotMatch((await lab.audit()).problem, /limits/);
+    assert.deepEqual([(await vm.config()).cpuunits, await readProcessId(vm)], [1000, pid]);
+  },
+
+  'of two agents with separate IDs, only one gets the last room that the memory reserve leaves': async (lab) => {
+    const { name, memory } = (await lab.provider.capacity(NEVER)).find(({ problem }) => problem === undefined) ?? {};
+    const reserveGib = ((memory?.total ?? 0) - (memory?.promised ?? 0) - 384 * MIB) / GIB;
+    const providers = [0, 3].map((first) =>
+      lab.newProvider({
+        PROXMOX_MEMORY_RESERVE: `100%,${name}=${reserveGib.toFixed(3)}GiB`,
+        PROXMOX_ADDRESSES: rangeOf(lab, first, first + 2),
+        PROXMOX_FIRST_VM_ID: String(lab.options.firstVmId + first),
+      }),
+    );
+    const outcomes = providers.map((provider) =>
+      lab.create({}, provider).then(
+        ({ vm }) => `on ${vm.place.host}`,
+        (error: unknown) => (error instanceof ProviderError && error.code === 'CAPACITY_DEPLETED' ? 'full' : messageOf(error)),
+      ),
+    );
+    assert.deepEqual((await Promise.all(outcomes)).sort(), ['full', `on ${name}`]);
+    assert.equal((await lab.vms()).length, 1);
   },
 
   "another guest's address is named by the setup, and no machine gets it": async (lab) => {

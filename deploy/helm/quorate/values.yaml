@@ -137,6 +137,10 @@ proxmoxAgents: {}
 #      PROXMOX_URL: https://pve1.example.com:8006
 #      PROXMOX_ADDRESSES: 192.168.1.200-192.168.1.249/24
 #      PROXMOX_GATEWAY: 192.168.1.1
+#      PROXMOX_MEMORY_RESERVE: 16GiB
+#      # Only for an agent of workers.
+#      PROXMOX_WORKER_STORAGE: tenants
+#      PROXMOX_WORKER_DISK_IOPS: '2000'
 
 # Bridges to Omni's infrastructure providers, by name: docs/how-to/omni-providers.md.
 omniBridges: {}

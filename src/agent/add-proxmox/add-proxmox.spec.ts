@@ -45,8 +45,41 @@ it('a confirmed fingerprint and a ready cluster give the settings, and change no
     PROXMOX_NAMESERVERS: '192.0.2.53,192.0.2.54',
     PROXMOX_WORKERS_JOIN_TOKEN: expect.stringMatching(/^qj_[0-9a-f]{64}$/),
   });
-  expect(said).toEqual([expect.stringContaining(fake.fingerprint), 'Proxmox is ready.']);
+  expect(said).toEqual([expect.stringContaining(fake.fingerprint), expect.stringMatching(/^Warning: Workers share local-lvm with the control planes/), 'Proxmox is ready.']);
   expect(fake.calls.filter(({ route }) => !route.startsWith('GET'))).toEqual([]);
+});
+
+it.each([
+  ['--worker-storage', 'second'],
+  ['--worker-disk-rate', '100'],
+  ['--worker-disk-iops', '2000'],
+])('with %s %s, there is no warning of a shared storage', async (flag, value) => {
+  fake.addStorage('second');
+  await add(flag, value);
+  expect(said.slice(1)).toEqual(['Proxmox is ready.']);
+});
+
+it("a workers' storage needs its own grant, and must be active", async () => {
+  fake.addStorage('second', { isHidden: true });
+  await expect(add('--worker-storage', 'second')).rejects.toThrow('pveum acl modify /storage/second --roles QuorateDisks');
+  fake.addStorage('second');
+  fake.hosts.forEach(({ inactiveStorages }) => inactiveStorages.add('second'));
+  await expect(add('--worker-storage', 'second')).rejects.toThrow('Name one with --worker-storage');
+});
+
+it('a host that uses more than its reserve without guests gets a proposal, which ends the warning', async () => {
+  fake.host('pve2').ownMemoryBytes = 24 * 2 ** 30;
+  fake.addForeignVm(100, 'pve1', 32 * 1024);
+  await add('--memory-reserve', '8GiB,pve2=9GiB');
+  expect(said.join('\n')).toMatch(/guests, pve2 uses 24 GiB, which .* --memory-reserve 8GiB,pve2=26GiB$/m);
+  said = [];
+  expect(await add('--memory-reserve', '8GiB,pve2=26GiB')).toMatchObject({ PROXMOX_MEMORY_RESERVE: '8GiB,pve2=26GiB' });
+  expect(said.join('\n')).not.toContain('--memory-reserve');
+});
+
+it('a reserve for an unknown host gets a warning', async () => {
+  await add('--memory-reserve', 'pve9=8GiB');
+  expect(said).toContain('Warning: --memory-reserve names pve9, which is no host of this cluster.');
 });
 
 it('a name server inside the default pod subnet gets a warning', async () => {

@@ -30,12 +30,13 @@ export async function findUsabilityLacks(
   api: ProxmoxApi,
   host: string,
   { storage, isoStorage, bridge }: ProxmoxOptions,
+  storageFlag: string,
 ): Promise<Lack[]> {
   const storages = await readStorages(api, host);
   const bridges = (await readBridges(api, host)).map(({ iface }) => iface);
   const lacks: Lack[] = [];
   if (findStorage(storages, storage, 'images') === undefined) {
-    const problem = `${storage} is not an active storage for disk images. Name one with --storage.`;
+    const problem = `${storage} is not an active storage for disk images. Name one with ${storageFlag}.`;
     lacks.push(lack(problem, 'pvesm status --content images'));
   }
   if (findStorage(storages, isoStorage, 'iso') === undefined) {

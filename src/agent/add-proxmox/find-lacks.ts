@@ -4,7 +4,7 @@ import { findRoom } from '../providers/proxmox/choose-host';
 import { readHosts, readPrivileges } from '../providers/proxmox/cluster-view';
 import { requiredGrants } from '../providers/proxmox/privileges';
 import type { ProxmoxApi } from '../providers/proxmox/proxmox-api';
-import type { ProxmoxOptions } from '../providers/proxmox/proxmox-options';
+import { forRole, type ProxmoxOptions } from '../providers/proxmox/proxmox-options';
 import { readAddresses, readRelease } from '../providers/proxmox/read-host';
 import { guestAddressesOf } from '../providers/proxmox/used-addresses';
 import { GIB } from '../providers/proxmox/vm-config';
@@ -29,10 +29,12 @@ export async function findLacks(api: ProxmoxApi, options: ProxmoxOptions): Promi
   const census = await takeFullCensus(api, options);
   const setup = [
     ...(await findMissingPool(api, options)),
-    ...(await findLacksOfHosts(api, options)),
+    ...(await findLacksOfHosts(api, options, '--storage')),
+    ...(options.workerStorage === options.storage ? [] : await findLacksOfHosts(api, forRole(options), '--worker-storage')),
     ...(await findUsedServiceAddresses(api, census, options)),
   ];
-  return setup.length > 0 ? setup : findLackOfRoom(api, census, options);
+  const distinct = [...new Map(setup.map((one) => [one.problem, one])).values()];
+  return distinct.length > 0 ? distinct : findLackOfRoom(api, census, options);
 }
 
 /** The setup belongs to no site. */
@@ -43,13 +45,15 @@ export async function takeFullCensus(api: ProxmoxApi, options: ProxmoxOptions): 
 async function findMissingPrivileges(api: ProxmoxApi, options: ProxmoxOptions): Promise<Lack[]> {
   const [tokenId = ''] = options.token.split('=');
   const [user = ''] = tokenId.split('!');
-  const roles = await api.get<{ roleid: string }[]>('/access/roles');
+  const roles = new Set((await api.get<{ roleid: string }[]>('/access/roles')).map(({ roleid }) => roleid));
   const lacks: Lack[] = [];
   for (const { role, path, privileges, isInherited = false } of requiredGrants(options)) {
     const held = await readPrivileges(api, path);
     const missing = privileges.filter((one) => (isInherited ? held[one] !== 1 : held[one] === undefined));
-    const define = roles.some(({ roleid }) => roleid === role) ? `modify ${role} --append 1` : `add ${role}`;
+    const define = roles.has(role) ? `modify ${role} --append 1` : `add ${role}`;
     if (missing.length > 0) {
+      // Two storages have the same role.
+      roles.add(role);
       lacks.push(
         lack(
           `The token lacks ${missing.join(', ')} on ${path}${isInherited ? ' and below' : ''}.`,
@@ -71,12 +75,12 @@ async function findMissingPool(api: ProxmoxApi, { pool }: ProxmoxOptions): Promi
 }
 
 /** An operator may limit a storage or a bridge to some hosts. Each host that has them gets machines, and must work. */
-async function findLacksOfHosts(api: ProxmoxApi, options: ProxmoxOptions): Promise<Lack[]> {
+async function findLacksOfHosts(api: ProxmoxApi, options: ProxmoxOptions, storageFlag: string): Promise<Lack[]> {
   const hosts = (await readHosts(api)).filter(({ isOnline }) => isOnline);
   const unusable: Lack[][] = [];
   const lacks: Lack[] = [];
   for (const { name } of hosts) {
-    const reasons = await findUsabilityLacks(api, name, options);
+    const reasons = await findUsabilityLacks(api, name, options, storageFlag);
     if (reasons.length > 0) {
       unusable.push(reasons);
     } else {
@@ -87,8 +91,7 @@ async function findLacksOfHosts(api: ProxmoxApi, options: ProxmoxOptions): Promi
       ...taken.map((one) => lack(`--addresses contains ${one}, which a host has. Choose unused addresses.`)),
     );
   }
-  const all = [...(unusable.length === hosts.length ? unusable.flat() : []), ...lacks];
-  return [...new Map(all.map((one) => [one.problem, one])).values()];
+  return [...(unusable.length === hosts.length ? unusable.flat() : []), ...lacks];
 }
 
 /** Proxmox knows a VM's address only if cloud-init sets it, as it does for every machine of Quorate. */

@@ -13,6 +13,9 @@ import { HANG_UP, reachHost, type Call, type Routes } from './route';
 /** What the Image Factory serves. Talos has no usable release before 1.0. */
 export const TALOS_IMAGE = /\/image\/([0-9a-f]{64})\/v([1-9][^/]*)\/(\w+)-amd64\.iso$/;
 
+/** A running guest uses half of its memory. */
+const usedBy = ({ isRunning, config }: FakeVm): number => (isRunning ? Number(config['memory'] ?? 512) * 2 ** 19 : 0);
+
 /** An offline host sends no statistics. */
 function vmResource(cluster: FakeCluster, vm: FakeVm): object {
   const { vmid, host, pool, config, isRunning, halt } = vm;
@@ -20,6 +23,7 @@ function vmResource(cluster: FakeCluster, vm: FakeVm): object {
   const statistics = {
     status: isRunning ? (halt ?? 'running') : 'stopped',
     maxmem: Number(config['memory'] ?? 512) * 2 ** 20,
+    mem: usedBy(vm),
     maxcpu: Number(config['cores'] ?? 1) * Number(config['sockets'] ?? 1),
   };
   return {
@@ -32,12 +36,12 @@ function vmResource(cluster: FakeCluster, vm: FakeVm): object {
   };
 }
 
-const hostResource = (cluster: FakeCluster, { name, isOnline, memoryBytes }: FakeHost): object => ({
+const hostResource = (cluster: FakeCluster, { name, isOnline, memoryBytes, ownMemoryBytes }: FakeHost): object => ({
   id: `node/${name}`,
   type: 'node',
   node: name,
   status: isOnline ? 'online' : 'offline',
-  ...(isOnline && cluster.may(`/nodes/${name}`, 'Sys.Audit') && { maxcpu: 16, maxmem: memoryBytes }),
+  ...(isOnline && cluster.may(`/nodes/${name}`, 'Sys.Audit') && { maxcpu: 16, maxmem: memoryBytes, mem: [...cluster.vms.values()].filter(({ host }) => host === name).reduce((sum, vm) => sum + usedBy(vm), ownMemoryBytes) }),
 });
 
 /** The cluster as the serving host sees it. */

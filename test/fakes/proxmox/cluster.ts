@@ -54,6 +54,8 @@ export interface FakeHost {
   readonly blockedServers: Set<string>;
   cpuFlags: string;
   memoryBytes: number;
+  /** What it uses without guests. */
+  ownMemoryBytes: number;
   /** The storage is thin, so disks take none of its free space. */
   freeDiskBytes: number;
   totalDiskBytes: number;
@@ -141,6 +143,7 @@ export class FakeCluster {
     blockedServers: new Set(),
     cpuFlags: 'sse4_2 popcnt ssse3 aes avx avx2',
     memoryBytes: 64 * GIB,
+    ownMemoryBytes: 2 * GIB,
     freeDiskBytes: 1000 * GIB,
     totalDiskBytes: 1000 * GIB,
     inactiveStorages: new Set(),

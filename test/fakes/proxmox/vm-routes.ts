@@ -13,7 +13,7 @@ import {
 
 const VM = '/nodes/{node}/qemu/{vmid}';
 const OPTIONS_BY_PRIVILEGE = Object.entries({
-  'VM.Config.CPU': /^(cpu|cores)$/,
+  'VM.Config.CPU': /^(cpu|cores|cpuunits)$/,
   'VM.Config.Memory': /^(memory|balloon)$/,
   'VM.Config.HWType': /^(scsihw|smbios1|serial\d)$/,
   'VM.Config.Options': /^(name|description|onboot|ostype|agent)$/,
@@ -32,7 +32,11 @@ function checkOptions({ cluster }: Call, path: string, options: Fields): void {
     cluster.require(path, privilege);
     const [, storage, volume = ''] =
       (/^(ide|scsi|virtio)\d$/.test(key) && /^([^:,]+):([^,]+)/.exec(value)) || [];
-    if (storage !== undefined) {
+    if (['mbps', 'iops'].some((limit) => value.includes(`,${limit}=`) && value.includes(`,${limit}_rd=`))) {
+      throw new ApiError(400, 'a drive cannot have a total limit beside those for reads and writes');
+    }
+    // A VM may use the volumes that it owns, on any storage.
+    if (storage !== undefined && !volume.startsWith(`vm-${path.split('/')[2]}-`)) {
       const forIsos = volume.startsWith('iso/') ? ['Datastore.Audit', 'Datastore.Allocate'] : [];
       cluster.require(`/storage/${storage}`, 'Datastore.AllocateSpace', ...forIsos);
     }
@@ -139,7 +143,7 @@ export const VM_ROUTES: Routes = {
   [`GET ${VM}/config`]: (call) => {
     const { config, pending } = reachVm(call, 'VM.Audit');
     const shown = call.given['current'] === '1' ? config : { ...config, ...pending };
-    return { ...withNumbers(shown, 'cores', 'balloon', 'onboot'), digest: digestOf(config) };
+    return { ...withNumbers(shown, 'cores', 'cpuunits', 'balloon', 'onboot'), digest: digestOf(config) };
   },
   'GET /nodes/{node}/lxc/{vmid}/config': (call) => reachVm(call, 'VM.Audit').config,
   [`POST ${VM}/move_disk`]: (call) => {
@@ -161,19 +165,23 @@ export const VM_ROUTES: Routes = {
       requireDigest(call, digestOf(vm.config));
       const allocated = allocate(call, vm, options);
       deleted.forEach((key) => deleteOption(call, vm, key));
-      vm.config = { ...vm.config, ...allocated };
+      // An option that has a pending change which needs a restart stays pending.
+      const waiting = Object.keys(vm.isRunning ? (vm.pending ?? {}) : {}).filter((key) => key in allocated);
+      waiting.forEach((key) => Object.assign(vm.pending ?? {}, { [key]: allocated[key] }));
+      vm.config = { ...vm.config, ...without(allocated, ...waiting) };
       if (!vm.isRunning) {
         Object.assign(vm, { config: { ...vm.pending, ...vm.config }, pending: {} });
       }
     });
   },
   [`GET ${VM}/status/current`]: (call) => {
-    const { vmid, isRunning, halt, config, uptimeSeconds: uptime } = reachVm(call, 'VM.Audit');
+    const { vmid, isRunning, halt, config, starts, uptimeSeconds: uptime } = reachVm(call, 'VM.Audit');
     return {
       vmid,
       status: isRunning ? 'running' : 'stopped',
       qmpstatus: isRunning ? (halt ?? 'running') : 'stopped',
       uptime,
+      ...(isRunning && { pid: vmid * 100 + starts }),
       lock: config['lock'],
       ...(config['agent'] === '1' && { agent: 1 }),
       ha: { managed: 0 },

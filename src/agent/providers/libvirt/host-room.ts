@@ -1,5 +1,6 @@
 /** Checks host capacity. Counts allocated resources, used or not, because overcommit kills machines later. */
 import { ProviderError, totalDiskBytes, type MachineShape } from '../../sdk/infra-provider';
+import { memoryForGuests, type MemoryReserve } from '../memory-reserve';
 
 export interface HostRoom {
   readonly cpus: number;
@@ -10,14 +11,11 @@ export interface HostRoom {
   readonly freeDiskBytes: number;
 }
 
-/** The remaining memory is for the host and QEMU overhead. */
-export const SHARE_FOR_MACHINES = 0.9;
-
 /** @throws ProviderError CAPACITY_DEPLETED if the host is full; INVALID_CONFIG if the machine can never fit. */
-export function requireRoom(shape: MachineShape, host: HostRoom): void {
+export function requireRoom(shape: MachineShape, host: HostRoom, reserve: MemoryReserve): void {
   const { cpus, memoryBytes } = shape;
   const diskBytes = totalDiskBytes(shape);
-  const room = host.memoryBytes * SHARE_FOR_MACHINES;
+  const room = memoryForGuests(host.memoryBytes, reserve);
   if (cpus > host.cpus || memoryBytes > room) {
     throw new ProviderError(
       'INVALID_CONFIG',

@@ -223,6 +223,17 @@ it('explains how to inspect a machine that does not boot', async () => {
   });
 });
 
+it('a memory reserve is neither reported as available nor given to a machine', async () => {
+  const { signal } = new AbortController();
+  const total = (await agent().capacity(signal))[0]?.memory?.total ?? 0;
+  const provider = agent({ memoryReserve: [{ amount: total / GIB - 6, unit: 'GiB' }] });
+  expect((await provider.capacity(signal))[0]?.memory?.available).toBe(6 * GIB);
+  await provider.provision(workOf());
+  await expect(provider.provision(workOf({ id: OTHER_ID, name: 'slow-fox' }))).rejects.toMatchObject({
+    code: 'CAPACITY_DEPLETED',
+  });
+});
+
 it('a missing image directory fails with an error that names LIBVIRT_IMAGES_DIR', async () => {
   await expect(agent({ directory: path.join(dir, 'none') }).provision(workOf())).rejects.toMatchObject({
     code: 'DEPENDENCY',

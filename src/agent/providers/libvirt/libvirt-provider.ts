@@ -16,6 +16,7 @@ import {
 import { missingForRejoin } from '../../sdk/installations';
 import { notStopped } from '../../sdk/require-stopped';
 import { pause, throwIfAborted } from '../../sdk/wait';
+import type { MemoryReserve } from '../memory-reserve';
 import { domainXml, macOf } from './domain-xml';
 import { requireRoom } from './host-room';
 import { LibvirtHost, type Addresses } from './libvirt-host';
@@ -41,6 +42,7 @@ export interface LibvirtProviderOptions {
   /** A libvirt network with DHCP. */
   readonly network: string;
   readonly directory: string;
+  readonly memoryReserve?: MemoryReserve;
   /** New machines connect by SideroLink. */
   readonly link?: boolean;
   readonly talosPort?: number;
@@ -58,6 +60,7 @@ export class LibvirtProvider implements InfraProvider {
   };
   private readonly host: LibvirtHost;
   private readonly files: MachineFiles;
+  private readonly reserve: MemoryReserve;
   /** Serializes this agent's capacity checks and allocation. */
   private making: Promise<unknown> = Promise.resolve();
 
@@ -65,6 +68,7 @@ export class LibvirtProvider implements InfraProvider {
     this.host = new LibvirtHost(options.virsh, options.network);
     this.powerControl = new LibvirtPower(this.host, options.site);
     this.files = new MachineFiles(options.directory);
+    this.reserve = options.memoryReserve ?? [];
   }
 
   async provision({ request, signal, progress }: Work): Promise<ProvisionedMachine> {
@@ -127,7 +131,7 @@ export class LibvirtProvider implements InfraProvider {
   }
 
   async capacity(signal: AbortSignal): Promise<readonly DomainCapacity[]> {
-    return [await measureCapacity(this.host, this.files, await this.addresses(signal), signal)];
+    return [await measureCapacity(this.host, this.files, await this.addresses(signal), this.reserve, signal)];
   }
 
   removeExpiredDisks(): Promise<void> {
@@ -151,7 +155,7 @@ export class LibvirtProvider implements InfraProvider {
         throw new ProviderError('INVALID_CONFIG', message, { retryable: false });
       }
       const memory = await this.host.memory(signal);
-      requireRoom(shape, { ...memory, freeDiskBytes: await this.files.freeBytes(id) });
+      requireRoom(shape, { ...memory, freeDiskBytes: await this.files.freeBytes(id) }, this.reserve);
       throwIfAborted(signal);
       await this.files.makeDisks(id, shape);
       const { network } = this.options;
@@ -184,7 +188,7 @@ export class LibvirtProvider implements InfraProvider {
     const promisedMemoryBytes = memory.promisedMemoryBytes - shape.memoryBytes;
     const freeDiskBytes = await this.files.freeBytes(id);
     try {
-      requireRoom(shape, { ...memory, promisedMemoryBytes, freeDiskBytes });
+      requireRoom(shape, { ...memory, promisedMemoryBytes, freeDiskBytes }, this.reserve);
     } catch (error) {
       await this.host.run(signal, 'undefine', id);
       await this.files.remove(id);

@@ -1,7 +1,7 @@
 /** Measures the host's room by the rules of `requireRoom`. */
 import { ipv4ToNumber } from '../../../domain/shared/ipv4';
 import type { DomainCapacity, ResourceCapacity } from '../../sdk/infra-provider';
-import { SHARE_FOR_MACHINES } from './host-room';
+import { memoryForGuests, type MemoryReserve } from '../memory-reserve';
 import type { Addresses, LibvirtHost } from './libvirt-host';
 import type { MachineFiles } from './machine-files';
 
@@ -10,6 +10,7 @@ export async function measureCapacity(
   host: LibvirtHost,
   files: MachineFiles,
   taken: Addresses,
+  reserve: MemoryReserve,
   signal: AbortSignal,
 ): Promise<DomainCapacity> {
   const id = await host.hostId(signal);
@@ -18,7 +19,7 @@ export async function measureCapacity(
   const freeBytes = await files.freeBytes();
   const addresses = countAddresses(await host.dhcpRanges(signal), taken);
   return {
-    memory: { id, total: memoryBytes, promised, available: memoryBytes * SHARE_FOR_MACHINES - promised },
+    memory: { id, total: memoryBytes, promised, available: memoryForGuests(memoryBytes, reserve) - promised },
     cpus: { id, total: cpus, promised: await host.promisedCpus(signal), machineLimit: cpus },
     storage: {
       id: `${id}/${device}`,

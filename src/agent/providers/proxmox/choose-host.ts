@@ -1,6 +1,7 @@
 /** Places machines. Hosts are the failure domains. */
 import { ProviderError, totalDiskBytes, type MachineShape, type WorkRequest } from '../../sdk/infra-provider';
 import { leastUsedDomain } from '../../sdk/least-used-domain';
+import { memoryForGuests } from '../memory-reserve';
 import type { Census } from './census';
 import { promisedOn } from './promised-disks';
 import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
@@ -8,14 +9,13 @@ import type { SiteOptions } from './proxmox-options';
 import { findStorage, readBridges, readStorages, type Storage } from './read-host';
 import { GIB, identityOf, MIB } from './vm-config';
 
-/** The remaining memory is for the host and QEMU overhead. */
-const SHARE_FOR_GUESTS = 0.9;
-
 export interface HostSize {
   readonly node: string;
   readonly status?: string;
   readonly maxcpu?: number;
   readonly maxmem?: number;
+  /** The memory in use, including that of its guests. */
+  readonly mem?: number;
 }
 
 type Demand = Pick<WorkRequest, 'shape' | 'isRepair'>;
@@ -71,7 +71,7 @@ export async function findRoom(
     const size = sizes.find(({ node, status }) => node === name && status === 'online');
     const obstacle =
       isOnline && size !== undefined
-        ? (computeObstacle(size, census, request.shape) ??
+        ? (computeObstacle(size, census, request.shape, options) ??
           (await setupObstacle(api, name, census, request, options)))
         : { isCapacity: false, reason: 'is offline' };
     return { name, obstacle };
@@ -89,7 +89,7 @@ export async function isOverbooked(
   const size = (await readHostSizes(api)).find(({ node, status }) => node === host && status === 'online');
   const disks = findStorage(await readStorages(api, host), options.storage, 'images');
   const obstacle =
-    (size && computeObstacle(size, census, request.shape)) ??
+    (size && computeObstacle(size, census, request.shape, options)) ??
     (disks && overcommitObstacle(host, disks, census, request, options));
   return obstacle !== undefined;
 }
@@ -98,6 +98,7 @@ export async function isOverbooked(
 export function measureMemory(
   { node, maxmem = 0 }: HostSize,
   census: Census,
+  { memoryReserve }: SiteOptions,
 ): { promised: number; free: number } {
   const promised = census.guests
     .filter((guest) => guest.node === node)
@@ -110,15 +111,15 @@ export function measureMemory(
       return status === 'stopped' || status === 'unknown' ? 0 : bytes;
     })
     .reduce((sum, bytes) => sum + bytes, 0);
-  return { promised, free: maxmem * SHARE_FOR_GUESTS - promised };
+  return { promised, free: memoryForGuests(maxmem, memoryReserve, node) - promised };
 }
 
-function computeObstacle(host: HostSize, census: Census, shape: MachineShape): Obstacle | undefined {
+function computeObstacle(host: HostSize, census: Census, shape: MachineShape, options: SiteOptions): Obstacle | undefined {
   const { maxcpu = 0 } = host;
   if (shape.cpus > maxcpu) {
     return { isCapacity: true, reason: `has ${maxcpu} of ${shape.cpus} CPUs` };
   }
-  const { free } = measureMemory(host, census);
+  const { free } = measureMemory(host, census, options);
   return shape.memoryBytes > free
     ? { isCapacity: true, reason: `has ${gib(free)} of ${gib(shape.memoryBytes)} of memory` }
     : undefined;

@@ -18,6 +18,10 @@ export interface Guest {
   readonly status?: string;
   readonly maxmem?: number;
   readonly maxcpu?: number;
+  /** The memory in use. With a balloon device, this is the guest's own figure. */
+  readonly mem?: number;
+  /** What the VM uses of its host's memory, since version 9. */
+  readonly memhost?: number;
 }
 
 export interface ClusterView {

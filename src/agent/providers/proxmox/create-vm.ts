@@ -5,6 +5,7 @@ import { chooseHost, isOverbooked } from './choose-host';
 import { mayHaveBooted } from './first-boot';
 import { freeSlots, type Slot } from './free-slots';
 import { turnIntoRecord } from './leftovers';
+import { limitChanges } from './limits';
 import { OwnedVm } from './owned-vm';
 import { isIdTaken, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
@@ -78,8 +79,9 @@ async function createAt(
     await new OwnedVm(api, record, record.identity).destroy();
   }
   const config = newVmConfig(request, address, await readRelease(api, host), options);
+  const limits = limitChanges({ ...config, digest: '' }, options.workerLimits);
   try {
-    await api.change('POST', `/nodes/${host}/qemu`, { vmid, ...config });
+    await api.change('POST', `/nodes/${host}/qemu`, { vmid, ...config, ...limits });
     return true;
   } catch (error) {
     if (isIdTaken(error)) {

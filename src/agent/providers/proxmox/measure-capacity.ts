@@ -29,7 +29,7 @@ export async function measureCapacity(
       // The ID still says which providers have machines there.
       return { name, problem: 'is offline', memory: { id: host, total: 0, promised: 0 } };
     }
-    const compute = measureCompute(host, size, census);
+    const compute = measureCompute(host, size, census, options);
     const disks = await readDiskStorage(api, name, options);
     if (typeof disks === 'string') {
       return { name, problem: disks, ...compute };
@@ -55,9 +55,9 @@ async function readClusterId(api: ProxmoxApi): Promise<string> {
 }
 
 /** Processors are shared without a limit, but no VM may have more than its host. */
-function measureCompute(id: string, size: HostSize, census: Census): Pick<DomainCapacity, 'memory' | 'cpus'> {
+function measureCompute(id: string, size: HostSize, census: Census, options: SiteOptions): Pick<DomainCapacity, 'memory' | 'cpus'> {
   const { node, maxcpu = 0, maxmem = 0 } = size;
-  const { promised, free } = measureMemory(size, census);
+  const { promised, free } = measureMemory(size, census, options);
   const running = census.guests.filter(
     (guest) => guest.node === node && guest.status !== 'stopped' && guest.status !== 'unknown',
   );

@@ -81,10 +81,10 @@ export class OwnedVm {
     await this.api.change(method, `${pathOf(this.place)}/firewall${path}`, parameters);
   }
 
-  /** The digest makes Proxmox refuse the change if the VM has changed since its UUID was read. */
+  /** The digest makes Proxmox refuse the change if the VM has changed since its UUID was read, or since `parameters.digest`. */
   async configure(parameters: Parameters): Promise<void> {
     await this.whileOwned(({ digest }) =>
-      this.api.change('POST', `${pathOf(this.place)}/config`, { ...parameters, digest }),
+      this.api.change('POST', `${pathOf(this.place)}/config`, { digest, ...parameters }),
     );
   }
 

@@ -12,7 +12,8 @@ export interface Grant {
 const CONFIG = ['CDROM', 'CPU', 'Cloudinit', 'Disk', 'HWType', 'Memory', 'Network', 'Options'];
 
 /** A role on a path replaces the roles above it, so some privileges are repeated. */
-export function requiredGrants({ pool, storage, isoStorage, sdnZone, bridge }: ProxmoxOptions): Grant[] {
+export function requiredGrants(options: ProxmoxOptions): Grant[] {
+  const { pool, storage, workerStorage, isoStorage, sdnZone, bridge } = options;
   const vms = ['VM.Allocate', 'VM.Audit', 'VM.PowerMgmt', ...CONFIG.map((part) => `VM.Config.${part}`)];
   const isos = ['Datastore.Allocate', 'Datastore.AllocateTemplate', 'Datastore.Audit'];
   return [
@@ -25,7 +26,7 @@ export function requiredGrants({ pool, storage, isoStorage, sdnZone, bridge }: P
     },
     { role: 'QuorateAudit', path: '/vms', privileges: ['VM.Audit'], isInherited: true },
     { role: 'QuoratePool', path: `/pool/${pool}`, privileges: ['Pool.Audit', ...vms] },
-    { role: 'QuorateDisks', path: `/storage/${storage}`, privileges: ['Datastore.AllocateSpace'] },
+    ...[...new Set([storage, workerStorage])].map((name) => ({ role: 'QuorateDisks', path: `/storage/${name}`, privileges: ['Datastore.AllocateSpace'] })),
     { role: 'QuorateIsos', path: `/storage/${isoStorage}`, privileges: isos },
     { role: 'QuorateNetwork', path: `/sdn/zones/${sdnZone}/${bridge}`, privileges: ['SDN.Use'] },
   ];

@@ -34,6 +34,11 @@ it.each([
   ['PROXMOX_FIRST_VM_ID', '99'],
   ['PROXMOX_SERVICE_CIDRS', 'fd00::/8'],
   ['PROXMOX_DISK_OVERCOMMIT', '0'],
+  ['PROXMOX_WORKER_STORAGE', 'a:b'],
+  ['PROXMOX_WORKER_DISK_RATE', '100M'],
+  ['PROXMOX_WORKER_DISK_IOPS', '-1'],
+  ['PROXMOX_WORKER_NETWORK_RATE', '1,firewall=0'],
+  ['PROXMOX_MEMORY_RESERVE', '16'],
   ['PROXMOX_CPU_TYPE', 'host,flags=+aes'],
 ])('%s=%s is one problem, which names the variable', (key, value) => {
   const reader = new Reader({ ...VALID, [key]: value });

@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { isHttpUrl, type Reader } from '../../sdk/agent-settings';
+import { readMemoryReserve, type MemoryReserve } from '../memory-reserve';
 import { isBeside, isInSubnet, MAX_ADDRESSES, networkOf, parseAddressRange, type AddressRange } from './address-range';
 
 export interface ProxmoxAccess {
@@ -13,11 +14,25 @@ export interface ProxmoxAccess {
   readonly caFile: string;
 }
 
+/** 0 removes a limit, and undefined leaves each VM as it is. */
+export interface WorkerLimits {
+  /** MiB a second, for each disk and direction. */
+  readonly diskRate: number | undefined;
+  /** Operations a second, for each disk and direction. */
+  readonly diskIops: number | undefined;
+  /** MiB a second, in each direction. */
+  readonly networkRate: number | undefined;
+}
+
 export interface ProxmoxOptions extends ProxmoxAccess {
   readonly kind: 'proxmox';
   readonly pool: string;
+  /** For the disks of control planes, and by default of workers too. */
   readonly storage: string;
-  /** The disks on the storage may add up to this many times its size. */
+  readonly workerStorage: string;
+  readonly workerLimits: WorkerLimits;
+  readonly memoryReserve: MemoryReserve;
+  /** The disks on a storage may add up to this many times its size. */
   readonly diskOvercommit: number;
   readonly isoStorage: string;
   /** QEMU's processor model. */
@@ -42,6 +57,10 @@ export interface ProxmoxOptions extends ProxmoxAccess {
 export interface SiteOptions extends ProxmoxOptions {
   readonly site: string;
 }
+
+/** The options for one machine, whose disks belong on `storage`. */
+export const forRole = <T extends ProxmoxOptions>(options: T, isControlPlane = false): T =>
+  isControlPlane ? options : { ...options, storage: options.workerStorage };
 
 type Check = (value: string) => boolean;
 
@@ -71,11 +90,15 @@ function isCidr(value: string): boolean {
 export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOptions {
   const name = (key: string, otherwise: string, what: string): string =>
     env.optional(key, otherwise, isName, `the name of ${what}`);
+  const storage = name('PROXMOX_STORAGE', 'local-lvm', 'a storage');
   return {
     kind: 'proxmox',
     ...readAccess(env),
     pool: env.optional('PROXMOX_POOL', 'quorate', isPool, 'the name of a resource pool'),
-    storage: name('PROXMOX_STORAGE', 'local-lvm', 'a storage'),
+    storage,
+    workerStorage: name('PROXMOX_WORKER_STORAGE', '', 'a storage') || storage,
+    workerLimits: readWorkerLimits(env),
+    memoryReserve: readMemoryReserve(env, 'PROXMOX_MEMORY_RESERVE', { hasHosts: true }),
     diskOvercommit: Number(env.optional('PROXMOX_DISK_OVERCOMMIT', '2', isRatio, 'a ratio such as 1 or 2.5')),
     // Talos needs x86-64-v2. Unlike `host`, this model allows migration between different processors.
     cpuType: env.optional(
@@ -93,6 +116,18 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
     ),
     ...readServices(env, readAddresses(env)),
     imageFactory: imageFactory.replace(/\/+$/, ''),
+  };
+}
+
+function readWorkerLimits(env: Reader): WorkerLimits {
+  const limit = (key: string, unit: string): number | undefined => {
+    const value = env.optional(key, '', (one) => /^\d{1,7}$/.test(one), `a whole number of ${unit} a second, or 0`);
+    return value === '' ? undefined : Number(value);
+  };
+  return {
+    diskRate: limit('PROXMOX_WORKER_DISK_RATE', 'MiB'),
+    diskIops: limit('PROXMOX_WORKER_DISK_IOPS', 'operations'),
+    networkRate: limit('PROXMOX_WORKER_NETWORK_RATE', 'MiB'),
   };
 }
 

@@ -30,10 +30,11 @@ import { fleetWarnings } from './fleet-warnings';
 import { IsoStorage } from './iso-storage';
 import { ServiceFirewalls } from './isolation/service-firewalls';
 import { SiteIsolation } from './isolation/site-isolation';
+import { applyLimits } from './limits';
 import type { OwnedVm, VmPlace } from './owned-vm';
 import { inBatches, ProxmoxApi } from './proxmox-api';
 import { ProxmoxConnections } from './proxmox-connection';
-import type { SiteOptions } from './proxmox-options';
+import { forRole, type SiteOptions } from './proxmox-options';
 import { destroyVm, removeVm } from './remove-vm';
 import { addressOf, type VmConfig } from './vm-config';
 import { VmFinder, type Machine, type Survey } from './vm-finder';
@@ -132,7 +133,7 @@ export class ProxmoxProvider implements BaseProvider {
     }
   }
 
-  /** Also repairs the firewalls, and updates `isolatesClusters` and `problem`. */
+  /** Also repairs the firewalls and limits, and updates `isolatesClusters` and `problem`. */
   async list(signal: AbortSignal): Promise<readonly InventoryMachine[]> {
     const api = this.apiFor(signal);
     try {
@@ -149,10 +150,11 @@ export class ProxmoxProvider implements BaseProvider {
     }
   }
 
+  /** Reports the workers' storage, which only their agents set apart. */
   async capacity(signal: AbortSignal): Promise<readonly DomainCapacity[]> {
     const api = this.apiFor(signal);
     const census = await takeCensus(api, await this.finder.survey(api));
-    return measureCapacity(api, census, this.assigned, this.options);
+    return measureCapacity(api, census, this.assigned, forRole(this.options));
   }
 
   /** Also removes the join ISOs that no machine needs, such as one on a host that was offline, and expired ones. */
@@ -202,7 +204,7 @@ export class ProxmoxProvider implements BaseProvider {
   }
 
   private async finish(api: ProxmoxApi, vm: OwnedVm): Promise<void> {
-    await ejectInstallMedia(vm, this.options.storage);
+    await ejectInstallMedia(vm, forRole(this.options, vm.identity.isControlPlane).storage);
     await this.isos.removeJoin(api, vm.place.host, vm.identity.uuid);
   }
 
@@ -210,7 +212,7 @@ export class ProxmoxProvider implements BaseProvider {
   private async ejectJoin(api: ProxmoxApi, uuid: string): Promise<void> {
     const vm = await this.finder.find(api, uuid);
     if (vm !== undefined && (await vm.config()).ide2?.includes(uuid) === true) {
-      await attachCloudInit(vm, this.options.storage, {});
+      await attachCloudInit(vm, forRole(this.options, vm.identity.isControlPlane).storage, {});
     }
   }
 
@@ -218,14 +220,15 @@ export class ProxmoxProvider implements BaseProvider {
     if (request.rejoin === true) {
       throw missingForRejoin();
     }
+    const options = forRole(this.options, request.controlPlane);
     await progress('fetch-image', 1, STEPS, `Downloading the Talos ${request.talosVersion} image`);
     // No VM is created for an image that does not exist. The host is chosen again after the download.
     const census = await takeCensus(api, await this.finder.survey(api));
-    const host = await chooseHost(api, census, request, this.options);
+    const host = await chooseHost(api, census, request, options);
     await this.isos.fetchTalos(api, host, request);
     // From here on, the reference tells later attempts that a VM may exist.
     await progress('create-machine', 2, STEPS, 'Creating the machine', this.refOf(request.id));
-    await this.inTurn(() => createVm(api, this.finder, request, this.assigned, this.options));
+    await this.inTurn(() => createVm(api, this.finder, request, this.assigned, options));
     const vm = await this.finder.find(api, request.id);
     if (vm === undefined) {
       throw new ProviderError('DEPENDENCY', 'the new VM was deleted before it booted');
@@ -241,6 +244,7 @@ export class ProxmoxProvider implements BaseProvider {
     const mayRun = ({ config }: Machine): boolean => mayHaveBooted(config);
     const problems = [
       ...(await this.isolation.audit(api, survey, mayRun)),
+      ...(await applyLimits(api, this.finder.liveMachinesOf(survey), this.options.workerLimits)),
       ...fleetWarnings(this.finder.machinesOf(survey), survey),
     ];
     this.problem = problems.join('; ') || undefined;

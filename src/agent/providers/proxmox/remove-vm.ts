@@ -43,7 +43,7 @@ function keptVmConfig(identity: VmIdentity, config: VmConfig, keptUntil: string)
   const disks = ownVolumesOf(config).filter((volume) => !isCloudInit(volume));
   return {
     smbios1: smbiosOf({ ...identity, keptUntil }),
-    description: `Quorate keeps this VM's unused disks ${disks.map(describeKeptDisk).join(' ') || '(size=0, none)'} until ${keptUntil}. To keep them longer, move the VM out of its pool.`,
+    description: `Quorate keeps this VM's unused disks ${disks.map(describeKeptDisk).join(' ')} until ${keptUntil}. To keep them longer, move the VM out of its pool.`,
     onboot: 0,
     delete: [...disks.map(({ key }) => key), 'net0'].join(','),
   };

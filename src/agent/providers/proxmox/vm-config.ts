@@ -25,6 +25,7 @@ export interface VmConfig {
   readonly virtio0?: string;
   readonly smbios1?: string;
   readonly memory?: string | number;
+  readonly cpuunits?: number;
   readonly ipconfig0?: string;
   readonly net0?: string;
   /** The drive for the Talos image. */
@@ -107,7 +108,7 @@ export function newVmConfig(
   address: string,
   release: Release,
   options: SiteOptions,
-): Parameters {
+): Parameters & Omit<VmConfig, 'digest'> {
   const { id: uuid, name, shape, clusterId = uuid, controlPlane = false } = request;
   const { site, pool, storage, bridge, vlan, range, gateway, nameservers } = options;
   return {

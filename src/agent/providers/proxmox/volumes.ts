@@ -8,6 +8,8 @@ const DRIVE = /^(scsi|ide|sata|virtio|efidisk|tpmstate|unused|mp|rootfs)\d*$/;
 const UNITS = ['', 'K', 'M', 'G', 'T'];
 /** Each type of storage has its own words for a volume that is in the way. */
 const VOLUME_EXISTS = /already exists|file exists/i;
+/** How releases up to 0.6.0 begin the description of a VM with kept disks. */
+const KEPT_WITHOUT_IDS = "Quorate keeps this VM's unused disk ";
 /** The size that is assumed for a kept disk whose VM does not record it. */
 const UNKNOWN_BYTES = 20 * GIB;
 
@@ -73,7 +75,7 @@ export function ownVolumesOf(config: VmConfig): Volume[] {
 function keptVolumesOf(config: VmConfig): Volume[] {
   const unused = volumesOf(config).filter(({ key }) => key.startsWith('unused'));
   const kept = keptDisksOf(config);
-  if (kept[0]?.id !== undefined) {
+  if (config.description?.startsWith(KEPT_WITHOUT_IDS) !== true) {
     return unused.filter(({ id }) => kept.some((one) => one.id === id));
   }
   // Without IDs, Quorate's disks cannot be told from a further one.
