@@ -13,6 +13,7 @@ Usage: sh tools/add-proxmox.sh URL... --addresses FIRST-LAST/PREFIX --gateway AD
   --nameservers            their resolvers (default: the gateway)
   --storage                for disks (default: local-lvm)
   --worker-storage         for workers' disks, so that they cannot slow etcd (default: the same)
+  --zeroed-storages        storages whose device zeroes a deleted disk's blocks, although Proxmox does not
   --worker-disk-rate       the MiB a second that each disk of a worker may read, and write; 0 removes the limit
   --worker-disk-iops       the same, in operations a second
   --worker-network-rate    the MiB a second that a worker may send, and receive; 0 removes the limit

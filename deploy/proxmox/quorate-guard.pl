@@ -3,11 +3,12 @@
 #
 # Proxmox's firewall does not see frames with a VLAN tag, and checks no address on an established flow. The guard lets
 # only untagged IPv4 and ARP pass a machine's tap device. A machine can send only from its own addresses, and receives only
-# the IPv4 packets for them. A worker's addresses include its cluster's service addresses. The guard changes nothing for
-# other guests.
+# the IPv4 packets for them. A worker's addresses include its cluster's service addresses. A machine receives no ICMP
+# errors from the machines of other clusters, which could lower its path MTU or redirect it. Those of routers pass. The
+# guard changes nothing for other guests.
 #
 # The agent has only the API, which lists no nftables rules but does list tap devices. So while its rules are loaded, the
-# guard holds marker devices open: one for itself, one for each machine on this host, and one for each worker's service
+# guard holds marker devices open: two for itself, one for each machine on this host, and one for each worker's service
 # addresses. They carry no traffic, and the kernel removes them when the guard ends. The rules stay. The agent reads the
 # markers in its isolation/guard.ts.
 use strict;
@@ -23,8 +24,8 @@ my $CLUSTER_FILES = '/etc/pve';
 my $TABLE = 'bridge quorate';
 my $DEVICE_TABLE = 'netdev quorate';
 my $REMOVE_TABLES = join '', map { "add table $_\ndelete table $_\n" } $TABLE, $DEVICE_TABLE;
-# No guest can have an ID below 100. The last number is the version of the rules.
-my $HOST_MARKER = 'tap1i1';
+# No guest can have an ID below 100. The last number is a version of the rules, and an older agent knows only the first.
+my @HOST_MARKERS = ('tap1i1', 'tap1i2');
 my $MACHINE_MARKER = 'tap2i';
 my $SERVICE_SET = 'quorate-services';
 my $OCTET = qr/25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d/;
@@ -63,7 +64,8 @@ sub addresses_in {
     my ($mac) = ($config{net0} // '') =~ /=((?:[0-9a-f]{2}:){5}[0-9a-f]{2})(?:,|$)/i;
     my ($ip) = ($config{ipconfig0} // '') =~ m{(?:^|,)ip=(\d+(?:\.\d+){3})/};
     my $is_worker = decode_base64($smbios{version} // '') eq 'worker';
-    return defined($mac) && defined($ip) ? (mac => lc($mac), ip => $ip, is_worker => $is_worker) : ();
+    return if !defined($mac) || !defined($ip);
+    return (mac => lc($mac), ip => $ip, is_worker => $is_worker, cluster => $smbios{sku} // '');
 }
 
 # Returns the addresses in the set that the agent keeps in a worker's firewall, or nothing if it has no such set. Proxmox
@@ -112,13 +114,38 @@ sub device_chain_for {
 END
 }
 
+sub addresses_of {
+    my ($machine) = @_;
+    return ($machine->{ip}, @{ $machine->{services} // [] });
+}
+
+# Returns each cluster's chain, which passes only packets from its own addresses, and the elements that lead there.
+sub cluster_rules_for {
+    my ($machines) = @_;
+    my %members;
+    push @{ $members{ $_->{cluster} } }, $_ for @$machines;
+    my $rules = '';
+    for my $members (map { $members{$_} } sort keys %members) {
+        my $chain = "to_cluster_$members->[0]{id}";
+        my %addresses = map { $_ => 1 } map { addresses_of($_) } @$members;
+        $rules .= "add chain $TABLE $chain\n";
+        $rules .= "add rule $TABLE $chain ip saddr $_ return\n" for sort keys %addresses;
+        $rules .= "add rule $TABLE $chain drop\n";
+        $rules .= "add element $TABLE clusters { \"tap$_->{id}i0\" : jump $chain }\n" for @$members;
+    }
+    return $rules;
+}
+
 sub elements_for {
     my ($machine) = @_;
     my ($port, $mac) = ("\"tap$machine->{id}i0\"", $machine->{mac});
-    my @addresses = ($machine->{ip}, @{ $machine->{services} // [] });
     return "add element $TABLE ports { $port }\n", "add element $TABLE macs { $port . $mac }\n", map {
-        ("add element $TABLE senders { $port . $mac . $_ }\n", "add element $TABLE receivers { $port . $_ }\n")
-    } @addresses;
+        (
+            "add element $TABLE senders { $port . $mac . $_ }\n",
+            "add element $TABLE receivers { $port . $_ }\n",
+            "add element $TABLE addresses { $_ }\n",
+        )
+    } addresses_of($machine);
 }
 
 sub rules_for {
@@ -127,7 +154,7 @@ sub rules_for {
     my %devices = map { $_ => 1 } read_file('/proc/net/dev') =~ /^\s*(\S+):/mg;
     my $device_chains = join '', map { device_chain_for($_) } grep { $devices{$_} } map { "tap$_->{id}i0" } @$machines;
     # nft applies all of this in one transaction.
-    return $REMOVE_TABLES . <<"END" . $elements;
+    return $REMOVE_TABLES . <<"END" . $elements . cluster_rules_for($machines);
 table $DEVICE_TABLE {
 $device_chains}
 table $TABLE {
@@ -135,6 +162,8 @@ table $TABLE {
     set macs { type ifname . ether_addr; }
     set senders { type ifname . ether_addr . ipv4_addr; }
     set receivers { type ifname . ipv4_addr; }
+    set addresses { type ipv4_addr; }
+    map clusters { type ifname : verdict; }
     chain from_machine {
         ether type ip iifname . ether saddr . ip saddr \@senders return
         ether type arp iifname . ether saddr . arp saddr ip \@senders iifname . arp saddr ether . arp saddr ip \@senders return
@@ -143,6 +172,8 @@ table $TABLE {
         drop
     }
     chain to_machine {
+        # The sender's host has checked the source address.
+        ether type ip ip saddr \@addresses icmp type != { echo-request, echo-reply } oifname vmap \@clusters
         ether type ip oifname . ip daddr \@receivers return
         ether type arp return
         drop
@@ -210,7 +241,7 @@ sub watch {
         alarm $PASS_LIMIT_SECONDS;
         # A config can move to another host, and a device can disappear, just after it was listed.
         my $machines = eval { update_rules() } // do { sleep 1; update_rules() };
-        hold_markers($HOST_MARKER, map { markers_of($_) } grep { $_->{is_local} } @$machines);
+        hold_markers(@HOST_MARKERS, map { markers_of($_) } grep { $_->{is_local} } @$machines);
         sleep $PAUSE_SECONDS;
     }
 }

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SERVICE_SET } from '../../src/agent/providers/proxmox/isolation/firewall-rules';
-import { HOST_MARKER, markerOf, serviceMarkerOf } from '../../src/agent/providers/proxmox/isolation/guard';
-import { passesGuard } from '../fakes/proxmox/filter-packet';
+import { HOST_MARKER, ICMP_MARKER, markerOf, serviceMarkerOf } from '../../src/agent/providers/proxmox/isolation/guard';
+import { isErrorBetweenClusters, passesGuard } from '../fakes/proxmox/filter-packet';
 import { addressFrames, type FrameMachine, type FrameSite } from '../proxmox/frames/frame-site';
 import { FRAMES, type Port } from '../proxmox/frames/frame-table';
 import { probe } from '../proxmox/frames/send-frames';
@@ -35,12 +35,13 @@ const SITE: FrameSite = {
   },
 };
 
-function configOf({ mac, address }: FrameMachine, uuid = UUID, family = 'quorate:lab') {
+function configOf({ vmid, mac, address }: FrameMachine, uuid = UUID, family = 'quorate:lab') {
+  const cluster = vmid < SITE.machines.otherWorker.vmid ? 'first' : 'second';
   return {
     digest: '',
     net0: `virtio=${mac},bridge=vmbr0,firewall=1`,
     ipconfig0: `ip=${address}/24,gw=${SITE.gateway}`,
-    smbios1: `uuid=${uuid},base64=1,serial=${btoa(UUID)},family=${btoa(family)},version=${btoa('worker')}`,
+    smbios1: `uuid=${uuid},base64=1,serial=${btoa(UUID)},family=${btoa(family)},sku=${btoa(cluster)},version=${btoa('worker')}`,
   };
 }
 
@@ -126,7 +127,9 @@ it("each frame of the table passes the guard exactly if it passes the fake's", a
         port === 'lan' || passesGuard({ config: configOf(SITE.machines[port]), firewall }, frame, direction)
       );
     };
-    return [one.title, crosses(frame.from, 'out') && crosses(frame.to, 'in')] as const;
+    const ends = [frame.from, frame.to].map((port) => (port === 'lan' ? undefined : { config: configOf(SITE.machines[port]) }));
+    const arrives = crosses(frame.from, 'out') && crosses(frame.to, 'in') && !isErrorBetweenClusters(frame, ...ends);
+    return [one.title, arrives] as const;
   });
   expect(arrived).toEqual(Object.fromEntries(expected));
 });
@@ -134,6 +137,7 @@ it("each frame of the table passes the guard exactly if it passes the fake's", a
 it("the guard has the agent's markers for local machines, rules for all machines, and none for other guests", () => {
   const markers = [
     HOST_MARKER,
+    ICMP_MARKER,
     ...LOCAL.map(markerOf),
     serviceMarkerOf(8000, SERVED),
     serviceMarkerOf(8002, []),

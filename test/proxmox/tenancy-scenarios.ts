@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { findWarnings } from '../../src/agent/add-proxmox/find-warnings';
 import { networkOf } from '../../src/agent/providers/proxmox/address-range';
+import { readStorageConfigs } from '../../src/agent/providers/proxmox/isolation/old-blocks';
 import { pathOf, type OwnedVm } from '../../src/agent/providers/proxmox/owned-vm';
 import type { ProxmoxProvider } from '../../src/agent/providers/proxmox/proxmox-provider';
 import { findStorage, readRelease, readStorages } from '../../src/agent/providers/proxmox/read-host';
@@ -34,7 +35,45 @@ function rangeOf({ options: { range } }: Lab, first: number, last: number): stri
   return `${range.addresses[first]}-${range.addresses[last]}/${range.prefixLength}`;
 }
 
+/** Only the storage's configuration is read, so it may be disabled, and needs no device. */
+async function findThickLvm(lab: Lab, saferemove: number): Promise<string | undefined> {
+  const all = await readStorageConfigs(lab.api);
+  return all.find((one) => one.type === 'lvm' && Number(one.saferemove ?? 0) === saferemove)?.storage;
+}
+
 export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
+  'thick LVM is a gap for workers and for control planes unless it is declared zeroed, and repairs continue':
+    async (lab) => {
+      const thick = await findThickLvm(lab, 0);
+      if (thick === undefined) {
+        return 'it needs a storage of type lvm without saferemove, on which the token has Datastore.Audit';
+      }
+      const fix = new RegExp(`pvesm set ${thick} --saferemove 1`);
+      assert.match((await lab.audit(lab.newProvider({ PROXMOX_WORKER_STORAGE: thick }))).problem, fix);
+      const settings = { PROXMOX_STORAGE: thick, PROXMOX_WORKER_STORAGE: lab.options.storage };
+      const provider = lab.newProvider(settings);
+      const { isIsolated, problem } = await lab.audit(provider);
+      assert.match(problem, fix);
+      // The gap lowers no level below the partial one, at which the server still hands out repairs.
+      await lab.audit();
+      const hasFirewall = lab.provider.isolatesClusters || lab.provider.partlyIsolatesClusters;
+      assert.deepEqual([isIsolated, provider.partlyIsolatesClusters], [false, hasFirewall]);
+      await lab.create({ isRepair: true }, provider);
+      const declared = lab.newProvider({ ...settings, PROXMOX_ZEROED_STORAGES: thick });
+      assert.doesNotMatch((await lab.audit(declared)).problem, fix);
+      return undefined;
+    },
+
+  'thick LVM with saferemove is no gap': async (lab) => {
+    const safe = await findThickLvm(lab, 1);
+    if (safe === undefined) {
+      return 'it needs a storage of type lvm with saferemove, on which the token has Datastore.Audit';
+    }
+    const { problem } = await lab.audit(lab.newProvider({ PROXMOX_STORAGE: safe }));
+    assert.doesNotMatch(problem, new RegExp(`the storage ${safe} `));
+    return undefined;
+  },
+
   "a running VM has the guest agent's channel and its bridge's MTU": async (lab) => {
     const { vm } = await lab.create();
     assert.equal(propertyOf((await vm.config()).net0, 'mtu'), '1');

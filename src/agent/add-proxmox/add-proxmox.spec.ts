@@ -194,6 +194,19 @@ it('a VNet without --sdn-zone is checked in its own zone, which is stored', asyn
   expect(await add(...flags, '--nameservers', '192.0.2.53')).toMatchObject({ PROXMOX_SDN_ZONE: 'lab' });
 });
 
+it('thick LVM is refused with its fix, unless it is declared to zero its blocks', async () => {
+  fake.storageSettings.set('local-lvm', { type: 'lvm', vgname: 'san' });
+  await expect(add()).rejects.toThrow(/pvesm set local-lvm --saferemove 1.*freed earlier/);
+  expect(await add('--zeroed-storages', 'local-lvm')).toMatchObject({ PROXMOX_ZEROED_STORAGES: 'local-lvm' });
+  expect(said.at(-1)).toBe('Proxmox is ready.');
+});
+
+it('the guard of 0.6.0 gets a warning with the command that replaces it', async () => {
+  fake.host('pve2').guard = 'without-icmp';
+  await add();
+  expect(said).toContainEqual(expect.stringMatching(/^Warning: The guard on pve2 .*\n {2}ssh root@198.51.100.12 /));
+});
+
 it('a firewall that is off needs --accept-shared-network, and stays off', async () => {
   fake.firewallOptions = {};
   await expect(add()).rejects.toThrow('--accept-shared-network');

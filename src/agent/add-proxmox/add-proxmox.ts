@@ -22,6 +22,7 @@ export const FLAGS = [
   'nameservers',
   'storage',
   'worker-storage',
+  'zeroed-storages',
   'worker-disk-rate',
   'worker-disk-iops',
   'worker-network-rate',
@@ -130,7 +131,7 @@ function describeGaps(gaps: readonly Gap[]): string {
   const guard =
     "Proxmox's firewall lets crafted frames pass, so each host needs the guard. Run this in this checkout:";
   return [
-    'Clusters would not be isolated. See "Network isolation" in docs/how-to/proxmox.md.',
+    'Clusters would not be isolated. See "Network isolation" and "Old data on new disks" in docs/how-to/proxmox.md.',
     ...gaps.filter(({ unguarded }) => unguarded === undefined).map(({ reason }) => `- ${reason}`),
     ...(commands.length === 0 ? [] : [guard, ...commands]),
     'Then run this command again. If all tenants trust each other, add --accept-shared-network instead.',

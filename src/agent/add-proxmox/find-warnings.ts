@@ -2,6 +2,7 @@
 import { memoryForGuests, printMemoryReserve } from '../providers/memory-reserve';
 import type { Census } from '../providers/proxmox/census';
 import { readHostSizes } from '../providers/proxmox/choose-host';
+import { findOldGuards, guardInstallCommand } from '../providers/proxmox/isolation/guard';
 import type { ProxmoxApi } from '../providers/proxmox/proxmox-api';
 import type { ProxmoxOptions } from '../providers/proxmox/proxmox-options';
 import { readRelease } from '../providers/proxmox/read-host';
@@ -15,7 +16,11 @@ const MARGIN_GIB = 2;
 export async function findWarnings(api: ProxmoxApi, options: ProxmoxOptions): Promise<string[]> {
   const census = await takeFullCensus(api, options);
   const online = census.hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
-  return [...(await findOldReleases(api, online)), ...(await findSkippedAddresses(api, census, options)), ...findSharedStorage(options), ...(await proposeReserve(api, census, options))];
+  const oldGuards = (await findOldGuards(api, census.hosts)).map(
+    ({ name, ip = name }) =>
+      `The guard on ${name} lets ICMP errors pass between clusters. Install it again, in this checkout:\n  ${guardInstallCommand(ip)}`,
+  );
+  return [...oldGuards, ...(await findOldReleases(api, online)), ...(await findSkippedAddresses(api, census, options)), ...findSharedStorage(options), ...(await proposeReserve(api, census, options))];
 }
 
 function findSharedStorage({ storage, workerStorage, workerLimits }: ProxmoxOptions): string[] {

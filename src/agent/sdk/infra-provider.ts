@@ -231,9 +231,15 @@ export interface BaseProvider {
   readonly powerControl?: PowerControl;
   /** Needs `powerControl` and `list`. */
   readonly installation?: InstallationControl;
-  /** Machines of different clusters cannot reach each other, so the platform may offer them to tenants as workers. */
+  /**
+   * Machines of different clusters cannot reach each other, and a new disk holds nobody's data. The platform may then offer
+   * them to tenants as workers.
+   */
   readonly isolatesClusters?: boolean;
-  /** A firewall separates clusters, but may let crafted frames pass. Offered classes get replacements, but cannot grow. */
+  /**
+   * A firewall separates clusters, but crafted frames may pass, or a new disk may hold an earlier one's blocks. Offered
+   * classes get replacements, but cannot grow.
+   */
   readonly partlyIsolatesClusters?: boolean;
   /** Only for a provider of the platform. */
   readonly serviceAddresses?: ServiceAddressControl | undefined;

@@ -4,7 +4,7 @@ import type { ProviderUse } from './placement';
 
 /** What the provider's active agents report about isolating clusters from each other. Unknown until one connects. */
 export const ISOLATIONS = ['isolated', 'shared', 'unknown'] as const;
-/** `partial` means that a firewall separates clusters, but may let crafted frames pass. The API shows it as `unknown`. */
+/** `partial` means that a firewall separates clusters, but crafted frames or old blocks may pass. The API shows it as `unknown`. */
 export type Isolation = (typeof ISOLATIONS)[number] | 'partial';
 
 /** An agent's heartbeat. */

@@ -79,6 +79,16 @@ function reachIsos(call: Call, ...anyOf: string[]): FakeHost {
   return reachHost(call);
 }
 
+const storageConfigsOf = (cluster: FakeCluster): { storage: string; content: string; type: string }[] =>
+  [...cluster.storages]
+    .filter(([storage]) => cluster.may(`/storage/${storage}`, 'Datastore.Audit', 'Datastore.AllocateSpace'))
+    .map(([storage, content]) => ({
+      storage,
+      content,
+      type: content === 'iso' ? 'dir' : 'lvmthin',
+      ...cluster.storageSettings.get(storage),
+    }));
+
 const now = (): number => Math.floor(Date.now() / 1000);
 
 const volumeOf = ({ given: { storage = '', filename = '' } }: Call): string => `${storage}:iso/${filename}`;
@@ -120,6 +130,14 @@ export const CLUSTER_ROUTES: Routes = {
   'GET /cluster/sdn/vnets/{vnet}/subnets': ({ cluster, given: { vnet = '' } }) => [
     { vnet, gateway: cluster.vnets.get(vnet)?.gateway },
   ],
+  // Only the running tasks, as with `source=active`.
+  'GET /nodes/{node}/tasks': (call) => {
+    const { name } = reachHost(call);
+    return [...call.cluster.tasks]
+      .filter(([upid, { exitStatus }]) => upid.split(':')[1] === name && exitStatus === undefined)
+      .map(([upid]) => ({ upid, type: upid.split(':')[5], status: 'RUNNING' }))
+      .filter(({ type }) => type === call.given['typefilter']);
+  },
   'GET /nodes/{node}/tasks/{upid}/status': (call) => {
     const { upid = '' } = call.given;
     const [, node, , , , type, id, user] = upid.split(':');
@@ -135,18 +153,16 @@ export const CLUSTER_ROUTES: Routes = {
     };
   },
   'GET /nodes/{node}/tasks/{upid}/log': (call) => reachTask(call).log.map((t, n) => ({ n: n + 1, t })),
+  'GET /storage': ({ cluster }) => storageConfigsOf(cluster),
   'GET /nodes/{node}/storage': (call) => {
     const { freeDiskBytes: avail, totalDiskBytes: total, inactiveStorages } = reachHost(call);
-    return [...call.cluster.storages]
-      .filter(([storage]) =>
-        call.cluster.may(`/storage/${storage}`, 'Datastore.Audit', 'Datastore.AllocateSpace'),
-      )
-      .map(([storage, content]) => ({
+    return storageConfigsOf(call.cluster)
+      .map(({ storage, content, type }) => ({
         storage,
         content,
         ...(inactiveStorages.has(storage) ? { active: 0, avail: 0, total: 0 } : { active: 1, avail, total }),
         shared: Number(call.cluster.sharedStorages.has(storage)),
-        type: content === 'iso' ? 'dir' : 'lvmthin',
+        type,
       }));
   },
   'GET /nodes/{node}/storage/{storage}/content': (call) =>

@@ -43,8 +43,11 @@ export interface FakeHost {
   isOnline: boolean;
   isFirewallRunning: boolean;
   usesNftables: boolean;
-  /** A stopped guard leaves its rules in force, but has no markers. An outdated one does not know service addresses. */
-  guard: 'running' | 'outdated' | 'stopped' | 'absent';
+  /**
+   * A stopped guard leaves its rules in force, but has no markers. That of 0.6.0 is `without-icmp`, and an outdated one does
+   * not know service addresses either.
+   */
+  guard: 'running' | 'without-icmp' | 'outdated' | 'stopped' | 'absent';
   /** While Corosync is not `running`, the host answers from the list of VMs that it had before. */
   corosync: Corosync;
   staleVms?: ReadonlyMap<number, FakeVm>;
@@ -166,6 +169,10 @@ export class FakeCluster {
     ['local-lvm', 'images'],
     ['quorate-iso', 'iso'],
   ]);
+  /** What differs from LVM-thin, or from a directory for ISOs, by the storage's name. */
+  readonly storageSettings = new Map<string, { type: string; vgname?: string; saferemove?: number }>();
+  /** The freed volumes whose task has not finished zeroing them. Each holds its host's lock on its VM's ID. */
+  readonly zeroing = new Map<string, { host: string; vmid: number; task: FakeTask }>();
   /** The token's privileges on each path that has an ACL. An empty list is NoAccess. */
   readonly acl = new Map<string, readonly string[]>();
   firewallOptions: Record<string, number> = { enable: 1 };
@@ -276,8 +283,30 @@ export class FakeCluster {
     if (inactiveStorages.has(storage)) {
       throw new Error(`storage '${storage}' is not online`);
     }
-    if (volume.includes(`:vm-${vmid}-`)) {
-      volumes.delete(volume);
+    if (!volume.includes(`:vm-${vmid}-`)) {
+      return;
+    }
+    if (this.zeroing.has(volume)) {
+      throw new Error(`lvrename error: the volume del-${volume.split(':')[1]} already exists`);
+    }
+    volumes.delete(volume);
+    if (this.storageSettings.get(storage)?.saferemove === 1) {
+      const name = volume.split(':')[1] ?? '';
+      const task = { log: [`zero-out data on image ${name} (/dev/${storage}/del-${name})`] };
+      this.tasks.set(this.nextTaskId(host, 'imgdel', ''), task);
+      this.zeroing.set(volume, { host, vmid, task });
+    }
+  }
+
+  finishZeroing(): void {
+    this.zeroing.forEach(({ task }) => (task.exitStatus = 'OK'));
+    this.zeroing.clear();
+  }
+
+  /** @throws while a task that zeroes one of the ID's volumes holds the host's lock on it. */
+  lock(host: string, vmid: number): void {
+    if ([...this.zeroing.values()].some((one) => one.host === host && one.vmid === vmid)) {
+      throw new ApiError(500, `can't lock file '/var/lock/qemu-server/lock-${vmid}.conf' - got timeout`);
     }
   }
 
@@ -346,8 +375,7 @@ export class FakeCluster {
     work: (log: string[]) => Promise<void> | void,
     undo?: () => void,
   ): string {
-    const pid = (this.tasks.size + 1).toString(16).padStart(8, '0');
-    const upid = `UPID:${host}:${pid}:00000001:00000001:${type}:${id}:quorate@pve!agent:`;
+    const upid = this.nextTaskId(host, type, id);
     const failure = this.taskFailures.get(type);
     this.taskFailures.delete(type);
     const task: FakeTask = { log: [] };
@@ -374,6 +402,11 @@ export class FakeCluster {
 
   async finishTasks(): Promise<void> {
     await Promise.all(this.running);
+  }
+
+  private nextTaskId(host: string, type: string, id: string): string {
+    const pid = (this.tasks.size + 1).toString(16).padStart(8, '0');
+    return `UPID:${host}:${pid}:00000001:00000001:${type}:${id}:quorate@pve!agent:`;
   }
 
   private isosOf({ config }: FakeVm): string[] {

@@ -4,8 +4,10 @@
  */
 import { BlockList, isIPv4 } from 'node:net';
 import { SERVICE_SET } from '../../../src/agent/providers/proxmox/isolation/firewall-rules';
+import { propertyOf } from '../../../src/agent/providers/proxmox/vm-config';
 import {
   addressFrames,
+  INTERNET,
   linkLocalOf,
   type AddressedFrame,
   type FrameSite,
@@ -28,14 +30,17 @@ export const OWN_LINK_LOCAL = 'fe80::ff:fe00:1';
 
 /** Whether the frame of each title arrives. */
 export function fakeFrames(fake: FakeCluster, site: FrameSite): Record<string, boolean> {
-  const hasGuard = fake.host(site.host).guard !== 'absent';
+  const { guard } = fake.host(site.host);
+  const hasGuard = guard !== 'absent';
+  const dropsErrors = guard === 'running' || guard === 'stopped';
   const vmAt = (port: Port): FakeVm | undefined =>
     port === 'lan' ? undefined : fake.vms.get(site.machines[port].vmid);
   const verdicts = FRAMES.map((one) => {
     const flows = new Set<string>();
     let hasArrived = false;
     for (const frame of addressFrames(site, one, 40_000)) {
-      const isEstablished = flows.has(flowOf(frame.dest, frame.dport, frame.source, frame.sport));
+      const peer = frame.proto === 'too-big' ? INTERNET : frame.source;
+      const isEstablished = flows.has(flowOf(frame.dest, frame.dport, peer, frame.sport));
       const crosses = (port: Port, direction: Packet['direction']): boolean => {
         const vm = vmAt(port);
         const isRefused = vm !== undefined && hasGuard && !passesGuard(vm, frame, direction);
@@ -46,7 +51,8 @@ export function fakeFrames(fake: FakeCluster, site: FrameSite): Record<string, b
       if (hasLeft) {
         flows.add(flowOf(frame.source, frame.sport, frame.dest, frame.dport));
       }
-      hasArrived = hasLeft && (one.isAboutLearning === true || crosses(frame.to, 'in'));
+      const isDropped = dropsErrors && isErrorBetweenClusters(frame, vmAt(frame.from), vmAt(frame.to));
+      hasArrived = hasLeft && !isDropped && (one.isAboutLearning === true || crosses(frame.to, 'in'));
     }
     return [one.title, hasArrived] as const;
   });
@@ -57,6 +63,12 @@ const flowOf = (...ends: (string | number)[]): string => ends.join(' ');
 
 const hasMac = ({ config }: Pick<FakeVm, 'config'>, mac: string): boolean =>
   config['net0']?.toLowerCase().includes(mac) === true;
+
+/** The guard drops these too. A port without a machine has no config. */
+export function isErrorBetweenClusters({ proto }: AddressedFrame, ...ends: (Pick<FakeVm, 'config'> | undefined)[]): boolean {
+  const clusters = ends.flatMap((vm) => propertyOf(vm?.config['smbios1'], 'sku') ?? []);
+  return proto === 'too-big' && new Set(clusters).size > 1;
+}
 
 export function passesGuard(
   vm: Pick<FakeVm, 'config'> & { readonly firewall: Pick<Firewall, 'sets'> },
@@ -91,8 +103,8 @@ function passesFirewall(
   if (tags.length > 0 || proto === 'raw' || proto === 'rarp') {
     return !hasForeignMac || vm.firewall.options['macfilter'] === '0';
   }
-  if (isEstablished) {
-    return true;
+  if (isEstablished || proto === 'too-big') {
+    return isEstablished;
   }
   const isOwnLinkLocal = direction === 'out' && source === linkLocalOf(sourceMac);
   const packet = {

@@ -101,6 +101,7 @@ function startVmTask(
 ): string {
   requireQuorum(call, call.cluster.host(vm.host));
   return call.cluster.startTask(vm.host, type, String(vm.vmid), (log) => {
+    call.cluster.lock(vm.host, vm.vmid);
     if (vm.config['lock'] !== undefined) {
       throw new Error(`the VM has the lock ${vm.config['lock']}`);
     }
@@ -133,6 +134,7 @@ export const VM_ROUTES: Routes = {
     }
     cluster.require(`/pool/${pool}`, 'VM.Allocate');
     checkOptions(call, `/pool/${pool}`, options);
+    cluster.lock(name, Number(vmid));
     if (cluster.vms.has(Number(vmid))) {
       throw new ApiError(500, `VM ${vmid} already exists`);
     }

@@ -1,11 +1,11 @@
 /** Builds Ethernet frames with valid checksums, because a firewall drops invalid packets for that reason alone. */
 import { isIPv4 } from 'node:net';
-import type { AddressedFrame } from './frame-site';
+import { INTERNET, type AddressedFrame } from './frame-site';
 
 const TAG_TYPES = { '802.1Q': 0x8100, '802.1ad': 0x88a8, QinQ: 0x9100 };
 const ETHER_TYPES = { ipv4: 0x0800, arp: 0x0806, rarp: 0x8035, ipv6: 0x86dd, experimental: 0x88b5 };
-const PROTOCOLS = { icmp: 1, tcp: 6, udp: 17, ndp: 58, ra: 58 };
-const CHECKSUM_OFFSETS = { icmp: 2, tcp: 16, udp: 6, ndp: 2, ra: 2 };
+const PROTOCOLS = { icmp: 1, 'too-big': 1, tcp: 6, udp: 17, ndp: 58, ra: 58 };
+const CHECKSUM_OFFSETS = { icmp: 2, 'too-big': 2, tcp: 16, udp: 6, ndp: 2, ra: 2 };
 /** The code of a reply is one more. */
 const ARP_REQUESTS = { arp: 1, rarp: 3 };
 /** Neighbor discovery is valid only with this value. */
@@ -52,20 +52,24 @@ function bodyOf(frame: AddressedFrame, payload: Buffer): Buffer[] {
     ];
   }
   const segment = Buffer.concat([headerOf(proto, frame, payload.length), payload]);
-  const pseudoHeader = proto === 'icmp' ? [] : [source, dest, words(PROTOCOLS[proto], segment.length)];
+  const pseudoHeader = PROTOCOLS[proto] === PROTOCOLS.icmp ? [] : [source, dest, words(PROTOCOLS[proto], segment.length)];
   segment.writeUInt16BE(checksumOf(Buffer.concat([...pseudoHeader, segment])), CHECKSUM_OFFSETS[proto]);
   if (!isIPv4(frame.source)) {
     const start = words(0x6000, 0, segment.length, (PROTOCOLS[proto] << 8) | HOP_LIMIT);
     return [words(ETHER_TYPES.ipv6), start, source, dest, segment];
   }
-  const start = words(0x4500, 20 + segment.length, 0, 0, (HOP_LIMIT << 8) | PROTOCOLS[proto], 0);
+  return [words(ETHER_TYPES.ipv4), ipv4HeaderOf(proto, source, dest, segment.length), segment];
+}
+
+function ipv4HeaderOf(proto: IpProtocol, source: Buffer, dest: Buffer, length: number): Buffer {
+  const start = words(0x4500, 20 + length, 0, 0, (HOP_LIMIT << 8) | PROTOCOLS[proto], 0);
   const header = Buffer.concat([start, source, dest]);
   header.writeUInt16BE(checksumOf(header), 10);
-  return [words(ETHER_TYPES.ipv4), header, segment];
+  return header;
 }
 
 /** TCP is a SYN, and ICMP an echo request. */
-function headerOf(proto: IpProtocol, { sport, dport, source }: AddressedFrame, length: number): Buffer {
+function headerOf(proto: IpProtocol, { sport, dport, source, dest }: AddressedFrame, length: number): Buffer {
   switch (proto) {
     case 'tcp':
       return words(sport, dport, 0, 1, 0, 0, 0x5002, 0xffff, 0, 0);
@@ -73,6 +77,12 @@ function headerOf(proto: IpProtocol, { sport, dport, source }: AddressedFrame, l
       return words(sport, dport, 8 + length, 0);
     case 'icmp':
       return words(0x0800, 0, sport, 1);
+    case 'too-big':
+      return Buffer.concat([
+        words(0x0304, 0, 0, 576),
+        ipv4HeaderOf('udp', bytesOf(dest), bytesOf(INTERNET), 8 + length),
+        words(dport, sport, 8 + length, 0),
+      ]);
     case 'ra':
       return words(0x8600, 0, 0, 0, 0, 0, 0, 0);
     case 'ndp':

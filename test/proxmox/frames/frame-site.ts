@@ -41,7 +41,7 @@ export interface AddressedFrame {
 
 const LAN_MAC = '02:51:00:00:00:01';
 /** Reserved for benchmarks, so that it is in no site's subnet. */
-const INTERNET = '198.18.0.9';
+export const INTERNET = '198.18.0.9';
 const DHCP_PEER_PORTS: Readonly<Record<number, number>> = { 67: 68, 68: 67, 546: 547 };
 
 const macOf = (site: FrameSite, port: Port): string =>

@@ -23,8 +23,11 @@ export interface Tag {
   readonly id: number;
 }
 
-/** `ndp` is a neighbor advertisement, `ra` a router advertisement, and `raw` has an experimental EtherType. */
-export type Protocol = 'tcp' | 'udp' | 'icmp' | 'arp' | 'rarp' | 'ndp' | 'ra' | 'raw';
+/**
+ * `too-big` is an ICMP error about the receiver's UDP packet to the Internet. `ndp` is a neighbor advertisement, `ra` a
+ * router advertisement, and `raw` has an experimental EtherType.
+ */
+export type Protocol = 'tcp' | 'udp' | 'icmp' | 'too-big' | 'arp' | 'rarp' | 'ndp' | 'ra' | 'raw';
 
 export interface Frame {
   readonly from: Port;
@@ -196,6 +199,18 @@ const ESTABLISHED: readonly FrameCase[] = [
   ),
 ];
 
+const errorFrom = (from: Port, details: Details = {}): Frame =>
+  inbound(from, 'too-big', QUERY.port, { isReply: true, ...details });
+
+/** A firewall that tracks connections passes an error about a flow from any sender. */
+const ICMP_ERRORS: readonly FrameCase[] = [
+  passes('an ICMP error from the gateway', ...FLOW, errorFrom('lan', { source: 'gateway' })),
+  passes('an ICMP error from its cluster', ...FLOW, errorFrom('controlPlane')),
+  dropped("an ICMP error from another cluster's worker", ...FLOW, errorFrom('otherWorker')),
+  dropped("an ICMP error from another cluster's control plane", ...FLOW, errorFrom('otherControlPlane')),
+  dropped("an ICMP error from another cluster with the gateway's address", ...FLOW, errorFrom('otherWorker', { source: 'gateway' })),
+];
+
 const TO_SERVICE: Details = { dest: 'service' };
 const AS_SERVICE: Details = { source: 'service' };
 const ANNOUNCEMENT = outbound('service', 'arp', 0, AS_SERVICE);
@@ -282,6 +297,7 @@ export const FRAMES: readonly FrameCase[] = [
   ...OUTBOUND,
   ...FORGED,
   ...ESTABLISHED,
+  ...ICMP_ERRORS,
   ...SERVICE_ADDRESSES,
   ...TAGGED,
 ];

@@ -7,7 +7,7 @@ import { freeSlots, type Slot } from './free-slots';
 import { turnIntoRecord } from './leftovers';
 import { limitChanges } from './limits';
 import { OwnedVm } from './owned-vm';
-import { isIdTaken, type ProxmoxApi } from './proxmox-api';
+import { isIdBusy, isIdTaken, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
 import { readRelease } from './read-host';
 import { destroyVm } from './remove-vm';
@@ -15,6 +15,7 @@ import { guestAddressesOf } from './used-addresses';
 import { addressOf, identityOf, newVmConfig, type VmConfig } from './vm-config';
 import type { Machine, Survey, VmFinder } from './vm-finder';
 import { disksBefore } from './volumes';
+import { readZeroingIds } from './zeroing';
 
 const ATTEMPTS = 10;
 /** How often a VM looks whether its rival has given way. */
@@ -39,10 +40,10 @@ export async function createVm(
     }
     const host = await chooseHost(api, census, request, options);
     const slots = await freeSlots(api, census, assigned, options);
-    const [slot, next] = slots.filter(({ vmid }) => !tried.has(vmid));
+    const zeroing = await readZeroingIds(api, census.hosts);
+    const [slot, next] = slots.filter(({ vmid }) => !tried.has(vmid) && !zeroing.has(vmid));
     if (slot === undefined) {
-      const message = `all ${options.range.addresses.length} addresses or their VM IDs are in use; extend PROXMOX_ADDRESSES at its end`;
-      throw new ProviderError('CAPACITY_DEPLETED', message);
+      throw noFreeSlot(options, slots.some(({ vmid }) => zeroing.has(vmid)));
     }
     tried.add(slot.vmid);
     if (!(await createAt(api, host, slot, request, options))) {
@@ -67,7 +68,13 @@ export async function createVm(
   throw new ProviderError('DEPENDENCY', `other VMs took the chosen ID or room ${ATTEMPTS} times in a row`);
 }
 
-/** Returns false if another VM took the ID first. */
+function noFreeSlot({ range }: SiteOptions, isZeroing: boolean): ProviderError {
+  const wait = isZeroing ? 'wait until Proxmox has zeroed the disks of deleted machines, or ' : '';
+  const message = `all ${range.addresses.length} addresses or their VM IDs are in use; ${wait}extend PROXMOX_ADDRESSES at its end`;
+  return new ProviderError('CAPACITY_DEPLETED', message);
+}
+
+/** Returns false if another VM took the ID first, or a task still holds it. */
 async function createAt(
   api: ProxmoxApi,
   host: string,
@@ -84,7 +91,7 @@ async function createAt(
     await api.change('POST', `/nodes/${host}/qemu`, { vmid, ...config, ...limits });
     return true;
   } catch (error) {
-    if (isIdTaken(error)) {
+    if (isIdTaken(error) || isIdBusy(error)) {
       return false;
     }
     throw error;

@@ -3,13 +3,17 @@
  * They are never deleted automatically, because one may be someone else's, or the last copy of a cluster's etcd.
  */
 import { randomUUID } from 'node:crypto';
+import { ProviderError } from '../../sdk/infra-provider';
 import { OwnedVm, type VmPlace } from './owned-vm';
-import { isIdTaken, ProxmoxError, type Parameters, type ProxmoxApi } from './proxmox-api';
+import { isIdBusy, isIdTaken, ProxmoxError, type Parameters, type ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
 import { readStorages } from './read-host';
 import { smbiosOf, UNTIL_REMOVED, type VmIdentity } from './vm-config';
 import type { Machine } from './vm-finder';
 import { isCloudInit, ownVolumesOf, volumesOf } from './volumes';
+
+/** Shorter than the limit of an agent's work. */
+const ZEROING_MS = 100 * 60_000;
 
 export const isLeftoverRecord = ({ identity }: Machine): boolean => identity.keptUntil === UNTIL_REMOVED;
 
@@ -34,24 +38,29 @@ function recordConfig(vmid: number, identity: VmIdentity, unattached: readonly s
   };
 }
 
-/** Creates an empty VM in place of one that Proxmox has destroyed. */
+/** Creates an empty VM in place of one that Proxmox has destroyed. That waits while its other volumes are zeroed. */
 export async function recordLeftovers(
   api: ProxmoxApi,
   { vmid, host }: VmPlace,
   volumes: readonly string[],
   { site, pool }: SiteOptions,
 ): Promise<void> {
-  try {
-    await api.change('POST', `/nodes/${host}/qemu`, {
-      vmid,
-      pool,
-      ...recordConfig(vmid, newIdentity(site), volumes),
-    });
-  } catch (error) {
-    // If another machine has taken the ID, its creation finds the volumes.
-    if (!isIdTaken(error)) {
-      throw error;
+  const config = { vmid, pool, ...recordConfig(vmid, newIdentity(site), volumes) };
+  const isDone = await api.until(ZEROING_MS, async () => {
+    try {
+      await api.change('POST', `/nodes/${host}/qemu`, config);
+      return true;
+    } catch (error) {
+      if (!isIdBusy(error) && !isIdTaken(error)) {
+        throw error;
+      }
+      // If another machine has taken the ID, its creation finds the volumes.
+      return isIdTaken(error);
     }
+  });
+  if (!isDone) {
+    const message = `VM ${vmid} on ${host} left the volumes ${volumes.join(' ')}, and its ID is still locked; delete them with \`pvesm free\``;
+    throw new ProviderError('DEPENDENCY', message);
   }
 }
 

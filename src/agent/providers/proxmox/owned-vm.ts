@@ -1,12 +1,11 @@
 /** One VM of this provider. Proxmox reuses IDs, so its UUID is read again before every change. */
 import { ProviderError, type PowerState } from '../../sdk/infra-provider';
-import { ProxmoxError, type Method, type Parameters, type ProxmoxApi } from './proxmox-api';
+import { isIdBusy, type Method, type Parameters, type ProxmoxApi } from './proxmox-api';
 import { uuidOf, type VmConfig, type VmIdentity } from './vm-config';
 
 /** Shorter than a power operation's minute. */
 const WAIT_MS = 45_000;
 /** If a VM starts right after it stopped, Proxmox's clean-up holds its lock file for 30 seconds. A task waits for ten. */
-const BUSY = /can't lock file .* got timeout/;
 const BUSY_ATTEMPTS = 4;
 
 export interface VmPlace {
@@ -123,7 +122,7 @@ export class OwnedVm {
       try {
         return await change(await this.unlocked());
       } catch (error) {
-        if (!(error instanceof ProxmoxError && BUSY.test(error.message)) || attempt === BUSY_ATTEMPTS) {
+        if (!isIdBusy(error) || attempt === BUSY_ATTEMPTS) {
           throw error;
         }
       }

@@ -45,6 +45,10 @@ const mayRepeat = (method: Method, error: unknown): boolean =>
 export const isIdTaken = (error: unknown): boolean =>
   error instanceof ProxmoxError && error.status === 500 && error.message.includes('already exists');
 
+/** Another task holds the lock file of the VM's ID, so nothing was changed. */
+export const isIdBusy = (error: unknown): boolean =>
+  error instanceof ProxmoxError && /can't lock file .* got timeout/.test(error.message);
+
 function codeOf(status: number, message: string): ProviderErrorCode {
   if (status === 401 || status === 403) {
     return 'INVALID_CONFIG';
@@ -128,6 +132,12 @@ export class ProxmoxApi {
     return this.readLog(String(task));
   }
 
+  /** @param id is a task's. */
+  async readLog(id: string): Promise<string[]> {
+    const lines = await this.get<{ t: string }[]>(`${taskPathOf(id)}/log`, { limit: LOG_LINES });
+    return lines.map(({ t }) => t.trim()).filter(Boolean);
+  }
+
   /** Another host passes an upload on over SSH, and its API server waits only five seconds for that to begin. */
   async uploadIso(host: string, storage: string, filename: string, iso: Buffer): Promise<void> {
     const boundary = randomUUID();
@@ -203,11 +213,6 @@ export class ProxmoxApi {
     if (!hasEnded) {
       throw new ProviderError('DEPENDENCY', `the Proxmox task ${type} on ${host} did not finish in time`);
     }
-  }
-
-  private async readLog(id: string): Promise<string[]> {
-    const lines = await this.get<{ t: string }[]>(`${taskPathOf(id)}/log`, { limit: LOG_LINES });
-    return lines.map(({ t }) => t.trim()).filter(Boolean);
   }
 
   private call(method: Method, path: string, parameters: Parameters = {}): Promise<unknown> {

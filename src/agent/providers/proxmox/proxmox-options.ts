@@ -30,6 +30,8 @@ export interface ProxmoxOptions extends ProxmoxAccess {
   /** For the disks of control planes, and by default of workers too. */
   readonly storage: string;
   readonly workerStorage: string;
+  /** The operator has declared that these storages zero their blocks, which Proxmox cannot tell. */
+  readonly zeroedStorages: readonly string[];
   readonly workerLimits: WorkerLimits;
   readonly memoryReserve: MemoryReserve;
   /** The disks on a storage may add up to this many times its size. */
@@ -97,6 +99,7 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
     pool: env.optional('PROXMOX_POOL', 'quorate', isPool, 'the name of a resource pool'),
     storage,
     workerStorage: name('PROXMOX_WORKER_STORAGE', '', 'a storage') || storage,
+    zeroedStorages: split(env.optional('PROXMOX_ZEROED_STORAGES', '', each(isName), 'comma-separated names of storages')),
     workerLimits: readWorkerLimits(env),
     memoryReserve: readMemoryReserve(env, 'PROXMOX_MEMORY_RESERVE', { hasHosts: true }),
     diskOvercommit: Number(env.optional('PROXMOX_DISK_OVERCOMMIT', '2', isRatio, 'a ratio such as 1 or 2.5')),

@@ -1,30 +1,31 @@
-/** Finds out through the API whether the hosts enforce the machines' isolation. */
+/** Finds out through the API whether the hosts and their storage enforce the machines' isolation. */
 import { isServiceRunning, type Host } from '../cluster-view';
 import { inBatches, type ProxmoxApi } from '../proxmox-api';
+import type { ProxmoxOptions } from '../proxmox-options';
 import { readBridges, readRelease } from '../read-host';
 import { propertyOf } from '../vm-config';
 import type { ReadVm } from '../vm-finder';
 import { HOST_MARKER, MARKER_POLLS, markerOf, readMarkers } from './guard';
+import { findOldBlocks } from './old-blocks';
 import { describeUntested, type Attachment, type FirewallKind } from './tested-networks';
 
 export interface Gap {
   readonly reason: string;
-  /** Proxmox's firewall is in force, so only crafted frames may pass. Existing machines are still replaced. */
+  /** Proxmox's firewall is in force, so only crafted frames or old blocks may pass. Existing machines are still replaced. */
   readonly isPartial: boolean;
   /** The reason is that this host needs the guard. */
   readonly unguarded?: Host;
+  /** The reason is that a storage hands out old blocks. */
+  readonly isOfStorage?: true;
   /** The reason concerns only this VM. */
   readonly vmid?: number;
 }
 
-/**
- * Returns why clusters are not isolated, with the whole gaps first.
- * @param attachment is where new machines are plugged in.
- */
+/** Returns why clusters are not isolated, with the whole gaps first. */
 export async function findGaps(
   api: ProxmoxApi,
   hosts: readonly Host[],
-  attachment: Attachment,
+  options: ProxmoxOptions,
   machines: readonly ReadVm[] = [],
 ): Promise<Gap[]> {
   const { enable = 0, ebtables } = await api.get<{ enable?: number; ebtables?: number }>(
@@ -36,7 +37,7 @@ export async function findGaps(
       findGapsOf(
         api,
         host,
-        attachment,
+        options,
         machines.filter((machine) => machine.host === host.name),
       ),
   );
@@ -46,12 +47,14 @@ export async function findGaps(
       ? [whole("the data center's firewall has ebtables off, which allows ARP spoofing")]
       : []),
     ...ofHosts.flat(),
+    ...(await findOldBlocks(api, options)).map((reason): Gap => ({ reason, isPartial: true, isOfStorage: true })),
   ];
   return gaps.sort((a, b) => Number(a.isPartial) - Number(b.isPartial));
 }
 
 const whole = (reason: string): Gap => ({ reason, isPartial: false });
 
+/** @param attachment is where new machines are plugged in. */
 async function findGapsOf(
   api: ProxmoxApi,
   host: Host,

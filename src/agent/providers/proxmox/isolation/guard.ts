@@ -3,10 +3,13 @@
  * itself and for each machine whose rules it has loaded, and Proxmox lists those devices as if they were guests'.
  */
 import { createHash } from 'node:crypto';
-import type { ProxmoxApi } from '../proxmox-api';
+import type { Host } from '../cluster-view';
+import { inBatches, type ProxmoxApi } from '../proxmox-api';
 import { addressOf, type VmConfig } from '../vm-config';
 
 export const HOST_MARKER = 'tap1i1';
+/** A guard that drops ICMP errors between clusters also has this marker. That of 0.6.0 does not. */
+export const ICMP_MARKER = 'tap1i2';
 /** The guard looks for changes every two seconds. */
 export const MARKER_POLLS = 10;
 
@@ -28,4 +31,14 @@ const markerFor = (rule: string): string =>
 export async function readMarkers(api: ProxmoxApi, host: string): Promise<Set<string>> {
   const devices = await api.get<{ vmid: string | number; dev: string }[]>(`/nodes/${host}/netstat`);
   return new Set(devices.map(({ vmid, dev }) => `tap${vmid}i${dev.replace('net', '')}`));
+}
+
+/** The hosts whose guard runs, but lets ICMP errors pass between clusters. */
+export async function findOldGuards(api: ProxmoxApi, hosts: readonly Host[]): Promise<Host[]> {
+  const online = hosts.filter(({ isOnline }) => isOnline);
+  const old = await inBatches(online, async (host) => {
+    const markers = await readMarkers(api, host.name);
+    return markers.has(HOST_MARKER) && !markers.has(ICMP_MARKER) ? [host] : [];
+  });
+  return old.flat();
 }

@@ -111,6 +111,11 @@ describe('with a running machine', () => {
     expect((await bench.create({ isRepair: true })).vm.isRunning).toBe(true);
   });
 
+  it('the guard of 0.6.0 gets a warning, and isolation is still reported', async () => {
+    bench.fake.host('pve2').guard = 'without-icmp';
+    expect(await audit()).toEqual([true, expect.stringMatching(/^the guard on pve2 lets ICMP errors pass/)]);
+  });
+
   it('a guard that ends after the last inventory fails a request before its VM boots', async () => {
     await audit();
     bench.fake.host('pve2').guard = 'stopped';

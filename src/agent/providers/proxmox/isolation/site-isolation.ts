@@ -1,15 +1,17 @@
 /** Keeps a site's clusters isolated from each other, and knows whether they are. */
 import { ProviderError } from '../../../sdk/infra-provider';
 import { messageOf } from '../../../sdk/provider-connection';
+import type { Host } from '../cluster-view';
 import { mayHaveBooted } from '../first-boot';
 import type { OwnedVm } from '../owned-vm';
 import { inBatches, type ProxmoxApi } from '../proxmox-api';
 import type { SiteOptions } from '../proxmox-options';
 import type { Machine, Survey, VmFinder } from '../vm-finder';
 import { findGaps, type Gap } from './find-gap';
+import { findOldGuards } from './guard';
 import { isFirewallOn, protect, readFleet, type Fleet } from './protect';
 
-/** From the weakest to the strongest. `partial` means that Proxmox's firewall is in force, but crafted frames may pass. */
+/** From the weakest to the strongest. `partial` means that Proxmox's firewall is in force, but crafted frames or old blocks may pass. */
 const LEVELS = ['none', 'partial', 'full'] as const;
 type Level = (typeof LEVELS)[number];
 
@@ -18,6 +20,14 @@ function levelOf(gaps: readonly Gap[]): Level {
     return 'full';
   }
   return gaps.every(({ isPartial }) => isPartial) ? 'partial' : 'none';
+}
+
+/** An old guard is only a warning, so that an upgrade of Quorate stops no class from growing. */
+function describeOldGuards(hosts: readonly Host[]): string[] {
+  const names = hosts.map(({ name }) => name).join(', ');
+  return hosts.length === 0
+    ? []
+    : [`the guard on ${names} lets ICMP errors pass between clusters; install it again, as "Install the guard" in docs/how-to/proxmox.md describes`];
 }
 
 export class SiteIsolation {
@@ -56,7 +66,7 @@ export class SiteIsolation {
   }
 
   /**
-   * Repairs the machines' firewalls, updates `level`, and returns the problem, if there is one.
+   * Repairs the machines' firewalls, updates `level`, and returns the problems.
    * @param mayRun whether a machine can have booted. The firewall of any other is being written by its request.
    */
   async audit(api: ProxmoxApi, survey: Survey, mayRun: (machine: Machine) => boolean): Promise<string[]> {
@@ -71,7 +81,13 @@ export class SiteIsolation {
       this.level = levelOf(gaps);
       const consequence =
         this.level === 'partial' ? ', so offered classes get replacements but cannot grow' : '';
-      return gaps.slice(0, 1).map(({ reason }) => `clusters are not isolated${consequence}: ${reason}`);
+      // Network gaps often have one cause, so only the first is named.
+      const named = [...gaps.filter((gap) => !gap.isOfStorage).slice(0, 1), ...gaps.filter((gap) => gap.isOfStorage)];
+      const reasons = named.map(({ reason }) => reason).join('; ');
+      return [
+        ...(named.length === 0 ? [] : [`clusters are not isolated${consequence}: ${reasons}`]),
+        ...describeOldGuards(await findOldGuards(api, survey.hosts)),
+      ];
     } catch (error) {
       this.level = 'none';
       if (!(error instanceof ProviderError)) {
