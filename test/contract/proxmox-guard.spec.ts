@@ -4,7 +4,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SERVICE_SET } from '../../src/agent/providers/proxmox/isolation/firewall-rules';
-import { HOST_MARKER, ICMP_MARKER, markerOf, serviceMarkerOf } from '../../src/agent/providers/proxmox/isolation/guard';
+import {
+  HOST_MARKER,
+  ICMP_MARKER,
+  markerOf,
+  serviceMarkerOf,
+} from '../../src/agent/providers/proxmox/isolation/guard';
 import { isErrorBetweenClusters, passesGuard } from '../fakes/proxmox/filter-packet';
 import { addressFrames, type FrameMachine, type FrameSite } from '../proxmox/frames/frame-site';
 import { FRAMES, type Port } from '../proxmox/frames/frame-table';
@@ -127,8 +132,11 @@ it("each frame of the table passes the guard exactly if it passes the fake's", a
         port === 'lan' || passesGuard({ config: configOf(SITE.machines[port]), firewall }, frame, direction)
       );
     };
-    const ends = [frame.from, frame.to].map((port) => (port === 'lan' ? undefined : { config: configOf(SITE.machines[port]) }));
-    const arrives = crosses(frame.from, 'out') && crosses(frame.to, 'in') && !isErrorBetweenClusters(frame, ...ends);
+    const ends = [frame.from, frame.to].map((port) =>
+      port === 'lan' ? undefined : { config: configOf(SITE.machines[port]) },
+    );
+    const arrives =
+      crosses(frame.from, 'out') && crosses(frame.to, 'in') && !isErrorBetweenClusters(frame, ...ends);
     return [one.title, arrives] as const;
   });
   expect(arrived).toEqual(Object.fromEntries(expected));

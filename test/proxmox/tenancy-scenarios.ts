@@ -13,7 +13,8 @@ import { messageOf } from '../../src/agent/sdk/provider-connection';
 import { NEVER, type Lab } from './lab';
 import type { Scenario } from './scenarios';
 
-const NEEDS_STORAGE = 'it needs a second active storage for disks, on which the token has Datastore.AllocateSpace';
+const NEEDS_STORAGE =
+  'it needs a second active storage for disks, on which the token has Datastore.AllocateSpace';
 
 async function findSecondStorage(lab: Lab, host: string): Promise<string | undefined> {
   const { storage: first, isoStorage } = lab.options;
@@ -36,15 +37,15 @@ function rangeOf({ options: { range } }: Lab, first: number, last: number): stri
 }
 
 /** Only the storage's configuration is read, so it may be disabled, and needs no device. */
-async function findThickLvm(lab: Lab, saferemove: number): Promise<string | undefined> {
+async function findThickLvm(lab: Lab, hasSaferemove: boolean): Promise<string | undefined> {
   const all = await readStorageConfigs(lab.api);
-  return all.find((one) => one.type === 'lvm' && Number(one.saferemove ?? 0) === saferemove)?.storage;
+  return all.find((one) => one.type === 'lvm' && Boolean(one.saferemove) === hasSaferemove)?.storage;
 }
 
 export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
   'thick LVM is a gap for workers and for control planes unless it is declared zeroed, and repairs continue':
     async (lab) => {
-      const thick = await findThickLvm(lab, 0);
+      const thick = await findThickLvm(lab, false);
       if (thick === undefined) {
         return 'it needs a storage of type lvm without saferemove, on which the token has Datastore.Audit';
       }
@@ -65,7 +66,7 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
     },
 
   'thick LVM with saferemove is no gap': async (lab) => {
-    const safe = await findThickLvm(lab, 1);
+    const safe = await findThickLvm(lab, true);
     if (safe === undefined) {
       return 'it needs a storage of type lvm with saferemove, on which the token has Datastore.Audit';
     }
@@ -104,11 +105,17 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
         PROXMOX_WORKER_DISK_IOPS: limit,
         PROXMOX_WORKER_NETWORK_RATE: limit,
       });
-    const { vm } = await lab.create({ shape: { ...lab.request().shape, dataDiskBytes: GIB } }, limitedTo('100'));
+    const { vm } = await lab.create(
+      { shape: { ...lab.request().shape, dataDiskBytes: GIB } },
+      limitedTo('100'),
+    );
     // This config has only what is in force.
     const readLimits = async (): Promise<(string | undefined)[]> => {
       const { scsi0, virtio0, net0 } = await vm.config();
-      const ofDisks = ['mbps_rd', 'mbps_wr', 'iops_rd', 'iops_wr'].flatMap((key) => [propertyOf(scsi0, key), propertyOf(virtio0, key)]);
+      const ofDisks = ['mbps_rd', 'mbps_wr', 'iops_rd', 'iops_wr'].flatMap((key) => [
+        propertyOf(scsi0, key),
+        propertyOf(virtio0, key),
+      ]);
       return [...new Set([...ofDisks, propertyOf(net0, 'rate')])];
     };
     const pid = await readProcessId(vm);
@@ -128,8 +135,9 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
     assert.deepEqual([(await vm.config()).cpuunits, await readProcessId(vm)], [1000, pid]);
   },
 
-  'of two agents with separate IDs, only one gets the last room that the memory reserve leaves': async (lab) => {
-    const { name, memory } = (await lab.provider.capacity(NEVER)).find(({ problem }) => problem === undefined) ?? {};
+  'of agents with separate IDs, only one gets the last room that the memory reserve leaves': async (lab) => {
+    const { name, memory } =
+      (await lab.provider.capacity(NEVER)).find(({ problem }) => problem === undefined) ?? {};
     const reserveGib = ((memory?.total ?? 0) - (memory?.promised ?? 0) - 384 * MIB) / GIB;
     const providers = [0, 3].map((first) =>
       lab.newProvider({
@@ -141,7 +149,8 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
     const outcomes = providers.map((provider) =>
       lab.create({}, provider).then(
         ({ vm }) => `on ${vm.place.host}`,
-        (error: unknown) => (error instanceof ProviderError && error.code === 'CAPACITY_DEPLETED' ? 'full' : messageOf(error)),
+        (error: unknown) =>
+          error instanceof ProviderError && error.code === 'CAPACITY_DEPLETED' ? 'full' : messageOf(error),
       ),
     );
     assert.deepEqual((await Promise.all(outcomes)).sort(), ['full', `on ${name}`]);
@@ -154,9 +163,17 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
     const [host = ''] = await lab.hosts();
     const vmid = firstVmId + range.addresses.length - 1;
     const ipconfig0 = `ip=${taken}/${range.prefixLength}`;
-    await lab.api.change('POST', `/nodes/${host}/qemu`, { vmid, pool, name: 'quorate-test-other', ipconfig0 });
+    await lab.api.change('POST', `/nodes/${host}/qemu`, {
+      vmid,
+      pool,
+      name: 'quorate-test-other',
+      ipconfig0,
+    });
     try {
-      assert.match((await findWarnings(lab.api, lab.options)).join('\n'), new RegExp(`${taken}, which VM ${vmid} has`));
+      assert.match(
+        (await findWarnings(lab.api, lab.options)).join('\n'),
+        new RegExp(`${taken}, which VM ${vmid} has`),
+      );
       assert.deepEqual((await lab.create()).reported.addresses, [free]);
     } finally {
       await lab.api.change('DELETE', pathOf({ host, vmid }));
@@ -196,7 +213,10 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
         await lab.remove({ ...request, ...terms });
         await lab.provider.removeExpiredDisks(NEVER);
         assert.equal(await lab.power('state', request), 'absent');
-        assert.deepEqual((await lab.vms()).flatMap(({ config }) => volumesOf(config)), added);
+        assert.deepEqual(
+          (await lab.vms()).flatMap(({ config }) => volumesOf(config)),
+          added,
+        );
         assert.match((await lab.audit()).problem, new RegExp(`left the volumes ${added[0]?.id};`));
         await lab.cleanUp();
       }

@@ -32,12 +32,15 @@ it('the provider passes every conformance check, and leaves no VM, volume or joi
   expect(fake.hosts.flatMap(({ volumes }) => [...volumes])).toEqual([]);
 });
 
-it.each(Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS, ...FAULT_SCENARIOS }))('%s', async (_, scenario) => {
-  ['second', 'thick', 'thick-safe'].forEach((name) => fake.addStorage(name));
-  fake.storageSettings.set('thick', { type: 'lvm', vgname: 'a' });
-  fake.storageSettings.set('thick-safe', { type: 'lvm', vgname: 'b', saferemove: 1 });
-  await expect(scenario(lab, new FakeFaults(fake))).resolves.toBeUndefined();
-});
+it.each(Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS, ...FAULT_SCENARIOS }))(
+  '%s',
+  async (_, scenario) => {
+    ['second', 'thick', 'thick-safe'].forEach((name) => fake.addStorage(name));
+    fake.storageSettings.set('thick', { type: 'lvm', vgname: 'a' });
+    fake.storageSettings.set('thick-safe', { type: 'lvm', vgname: 'b', saferemove: 1 });
+    await expect(scenario(lab, new FakeFaults(fake))).resolves.toBeUndefined();
+  },
+);
 
 describe('the command', () => {
   async function run(...flags: string[]): Promise<[number, string]> {

@@ -45,7 +45,11 @@ it('a confirmed fingerprint and a ready cluster give the settings, and change no
     PROXMOX_NAMESERVERS: '192.0.2.53,192.0.2.54',
     PROXMOX_WORKERS_JOIN_TOKEN: expect.stringMatching(/^qj_[0-9a-f]{64}$/),
   });
-  expect(said).toEqual([expect.stringContaining(fake.fingerprint), expect.stringMatching(/^Warning: Workers share local-lvm with the control planes/), 'Proxmox is ready.']);
+  expect(said).toEqual([
+    expect.stringContaining(fake.fingerprint),
+    expect.stringMatching(/^Warning: Workers share local-lvm with the control planes/),
+    'Proxmox is ready.',
+  ]);
   expect(fake.calls.filter(({ route }) => !route.startsWith('GET'))).toEqual([]);
 });
 
@@ -61,7 +65,9 @@ it.each([
 
 it("a workers' storage needs its own grant, and must be active", async () => {
   fake.addStorage('second', { isHidden: true });
-  await expect(add('--worker-storage', 'second')).rejects.toThrow('pveum acl modify /storage/second --roles QuorateDisks');
+  await expect(add('--worker-storage', 'second')).rejects.toThrow(
+    'pveum acl modify /storage/second --roles QuorateDisks',
+  );
   fake.addStorage('second');
   fake.hosts.forEach(({ inactiveStorages }) => inactiveStorages.add('second'));
   await expect(add('--worker-storage', 'second')).rejects.toThrow('Name one with --worker-storage');
@@ -73,7 +79,9 @@ it('a host that uses more than its reserve without guests gets a proposal, which
   await add('--memory-reserve', '8GiB,pve2=9GiB');
   expect(said.join('\n')).toMatch(/guests, pve2 uses 24 GiB, which .* --memory-reserve 8GiB,pve2=26GiB$/m);
   said = [];
-  expect(await add('--memory-reserve', '8GiB,pve2=26GiB')).toMatchObject({ PROXMOX_MEMORY_RESERVE: '8GiB,pve2=26GiB' });
+  expect(await add('--memory-reserve', '8GiB,pve2=26GiB')).toMatchObject({
+    PROXMOX_MEMORY_RESERVE: '8GiB,pve2=26GiB',
+  });
   expect(said.join('\n')).not.toContain('--memory-reserve');
 });
 
@@ -204,7 +212,9 @@ it('thick LVM is refused with its fix, unless it is declared to zero its blocks'
 it('the guard of 0.6.0 gets a warning with the command that replaces it', async () => {
   fake.host('pve2').guard = 'without-icmp';
   await add();
-  expect(said).toContainEqual(expect.stringMatching(/^Warning: The guard on pve2 .*\n {2}ssh root@198.51.100.12 /));
+  expect(said).toContainEqual(
+    expect.stringMatching(/^Warning: The guard on pve2 .*\n {2}ssh root@198.51.100.12 /),
+  );
 });
 
 it('a firewall that is off needs --accept-shared-network, and stays off', async () => {

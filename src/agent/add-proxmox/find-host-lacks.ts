@@ -82,11 +82,7 @@ async function findCpuLack(api: ProxmoxApi, host: string, { cpuType }: ProxmoxOp
     : [];
 }
 
-async function findDownloadLack(
-  api: ProxmoxApi,
-  host: string,
-  server: string,
-): Promise<Lack[]> {
+async function findDownloadLack(api: ProxmoxApi, host: string, server: string): Promise<Lack[]> {
   try {
     await api.get(`/nodes/${host}/query-url-metadata`, { url: `${server}/versions` });
     return [];

@@ -30,7 +30,9 @@ export async function findLacks(api: ProxmoxApi, options: ProxmoxOptions): Promi
   const setup = [
     ...(await findMissingPool(api, options)),
     ...(await findLacksOfHosts(api, options, '--storage')),
-    ...(options.workerStorage === options.storage ? [] : await findLacksOfHosts(api, forRole(options), '--worker-storage')),
+    ...(options.workerStorage === options.storage
+      ? []
+      : await findLacksOfHosts(api, forRole(options), '--worker-storage')),
     ...(await findUsedServiceAddresses(api, census, options)),
   ];
   const distinct = [...new Map(setup.map((one) => [one.problem, one])).values()];
@@ -75,7 +77,11 @@ async function findMissingPool(api: ProxmoxApi, { pool }: ProxmoxOptions): Promi
 }
 
 /** An operator may limit a storage or a bridge to some hosts. Each host that has them gets machines, and must work. */
-async function findLacksOfHosts(api: ProxmoxApi, options: ProxmoxOptions, storageFlag: string): Promise<Lack[]> {
+async function findLacksOfHosts(
+  api: ProxmoxApi,
+  options: ProxmoxOptions,
+  storageFlag: string,
+): Promise<Lack[]> {
   const hosts = (await readHosts(api)).filter(({ isOnline }) => isOnline);
   const unusable: Lack[][] = [];
   const lacks: Lack[] = [];
@@ -95,11 +101,17 @@ async function findLacksOfHosts(api: ProxmoxApi, options: ProxmoxOptions, storag
 }
 
 /** Proxmox knows a VM's address only if cloud-init sets it, as it does for every machine of Quorate. */
-async function findUsedServiceAddresses(api: ProxmoxApi, census: Census, options: ProxmoxOptions): Promise<Lack[]> {
+async function findUsedServiceAddresses(
+  api: ProxmoxApi,
+  census: Census,
+  options: ProxmoxOptions,
+): Promise<Lack[]> {
   if (options.serviceRange.length === 0) {
     return [];
   }
-  const users = new Map<string | undefined, string>(guestAddressesOf(census).map(({ address, vmid }) => [address, `VM ${vmid}`]));
+  const users = new Map<string | undefined, string>(
+    guestAddressesOf(census).map(({ address, vmid }) => [address, `VM ${vmid}`]),
+  );
   for (const { name, ip, isOnline } of census.hosts) {
     [ip, ...(isOnline ? await readAddresses(api, name) : [])].forEach((one) =>
       users.set(one, `the host ${name}`),

@@ -20,7 +20,13 @@ export async function findWarnings(api: ProxmoxApi, options: ProxmoxOptions): Pr
     ({ name, ip = name }) =>
       `The guard on ${name} lets ICMP errors pass between clusters. Install it again, in this checkout:\n  ${guardInstallCommand(ip)}`,
   );
-  return [...oldGuards, ...(await findOldReleases(api, online)), ...(await findSkippedAddresses(api, census, options)), ...findSharedStorage(options), ...(await proposeReserve(api, census, options))];
+  return [
+    ...oldGuards,
+    ...(await findOldReleases(api, online)),
+    ...(await findSkippedAddresses(api, census, options)),
+    ...findSharedStorage(options),
+    ...(await proposeReserve(api, census, options)),
+  ];
 }
 
 function findSharedStorage({ storage, workerStorage, workerLimits }: ProxmoxOptions): string[] {
@@ -33,7 +39,11 @@ function findSharedStorage({ storage, workerStorage, workerLimits }: ProxmoxOpti
 }
 
 /** Proposes a larger reserve for each host that uses more than its present one without its guests. */
-async function proposeReserve(api: ProxmoxApi, { guests, hosts }: Census, { memoryReserve }: ProxmoxOptions): Promise<string[]> {
+async function proposeReserve(
+  api: ProxmoxApi,
+  { guests, hosts }: Census,
+  { memoryReserve }: ProxmoxOptions,
+): Promise<string[]> {
   const short = (await readHostSizes(api)).flatMap(({ node, mem = 0, maxmem = 0 }) => {
     const ofGuests = guests
       .filter((guest) => guest.node === node)
@@ -46,17 +56,25 @@ async function proposeReserve(api: ProxmoxApi, { guests, hosts }: Census, { memo
     ...short.map(({ host, usedGib }) => ({ host, amount: usedGib + MARGIN_GIB, unit: 'GiB' as const })),
   ]);
   const uses = short.map(({ host, usedGib }) => `${host} uses ${usedGib} GiB`).join(', ');
-  const unknown = memoryReserve.flatMap(({ host }) => (host === undefined || hosts.some(({ name }) => name === host) ? [] : host));
+  const unknown = memoryReserve.flatMap(({ host }) =>
+    host === undefined || hosts.some(({ name }) => name === host) ? [] : host,
+  );
   return [
     ...unknown.map((host) => `--memory-reserve names ${host}, which is no host of this cluster.`),
     ...(short.length === 0
       ? []
-      : [`Without guests, ${uses}, which is more than the memory reserve. Machines could be killed once they use their memory. Run this again with: --memory-reserve ${proposal}`]),
+      : [
+          `Without guests, ${uses}, which is more than the memory reserve. Machines could be killed once they use their memory. Run this again with: --memory-reserve ${proposal}`,
+        ]),
   ];
 }
 
 /** These do not fail the setup, because a range can only grow at its end, whatever lies there. */
-async function findSkippedAddresses(api: ProxmoxApi, census: Census, { range }: ProxmoxOptions): Promise<string[]> {
+async function findSkippedAddresses(
+  api: ProxmoxApi,
+  census: Census,
+  { range }: ProxmoxOptions,
+): Promise<string[]> {
   const foreign = new Map([...census.configs].filter(([, config]) => identityOf(config) === undefined));
   const users = new Map<string, string>();
   for (const { address, vmid } of await readServedAddresses(api, census)) {

@@ -26,7 +26,11 @@ function parse(text: string): MemoryReserve | undefined {
 }
 
 /** Reads a list such as `10%,pve2=24GiB`. A provider with only one host takes no names. */
-export function readMemoryReserve(env: Reader, key: string, { hasHosts }: { hasHosts: boolean }): MemoryReserve {
+export function readMemoryReserve(
+  env: Reader,
+  key: string,
+  { hasHosts }: { hasHosts: boolean },
+): MemoryReserve {
   const isValid = (value: string): boolean =>
     parse(value)?.every(({ host }) => hasHosts || host === undefined) === true;
   const perHost = hasHosts ? ', and HOST=AMOUNT for single hosts, with commas' : '';
@@ -34,7 +38,9 @@ export function readMemoryReserve(env: Reader, key: string, { hasHosts }: { hasH
 }
 
 export const printMemoryReserve = (reserve: MemoryReserve): string =>
-  reserve.map(({ host, amount, unit }) => `${host === undefined ? '' : `${host}=`}${amount}${unit}`).join(',');
+  reserve
+    .map(({ host, amount, unit }) => `${host === undefined ? '' : `${host}=`}${amount}${unit}`)
+    .join(',');
 
 /** The bytes that a host may promise to guests. */
 export function memoryForGuests(totalBytes: number, reserve: MemoryReserve, name?: string): number {

@@ -14,7 +14,8 @@ import { HANG_UP, reachHost, type Call, type Routes } from './route';
 export const TALOS_IMAGE = /\/image\/([0-9a-f]{64})\/v([1-9][^/]*)\/(\w+)-amd64\.iso$/;
 
 /** A running guest uses half of its memory. */
-const usedBy = ({ isRunning, config }: FakeVm): number => (isRunning ? Number(config['memory'] ?? 512) * 2 ** 19 : 0);
+const usedBy = ({ isRunning, config }: FakeVm): number =>
+  isRunning ? Number(config['memory'] ?? 512) * 2 ** 19 : 0;
 
 /** An offline host sends no statistics. */
 function vmResource(cluster: FakeCluster, vm: FakeVm): object {
@@ -36,12 +37,22 @@ function vmResource(cluster: FakeCluster, vm: FakeVm): object {
   };
 }
 
-const hostResource = (cluster: FakeCluster, { name, isOnline, memoryBytes, ownMemoryBytes }: FakeHost): object => ({
+const hostResource = (
+  cluster: FakeCluster,
+  { name, isOnline, memoryBytes, ownMemoryBytes }: FakeHost,
+): object => ({
   id: `node/${name}`,
   type: 'node',
   node: name,
   status: isOnline ? 'online' : 'offline',
-  ...(isOnline && cluster.may(`/nodes/${name}`, 'Sys.Audit') && { maxcpu: 16, maxmem: memoryBytes, mem: [...cluster.vms.values()].filter(({ host }) => host === name).reduce((sum, vm) => sum + usedBy(vm), ownMemoryBytes) }),
+  ...(isOnline &&
+    cluster.may(`/nodes/${name}`, 'Sys.Audit') && {
+      maxcpu: 16,
+      maxmem: memoryBytes,
+      mem: [...cluster.vms.values()]
+        .filter(({ host }) => host === name)
+        .reduce((sum, vm) => sum + usedBy(vm), ownMemoryBytes),
+    }),
 });
 
 /** The cluster as the serving host sees it. */
@@ -156,14 +167,13 @@ export const CLUSTER_ROUTES: Routes = {
   'GET /storage': ({ cluster }) => storageConfigsOf(cluster),
   'GET /nodes/{node}/storage': (call) => {
     const { freeDiskBytes: avail, totalDiskBytes: total, inactiveStorages } = reachHost(call);
-    return storageConfigsOf(call.cluster)
-      .map(({ storage, content, type }) => ({
-        storage,
-        content,
-        ...(inactiveStorages.has(storage) ? { active: 0, avail: 0, total: 0 } : { active: 1, avail, total }),
-        shared: Number(call.cluster.sharedStorages.has(storage)),
-        type,
-      }));
+    return storageConfigsOf(call.cluster).map(({ storage, content, type }) => ({
+      storage,
+      content,
+      ...(inactiveStorages.has(storage) ? { active: 0, avail: 0, total: 0 } : { active: 1, avail, total }),
+      shared: Number(call.cluster.sharedStorages.has(storage)),
+      type,
+    }));
   },
   'GET /nodes/{node}/storage/{storage}/content': (call) =>
     [...reachIsos(call, 'Datastore.Audit', 'Datastore.AllocateSpace').isos].map(

@@ -65,7 +65,10 @@ const hasMac = ({ config }: Pick<FakeVm, 'config'>, mac: string): boolean =>
   config['net0']?.toLowerCase().includes(mac) === true;
 
 /** The guard drops these too. A port without a machine has no config. */
-export function isErrorBetweenClusters({ proto }: AddressedFrame, ...ends: (Pick<FakeVm, 'config'> | undefined)[]): boolean {
+export function isErrorBetweenClusters(
+  { proto }: AddressedFrame,
+  ...ends: (Pick<FakeVm, 'config'> | undefined)[]
+): boolean {
   const clusters = ends.flatMap((vm) => propertyOf(vm?.config['smbios1'], 'sku') ?? []);
   return proto === 'too-big' && new Set(clusters).size > 1;
 }

@@ -1,6 +1,11 @@
 /** One host's services, network and devices. */
 import { SERVICE_SET } from '../../../src/agent/providers/proxmox/isolation/firewall-rules';
-import { HOST_MARKER, ICMP_MARKER, markerOf, serviceMarkerOf } from '../../../src/agent/providers/proxmox/isolation/guard';
+import {
+  HOST_MARKER,
+  ICMP_MARKER,
+  markerOf,
+  serviceMarkerOf,
+} from '../../../src/agent/providers/proxmox/isolation/guard';
 import { identityOf } from '../../../src/agent/providers/proxmox/vm-config';
 import { ApiError, badParameter, type FakeHost } from './cluster';
 import { reachHost, type Call, type Routes } from './route';
@@ -30,7 +35,13 @@ function markersOf({ cluster }: Call, { name, guard }: FakeHost): string[] {
     return addresses === undefined ? [] : serviceMarkerOf(vmid, addresses);
   });
   const markers = [HOST_MARKER, ...machines.map(markerOf)];
-  return { running: [...markers, ...ofServices, ICMP_MARKER], 'without-icmp': [...markers, ...ofServices], outdated: markers, stopped: [], absent: [] }[guard];
+  return {
+    running: [...markers, ...ofServices, ICMP_MARKER],
+    'without-icmp': [...markers, ...ofServices],
+    outdated: markers,
+    stopped: [],
+    absent: [],
+  }[guard];
 }
 
 export const HOST_ROUTES: Routes = {

@@ -153,7 +153,9 @@ export const VM_ROUTES: Routes = {
     const { disk = '', storage = '' } = given;
     const vm = reachVm(call, 'VM.Config.Disk');
     cluster.require(`/storage/${storage}`, 'Datastore.AllocateSpace');
-    return startVmTask(call, vm, 'qmmove', () => cluster.moveDisk(vm, disk, storage, given['delete'] === '1'));
+    return startVmTask(call, vm, 'qmmove', () =>
+      cluster.moveDisk(vm, disk, storage, given['delete'] === '1'),
+    );
   },
   [`POST ${VM}/config`]: (call) => {
     const vm = reachVm(call, ...OPTIONS_BY_PRIVILEGE.map(([privilege]) => privilege));

@@ -52,7 +52,8 @@ function bodyOf(frame: AddressedFrame, payload: Buffer): Buffer[] {
     ];
   }
   const segment = Buffer.concat([headerOf(proto, frame, payload.length), payload]);
-  const pseudoHeader = PROTOCOLS[proto] === PROTOCOLS.icmp ? [] : [source, dest, words(PROTOCOLS[proto], segment.length)];
+  const pseudoHeader =
+    PROTOCOLS[proto] === PROTOCOLS.icmp ? [] : [source, dest, words(PROTOCOLS[proto], segment.length)];
   segment.writeUInt16BE(checksumOf(Buffer.concat([...pseudoHeader, segment])), CHECKSUM_OFFSETS[proto]);
   if (!isIPv4(frame.source)) {
     const start = words(0x6000, 0, segment.length, (PROTOCOLS[proto] << 8) | HOP_LIMIT);

@@ -208,7 +208,11 @@ const ICMP_ERRORS: readonly FrameCase[] = [
   passes('an ICMP error from its cluster', ...FLOW, errorFrom('controlPlane')),
   dropped("an ICMP error from another cluster's worker", ...FLOW, errorFrom('otherWorker')),
   dropped("an ICMP error from another cluster's control plane", ...FLOW, errorFrom('otherControlPlane')),
-  dropped("an ICMP error from another cluster with the gateway's address", ...FLOW, errorFrom('otherWorker', { source: 'gateway' })),
+  dropped(
+    "an ICMP error from another cluster with the gateway's address",
+    ...FLOW,
+    errorFrom('otherWorker', { source: 'gateway' }),
+  ),
 ];
 
 const TO_SERVICE: Details = { dest: 'service' };

@@ -114,7 +114,12 @@ export function measureMemory(
   return { promised, free: memoryForGuests(maxmem, memoryReserve, node) - promised };
 }
 
-function computeObstacle(host: HostSize, census: Census, shape: MachineShape, options: SiteOptions): Obstacle | undefined {
+function computeObstacle(
+  host: HostSize,
+  census: Census,
+  shape: MachineShape,
+  options: SiteOptions,
+): Obstacle | undefined {
   const { maxcpu = 0 } = host;
   if (shape.cpus > maxcpu) {
     return { isCapacity: true, reason: `has ${maxcpu} of ${shape.cpus} CPUs` };
@@ -180,5 +185,7 @@ function overcommitObstacle(
   const { storage, total = 0 } = disks;
   const promised = promisedOn(disks, host, census);
   const reason = `has promised ${gib(promised)} of the ${gib(total)} on ${storage}, and ${gib(totalDiskBytes(shape))} more would exceed PROXMOX_DISK_OVERCOMMIT=${ratio}`;
-  return !isRepair && promised + totalDiskBytes(shape) > total * ratio ? { isCapacity: true, reason } : undefined;
+  return !isRepair && promised + totalDiskBytes(shape) > total * ratio
+    ? { isCapacity: true, reason }
+    : undefined;
 }

@@ -43,7 +43,10 @@ export async function createVm(
     const zeroing = await readZeroingIds(api, census.hosts);
     const [slot, next] = slots.filter(({ vmid }) => !tried.has(vmid) && !zeroing.has(vmid));
     if (slot === undefined) {
-      throw noFreeSlot(options, slots.some(({ vmid }) => zeroing.has(vmid)));
+      throw noFreeSlot(
+        options,
+        slots.some(({ vmid }) => zeroing.has(vmid)),
+      );
     }
     tried.add(slot.vmid);
     if (!(await createAt(api, host, slot, request, options))) {

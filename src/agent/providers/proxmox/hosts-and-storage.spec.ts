@@ -171,10 +171,13 @@ it.each([
   ['8.3', undefined],
   ['8.4', '1'],
   ['9.0', '1'],
-])("on %s, a VM has agent=%s, shuts down without the extension, and knows its bridge's MTU", async (release, agent) => {
-  fake.release = release;
-  fake.bridgeSettings.set('vmbr0', { mtu: 1450 });
-  const { vm } = await bench.create();
-  await fake.shutDown(vm);
-  expect([vm.config['agent'], vm.isRunning, fake.guestMtu(vm)]).toEqual([agent, false, 1450]);
-});
+])(
+  "on %s, a VM has agent=%s, shuts down without the extension, and knows its bridge's MTU",
+  async (release, agent) => {
+    fake.release = release;
+    fake.bridgeSettings.set('vmbr0', { mtu: 1450 });
+    const { vm } = await bench.create();
+    await fake.shutDown(vm);
+    expect([vm.config['agent'], vm.isRunning, fake.guestMtu(vm)]).toEqual([agent, false, 1450]);
+  },
+);

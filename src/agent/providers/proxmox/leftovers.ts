@@ -68,7 +68,11 @@ export async function recordLeftovers(
  * Ends a stopped machine but not its VM, which would take every attached disk with it. The first change leaves a record
  * that cannot boot, and the second frees Quorate's own volumes. Any that cannot be freed stay in the record.
  */
-export async function turnIntoRecord(api: ProxmoxApi, vm: OwnedVm, unattached: readonly string[]): Promise<void> {
+export async function turnIntoRecord(
+  api: ProxmoxApi,
+  vm: OwnedVm,
+  unattached: readonly string[],
+): Promise<void> {
   const config = await vm.config();
   const own = ownVolumesOf(config);
   const drives = own.filter((volume) => !volume.key.startsWith('unused') && !isCloudInit(volume));
@@ -76,7 +80,9 @@ export async function turnIntoRecord(api: ProxmoxApi, vm: OwnedVm, unattached: r
   await vm.configure({
     ...recordConfig(vm.place.vmid, identity, unattached),
     onboot: 0,
-    delete: [...drives.map(({ key }) => key), ...['net0', 'ipconfig0'].filter((key) => key in config)].join(',') || undefined,
+    delete:
+      [...drives.map(({ key }) => key), ...['net0', 'ipconfig0'].filter((key) => key in config)].join(',') ||
+      undefined,
   });
   const record = new OwnedVm(api, vm.place, identity);
   // Unlike a VM's destruction, this needs a privilege on the storage. Proxmox hides a storage without one.

@@ -31,7 +31,11 @@ it("a new worker has the limits and the workers' storage, and a control plane ha
   const worker = (await bench.create(WITH_DATA)).vm.config;
   const controlPlane = (await bench.create({ controlPlane: true })).vm.config;
   const limited = expect.stringMatching(`^tenants:.*${DISK_LIMITS}`);
-  expect(worker).toMatchObject({ scsi0: limited, virtio0: limited, ide2: expect.stringMatching(/^tenants:/) });
+  expect(worker).toMatchObject({
+    scsi0: limited,
+    virtio0: limited,
+    ide2: expect.stringMatching(/^tenants:/),
+  });
   expect([worker['net0']?.endsWith(',rate=50'), worker['cpuunits']]).toEqual([true, undefined]);
   expect(JSON.stringify(controlPlane)).not.toMatch(/tenants|mbps|iops|rate=/);
   expect(controlPlane['cpuunits']).toBe('1000');
@@ -52,7 +56,7 @@ it("a worker goes only to a host that has the workers' storage, whose room is th
 it('a running worker gets new limits, keeps them without a setting, and loses them with 0, all without a restart', async () => {
   const { vm } = await bench.create(WITH_DATA);
   const before = { ...vm.config };
-  vm.config['scsi0'] += ',mbps=5';
+  vm.config['scsi0'] = `${before['scsi0']},mbps=5`;
   expect(await audit(LIMITS)).toBeUndefined();
   expect(vm.config).toEqual({
     ...before,
@@ -86,7 +90,10 @@ it('a disk that moves while its limit is written stays on its new storage, and g
     hasRead ||= route.endsWith('/config') && given['current'] === undefined;
   };
   expect(await audit(LIMITS)).toContain('cannot set the limits of VM 8000');
-  expect([await audit(LIMITS), vm.config['scsi0']]).toEqual([undefined, expect.stringMatching(`^archive:.*${DISK_LIMITS}`)]);
+  expect([await audit(LIMITS), vm.config['scsi0']]).toEqual([
+    undefined,
+    expect.stringMatching(`^archive:.*${DISK_LIMITS}`),
+  ]);
 });
 
 it("an operator's pending change of a drive is kept, and the limit that waits with it is named and not written again", async () => {
@@ -99,7 +106,11 @@ it("an operator's pending change of a drive is kept, and the limit that waits wi
 
 it('the memory reserve of each host is neither reported as available nor given to a machine', async () => {
   bench.provider = bench.newProvider({ PROXMOX_MEMORY_RESERVE: '100%,pve2=58GiB' });
-  expect((await bench.provider.capacity(NEVER)).map(({ memory }) => memory?.available)).toEqual([0, 6 * GIB, 0]);
+  expect((await bench.provider.capacity(NEVER)).map(({ memory }) => memory?.available)).toEqual([
+    0,
+    6 * GIB,
+    0,
+  ]);
   expect((await bench.create()).vm.host).toBe('pve2');
   await expect(bench.create()).rejects.toThrow('pve2 has 2.0 GiB of 4.0 GiB of memory');
 });

@@ -24,18 +24,26 @@ function withProperties(list: string | undefined, wanted: Properties): string | 
     return undefined;
   }
   const others = list.split(',').filter((entry) => entries.every(([key]) => !entry.startsWith(`${key}=`)));
-  return [...others, ...entries.filter(([, value]) => value > 0).map(([key, value]) => `${key}=${value}`)].join(',');
+  return [
+    ...others,
+    ...entries.filter(([, value]) => value > 0).map(([key, value]) => `${key}=${value}`),
+  ].join(',');
 }
 
 /** The options that must change in a machine's config. A CPU weight that an operator has set stays. */
-export function limitChanges(config: VmConfig, { diskRate, diskIops, networkRate }: WorkerLimits): Parameters {
+export function limitChanges(
+  config: VmConfig,
+  { diskRate, diskIops, networkRate }: WorkerLimits,
+): Parameters {
   if (identityOf(config)?.isControlPlane === true) {
     return config.cpuunits === undefined ? { cpuunits: CONTROL_PLANE_CPU_WEIGHT } : {};
   }
   const ofDisks = { ...forEachDirection('mbps', diskRate), ...forEachDirection('iops', diskIops) };
   const changes = {
     scsi0: withProperties(config.scsi0, ofDisks),
-    virtio0: ownVolumesOf(config).some(({ key }) => key === 'virtio0') ? withProperties(config.virtio0, ofDisks) : undefined,
+    virtio0: ownVolumesOf(config).some(({ key }) => key === 'virtio0')
+      ? withProperties(config.virtio0, ofDisks)
+      : undefined,
     net0: withProperties(config.net0, networkRate === undefined ? {} : { rate: networkRate }),
   };
   return Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined));

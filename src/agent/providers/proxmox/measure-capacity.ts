@@ -55,7 +55,12 @@ async function readClusterId(api: ProxmoxApi): Promise<string> {
 }
 
 /** Processors are shared without a limit, but no VM may have more than its host. */
-function measureCompute(id: string, size: HostSize, census: Census, options: SiteOptions): Pick<DomainCapacity, 'memory' | 'cpus'> {
+function measureCompute(
+  id: string,
+  size: HostSize,
+  census: Census,
+  options: SiteOptions,
+): Pick<DomainCapacity, 'memory' | 'cpus'> {
   const { node, maxcpu = 0, maxmem = 0 } = size;
   const { promised, free } = measureMemory(size, census, options);
   const running = census.guests.filter(

@@ -19,7 +19,10 @@ afterEach(() => fake.close());
 describe('addresses', () => {
   const HELD = '198.51.100.201';
   const ASSIGNED = [{ address: HELD, clusterId: 'shop' }];
-  const GROWN = { PROXMOX_SERVICE_ADDRESSES: '198.51.100.150-198.51.100.155', PROXMOX_SERVICE_CIDRS: '0.0.0.0/0' };
+  const GROWN = {
+    PROXMOX_SERVICE_ADDRESSES: '198.51.100.150-198.51.100.155',
+    PROXMOX_SERVICE_CIDRS: '0.0.0.0/0',
+  };
   const nextAddress = async (provider = bench.provider): Promise<string | undefined> =>
     (await bench.provision(aRequest({ clusterId: 'other' }), provider)).addresses[0];
   const warnings = (): Promise<string[]> => {
@@ -29,16 +32,22 @@ describe('addresses', () => {
 
   it.each<[string, Partial<FakeVm>]>([
     ["a VM's first device", { config: { ipconfig0: 'ip=198.51.100.200/24' } }],
-    ["a stopped VM's second device", { isRunning: false, config: { ipconfig1: 'gw=198.51.100.1,ip=198.51.100.200/24' } }],
+    [
+      "a stopped VM's second device",
+      { isRunning: false, config: { ipconfig1: 'gw=198.51.100.1,ip=198.51.100.200/24' } },
+    ],
     ['a container', { isContainer: true, config: { net0: 'name=eth0,bridge=vmbr0,ip=198.51.100.200/24' } }],
-  ])('the address of %s outside the pool is named by the setup, and is neither free nor given away', async (_, guest) => {
-    Object.assign(fake.addForeignVm(100), guest);
-    expect((await bench.provider.capacity(NEVER))[0]?.addresses?.available).toBe(9);
-    expect(await nextAddress()).toBe('198.51.100.201');
-    expect((await warnings()).filter((one) => one.startsWith('--addresses'))).toEqual([
-      '--addresses contains 198.51.100.200, which VM 100 has. No new machine gets it.',
-    ]);
-  });
+  ])(
+    'the address of %s outside the pool is named by the setup, and is neither free nor given away',
+    async (_, guest) => {
+      Object.assign(fake.addForeignVm(100), guest);
+      expect((await bench.provider.capacity(NEVER))[0]?.addresses?.available).toBe(9);
+      expect(await nextAddress()).toBe('198.51.100.201');
+      expect((await warnings()).filter((one) => one.startsWith('--addresses'))).toEqual([
+        '--addresses contains 198.51.100.200, which VM 100 has. No new machine gets it.',
+      ]);
+    },
+  );
 
   describe("when the machines' range grows over a cluster's service address", () => {
     let worker: FakeVm;
@@ -55,7 +64,9 @@ describe('addresses', () => {
     });
 
     it('the setup names it, its worker keeps it, and a machine gets it only after its release', async () => {
-      expect(await warnings()).toContainEqual(expect.stringContaining(`${HELD}, which the cluster of VM 8000 holds`));
+      expect(await warnings()).toContainEqual(
+        expect.stringContaining(`${HELD}, which the cluster of VM 8000 holds`),
+      );
       await bench.provider.list(NEVER);
       await bench.provider.serviceAddresses!.assign(ASSIGNED, NEVER);
       expect(await nextAddress()).toBe('198.51.100.202');
@@ -197,8 +208,11 @@ describe('disks', () => {
   ])('the two disks that 0.6.0 kept are %s', async (_, keys, left) => {
     const { request, vm } = await bench.create(WITH_DATA);
     await bench.deprovision({ ...request, keepDiskSeconds: 0 });
-    vm.config['description'] = "Quorate keeps this VM's unused disk (size=20G) and its data disk (size=1G) until then.";
-    expect((await bench.provider.capacity(NEVER)).map(({ storage }) => storage?.promised)).toContain(21 * GIB);
+    vm.config['description'] =
+      "Quorate keeps this VM's unused disk (size=20G) and its data disk (size=1G) until then.";
+    expect((await bench.provider.capacity(NEVER)).map(({ storage }) => storage?.promised)).toContain(
+      21 * GIB,
+    );
     keys.forEach((key) => attach(vm, key));
     await bench.provider.removeExpiredDisks(NEVER);
     expect(volumes()).toHaveLength(left);

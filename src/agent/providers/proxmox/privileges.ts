@@ -26,7 +26,11 @@ export function requiredGrants(options: ProxmoxOptions): Grant[] {
     },
     { role: 'QuorateAudit', path: '/vms', privileges: ['VM.Audit'], isInherited: true },
     { role: 'QuoratePool', path: `/pool/${pool}`, privileges: ['Pool.Audit', ...vms] },
-    ...[...new Set([storage, workerStorage])].map((name) => ({ role: 'QuorateDisks', path: `/storage/${name}`, privileges: ['Datastore.AllocateSpace'] })),
+    ...[...new Set([storage, workerStorage])].map((name) => ({
+      role: 'QuorateDisks',
+      path: `/storage/${name}`,
+      privileges: ['Datastore.AllocateSpace'],
+    })),
     { role: 'QuorateIsos', path: `/storage/${isoStorage}`, privileges: isos },
     { role: 'QuorateNetwork', path: `/sdn/zones/${sdnZone}/${bridge}`, privileges: ['SDN.Use'] },
   ];

@@ -1,7 +1,14 @@
 import { isIPv4 } from 'node:net';
 import { isHttpUrl, type Reader } from '../../sdk/agent-settings';
 import { readMemoryReserve, type MemoryReserve } from '../memory-reserve';
-import { isBeside, isInSubnet, MAX_ADDRESSES, networkOf, parseAddressRange, type AddressRange } from './address-range';
+import {
+  isBeside,
+  isInSubnet,
+  MAX_ADDRESSES,
+  networkOf,
+  parseAddressRange,
+  type AddressRange,
+} from './address-range';
 
 export interface ProxmoxAccess {
   /** Hosts of one Proxmox cluster. The first one that answers and has quorum is used. */
@@ -99,7 +106,9 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
     pool: env.optional('PROXMOX_POOL', 'quorate', isPool, 'the name of a resource pool'),
     storage,
     workerStorage: name('PROXMOX_WORKER_STORAGE', '', 'a storage') || storage,
-    zeroedStorages: split(env.optional('PROXMOX_ZEROED_STORAGES', '', each(isName), 'comma-separated names of storages')),
+    zeroedStorages: split(
+      env.optional('PROXMOX_ZEROED_STORAGES', '', each(isName), 'comma-separated names of storages'),
+    ),
     workerLimits: readWorkerLimits(env),
     memoryReserve: readMemoryReserve(env, 'PROXMOX_MEMORY_RESERVE', { hasHosts: true }),
     diskOvercommit: Number(env.optional('PROXMOX_DISK_OVERCOMMIT', '2', isRatio, 'a ratio such as 1 or 2.5')),
@@ -124,7 +133,12 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
 
 function readWorkerLimits(env: Reader): WorkerLimits {
   const limit = (key: string, unit: string): number | undefined => {
-    const value = env.optional(key, '', (one) => /^\d{1,7}$/.test(one), `a whole number of ${unit} a second, or 0`);
+    const value = env.optional(
+      key,
+      '',
+      (one) => /^\d{1,7}$/.test(one),
+      `a whole number of ${unit} a second, or 0`,
+    );
     return value === '' ? undefined : Number(value);
   };
   return {
@@ -165,7 +179,8 @@ function readServices(
     parseAddressRange(value.endsWith(`/${prefixLength}`) ? value : `${value}/${prefixLength}`)?.addresses ??
     [];
   const isFree = (value: string): boolean =>
-    parse(value).length > 0 && parse(value).every((one) => mayServe(network, one) && !addresses.includes(one));
+    parse(value).length > 0 &&
+    parse(value).every((one) => mayServe(network, one) && !addresses.includes(one));
   const range = env.optional(
     'PROXMOX_SERVICE_ADDRESSES',
     '',

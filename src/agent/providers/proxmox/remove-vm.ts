@@ -7,7 +7,14 @@ import type { Parameters, ProxmoxApi } from './proxmox-api';
 import type { SiteOptions } from './proxmox-options';
 import { readStorages } from './read-host';
 import { smbiosOf, type VmConfig, type VmIdentity } from './vm-config';
-import { describeKeptDisk, isCloudInit, isOfAnotherVm, ownVolumesOf, volumesOf, type Volume } from './volumes';
+import {
+  describeKeptDisk,
+  isCloudInit,
+  isOfAnotherVm,
+  ownVolumesOf,
+  volumesOf,
+  type Volume,
+} from './volumes';
 
 /** These lines name their volume. Version 8 does not count them as warnings, and LVM warns of unrelated things. */
 const NOT_FREED = /could not remove disk|failed to get path/i;

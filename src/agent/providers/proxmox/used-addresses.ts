@@ -22,7 +22,10 @@ export const guestAddressesOf = ({ configs }: Census): GuestAddress[] =>
   );
 
 /** The service addresses in the firewalls of all providers' workers. A VM whose config is unknown may be one. */
-export async function readServedAddresses(api: ProxmoxApi, { guests, configs }: Census): Promise<GuestAddress[]> {
+export async function readServedAddresses(
+  api: ProxmoxApi,
+  { guests, configs }: Census,
+): Promise<GuestAddress[]> {
   const workers = guests.filter(({ type, vmid }) => {
     const config = configs.get(vmid);
     if (config === undefined) {

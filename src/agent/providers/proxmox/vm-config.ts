@@ -114,7 +114,8 @@ export function newVmConfig(
   return {
     name,
     pool,
-    description: 'Managed by Quorate. Do not change its name, SMBIOS settings, network or firewall, and do not detach its disks.',
+    description:
+      'Managed by Quorate. Do not change its name, SMBIOS settings, network or firewall, and do not detach its disks.',
     smbios1: smbiosOf({ uuid, site, clusterId, isControlPlane: controlPlane }),
     ostype: 'l26',
     cpu: options.cpuType,

@@ -31,7 +31,9 @@ const sizesIn = (text: string): number[] =>
 export const describeKeptDisk = ({ id, bytes }: Volume): string => `(size=${bytes / GIB}G, ${id})`;
 
 /** Up to 0.6.0, the description has no IDs, and its sizes are in the order of `unused0` and `unused1`. */
-const keptDisksOf = ({ description = '' }: VmConfig): { id: string | undefined; bytes: number | undefined }[] =>
+const keptDisksOf = ({
+  description = '',
+}: VmConfig): { id: string | undefined; bytes: number | undefined }[] =>
   [...description.matchAll(/\((size=[^,)]+)(?:, ([^)]+))?\)/g)].map(([, size = '', id]) => ({
     id,
     bytes: sizesIn(size)[0],
@@ -39,7 +41,8 @@ const keptDisksOf = ({ description = '' }: VmConfig): { id: string | undefined; 
 
 function unusedBytes(config: VmConfig, key: string, id: string): number {
   const kept = keptDisksOf(config);
-  const disk = kept[0]?.id === undefined ? kept[Number(key.slice('unused'.length))] : kept.find((one) => one.id === id);
+  const disk =
+    kept[0]?.id === undefined ? kept[Number(key.slice('unused'.length))] : kept.find((one) => one.id === id);
   return disk?.bytes ?? UNKNOWN_BYTES;
 }
 

@@ -13,7 +13,10 @@ export async function readZeroingIds(api: ProxmoxApi, hosts: readonly Host[]): P
   const online = hosts.filter(({ isOnline }) => isOnline);
   const logs = await inBatches(online, ({ name }) => readDeletionLogs(api, name));
   return new Set(
-    logs.flat().flatMap((line) => /^zero-out data on image vm-(\d+)-/.exec(line)?.[1] ?? []).map(Number),
+    logs
+      .flat()
+      .flatMap((line) => /^zero-out data on image vm-(\d+)-/.exec(line)?.[1] ?? [])
+      .map(Number),
   );
 }
 

@@ -47,7 +47,11 @@ export async function findGaps(
       ? [whole("the data center's firewall has ebtables off, which allows ARP spoofing")]
       : []),
     ...ofHosts.flat(),
-    ...(await findOldBlocks(api, options)).map((reason): Gap => ({ reason, isPartial: true, isOfStorage: true })),
+    ...(await findOldBlocks(api, options)).map((reason): Gap => ({
+      reason,
+      isPartial: true,
+      isOfStorage: true,
+    })),
   ];
   return gaps.sort((a, b) => Number(a.isPartial) - Number(b.isPartial));
 }

@@ -30,7 +30,9 @@ it.each(['lvmthin', 'zfspool', 'rbd', 'dir', 'nfs'])('a storage of type %s is no
 
 it('thick LVM leaves partial isolation, under which a repair is created, until it has saferemove', async () => {
   fake.storageSettings.set('local-lvm', THICK);
-  expect(await audit()).toEqual(partial('`pvesm set local-lvm --saferemove 1`, and wipe the blocks that were freed earlier'));
+  expect(await audit()).toEqual(
+    partial('`pvesm set local-lvm --saferemove 1`, and wipe the blocks that were freed earlier'),
+  );
   expect((await bench.create({ isRepair: true })).vm.isRunning).toBe(true);
   fake.storageSettings.set('local-lvm', SAFE);
   expect(await audit()).toEqual(ISOLATED);
@@ -39,11 +41,14 @@ it('thick LVM leaves partial isolation, under which a repair is created, until i
 it.each([
   ['lvm', 'pvesm set local-lvm'],
   ['drbd', 'name it in PROXMOX_ZEROED_STORAGES'],
-])('a storage of type %s is a gap until it, and not another one, is declared to zero its blocks', async (type, fix) => {
-  fake.storageSettings.set('local-lvm', { type });
-  expect(await audit({ PROXMOX_ZEROED_STORAGES: 'second' })).toEqual(partial(fix));
-  expect(await audit({ PROXMOX_ZEROED_STORAGES: 'second,local-lvm' })).toEqual(ISOLATED);
-});
+])(
+  'a storage of type %s is a gap until it, and not another one, is declared to zero its blocks',
+  async (type, fix) => {
+    fake.storageSettings.set('local-lvm', { type });
+    expect(await audit({ PROXMOX_ZEROED_STORAGES: 'second' })).toEqual(partial(fix));
+    expect(await audit({ PROXMOX_ZEROED_STORAGES: 'second,local-lvm' })).toEqual(ISOLATED);
+  },
+);
 
 it.each(['local-lvm', 'second'])('with a storage for workers, thick LVM on %s is a gap', async (name) => {
   fake.storageSettings.set(name, THICK);
@@ -58,15 +63,22 @@ it("a control planes' storage that the token cannot see is a gap", async () => {
 it.each([
   ['san', partial('pvesm set second ')],
   ['other', ISOLATED],
-])('beside a safe storage in the group san, an unsafe one in the group %s counts only if that is the same', async (vgname, expected) => {
-  fake.storageSettings.set('local-lvm', SAFE).set('second', { type: 'lvm', vgname });
-  expect(await audit()).toEqual(expected);
-});
+])(
+  'beside a safe storage in the group san, an unsafe one in the group %s counts only if that is the same',
+  async (vgname, expected) => {
+    fake.storageSettings.set('local-lvm', SAFE).set('second', { type: 'lvm', vgname });
+    expect(await audit()).toEqual(expected);
+  },
+);
 
 it('a storage is named beside a gap in the network', async () => {
   fake.storageSettings.set('local-lvm', THICK);
   fake.firewallOptions = {};
-  expect(await audit()).toEqual([false, false, expect.stringMatching(/firewall is off; the storage local-lvm/)]);
+  expect(await audit()).toEqual([
+    false,
+    false,
+    expect.stringMatching(/firewall is off; the storage local-lvm/),
+  ]);
 });
 
 describe("while Proxmox zeroes a deleted machine's disks", () => {
@@ -108,13 +120,19 @@ describe("while Proxmox zeroes a deleted machine's disks", () => {
       }
     };
     await bench.deprovision(request);
-    expect([attempts, (await audit())[2]]).toEqual([3, expect.stringContaining('left the volumes archive:vm-8000-disk-0;')]);
+    expect([attempts, (await audit())[2]]).toEqual([
+      3,
+      expect.stringContaining('left the volumes archive:vm-8000-disk-0;'),
+    ]);
   });
 
   it("someone else's disk is recorded at once", async () => {
     const { request, vm } = await bench.create();
     vm.config['scsi1'] = 'second:vm-8000-disk-0';
     await bench.deprovision(request);
-    expect([fake.zeroing.size, (await audit())[2]]).toEqual([2, expect.stringContaining('left the volumes second:vm-8000-disk-0;')]);
+    expect([fake.zeroing.size, (await audit())[2]]).toEqual([
+      2,
+      expect.stringContaining('left the volumes second:vm-8000-disk-0;'),
+    ]);
   });
 });

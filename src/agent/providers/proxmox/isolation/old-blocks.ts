@@ -3,7 +3,17 @@ import type { ProxmoxApi } from '../proxmox-api';
 import type { ProxmoxOptions } from '../proxmox-options';
 
 /** On these, a block that a disk has not written reads as zeros. */
-const ZEROING_TYPES: ReadonlySet<string> = new Set(['btrfs', 'cifs', 'dir', 'glusterfs', 'lvmthin', 'nfs', 'rbd', 'zfs', 'zfspool']);
+const ZEROING_TYPES: ReadonlySet<string> = new Set([
+  'btrfs',
+  'cifs',
+  'dir',
+  'glusterfs',
+  'lvmthin',
+  'nfs',
+  'rbd',
+  'zfs',
+  'zfspool',
+]);
 
 /** An entry of the cluster's storage.cfg. */
 export interface StorageConfig {
@@ -33,7 +43,11 @@ export async function findOldBlocks(
     .filter((one) => groups.includes(one.vgname) && !zeroedStorages.includes(one.storage))
     .map((one) => one.storage);
   return [...new Set([...used, ...neighbors])].flatMap(
-    (name) => describeOldBlocks(name, all.find((one) => one.storage === name)) ?? [],
+    (name) =>
+      describeOldBlocks(
+        name,
+        all.find((one) => one.storage === name),
+      ) ?? [],
   );
 }
 

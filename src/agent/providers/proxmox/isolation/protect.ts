@@ -94,7 +94,12 @@ export async function protect(
   const existing = await readSetNames(vm);
   const { serviceSet, served } = await planServiceSet(vm, existing, options, assigned);
   const sets = [
-    { name: OWN_SET, addresses: [address], isPartial: false, afterRules: served.filter((one) => isUsable(fleet, options, one)) },
+    {
+      name: OWN_SET,
+      addresses: [address],
+      isPartial: false,
+      afterRules: served.filter((one) => isUsable(fleet, options, one)),
+    },
     // A member on an offline host may still be running.
     { name: CLUSTER_SET, addresses: members, isPartial: survey.unread.length > 0 },
     hostsSet,
@@ -138,7 +143,9 @@ export async function readTrustedAddresses(
     const identity = vms.find((vm) => vm.vmid === vmid)?.identity;
     return identity === undefined ? type === 'qemu' && its === pool : identity.keptUntil === undefined;
   });
-  const sets = await inBatches(trusting, ({ vmid, node }) => readSetIfThere(api, { vmid, host: node }, CLUSTER_SET));
+  const sets = await inBatches(trusting, ({ vmid, node }) =>
+    readSetIfThere(api, { vmid, host: node }, CLUSTER_SET),
+  );
   return new Set(sets.flat());
 }
 

@@ -27,7 +27,9 @@ function describeOldGuards(hosts: readonly Host[]): string[] {
   const names = hosts.map(({ name }) => name).join(', ');
   return hosts.length === 0
     ? []
-    : [`the guard on ${names} lets ICMP errors pass between clusters; install it again, as "Install the guard" in docs/how-to/proxmox.md describes`];
+    : [
+        `the guard on ${names} lets ICMP errors pass between clusters; install it again, as "Install the guard" in docs/how-to/proxmox.md describes`,
+      ];
 }
 
 export class SiteIsolation {
@@ -82,7 +84,10 @@ export class SiteIsolation {
       const consequence =
         this.level === 'partial' ? ', so offered classes get replacements but cannot grow' : '';
       // Network gaps often have one cause, so only the first is named.
-      const named = [...gaps.filter((gap) => !gap.isOfStorage).slice(0, 1), ...gaps.filter((gap) => gap.isOfStorage)];
+      const named = [
+        ...gaps.filter((gap) => !gap.isOfStorage).slice(0, 1),
+        ...gaps.filter((gap) => gap.isOfStorage),
+      ];
       const reasons = named.map(({ reason }) => reason).join('; ');
       return [
         ...(named.length === 0 ? [] : [`clusters are not isolated${consequence}: ${reasons}`]),
