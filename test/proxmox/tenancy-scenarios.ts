@@ -83,6 +83,21 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
     assert.deepEqual([status, agent === 1], ['running', hasChannel]);
   },
 
+  'a shutdown of a guest without the agent does not wait for one': async (lab) => {
+    const { vm } = await lab.create();
+    if (!getsAgentChannel(await readRelease(lab.api, vm.place.host))) {
+      return 'it needs Proxmox VE 8.4 or later';
+    }
+    // The guest may have no system that could answer ACPI. Proxmox logs this line when it chooses ACPI over the agent.
+    const log = await lab.api.changeAndReadLog('POST', `${pathOf(vm.place)}/status/shutdown`, {
+      timeout: 5,
+      forceStop: 1,
+    });
+    assert.match(log.join('\n'), /Guest Agent is not running/);
+    assert.equal(await vm.powerState(), 'stopped');
+    return undefined;
+  },
+
   "a worker's volumes are on the workers' storage, and a control plane's are not": async (lab) => {
     const [host = ''] = await lab.hosts();
     const second = await findSecondStorage(lab, host);

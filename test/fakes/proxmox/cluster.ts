@@ -328,9 +328,14 @@ export class FakeCluster {
   }
 
   /** No guest runs the agent. Proxmox falls back to ACPI for such a guest only since qemu-server 8.3.4. */
-  async shutDown(vm: FakeVm): Promise<void> {
+  async shutDown(vm: FakeVm, log: string[] = []): Promise<void> {
     if (vm.config['agent'] === '1' && Number(this.release) < 8.4) {
       throw new Error('VM quit/powerdown failed - got timeout');
+    }
+    if (vm.config['agent'] === '1') {
+      log.push(
+        `QEMU Guest Agent is not running - VM ${vm.vmid} qga command 'guest-ping' failed - got timeout`,
+      );
     }
     await this.stop(vm);
   }

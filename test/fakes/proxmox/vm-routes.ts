@@ -202,6 +202,10 @@ export const VM_ROUTES: Routes = {
     const vm = reachVm(call, 'VM.PowerMgmt');
     return startVmTask(call, vm, 'qmstop', () => call.cluster.stop(vm));
   },
+  [`POST ${VM}/status/shutdown`]: (call) => {
+    const vm = reachVm(call, 'VM.PowerMgmt');
+    return startVmTask(call, vm, 'qmshutdown', (log) => call.cluster.shutDown(vm, log));
+  },
   [`POST ${VM}/status/suspend`]: (call) => {
     const vm = reachVm(call, 'VM.PowerMgmt');
     return startVmTask(call, vm, 'qmpause', () => void (vm.halt = 'paused'));
