@@ -79,9 +79,14 @@ test('a restore can be undone, reports the whole loss, and no rebuild brings bac
   const good = await world.backUp(id);
   await world.cloud.memberOf(first).store.put('/bad-migration', 'x');
   await world.backUp(id);
-  // The backup after the restore is never due, as if the machine were lost before it.
+  // The backup after the restore is never due, as if the machine were lost before it. The one before the wipe is.
   await world.sql.query(`
-    CREATE FUNCTION postpone() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.due_at = now() + interval '1 hour'; RETURN NEW; END $$;
+    CREATE FUNCTION postpone() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+      IF EXISTS (SELECT FROM etcd_backups WHERE cluster_id = NEW.cluster_id AND reason = 'restore') THEN
+        NEW.due_at = now() + interval '1 hour';
+      END IF;
+      RETURN NEW;
+    END $$;
     CREATE TRIGGER postpone BEFORE UPDATE ON backup_schedules FOR EACH ROW
     WHEN (NEW.cluster_id = '${id}' AND NEW.reason = 'schedule') EXECUTE FUNCTION postpone()`);
   // The event gives whole seconds, so the wipe must come over a second after the restore begins.
