@@ -134,3 +134,43 @@ test("a machine that the template drops stays while its successor's API server i
     .named('b', 'allocated');
   check({ name: '', given, steps: [] });
 });
+
+describe('a request to replace a member that serves', () => {
+  const asked = (history: MachineView['history'] = healthy): SnapshotBuilder =>
+    living(3, '')
+      .machine('a', 'ready', { history: { ...history, memberId: 'a' } })
+      .machine('b', 'ready', { history: { ...history, memberId: 'b' } })
+      .machine('c', 'ready', {
+        history: healthy,
+        replacementAsked: { by: 'ann', at: ago(1), reason: 'disk' },
+      });
+  const agentless = (ms: number): SnapshotBuilder =>
+    asked({ ...healthy, agentlessSince: ago(ms) })
+      .seen('a', { lacksAgents: true })
+      .seen('b', { lacksAgents: true });
+  const refusal = { steps: ['RefuseReplacement c'], refused: ['Remediate c LastServer'] };
+
+  test.each<Row>([
+    {
+      name: 'runs if one other member serves',
+      given: asked().seen('a', { lacksAgents: true }),
+      steps: ['Remediate c'],
+    },
+    {
+      name: 'is refused if it has the only ready API server',
+      given: asked().seen('a', { kubernetesReady: false }).seen('b', { kubernetesReady: false }),
+      ...refusal,
+    },
+    { name: 'is refused if only it has konnectivity agents', given: agentless(10_000), ...refusal },
+    {
+      name: 'runs if the tenant keeps the agents from the others for five minutes',
+      given: agentless(TENANT_WAIT_MS),
+      steps: ['Remediate c'],
+    },
+    {
+      name: 'is refused if the others are new and do not serve the chain yet',
+      given: asked(NEW).with({ mayServeChain: true, credentials: { crossSignedFrom: 1 } }),
+      ...refusal,
+    },
+  ])('$name', check);
+});

@@ -5,6 +5,7 @@ import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
 import {
   controlPlaneSet,
+  isInService,
   type ClusterSnapshot,
   type MachineRequestView,
   type MachineSetView,
@@ -13,7 +14,7 @@ import {
 } from '../model/cluster-snapshot';
 import { whyKeepData } from '../observe/etcd/last-copy';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { hasLeftEtcd, removalUnderWay, memberOf } from '../observe/etcd/leaving-machines';
+import { hasLeftEtcd, removalUnderWay, memberOf, stayingMachines } from '../observe/etcd/leaving-machines';
 import type { Refusal } from '../model/plan';
 import {
   healthProblems,
@@ -28,6 +29,7 @@ import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { joiningMachines } from '../observe/etcd/joining-machines';
 import { dataDiskDepartures, mayServeData } from '../observe/supply/observe-data-disks';
 import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
+import { whyNotServing } from '../observe/supply/observe-successor';
 import { NODE_STILL_READY } from './hung-talos-api';
 import { waitsToJoin } from '../observe/etcd/quorum-loss';
 
@@ -106,8 +108,28 @@ export function refuseReplacement(
   return (
     refuseQueueing(snapshot, machine, no) ??
     refuseRetry(snapshot, request, no) ??
-    refuseLoss(snapshot, set, membership, machine, no)
+    refuseLoss(snapshot, set, membership, machine, no) ??
+    refuseLastServer(snapshot, machine, no)
   );
+}
+
+/**
+ * A member leaves etcd before its replacement joins, so the other members are its successors meanwhile. One of them must
+ * serve before a user may remove a member that does.
+ */
+function refuseLastServer(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
+  const { replacementAsked, facts } = machine;
+  if (replacementAsked === undefined || facts?.kubernetesReady !== true || !isInService(snapshot)) {
+    return undefined;
+  }
+  const lacks = stayingMachines(snapshot)
+    .filter(({ id }) => id !== machine.id)
+    .map((other) => ({ hostname: other.hostname, why: whyNotServing(snapshot, other, machine) }));
+  if (lacks.some(({ why }) => why === undefined)) {
+    return undefined;
+  }
+  const reasons = lacks.map(({ hostname, why }) => `${hostname}: ${why}`).join('; ');
+  return no('LastServer', `no other machine serves (${reasons})`);
 }
 
 /**
