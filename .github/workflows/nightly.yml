@@ -1,4 +1,4 @@
-# Every stage of .ci/run, with the long form of each suite; coverage; and an audit of the dependencies.
+# Every stage of .ci/run, with the long form of each suite; coverage; and audits of the dependencies and the images.
 name: Nightly
 
 on:
@@ -48,6 +48,33 @@ jobs:
         with:
           node-version: 22
       - run: npm audit --omit=dev --package-lock-only
+
+  # Every report is printed. Only the two images that anyone on the network can reach fail the job, because most
+  # others are tied to a cluster's Kubernetes version and cannot be updated.
+  images:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 22
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+      - run: micromamba create --yes --prefix "$RUNNER_TEMP/grype" --channel conda-forge grype=0.110.0
+      - run: node tools/list-images.mjs > "$RUNNER_TEMP/images.txt"
+      - name: Scan each image
+        run: |
+          failed=0
+          for image in $(grep -v '^#' "$RUNNER_TEMP/images.txt"); do
+            case $image in */haproxy:* | */proxy-server:*) limit=(--fail-on high) ;; *) limit=() ;; esac
+            echo "$image"
+            "$RUNNER_TEMP/grype/bin/grype" --config .github/grype.yaml "${limit[@]}" "registry:$image" || failed=1
+          done
+          exit "$failed"
 
   stage:
     name: ${{ matrix.stage }}
