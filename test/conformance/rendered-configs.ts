@@ -7,7 +7,7 @@ import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secr
 import { managedPatches } from '../../src/domain/patch/managed-patches';
 import { generateSecretsBundle } from '../../src/infrastructure/pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
-import { KONNECTIVITY_PATCH } from '../../src/domain/konnectivity/server-patch';
+import { konnectivityPatch } from '../../src/domain/konnectivity/server-patch';
 
 /** The last release of each minor, and a Kubernetes that it runs. */
 const RELEASES = [
@@ -65,7 +65,7 @@ export function describeRenderedConfigs(
 
       it('are valid with konnectivity', () => {
         const patches = managedPatches({ role: 'control-plane', contractVersion: talosVersion });
-        expectValid(input({ role: 'control-plane', patches: [...patches, KONNECTIVITY_PATCH] }));
+        expectValid(input({ role: 'control-plane', patches: [...patches, konnectivityPatch(false)] }));
       });
 
       it('are valid in every earlier layout, which a cluster keeps through its upgrades', () => {

@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createSign, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { reviewerConfig } from '../../src/domain/konnectivity/token-reviewer';
+import { earlierReviewerConfig, reviewerConfig } from '../../src/domain/konnectivity/token-reviewer';
 import { freePort } from '../support/free-port';
 import { until } from '../support/simulated-cloud';
 
@@ -27,27 +27,38 @@ function tokenWith(changes: object = {}, key: KeyObject = own!.privateKey): stri
 }
 
 let directory: string;
-let haproxy: ChildProcess;
+const processes: ChildProcess[] = [];
 let port: number;
 
+const send = (to: number, token: unknown): Promise<Response> =>
+  fetch(`http://127.0.0.1:${to}/apis/authentication.k8s.io/v1/tokenreviews`, {
+    method: 'POST',
+    body: JSON.stringify({ spec: { token } }),
+  });
+
 async function review(token: unknown): Promise<unknown> {
-  const url = `http://127.0.0.1:${port}/apis/authentication.k8s.io/v1/tokenreviews`;
-  const response = await fetch(url, { method: 'POST', body: JSON.stringify({ spec: { token } }) });
-  return ((await response.json()) as { status: unknown }).status;
+  return ((await (await send(port, token)).json()) as { status: unknown }).status;
+}
+
+/** Returns the port. */
+async function startReviewer(configOf: (publicKeyFile: string, port: number) => string): Promise<number> {
+  const chosen = await freePort();
+  const file = `${directory}/${chosen}.cfg`;
+  writeFileSync(file, configOf(`${directory}/key.pub`, chosen));
+  const env = { ...process.env, ISSUERS: ISSUERS.join(' ') };
+  processes.push(spawn('haproxy', ['-db', '-f', file], { env, stdio: 'inherit' }));
+  await until('HAProxy answers', () => send(chosen, ''));
+  return chosen;
 }
 
 beforeAll(async () => {
   directory = mkdtempSync(`${tmpdir()}/quorate-reviewer-`);
-  port = await freePort();
   writeFileSync(`${directory}/key.pub`, own!.publicKey.export({ type: 'spki', format: 'pem' }));
-  writeFileSync(`${directory}/reviewer.cfg`, reviewerConfig(`${directory}/key.pub`, port));
-  const env = { ...process.env, ISSUERS: ISSUERS.join(' ') };
-  haproxy = spawn('haproxy', ['-db', '-f', `${directory}/reviewer.cfg`], { env, stdio: 'inherit' });
-  await until('HAProxy answers', () => review(''));
+  port = await startReviewer(reviewerConfig);
 });
 
 afterAll(() => {
-  haproxy.kill();
+  processes.forEach((haproxy) => haproxy.kill());
   rmSync(directory, { recursive: true });
 });
 
@@ -78,4 +89,33 @@ test.each([
   ['no text', undefined],
 ])('a token with %s is refused', async (_, token) => {
   expect(await review(token)).toEqual({ authenticated: false });
+});
+
+/** Makes HAProxy say in a header whether it ran any converter that parses a part of the token. */
+const withParsingReport = (config: string): string =>
+  `${config.replace(/,jwt_(header|payload)_query/g, ',set-var(txn.parsed)$&')}  http-after-response set-header parsed yes if { var(txn.parsed) -m found }\n`;
+
+describe.each([
+  ['the config', reviewerConfig, false],
+  ['the config of 0.6.0', earlierReviewerConfig, true],
+])('%s', (_, configOf, parsesAny) => {
+  let reporting: number;
+  const isParsed = async (token: string): Promise<boolean> =>
+    (await send(reporting, token)).headers.has('parsed');
+
+  beforeAll(async () => {
+    reporting = await startReviewer((...args) => withParsingReport(configOf(...args)));
+  });
+
+  test("parses the claims of an agent's token", async () => {
+    expect(await isParsed(tokenWith())).toBe(true);
+  });
+
+  test.each([
+    ['no signature', `${encode({ alg: 'none' })}.${claims}.`],
+    ["another key's signature", tokenWith({}, other!.privateKey)],
+    ['the signature of other claims', `${header}.${claims}.${otherSignature}`],
+  ])(`${parsesAny ? 'parses' : 'parses nothing of'} a token with %s`, async (_what, token) => {
+    expect(await isParsed(token)).toBe(parsesAny);
+  });
 });

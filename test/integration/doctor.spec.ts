@@ -96,6 +96,13 @@ it('with a server whose pools exceed max_connections it warns with both numbers'
   await until('its connections have ended', async () => (await doctor(env)) === '');
 });
 
+it('warns of an override that pins an older HAProxy', async () => {
+  const patch = 'kind: PlatformImages\noverrides: {haproxy: "registry.test/haproxy:3.2.4-alpine"}';
+  expect(await doctor({ ...env, MANAGED_CONFIG_PATCH: patch })).toMatch(
+    /^warn {2}images: .*HAProxy 3\.2\.4,/,
+  );
+});
+
 it.each([
   ['PUBLIC_URL', 'http://127.0.0.1:6000'],
   ['IMAGE_FACTORY_URL', 'https://factory.test:6000'],

@@ -1,7 +1,12 @@
 /** Workers that reach their control plane without Quorate. These steps continue network.spec.ts, with two workers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MEMBERS_MANIFEST, membersManifest } from '../../src/domain/konnectivity/agent-manifests';
-import { KONNECTIVITY_PORTS } from '../../src/domain/konnectivity/konnectivity';
+import {
+  EARLIER_HAPROXY_IMAGE,
+  KONNECTIVITY_IMAGES,
+  KONNECTIVITY_PORTS,
+} from '../../src/domain/konnectivity/konnectivity';
+import { earlierReviewerConfig, reviewerConfig } from '../../src/domain/konnectivity/token-reviewer';
 import type { Cluster } from './support/cluster';
 import { eventually } from './support/eventually';
 import { startExtraMembers } from './support/extra-members';
@@ -49,6 +54,17 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
       ]);
       expect(members).toEqual([{ state }]);
     });
+  /** Waits until the server has this reviewer and the agents this image, and the API server reaches a kubelet through them. */
+  const expectHaproxy = (reviewer: 'earlier' | 'newest', ofAgents: string): Promise<void> =>
+    eventually(async () => {
+      const configOf = reviewer === 'earlier' ? earlierReviewerConfig : reviewerConfig;
+      const running = await controlPlane.sh('find /var/lib/kubelet/pods -name reviewer.cfg -exec cat {} +');
+      expect(running).toBe(configOf('/credentials/service-account.pub').trim());
+      const images = await cluster.kubectl(`${AGENTS} -o jsonpath={.items[*].spec.initContainers[*].image}`);
+      expect(images).toBe(`${ofAgents} ${ofAgents}`);
+      await cluster.kubectl('rollout status -n kube-system daemonset/konnectivity-agent');
+      expect(await cluster.kubectl('logs app')).toContain('hello from the worker');
+    });
 
   afterAll(() => Promise.allSettled(workers.map((host) => host.shareNat(controlPlane, false))));
 
@@ -91,27 +107,30 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
     },
   );
 
-  test('a cluster of an earlier release keeps its agents while its webhook covers kube-system, and says why', async () => {
-    await eventually(() => cluster.installPolicyWebhook('default'));
+  test('a cluster of an earlier release gets the new token reviewer, but keeps its agents while its webhook covers kube-system', async () => {
+    // An aborted rollout keeps another from beginning until the cluster is as that release left it.
+    await sql(`INSERT INTO fleet_upgrades (id, tenant_id, platform_config_id, state, started_at, ended_at, reason, by,
+                                           tenants, stages, soak_seconds, at_once, stop_after)
+      SELECT gen_random_uuid(), tenant_id, id, 'Aborted', now(), now(), 'test', 'test', '{}', '{}', 0, 1, 1
+      FROM platform_configs ORDER BY wanted_at DESC LIMIT 1`);
     await sql(`INSERT INTO platform_configs (id, tenant_id, revision, wanted_at)
       SELECT '2-none', tenant_id, 2, '2000-01-01' FROM platform_configs LIMIT 1`);
-    await eventually(async () => {
-      await sql('UPDATE reconcile_keys SET due_at = now()');
-      expect((await cluster.conditions())['WebhooksSafe']).toContain('system pods');
-    });
     await sql(
       `UPDATE clusters SET platform_config_id = '2-none', manifests = manifests - $2 WHERE name = $1`,
       [cluster.name, MEMBERS_MANIFEST],
     );
     await sql('UPDATE reconcile_keys SET due_at = now()');
-    await expectRollout('Upgrading');
+    await expectHaproxy('earlier', EARLIER_HAPROXY_IMAGE);
+    await eventually(() => cluster.installPolicyWebhook('default'));
     await eventually(async () => {
-      expect((await cluster.conditions())['KonnectivityUpToDate']).toMatch(
-        /policy would block their new pods/,
-      );
-      expect(await cluster.kubectl(`${AGENTS} -o jsonpath={..volumes[*].name}`)).not.toContain('members');
-      await cluster.kubectl('rollout status -n kube-system daemonset/konnectivity-agent');
+      await sql('UPDATE reconcile_keys SET due_at = now()');
+      expect((await cluster.conditions())['WebhooksSafe']).toContain('system pods');
     });
+    await sql(`DELETE FROM fleet_upgrades WHERE state = 'Aborted'`);
+    await expectRollout('Upgrading');
+    await expectHaproxy('newest', EARLIER_HAPROXY_IMAGE);
+    expect((await cluster.conditions())['KonnectivityUpToDate']).toMatch(/policy would block their new pods/);
+    expect(await cluster.kubectl(`${AGENTS} -o jsonpath={..volumes[*].name}`)).not.toContain('members');
   });
 
   test('without that webhook, the rollout restarts one agent at a time and reboots no machine', async () => {
@@ -133,10 +152,20 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
       await expectRollout('Done');
       await expectDirectAgents();
     });
+    await expectHaproxy('newest', KONNECTIVITY_IMAGES.haproxy);
     report(`during the rollout, a Node's kubernetes Service was away for ${gap} s`);
     expect(Math.min(...ready)).toBe(1);
     expect(await keys()).toEqual(before);
     await writer.stop();
+  });
+
+  test('a deleted DaemonSet of agents is created again', async () => {
+    await cluster.kubectl('delete -n kube-system daemonset/konnectivity-agent');
+    await eventually(async () => {
+      await sql('UPDATE reconcile_keys SET due_at = now()');
+      await cluster.kubectl('rollout status -n kube-system daemonset/konnectivity-agent');
+    });
+    await expectDirectAgents();
   });
 
   describe('with three members', () => {

@@ -1,6 +1,7 @@
 /** Machines behind NAT. The tests are the steps of one scenario; README.md says which parts are real. */
 import { DEFAULT_CHECK_IMAGE } from '../../src/domain/checks/check-job';
 import {
+  EARLIER_HAPROXY_IMAGE,
   KONNECTIVITY_IMAGES as IMAGES,
   KONNECTIVITY_PORTS,
 } from '../../src/domain/konnectivity/konnectivity';
@@ -60,7 +61,7 @@ beforeAll(async () => {
     `${SUPPORT}/images.sh`,
     IMAGES.server,
     IMAGES.agent,
-    IMAGES.haproxy,
+    `${IMAGES.haproxy},${EARLIER_HAPROXY_IMAGE}`,
     DEFAULT_CHECK_IMAGE,
     METRICS_SERVER_IMAGE,
   ]);

@@ -33,6 +33,7 @@ const UNSET_CLUSTER = {
 export const UNSET_CLUSTER_VIEW = {
   ...UNSET_CLUSTER,
   standby: undefined,
+  agentsOutdatedSince: undefined,
   needsGatewayPort: undefined,
   unrecorded: undefined,
   availableSince: undefined,

@@ -3,6 +3,8 @@ import { lookup } from 'node:dns/promises';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
+import { readOperatorPatch } from '../../domain/patch/operator-patch';
+import { warnOfPinnedHaproxy } from '../../domain/patch/platform-images';
 import { isDatabaseFull } from '../../platform/unwritable-database';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import {
@@ -139,6 +141,12 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     warns: true,
     run: async () => findBlockedUrls(values).join('; ') || undefined,
   },
+  {
+    name: 'images',
+    fix: 'Check MANAGED_CONFIG_PATCH.',
+    warns: true,
+    run: async () => checkImages(values),
+  },
   ...namesOf(values).map(([setting, host]) => ({
     name: `DNS ${host}`,
     fix: `Create a DNS record for ${host}, or correct ${setting}.`,
@@ -255,6 +263,9 @@ async function checkStore(values: ConfigValues): Promise<string | undefined> {
   }
   return undefined;
 }
+
+const checkImages = ({ MANAGED_CONFIG_PATCH: patch }: ConfigValues): string | undefined =>
+  patch && warnOfPinnedHaproxy(readOperatorPatch(patch).images);
 
 function checkAddresses(values: ConfigValues): void {
   const settings = unusableAddresses(values);

@@ -57,6 +57,13 @@ test('a cluster whose webhook holds its agents is parked with the reason, and ca
   expect([isConfigParked(cluster, NOW), isFree(cluster)]).toEqual([true, true]);
 });
 
+test.each(['Applying', 'Waiting', 'OutsideWindow'] as const)(
+  "a cluster whose agents' restart is %s can get a later config",
+  (reason) => {
+    expect(isFree(lacking('KonnectivityUpToDate', reason, 19))).toBe(true);
+  },
+);
+
 test('a cluster whose agents are restarting keeps its place', () => {
   const cluster = lacking('KonnectivityUpToDate', 'Applying', 19);
   expect([evaluate(cluster)?.state, isConfigParked(cluster, NOW)]).toEqual(['Upgrading', false]);

@@ -46,7 +46,10 @@ export function evaluateConfigMember({
     : outcome;
 }
 
-/** A cluster that is not Ready may need the config to recover, so it only goes after those that are. */
+/**
+ * A cluster that is not Ready may need the config to recover, so it only goes after those that are. An unfinished
+ * restart of the agents must not keep a fix from the control plane.
+ */
 export const isFree = (cluster: MemberCluster): boolean =>
   cluster.held === undefined &&
   cluster.isObserved &&
@@ -54,7 +57,7 @@ export const isFree = (cluster: MemberCluster): boolean =>
   cluster.isRotating !== true &&
   readyOf(cluster)?.reason !== 'NoSpace' &&
   !isBlockedByWebhook(cluster) &&
-  pending(cluster).every(isHeldByTenant);
+  pending(cluster).every((one) => isHeldByTenant(one) || one.type === 'KonnectivityUpToDate');
 
 export const whyConfigWaits = (cluster: MemberCluster): string | undefined =>
   isFree(cluster) ? undefined : (cluster.held ?? ANOTHER_CHANGE);

@@ -8,6 +8,8 @@ import { previewConfigs } from '../preview/preview-configs';
 import { parseTemplate } from '../templates/parse-template';
 import { printTemplate } from '../templates/print-template';
 import { AGENTS_MANIFEST, konnectivityManifests } from './agent-manifests';
+import { withEarlierHaproxy } from './konnectivity';
+import { konnectivityPatch } from './server-patch';
 import { ENDPOINTS_MANIFEST } from './service-endpoints';
 
 const parse = (
@@ -67,17 +69,23 @@ test.each([
   expect(daemonSets).toMatchObject(names.map((name) => ({ name })));
 });
 
+const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex');
+
 test.each([
   [{ agents: 'gateway.test:8443', serverName: 'demo.test' }, 'd65534ef98b38a68'],
   [{ agents: 'demo.test:20000', pods: 'demo.test:20000' }, 'a1cccd48d0516579'],
 ])('without direct routes, the agents for %j are those of release 0.5.0', (gateway, hash) => {
-  const [agents] = konnectivityManifests(gateway, false, false);
-  expect(
-    createHash('sha256')
-      .update(agents?.content ?? '')
-      .digest('hex')
-      .slice(0, 16),
-  ).toBe(hash);
+  const [agents] = konnectivityManifests(gateway, false, false).map(withEarlierHaproxy);
+  expect(digestOf(agents?.content ?? '')).toMatch(hash);
+});
+
+test.each([
+  ['apiServerReview', false, '796fcad82ba0'],
+  ['apiServerReview', true, '1b8bc80d59ba'],
+  ['earlierLocalReview', false, '4223b0adb9c6'],
+  ['earlierLocalReview', true, '08b9bc14818c'],
+] as const)('the server with %s (chain: %s) is that of release 0.6.0', (earlier, servesChain, hash) => {
+  expect(digestOf(konnectivityPatch(servesChain, earlier).content)).toMatch(hash);
 });
 
 test.each([

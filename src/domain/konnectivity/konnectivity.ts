@@ -1,13 +1,21 @@
 /** Constants shared by the konnectivity server, its agents and the gateways. See ADR 31. */
 import type { ClusterSpec, ManifestSpec } from '../clusters/cluster-spec';
 
-/** Changing an image rolls it out to every cluster that uses konnectivity. */
+/** A changed image needs a fix in `platform-config.ts`, or it would reach all clusters at once. */
 export const KONNECTIVITY_IMAGES = {
   server: 'registry.k8s.io/kas-network-proxy/proxy-server:v0.36.0',
   agent: 'registry.k8s.io/kas-network-proxy/proxy-agent:v0.36.0',
   /** This image also provides the shell that the konnectivity images lack. */
-  haproxy: 'docker.io/library/haproxy:3.2.4-alpine',
+  haproxy: 'docker.io/library/haproxy:3.2.22-alpine',
 } as const;
+
+/** What a cluster runs until its platform config has been rolled forward. */
+export const EARLIER_HAPROXY_IMAGE: string = KONNECTIVITY_IMAGES.haproxy.replace(/:.*/, ':3.2.4-alpine');
+
+export const withEarlierHaproxy = <T extends { readonly content: string }>(owned: T): T => ({
+  ...owned,
+  content: owned.content.replaceAll(KONNECTIVITY_IMAGES.haproxy, EARLIER_HAPROXY_IMAGE),
+});
 
 /** The ALPN protocol that routes agents from the cluster's API endpoint to the konnectivity server. */
 export const KONNECTIVITY_ALPN = 'konnectivity';

@@ -8,9 +8,15 @@ import {
   NOBODY,
   securityContext,
   toFlags,
+  withEarlierHaproxy,
 } from './konnectivity';
 import { CHAIN_DIRECTORY, CHAIN_FILE, INPUTS_DIRECTORY, PUBLISH_CHAIN } from './serving-chain';
-import { REVIEWER_CONTAINER, REVIEWER_KUBECONFIG, reviewerConfig } from './token-reviewer';
+import {
+  earlierReviewerConfig,
+  REVIEWER_CONTAINER,
+  REVIEWER_KUBECONFIG,
+  reviewerConfig,
+} from './token-reviewer';
 
 const DIRECTORY = '/var/lib/konnectivity';
 const EGRESS_FILE = `${DIRECTORY}/egress.json`;
@@ -37,16 +43,16 @@ interface Review {
   readonly containers: readonly object[];
 }
 
-const LOCAL_REVIEW: Review = {
+const localReview = (configOf: (publicKeyFile: string) => string): Review => ({
   secrets: ['apiserver'],
   file: '/apiserver/service-account.pub',
   written: {
     kubeconfig: REVIEWER_KUBECONFIG,
-    'reviewer.cfg': reviewerConfig('/credentials/service-account.pub'),
+    'reviewer.cfg': configOf('/credentials/service-account.pub'),
   },
   flags: { 'kube-api-content-type': 'application/json' },
   containers: [REVIEWER_CONTAINER],
-};
+});
 
 /** The scheduler is the least privileged Talos identity that may review tokens. */
 const API_REVIEW: Review = {
@@ -219,9 +225,18 @@ const patchWith = (review: Review, identity: Identity): WeightedPatch => ({
   content: JSON.stringify(config({ ...review, ...identity })),
 });
 
-export const KONNECTIVITY_PATCH: WeightedPatch = patchWith(LOCAL_REVIEW, OWN_CERTIFICATE);
-/** For clusters whose platform config has not been rolled forward yet. */
-export const API_REVIEW_KONNECTIVITY_PATCH: WeightedPatch = patchWith(API_REVIEW, OWN_CERTIFICATE);
-/** The same two for clusters whose CAs have been rotated. */
-export const CHAIN_KONNECTIVITY_PATCH: WeightedPatch = patchWith(LOCAL_REVIEW, CHAIN);
-export const API_REVIEW_CHAIN_KONNECTIVITY_PATCH: WeightedPatch = patchWith(API_REVIEW, CHAIN);
+/** The servers of earlier platform configs, by who reviews the agents' tokens. Both have the earlier HAProxy. */
+export type EarlierServer = 'apiServerReview' | 'earlierLocalReview';
+
+const patchesWith = (identity: Identity): Record<EarlierServer | 'newest', WeightedPatch> => ({
+  apiServerReview: withEarlierHaproxy(patchWith(API_REVIEW, identity)),
+  earlierLocalReview: withEarlierHaproxy(patchWith(localReview(earlierReviewerConfig), identity)),
+  newest: patchWith(localReview(reviewerConfig), identity),
+});
+
+const OWN_CERTIFICATE_PATCHES = patchesWith(OWN_CERTIFICATE);
+const CHAIN_PATCHES = patchesWith(CHAIN);
+
+/** @param servesChain true for a cluster whose CAs have been rotated. */
+export const konnectivityPatch = (servesChain: boolean, earlier?: EarlierServer): WeightedPatch =>
+  (servesChain ? CHAIN_PATCHES : OWN_CERTIFICATE_PATCHES)[earlier ?? 'newest'];

@@ -28,8 +28,29 @@ const respond = (status: object): string =>
 const claim = (path: string): string => `var(txn.token),jwt_payload_query('$.${path}')`;
 const time = (path: string): string => `var(txn.token),jwt_payload_query('$.${path}','int')`;
 
+const signatureCheck = (publicKeyFile: string): string =>
+  `var(txn.token),jwt_verify(RS256,${publicKeyFile}) -m int 1`;
+
+/** Anyone can send a token, so nothing of it is parsed until its signature holds. */
+export const reviewerConfig = (publicKeyFile: string, port: number = PORTS.tokenReviewer): string =>
+  configWith(
+    port,
+    `${respond({ authenticated: false })} unless { ${signatureCheck(publicKeyFile)} }
+  ${READ_TIMES}`,
+    CLAIM_CHECKS,
+  );
+
+/** For clusters whose platform config has not been rolled forward yet. It reads a claim of any token. */
+export const earlierReviewerConfig = (publicKeyFile: string, port: number = PORTS.tokenReviewer): string =>
+  configWith(port, `${READ_TIMES}\n  acl signed ${signatureCheck(publicKeyFile)}`, `signed ${CLAIM_CHECKS}`);
+
+const READ_TIMES = `http-request set-var(txn.now) date()
+  http-request set-var(txn.issued) ${time('iat')}`;
+
 /** The issuer counts, because a cluster that was restored from this one's backup has the same signing key. */
-export const reviewerConfig = (publicKeyFile: string, port: number = PORTS.tokenReviewer): string => `global
+const CLAIM_CHECKS = 'current short agent audience issuer';
+
+const configWith = (port: number, firstRules: string, checks: string): string => `global
   maxconn 500
   nbthread 1
 frontend reviews
@@ -38,15 +59,13 @@ frontend reviews
   option http-buffer-request
   bind 127.0.0.1:${port}
   http-request set-var(txn.token) req.body,json_query('$.spec.token')
-  http-request set-var(txn.now) date()
-  http-request set-var(txn.issued) ${time('iat')}
-  acl signed var(txn.token),jwt_verify(RS256,${publicKeyFile}) -m int 1
+  ${firstRules}
   acl current ${time('exp')},sub(txn.now) -m int gt 0
   acl short ${time('exp')},sub(txn.issued) -m int le ${TOKEN_SECONDS}
   acl agent ${claim('sub')} -m str ${AGENT_USER}
   acl audience ${claim('aud[0]')} -m str ${AGENT.audience}
   acl issuer ${claim('iss')} -m str "\${${ISSUERS}[*]}"
-  ${respond({ authenticated: true, user: { username: AGENT_USER } })} if signed current short agent audience issuer
+  ${respond({ authenticated: true, user: { username: AGENT_USER } })} if ${checks}
   ${respond({ authenticated: false })}
 `;
 

@@ -139,8 +139,12 @@ export interface MachineFacts {
   readonly konnectivityAgents?: number;
   /** How many agents are not the newest with direct routes; absent if none. */
   readonly outdatedAgents?: number;
-  /** No agent has just gained or lost its connection. Read only while the agents await their direct routes. */
+  /** No agent has just gained or lost its connection. Read only while the agents await a restart. */
   readonly agentsSettled?: true;
+  /** An agent's image cannot be pulled. Read only while the agents await a restart. */
+  readonly agentLacksImage?: true;
+  /** The workers' DaemonSet of agents does not exist. */
+  readonly agentsMissing?: true;
   /** CoreDNS and flannel, as this machine's API server reports them. `coreDns` is absent if the cluster has none. */
   readonly networkAddons?: {
     readonly hasFlannel: boolean;

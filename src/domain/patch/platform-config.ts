@@ -29,6 +29,8 @@ const FIXES = {
   agentsDialMembers: { revision: 3, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
   /** On Kubernetes 1.37, the autoscaler's static pod runs its release 1.37. */
   updatesAutoscaler: { revision: 3, isFor: ({ hiddenNodes }: ClusterKind): boolean => hiddenNodes },
+  /** The server's pod and the agents get HAProxy 3.2.22, and the reviewer parses only tokens whose signature holds. */
+  updatesHaproxy: { revision: 4, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
 } as const;
 
 export type StagedFix = keyof typeof FIXES;

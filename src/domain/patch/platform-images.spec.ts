@@ -6,7 +6,7 @@ import { parseConfigDocuments, valueAt } from '../machine-config/config-document
 import { withRegistryMirrors } from '../machine-config/render/registry-mirrors';
 import { METRICS_SERVER_MANIFEST } from '../metrics-server/metrics-server-manifest';
 import { checkOperatorPatch, operatorPatch, readOperatorPatch } from './operator-patch';
-import { withImageOverrides } from './platform-images';
+import { warnOfPinnedHaproxy, withImageOverrides } from './platform-images';
 import { platformPatches } from './platform-patches';
 
 const IMAGES = `kind: PlatformImages
@@ -115,4 +115,16 @@ test('an image with a million colons is left unchanged in linear time', () => {
   const owned = { content: JSON.stringify({ image: `${':'.repeat(1_000_000)}/a` }) };
   const override = (): unknown => withImageOverrides(owned, read(IMAGES).images);
   expect(runInNewContext('override()', { override }, { timeout: 60_000 })).toEqual(owned);
+});
+
+test.each([
+  ['registry.test:5000/haproxy', undefined],
+  ['registry.test/haproxy:3.2.22-alpine', undefined],
+  ['registry.test/haproxy:3.2.100', undefined],
+  ['registry.test:5000/haproxy:3.2.4-alpine', 'pins HAProxy 3.2.4,'],
+  ['registry.test/haproxy:3.2-alpine', 'of unknown version'],
+  [`registry.test/haproxy@sha256:${'a'.repeat(64)}`, 'of unknown version'],
+])('the override %s gets the warning: %s', (image, warning) => {
+  const { images } = read(`kind: PlatformImages\noverrides: {haproxy: '${image}'}`);
+  expect(warnOfPinnedHaproxy(images)).toEqual(warning && expect.stringContaining(warning));
 });

@@ -5,6 +5,7 @@
 import { AUTOSCALER_REPOSITORY } from '../autoscaling/autoscaler-pod';
 import { KONNECTIVITY_IMAGES } from '../konnectivity/konnectivity';
 import { METRICS_SERVER_IMAGE } from '../metrics-server/metrics-server-manifest';
+import { compareVersions } from '../version/parse-version';
 import { openFields, type Fields } from '../yaml/fields';
 import { readYaml } from '../yaml/read-yaml';
 import type { Report } from '../yaml/report';
@@ -109,7 +110,12 @@ function readMirrors(document: Fields): Record<string, string> {
   return Object.fromEntries(entries);
 }
 
-/** Replaces Quorate's images in a patch or manifest of its own, where they are JSON strings. */
+/** Quorate's own patches and manifests are written as JSON. */
+const IMAGE_FIELD = /"image":"([^"]+)"/g;
+
+export const withoutImages = (content: string): string => content.replace(IMAGE_FIELD, '');
+
+/** Replaces Quorate's images in a patch or manifest of its own. */
 export function withImageOverrides<T extends { readonly content: string }>(
   owned: T,
   images: PlatformImages | undefined,
@@ -117,11 +123,29 @@ export function withImageOverrides<T extends { readonly content: string }>(
   if (images === undefined) {
     return owned;
   }
-  const content = owned.content.replace(/"image":"([^"]+)"/g, (whole, image: string) => {
+  const content = owned.content.replace(IMAGE_FIELD, (whole, image: string) => {
     const repository = withoutTag(image);
     const override = images.overrides[repository];
     const tag = override === withoutTag(override ?? '') ? image.slice(repository.length) : '';
     return override === undefined ? whole : `"image":"${override}${tag}"`;
   });
   return { ...owned, content };
+}
+
+const haproxyVersionOf = (image: string): string | undefined =>
+  /^:(\d+\.\d+\.\d+)/.exec(image.slice(withoutTag(image).length))?.[1];
+
+/** Warns of an override that keeps clusters from getting HAProxy's security fixes, or whose version cannot be told. */
+export function warnOfPinnedHaproxy(images: PlatformImages | undefined): string | undefined {
+  const override = images?.overrides[withoutTag(KONNECTIVITY_IMAGES.haproxy)];
+  if (override === undefined || override === withoutTag(override)) {
+    return undefined;
+  }
+  const pinned = haproxyVersionOf(override);
+  const own = haproxyVersionOf(KONNECTIVITY_IMAGES.haproxy) ?? '';
+  if (pinned !== undefined && compareVersions(pinned, own) >= 0) {
+    return undefined;
+  }
+  const what = pinned === undefined ? 'an HAProxy of unknown version' : `HAProxy ${pinned}`;
+  return `MANAGED_CONFIG_PATCH pins ${what}, so clusters may lack the security fixes of ${own}. Mirror ${KONNECTIVITY_IMAGES.haproxy}, and remove the tag and digest from overrides.haproxy.`;
 }

@@ -3,12 +3,7 @@ import type { ClusterSpec } from '../clusters/cluster-spec';
 import { EXAMPLE_URLS, type ClusterUrls } from '../clusters/cluster-urls';
 import { AUDIT_ROOTS_PATCH, auditPatch } from '../logs/audit-patch';
 import { usesKonnectivity } from '../konnectivity/konnectivity';
-import {
-  API_REVIEW_CHAIN_KONNECTIVITY_PATCH,
-  API_REVIEW_KONNECTIVITY_PATCH,
-  CHAIN_KONNECTIVITY_PATCH,
-  KONNECTIVITY_PATCH,
-} from '../konnectivity/server-patch';
+import { konnectivityPatch, type EarlierServer } from '../konnectivity/server-patch';
 import { servingChainPatch, type ServingChain } from '../konnectivity/serving-chain';
 import { linkPatches } from '../link/join-configuration';
 import { trustedRootPatch } from '../link/trusted-root';
@@ -36,8 +31,8 @@ export interface PlatformPatchesInput {
   /** Checked when the server starts, and not with templates, because an error could quote it to a tenant. */
   readonly operatorPatch?: WeightedPatch | undefined;
   readonly images?: PlatformImages | undefined;
-  /** The cluster's platform config is from before the konnectivity server had its own token reviewer. */
-  readonly apiServerReviewsAgents?: boolean;
+  /** Set if the cluster's platform config is from before the newest konnectivity server pod. */
+  readonly earlierServer?: EarlierServer | undefined;
   /** A template alone does not say which ID its cluster has. */
   readonly urls?: ClusterUrls;
   /** Set for a control-plane machine of a cluster with an autoscaled pool. */
@@ -60,9 +55,7 @@ export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
   return [
     ...(managed && isControlPlane && operatorPatch !== undefined ? [operatorPatch] : []),
     ...(managed ? managedPatches({ role, contractVersion, etcdQuotaBytes }) : []),
-    ...(isControlPlane && usesKonnectivity(input)
-      ? [{ ...withImageOverrides(konnectivityPatch(input), input.images), visible: true as const }]
-      : []),
+    ...(isControlPlane && usesKonnectivity(input) ? [{ ...serverPatch(input), visible: true as const }] : []),
     ...(isControlPlane && auditLog ? [{ ...auditPatch(auditLog, urls.audit), visible: true as const }] : []),
     ...(isControlPlane ? controlPlaneFixes(input).map((fix) => ({ ...fix, visible: true as const })) : []),
     ...(!isControlPlane && metricsServer ? [{ ...SERVING_CERTIFICATE_PATCH, visible: true as const }] : []),
@@ -78,12 +71,8 @@ const installationPatches = ({ spec, role, linkUrl, rootCert }: PlatformPatchesI
   ...(rootCert === undefined ? [] : [trustedRootPatch(rootCert)]),
 ];
 
-function konnectivityPatch({ apiServerReviewsAgents, servingChain }: PlatformPatchesInput): WeightedPatch {
-  if (apiServerReviewsAgents === true) {
-    return servingChain ? API_REVIEW_CHAIN_KONNECTIVITY_PATCH : API_REVIEW_KONNECTIVITY_PATCH;
-  }
-  return servingChain ? CHAIN_KONNECTIVITY_PATCH : KONNECTIVITY_PATCH;
-}
+const serverPatch = ({ servingChain, earlierServer, images }: PlatformPatchesInput): WeightedPatch =>
+  withImageOverrides(konnectivityPatch(servingChain !== undefined, earlierServer), images);
 
 const controlPlaneFixes = ({ spec, managed, configRevision }: PlatformPatchesInput): WeightedPatch[] => [
   ...(spec.features.auditLog && hasConfigFix('auditTrustsMachineRoots', configRevision)

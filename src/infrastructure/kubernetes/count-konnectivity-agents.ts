@@ -4,8 +4,9 @@ import type { MachineFacts } from '../../domain/machines/machine-facts';
 import { callKubernetes, type KubernetesTarget } from './kubernetes-call';
 import { parseResponse } from './kubernetes-response';
 
-type AgentCounts = Pick<MachineFacts, 'konnectivityAgents' | 'outdatedAgents'>;
+type AgentCounts = Pick<MachineFacts, 'konnectivityAgents' | 'outdatedAgents' | 'agentsMissing'>;
 
+const MISSING: AgentCounts = { konnectivityAgents: 0, agentsMissing: true };
 const PATH = `/apis/apps/v1/namespaces/${AGENT.namespace}/daemonsets/${AGENT.name}`;
 const count = z.int().min(0).default(0);
 const DaemonSet = z.object({
@@ -21,7 +22,7 @@ const DaemonSet = z.object({
 /** A ready agent is connected to a server. The result is empty if the API server does not say. */
 export function countKonnectivityAgents(target: KubernetesTarget, deadline: number): Promise<AgentCounts> {
   return callKubernetes(target, { method: 'GET', path: PATH }, deadline)
-    .then(({ status, body }) => (status === 404 ? { konnectivityAgents: 0 } : countsOf(body)))
+    .then(({ status, body }) => (status === 404 ? MISSING : countsOf(body)))
     .catch(() => ({}));
 }
 

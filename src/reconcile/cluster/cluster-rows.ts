@@ -244,6 +244,10 @@ export interface ManifestRecord {
   readonly hash?: string;
   /** A hash of manifest content that was applied and then undone by a restore. If it is set, `hash` is not. */
   readonly revertedHash?: string;
+  /** Only for konnectivity's agents: a hash of the applied content without its images. Release 0.6 stored none. */
+  readonly imagelessHash?: string;
+  /** Only for konnectivity's agents: the `hash` from before their last planned restart, to which a rollback returns. */
+  readonly formerHash?: string;
   readonly appliedAt?: Date;
   /** The YAML version that the applied manifest was parsed with. Absent in records of release 0.1, which used 1.2. */
   readonly yaml?: YamlVersion;

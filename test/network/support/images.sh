@@ -1,6 +1,6 @@
 #!/bin/bash
 # Packs this system's programs into container images. Arguments: the tags of the server, the agent, HAProxy,
-# the image of `cluster check` and metrics-server.
+# the image of `cluster check` and metrics-server. Several tags of one image are separated by commas.
 set -euo pipefail
 cd /run/sandbox/images
 
@@ -20,7 +20,7 @@ image() { # name tag, then pairs of a source file and its path in the image
   digest=$(sha256sum "$name/layer.tar" | cut -d' ' -f1)
   printf '{"os":"linux","architecture":"%s","config":{"Env":["PATH=/bin"],"Cmd":["sh","-c","sleep 1d & wait"]},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
     "$(go env GOARCH)" "$digest" >"$name/config.json"
-  printf '[{"Config":"config.json","RepoTags":["%s"],"Layers":["layer.tar"]}]' "$tag" >"$name/manifest.json"
+  printf '[{"Config":"config.json","RepoTags":["%s"],"Layers":["layer.tar"]}]' "${tag//,/\",\"}" >"$name/manifest.json"
   tar -cf "$name.tar" -C "$name" manifest.json config.json layer.tar
   rm -r "$name"
 }

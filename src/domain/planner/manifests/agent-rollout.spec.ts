@@ -48,8 +48,15 @@ function condition(given: SnapshotBuilder, type: string): string | undefined {
   return found && `${found.status} ${found.reason}: ${found.message}`;
 }
 
-describe('the rollout of direct routes', () => {
-  const waiting = (facts?: Partial<MachineFacts>): SnapshotBuilder => cluster([UNLISTED, AGENTS], facts);
+const OUTDATED: ManifestView = { ...AGENTS, need: 'application', restartsAgents: true };
+const BLOCKING = { blockingWebhooks: [{ configuration: POLICY, blocks: ['system pods'] }] } as const;
+
+describe.each([
+  ['direct routes', [UNLISTED, AGENTS], MEMBERS_MANIFEST],
+  ['other images', [LISTED, OUTDATED], AGENTS_MANIFEST],
+])('a restart of the agents for %s', (_what, manifests, applied) => {
+  const waiting = (facts?: Partial<MachineFacts>): SnapshotBuilder => cluster(manifests, facts);
+  const closed = { spec: { ...A_SPEC, maintenanceWindow: SATURDAYS } };
 
   test.each([
     ['no webhook', waiting()],
@@ -57,8 +64,12 @@ describe('the rollout of direct routes', () => {
       'a webhook that blocks only drains',
       waiting({ blockingWebhooks: [{ configuration: POLICY, blocks: ['drains'] }] }),
     ],
+    [
+      'a closed window, if no agent can pull its image',
+      waiting({ agentLacksImage: true, konnectivityAgents: 0 }).with(closed),
+    ],
   ])('begins with %s', (_, given) => {
-    expect(planManifests(given.build()).steps).toMatchObject([{ name: MEMBERS_MANIFEST }]);
+    expect(planManifests(given.build()).steps).toMatchObject([{ name: applied }]);
     expect(condition(given, 'KonnectivityUpToDate')).toMatch(/^False Applying/);
   });
 
@@ -88,6 +99,21 @@ describe('the rollout of direct routes', () => {
       waiting().at(later(160_000)),
       /^False Waiting: .*to be stable/,
     ],
+    [
+      'a webhook while all agents are disconnected',
+      waiting({ ...BLOCKING, konnectivityAgents: 0 }),
+      /^False WebhookCanBlock/,
+    ],
+    [
+      'a webhook while one new worker cannot pull the image',
+      waiting({ ...BLOCKING, agentLacksImage: true, konnectivityAgents: 1 }),
+      /^False WebhookCanBlock/,
+    ],
+    [
+      "a member's new config",
+      waiting().marked('b', { desiredConfigHash: 'new-server' }),
+      /^False Waiting: .*to have its config/,
+    ],
     ['an unready member', waiting().seen('b', { contact: 'unreachable' }), /^False Waiting: .*to be ready/],
   ])('waits for %s, says why, and holds up no operation', (_, given, expected) => {
     expect(planManifests(given.build()).steps).toEqual([]);
@@ -98,6 +124,36 @@ describe('the rollout of direct routes', () => {
     ]);
   });
 
+  test("a webhook that holds the agents does not hold the servers' new config", () => {
+    const { steps } = planCluster(waiting(BLOCKING).marked('b', { desiredConfigHash: 'new-server' }).build());
+    expect(steps).toMatchObject([{ type: 'ApplyConfig', machineId: 'b' }]);
+  });
+
+  test.each([
+    ['a webhook', 59, waiting(BLOCKING), undefined],
+    ['a webhook', 60, waiting(BLOCKING), /^Exclude kube-system from the webhook/],
+    ['unstable agents', 60, waiting({ agentsSettled: undefined }), /quorate cluster explain/],
+    ['its window', 60, waiting().with(closed), undefined],
+  ])('after waiting for %s for %d minutes, it is stuck or not', (_, minutes, given, action) => {
+    const since = new Date(NOW.getTime() - minutes * 60_000);
+    expect(planCluster(given.with({ agentsOutdatedSince: since }).build()).stuck).toMatchObject(
+      action === undefined
+        ? []
+        : [{ waitsFor: 'AgentRestart', since, action: expect.stringMatching(action) }],
+    );
+  });
+});
+
+describe("the agents' manifests", () => {
+  test.each([
+    ['is applied again', [LISTED, AGENTS], [{ name: AGENTS_MANIFEST }]],
+    ['is applied under a webhook that holds its new image', [LISTED, OUTDATED], [{ name: AGENTS_MANIFEST }]],
+    ['waits for a probe after its last application', [LISTED, { ...AGENTS, appliedAt: NOW }], []],
+  ])('a deleted DaemonSet %s', (_, manifests, steps) => {
+    const given = cluster(manifests, { ...BLOCKING, agentsMissing: true, konnectivityAgents: 0 });
+    expect(planManifests(given.build()).steps).toMatchObject(steps);
+  });
+
   test('a changed list is applied outside the window and under any webhook', () => {
     const given = cluster([{ ...LISTED, need: 'application' }, AGENTS], {
       blockingWebhooks: [{ configuration: POLICY, blocks: ['system pods'] }],
@@ -105,7 +161,7 @@ describe('the rollout of direct routes', () => {
     expect(planManifests(given.build()).steps).toMatchObject([{ name: MEMBERS_MANIFEST }]);
   });
 
-  test('lasts until Kubernetes has replaced the last agent, and keeps the cluster from being idle', () => {
+  test('a restart lasts until Kubernetes has replaced the last agent, and keeps the cluster from being idle', () => {
     const rolling = cluster([LISTED, AGENTS], { outdatedAgents: 1 });
     expect(condition(rolling, 'KonnectivityUpToDate')).toMatch(
       /^False Applying: 1 konnectivity agent has yet/,

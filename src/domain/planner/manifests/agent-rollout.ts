@@ -1,8 +1,9 @@
 /**
- * The rollout of konnectivity's direct routes in one cluster. Kubernetes restarts the agents one Node at a time, and each
- * pod also serves its Node's `kubernetes` Service.
+ * A planned restart of one cluster's konnectivity agents, for direct routes or other images. Kubernetes restarts them one
+ * Node at a time, and each pod also serves its Node's `kubernetes` Service.
  */
 import { AGENTS_MANIFEST, MEMBERS_MANIFEST } from '../../konnectivity/agent-manifests';
+import type { MachineFacts } from '../../machines/machine-facts';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
@@ -19,6 +20,9 @@ const FRESH_MS = 30_000;
 
 /** Why the rollout must not begin. Undefined if it may. */
 export function agentRolloutHold(snapshot: ClusterSnapshot): Cause | undefined {
+  if (hasNoAgentToLose(snapshot)) {
+    return undefined;
+  }
   const webhook = webhookThatBlocks(snapshot, 'system pods');
   if (webhook !== undefined) {
     const message = `${CHANGE} waits, because ${webhook} would block their new pods: ${EXCLUDE_SYSTEM}`;
@@ -32,17 +36,33 @@ export function agentRolloutHold(snapshot: ClusterSnapshot): Cause | undefined {
   return awaited === undefined ? undefined : { reason: 'Waiting', message: `${CHANGE} waits for ${awaited}` };
 }
 
+/** Whether the DaemonSet is missing, or no agent is connected while their image cannot be pulled. */
+const hasNoAgentToLose = (snapshot: ClusterSnapshot): boolean =>
+  isSeen(
+    snapshot,
+    ({ agentsMissing, agentLacksImage, konnectivityAgents }) =>
+      agentsMissing === true || (agentLacksImage === true && konnectivityAgents === 0),
+  );
+
+const isSeen = (snapshot: ClusterSnapshot, holds: (facts: MachineFacts) => boolean): boolean =>
+  activeMachines(snapshot).some(
+    ({ facts, factsAt }) =>
+      facts !== undefined && holds(facts) && snapshot.now.getTime() - (factsAt?.getTime() ?? 0) <= FRESH_MS,
+  );
+
 function awaitedEvent(snapshot: ClusterSnapshot): string | undefined {
   const { restore, caRotation } = snapshot.cluster;
   const machines = activeMachines(snapshot);
   if (restore !== undefined || caRotation !== undefined) {
     return restore === undefined ? 'the CA rotation' : 'the restore';
   }
-  const isSteady = machines
-    .filter(({ role }) => role === 'control-plane')
-    .every((m) => isMachineReady(m) && m.configChange === undefined && m.upgrade === undefined);
-  if (!isSteady) {
+  const members = machines.filter(({ role }) => role === 'control-plane');
+  if (!members.every((m) => isMachineReady(m) && m.configChange === undefined && m.upgrade === undefined)) {
     return 'every control-plane machine to be ready';
+  }
+  // That config may restart the servers, which disconnects every agent.
+  if (members.some(({ configHash, desiredConfigHash }) => configHash !== desiredConfigHash)) {
+    return 'every control-plane machine to have its config';
   }
   if (!machines.some(({ role }) => role === 'worker')) {
     return undefined;
@@ -58,12 +78,9 @@ function awaitedEvent(snapshot: ClusterSnapshot): string | undefined {
  * agent after a restart of the link or the gateway, such as in the upgrade that starts this rollout.
  */
 const areAgentsSettled = (snapshot: ClusterSnapshot): boolean =>
-  activeMachines(snapshot).some(
-    ({ facts, factsAt }) =>
-      facts?.agentsSettled === true && snapshot.now.getTime() - (factsAt?.getTime() ?? 0) <= FRESH_MS,
-  );
+  isSeen(snapshot, ({ agentsSettled }) => agentsSettled === true);
 
-/** Present only while a cluster that is to have direct routes lacks them. The fleet upgrade waits for it. */
+/** Present only while a restart of the agents waits or runs. The fleet upgrade waits for it. */
 export function agentRolloutConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const cause = describeRollout(snapshot);
   return cause === undefined ? [] : [{ type: 'KonnectivityUpToDate', status: 'False', ...cause }];
@@ -72,15 +89,18 @@ export function agentRolloutConditions(snapshot: ClusterSnapshot): ConditionDraf
 function describeRollout(snapshot: ClusterSnapshot): Cause | undefined {
   const members = snapshot.manifests.find(({ name }) => name === MEMBERS_MANIFEST);
   const agents = snapshot.manifests.find(({ name }) => name === AGENTS_MANIFEST);
+  const beginning = {
+    reason: 'Applying',
+    message: agents?.failure?.message ?? `${CHANGE} is beginning`,
+  } as const;
+  if (snapshot.manifests.some(({ restartsAgents }) => restartsAgents === true)) {
+    return agentRolloutHold(snapshot) ?? beginning;
+  }
   if (members === undefined || members.need === 'removal' || agents?.appliedAt === undefined) {
     return undefined;
   }
-  const hold = members.restartsAgents === true ? agentRolloutHold(snapshot) : undefined;
-  if (hold !== undefined) {
-    return hold;
-  }
-  if (members.restartsAgents === true || agents.need === 'application') {
-    return { reason: 'Applying', message: agents.failure?.message ?? `${CHANGE} is beginning` };
+  if (agents.need === 'application') {
+    return beginning;
   }
   const outdated = outdatedAgents(snapshot);
   const pods = counted(outdated, 'konnectivity agent has', 'konnectivity agents have');

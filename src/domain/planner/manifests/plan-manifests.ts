@@ -8,6 +8,7 @@ import {
   activeMachines,
   controlPlaneSet,
   type ClusterSnapshot,
+  type MachineView,
   type ManifestView,
 } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
@@ -51,6 +52,12 @@ function awaitsControlPlane(snapshot: ClusterSnapshot, { name, need }: ManifestV
   );
 }
 
+/** Whether a probe after the last application found no DaemonSet of agents. Webhooks cannot wait for the next drift check. */
+const isDeleted = ({ facts, factsAt }: MachineView, { name, appliedAt }: ManifestView): boolean =>
+  name === AGENTS_MANIFEST &&
+  facts?.agentsMissing === true &&
+  (factsAt?.getTime() ?? 0) > (appliedAt?.getTime() ?? 0);
+
 export function planManifests(snapshot: ClusterSnapshot): Contribution {
   const { now, manifests } = snapshot;
   const set = controlPlaneSet(snapshot);
@@ -65,6 +72,7 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
     (manifest.restartsAgents !== true || agentRolloutHold(snapshot) === undefined) &&
     age(manifest.failure?.at) >= pauseOf(manifest) &&
     (manifest.need !== 'nothing' ||
+      (isDeleted(via, manifest) && age(manifest.appliedAt) >= MANIFEST_LATEST_MS) ||
       (manifest.mode === 'full' && age(manifest.appliedAt) >= MANIFEST_STEP_MS));
   return {
     steps: manifests
@@ -102,7 +110,7 @@ export function manifestConditions(snapshot: ClusterSnapshot): ConditionDraft[] 
   const manifests = reportedManifests(snapshot);
   const type = 'ManifestsApplied';
   const failing = manifests.filter(isFailing);
-  const open = manifests.filter(({ need }) => need !== 'nothing');
+  const open = manifests.filter(({ need, restartsAgents }) => need !== 'nothing' && restartsAgents !== true);
   if (manifests.length === 0) {
     return [];
   }

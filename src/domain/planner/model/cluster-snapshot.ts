@@ -202,7 +202,7 @@ export interface ManifestView {
   readonly name: string;
   readonly mode: 'full' | 'one-time';
   readonly need: 'application' | 'removal' | 'nothing';
-  /** Applying it begins the rollout of konnectivity's direct routes, which restarts the agent on each Node. */
+  /** Applying it begins a planned restart of konnectivity's agent on each Node, for direct routes or other images. */
   readonly restartsAgents?: true;
   readonly appliedAt?: Date;
   /** Set while applying the manifest fails. A `final` failure means that the API server rejects the manifest as written. */

@@ -22,6 +22,8 @@ export interface ClusterIdentityView {
 
 export interface ClusterNetworkView {
   readonly konnectivity: boolean;
+  /** Since when a restart of konnectivity's agents has been waiting or running. */
+  readonly agentsOutdatedSince: Date | undefined;
   readonly needsGatewayPort: true | undefined;
   readonly discovery: DiscoveryCheck | undefined;
 }

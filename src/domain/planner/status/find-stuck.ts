@@ -25,6 +25,7 @@ import {
   adviseOnUnreplaced,
   adviseReplacement,
 } from './stuck-advice';
+import { stuckAgents } from './stuck-agents';
 import { stuckDrains } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
 import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
@@ -63,6 +64,7 @@ export function findStuck(
     ...stuckDrains(snapshot),
     ...stuckRotation(snapshot),
     ...stuckOverload(snapshot),
+    ...stuckAgents(snapshot, conditions),
     ...stuckInstallations(snapshot),
     ...unwiped(snapshot),
     ...snapshot.requests.flatMap((r) => stuckRequestOf(snapshot, r) ?? []),

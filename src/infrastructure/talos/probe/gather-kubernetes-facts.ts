@@ -2,11 +2,11 @@
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { splitEndpoint } from '../../../platform/network/machine-dialer';
 import type { ConfiguredTarget } from '../../../reconcile/ports/talos-machines';
-import { areAgentsSettled } from '../../kubernetes/are-agents-settled';
 import { countKonnectivityAgents } from '../../kubernetes/count-konnectivity-agents';
 import type { KubernetesTarget } from '../../kubernetes/kubernetes-call';
 import { isKubernetesReady } from '../../kubernetes/kubernetes-readiness';
 import { lacksAgents } from '../../kubernetes/lacks-agents';
+import { readAgentPods } from '../../kubernetes/read-agent-pods';
 import { readBlockingWebhooks } from '../../kubernetes/read-blocking-webhooks';
 import { readNetworkAddons } from '../../kubernetes/read-network-addons';
 import { hasStaleRootCa } from '../../kubernetes/read-root-ca';
@@ -27,16 +27,16 @@ export async function kubernetesFacts(
   }
   const asked = { ...splitEndpoint(kubernetesEndpoint), identity: await identities.kubernetesAdmin(secrets) };
   const deadline = Date.now() + timeoutMs;
-  const [kubernetesReady, agents, networkAddons, agentsSettled] = await Promise.all([
+  const [kubernetesReady, agents, networkAddons, agentPods] = await Promise.all([
     isKubernetesReady(asked, deadline),
     konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,
     hasWorkers === true ? readNetworkAddons(asked, deadline) : undefined,
-    watchesAgents === true && areAgentsSettled(asked, deadline),
+    watchesAgents === true ? readAgentPods(asked, deadline) : undefined,
   ]);
   return {
     kubernetesReady,
     ...agents,
-    ...(agentsSettled && { agentsSettled }),
+    ...agentPods,
     ...(networkAddons && { networkAddons }),
     ...(kubernetesReady && (await factsOfReadyServer(connection, asked, target, deadline))),
   };

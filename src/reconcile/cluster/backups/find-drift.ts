@@ -14,7 +14,7 @@ import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { inputHash, machineConfigInput } from '../config/machine-config-inputs';
 import { renderForMachine } from '../config/render-for-machine';
 import { readWithPauses } from '../manifests/execute-manifest';
-import { hashOf, manifestsOf, yamlVersionOf } from '../manifests/manifest-records';
+import { hashOf, manifestsOf, viewManifests, yamlVersionOf } from '../manifests/manifest-records';
 import { findSet, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 import { AUTOSCALER_DOCUMENT } from '../../../domain/autoscaling/autoscaler-patch';
@@ -71,9 +71,7 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
       return { ...machine, configHash: hash };
     }),
   );
-  for (const manifest of manifestsOf(rows, tools.settings).filter(
-    ({ mode, name }) => mode === 'full' && !FOLLOW_THE_CLUSTER.includes(name),
-  )) {
+  for (const manifest of comparedManifests(rows, tools)) {
     await compare(`manifest ${manifest.name}`, objectChanges(tools, rows, manifest));
   }
   return {
@@ -81,6 +79,14 @@ export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Leas
     machines,
     cluster: { ...cluster, recovery: { ...cluster.recovery, drift: drift.sort() } },
   };
+}
+
+/** Agents whose planned restart still waits are expected to differ. */
+function comparedManifests(rows: ClusterRows, { settings }: StepTools): ManifestSpec[] {
+  const manifests = manifestsOf(rows, settings);
+  const waiting = viewManifests(manifests, rows.cluster.manifests).filter((view) => view.restartsAgents);
+  const skipped = [...FOLLOW_THE_CLUSTER, ...waiting.map(({ name }) => name)];
+  return manifests.filter(({ mode, name }) => mode === 'full' && !skipped.includes(name));
 }
 
 async function configChanges(

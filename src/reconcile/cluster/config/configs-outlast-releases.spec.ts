@@ -122,6 +122,17 @@ test.each<[Role, number | undefined, string]>([
   },
 );
 
+test.each([
+  [3, 'ca6c9a3e47fc9595be5dcb183eb16d1102ea428d1e6558725f04fa90535f5f39'],
+  [4, 'ef6b14db582925c5539347fad448676e2863046d236dbb15280a776e23066155'],
+])(
+  'a control plane with konnectivity and the platform revision %d keeps its config hash',
+  (revision, hash) => {
+    const cluster = { ...WITH_FEATURES, platformConfig: { revision } };
+    expect(inputHash(inputOf('control-plane', '1.13.9', cluster))).toBe(hash);
+  },
+);
+
 test('field order and patch names do not change the config hash', () => {
   const input = inputOf('worker', '1.13.9');
   const retold = Object.fromEntries(Object.entries(input).reverse()) as unknown as SecretlessInput;

@@ -6,6 +6,7 @@ import { usesGatewayPort, type ClusterMember, type PortRange } from '../../../do
 import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
 import { inClusterIssuer } from '../../../domain/machine-config/in-cluster-issuer';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
+import type { EarlierServer } from '../../../domain/konnectivity/server-patch';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import { mayRequestServingCertificate } from '../../../domain/machine-config/render/kubelet-certificate';
 import { maySetNodeMask } from '../../../domain/machine-config/render/node-mask';
@@ -211,6 +212,13 @@ export const hasFix = (fix: StagedFix, cluster: ClusterRow): boolean =>
     cluster.platformConfig?.revision,
   );
 
+function earlierServerOf(cluster: ClusterRow): EarlierServer | undefined {
+  if (!hasFix('reviewsAgentsLocally', cluster)) {
+    return 'apiServerReview';
+  }
+  return hasFix('updatesHaproxy', cluster) ? undefined : 'earlierLocalReview';
+}
+
 function patchesFor(
   rows: ClusterRows,
   set: MachineSetView,
@@ -234,7 +242,7 @@ function patchesFor(
     rootCert: settings.rootCert,
     operatorPatch: cluster.platformConfig?.operatorPatch,
     images: cluster.platformConfig?.images,
-    apiServerReviewsAgents: !hasFix('reviewsAgentsLocally', cluster),
+    earlierServer: earlierServerOf(cluster),
     ...(cluster.spec.features.auditLog && { urls: clusterUrls(publicUrl, cluster.id) }),
     ...(set.role === 'control-plane' &&
       hasAutoscaledPool(cluster.spec) && { autoscaler: placementOf(rows, machine, settings) }),

@@ -19,7 +19,7 @@ import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, ManifestRecord } from '../cluster-rows';
 import type { ClusterStateRepository } from '../cluster-state.repository';
 import { applyServiceEndpoints } from './apply-service-endpoints';
-import { hashOf, manifestsOf, yamlVersionOf } from './manifest-records';
+import { hashOf, manifestsOf, restartHashes, yamlVersionOf } from './manifest-records';
 import { findMachine, targetOf } from '../step-target';
 import type { ConfigSettings } from '../config/machine-config-inputs';
 import { setImmediate } from 'node:timers/promises';
@@ -79,7 +79,7 @@ export async function applyManifest(
     id,
     name,
     failure === undefined
-      ? { mode, objects: refs, hash, yaml, appliedAt: now() }
+      ? { mode, objects: refs, hash, yaml, appliedAt: now(), ...restartHashes(manifest, record) }
       : { ...record, failure: nextFailure(record.failure, failure, hash, now()) },
   );
 }

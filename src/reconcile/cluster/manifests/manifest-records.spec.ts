@@ -4,8 +4,8 @@ import { SETTINGS } from '../../../../test/support/step-tools';
 import { AGENTS_MANIFEST, MEMBERS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
 import { DIALS_MEMBERS } from '../../../domain/konnectivity/konnectivity';
 import type { MachineRequestView } from '../../../domain/planner/model/cluster-snapshot';
-import type { MachineRow, ManifestRecord } from '../cluster-rows';
-import { manifestsOf, viewManifests } from './manifest-records';
+import type { ClusterRow, MachineRow, ManifestRecord } from '../cluster-rows';
+import { hashOf, manifestsOf, restartHashes, viewManifests } from './manifest-records';
 
 const APPLIED: ManifestRecord = { mode: 'full', objects: [], hash: 'earlier', appliedAt: T0 };
 
@@ -64,4 +64,48 @@ test('the member list has one address for each control-plane machine that has no
   });
   expect(JSON.parse(members)).toMatchObject({ data: { addresses: '192.0.2.1\n192.0.2.3\n2001:db8::2' } });
   expect(agents).toBe(render(3, []).agents);
+});
+
+test.each([
+  [3, [AGENTS_MANIFEST, MEMBERS_MANIFEST], 'haproxy:3.2.4-'],
+  [4, [AGENTS_MANIFEST], 'haproxy:3.2.4-'],
+  [4, [AGENTS_MANIFEST, MEMBERS_MANIFEST], 'haproxy:3.2.22-'],
+  [4, [], 'haproxy:3.2.22-'],
+])('the agents of revision %d (applied: %j) run only %s', (revision, applied, image) => {
+  expect(new Set(render(revision, applied).agents.match(/haproxy:[\d.]+-/g))).toEqual(new Set([image]));
+});
+
+describe("a change of the agents' manifest", () => {
+  const agentsOf = (cluster: Partial<ClusterRow>) => {
+    const rows = clusterRows({ cluster: { konnectivityDefault: true, ...cluster } });
+    return manifestsOf(rows, SETTINGS).find(({ name }) => name === AGENTS_MANIFEST)!;
+  };
+  const OLD = agentsOf({ platformConfig: { revision: 3 } });
+  const NEW = agentsOf({ platformConfig: { revision: 4 } });
+  const MOVED = agentsOf({ platformConfig: { revision: 4 }, endpointHost: 'other.test' });
+  const overrides = { 'docker.io/library/haproxy': 'registry.test/haproxy' };
+  const MIRRORED = agentsOf({ platformConfig: { revision: 4, images: { overrides, workerMirrors: {} } } });
+  const OF_RELEASE_6: ManifestRecord = { ...APPLIED, hash: hashOf(OLD.content) };
+
+  const after = (...applied: (typeof OLD)[]): ManifestRecord =>
+    applied.reduce(
+      (before, one) => ({ ...APPLIED, hash: hashOf(one.content), ...restartHashes(one, before) }),
+      OF_RELEASE_6,
+    );
+  const { hash: revertedHash, ...restored } = after(OLD);
+
+  test.each([
+    ["a release's new image, after 0.6.0", OF_RELEASE_6, NEW, true],
+    ["a release's new image", after(OLD), NEW, true],
+    ["a release's new image, after a restore", { ...restored, revertedHash }, NEW, true],
+    ["an operator's other registry", after(NEW), MIRRORED, true],
+    ['a second try after a rollback', after(NEW, OLD), NEW, true],
+    ['a rollback', after(NEW), OLD, false],
+    ['a rollback after a check for drift', after(NEW, NEW), OLD, false],
+    ['another address of the gateway', after(OLD), MOVED, false],
+    ['the first application', undefined, NEW, false],
+  ])('%s is a planned restart or not', (_, record, wanted, isPlanned) => {
+    const [view] = viewManifests([wanted], record === undefined ? {} : { [AGENTS_MANIFEST]: record });
+    expect([view?.need, view?.restartsAgents === true]).toEqual(['application', isPlanned]);
+  });
 });

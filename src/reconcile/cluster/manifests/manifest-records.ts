@@ -7,7 +7,7 @@ import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import type { ManifestView } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow, ClusterRows, ManifestRecord } from '../cluster-rows';
 import { withFeaturesInForce } from '../config/reverted-patches';
-import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
+import { usesKonnectivity, withEarlierHaproxy } from '../../../domain/konnectivity/konnectivity';
 import { hasFix, type ConfigSettings } from '../config/machine-config-inputs';
 import { isIPv4 } from 'node:net';
 import {
@@ -25,7 +25,7 @@ import {
   METRICS_SERVER_MANIFEST,
   reachesServices,
 } from '../../../domain/metrics-server/metrics-server-manifest';
-import { withImageOverrides } from '../../../domain/patch/platform-images';
+import { withImageOverrides, withoutImages } from '../../../domain/patch/platform-images';
 
 export const hashOf = (content: string): string => createHash('sha256').update(content).digest('hex');
 
@@ -62,17 +62,44 @@ export function manifestsOf(rows: ClusterRows, settings: ConfigSettings): readon
 const hasIndirectAgents = (records: ClusterRow['manifests']): boolean =>
   Object.hasOwn(records, AGENTS_MANIFEST) && !Object.hasOwn(records, MEMBERS_MANIFEST);
 
-export const awaitsDirectRoutes = (cluster: ClusterRow): boolean =>
-  hasFix('agentsDialMembers', cluster) && hasIndirectAgents(cluster.manifests);
-
 function konnectivityOf(rows: ClusterRows, settings: ConfigSettings): ManifestSpec[] {
   const { cluster } = rows;
   const isWanted = hasFix('agentsDialMembers', cluster);
   const dialsMembers = isWanted && !hasIndirectAgents(cluster.manifests);
+  const agents = konnectivityManifests(gatewayRoutesOf(cluster, settings), cluster.hiddenNodes, dialsMembers);
+  // Agents that still await their direct routes get both changes in one restart.
+  const hasNewHaproxy = dialsMembers && hasFix('updatesHaproxy', cluster);
   return [
     ...(isWanted ? [membersManifest(memberAddresses(rows))] : []),
-    ...konnectivityManifests(gatewayRoutesOf(cluster, settings), cluster.hiddenNodes, dialsMembers),
+    ...(hasNewHaproxy ? agents : agents.map(withEarlierHaproxy)),
   ];
+}
+
+/**
+ * Whether the agents would restart only to get other images. A rollback is not planned, and neither is a change of
+ * their routes, without which they may be cut off.
+ */
+function isPlannedRestart(record: ManifestRecord | undefined, content: string, hash: string): boolean {
+  const applied = record?.hash ?? record?.revertedHash;
+  if (applied === undefined || applied === hash || record?.formerHash === hash) {
+    return false;
+  }
+  return record?.imagelessHash === undefined || record.imagelessHash === hashOf(withoutImages(content));
+}
+
+/** What the record of a manifest that was just applied needs to tell the agents' next planned restart from others. */
+export function restartHashes(
+  { name, content }: ManifestSpec,
+  before: ManifestRecord | undefined,
+): Pick<ManifestRecord, 'imagelessHash' | 'formerHash'> {
+  if (name !== AGENTS_MANIFEST) {
+    return {};
+  }
+  const hash = hashOf(content);
+  const applied = before?.hash ?? before?.revertedHash;
+  const kept = applied === hash ? before?.formerHash : undefined;
+  const formerHash = isPlannedRestart(before, content, hash) ? applied : kept;
+  return { imagelessHash: hashOf(withoutImages(content)), ...(formerHash !== undefined && { formerHash }) };
 }
 
 /**
@@ -120,11 +147,14 @@ export function viewManifests(
     const isApplied =
       record?.hash !== undefined &&
       (mode === 'one-time' || (record.hash === hash && record.mode === mode && record.failure === undefined));
+    const restartsAgents =
+      (name === MEMBERS_MANIFEST && hasIndirectAgents(records)) ||
+      (name === AGENTS_MANIFEST && isPlannedRestart(record, content, hash));
     return {
       name,
       mode,
       need: isApplied ? 'nothing' : 'application',
-      ...(name === MEMBERS_MANIFEST && hasIndirectAgents(records) && { restartsAgents: true }),
+      ...(restartsAgents && { restartsAgents }),
       ...(record?.appliedAt && { appliedAt: record.appliedAt }),
       // A changed manifest is applied at once, even if its earlier content failed.
       ...(record?.failure?.hash === hash && { failure: record.failure }),

@@ -32,6 +32,7 @@ import { manifestsOf, viewManifests } from '../manifests/manifest-records';
 import { revertOf, sparesNewMachines, withFeaturesInForce } from '../config/reverted-patches';
 import { mayServeChain } from '../config/rotation-inputs';
 import { unregistered, wantedImage } from '../provision/wanted-image';
+import { agentsOutdatedSince } from '../../../domain/konnectivity/agent-settling';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
 export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: Date): ClusterSnapshot {
@@ -96,6 +97,7 @@ function clusterViewOf(rows: ClusterRows, settings: ConfigSettings, now: Date): 
     unrecorded: undefined,
     wasReady: wasReady(cluster),
     konnectivity: usesKonnectivity(withFeaturesInForce(rows)),
+    agentsOutdatedSince: agentsOutdatedSince(cluster.conditions),
     hiddenNodes: cluster.hiddenNodes,
     strays: cluster.strays,
     availableSince: availableSince(cluster),

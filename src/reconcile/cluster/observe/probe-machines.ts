@@ -13,9 +13,9 @@ import type { TalosMachines, TalosTarget } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { SeenFacts } from '../cluster-state.repository';
 import { withFeaturesInForce } from '../config/reverted-patches';
-import { awaitsDirectRoutes } from '../manifests/manifest-records';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import { requestsServingCertificates } from '../../../domain/metrics-server/serving-certificates';
+import { agentsOutdatedSince } from '../../../domain/konnectivity/agent-settling';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
 /** Kubernetes takes this long to mark a silent Node NotReady, so an earlier Ready status proves nothing. */
@@ -85,7 +85,7 @@ export async function probeMachines(
           ...(usesKonnectivity(withFeaturesInForce(rows)) && {
             konnectivity: true,
             agentNode: agentNodeOf(rows),
-            watchesAgents: awaitsDirectRoutes(withFeaturesInForce(rows)),
+            watchesAgents: agentsOutdatedSince(cluster.conditions) !== undefined,
           }),
           ...(workers.length > 0 && { hasWorkers: true, servingNodes }),
           ...(observers.includes(machine.id) && { watchesPeers: true }),

@@ -1,4 +1,4 @@
-import { haveAgentsSettled } from './are-agents-settled';
+import { judgeAgentPods } from './read-agent-pods';
 
 const NOW = new Date('2026-01-01T12:00:00Z');
 
@@ -11,6 +11,8 @@ const pod = (status: string, secondsAgo: number) => ({
   },
 });
 
+const judge = (items: object[]) => judgeAgentPods(async () => JSON.stringify({ items }), NOW);
+
 test.each([
   ['no agents', [], true],
   ['agents that have been ready for a minute', [pod('True', 60), pod('True', 60)], true],
@@ -20,5 +22,14 @@ test.each([
   ['a worker whose clock is an hour ahead', [pod('True', -3600)], true],
   ['a pod that no kubelet has reported', [{}, { status: {} }], true],
 ])('with %s, whether the agents have settled', async (_, items, expected) => {
-  expect(await haveAgentsSettled(async () => JSON.stringify({ items }), NOW)).toBe(expected);
+  expect(await judge(items)).toEqual(expected ? { agentsSettled: true } : {});
+});
+
+test.each([
+  ['initContainerStatuses', 'ImagePullBackOff', true],
+  ['containerStatuses', 'ErrImagePull', true],
+  ['containerStatuses', 'CrashLoopBackOff', undefined],
+])('a pod whose %s wait with %s lacks its image: %s', async (field, reason, expected) => {
+  const waiting = { status: { [field]: [{ state: { running: {} } }, { state: { waiting: { reason } } }] } };
+  expect((await judge([waiting, pod('True', 60)])).agentLacksImage).toBe(expected);
 });
