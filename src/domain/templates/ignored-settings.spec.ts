@@ -44,6 +44,9 @@ describe('workload identity with a KubeAPIServerConfig document', () => {
   const controlPlane = [
     'cluster: {apiServer: {$patch: delete}}',
     document('KubeAPIServerConfig', 'image: "registry.k8s.io/kube-apiserver:v1.34.1"'),
+    document('KubeAuthenticationConfig', 'configuration: {anonymous: {enabled: false}}'),
+    document('KubeAuthorizerConfig', 'name: node, type: Node'),
+    document('KubeAuthorizerConfig', 'name: rbac, type: RBAC'),
   ];
   const both = { talos: TALOS_14, features: 'workloadIdentity: true', controlPlane };
   const CONFLICT = 'CONFIG_CONFLICT ControlPlane.patches[0]: cluster.apiServer';

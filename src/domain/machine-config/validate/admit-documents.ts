@@ -6,6 +6,7 @@ import { REFUSED_ON_WORKERS } from '../control-plane-settings';
 import { FIRST_CONTRACT_WITH_GAPS, shapeAt } from '../schema/document-fields';
 import { talosContract } from '../talos-contract';
 import { BREAKING_RULES } from './breaking-rules';
+import { checkApiServerDocuments } from './check-api-server-documents';
 import { checkFieldVersions } from './check-field-versions';
 import { checkShape } from './check-shape';
 import type { Finding } from './config-rules';
@@ -54,5 +55,8 @@ const CHECKS = [
 
 export function admitDocuments(documents: readonly ConfigMap[], talosVersion: string): Finding[] {
   const shared = { main: documents.find(isV1Alpha1) ?? {}, contract: talosContract(talosVersion) };
-  return documents.flatMap((document) => CHECKS.flatMap((check) => check({ ...shared, document })));
+  return [
+    ...documents.flatMap((document) => CHECKS.flatMap((check) => check({ ...shared, document }))),
+    ...(valueAt(shared.main, 'machine.type') === 'worker' ? [] : checkApiServerDocuments(documents)),
+  ];
 }

@@ -41,6 +41,18 @@ function exitOnBadFlags(flags: Flags): void {
   }
 }
 
+/** With `KubeAPIServerConfig`, Talos passes an authentication file, which is empty unless a document fills it. */
+function exitWithoutAuthentication(name: string, { documents }: ContainerRequest['config']): void {
+  const kinds = documents.map(({ kind }) => kind);
+  if (
+    name === 'kube-apiserver' &&
+    kinds.includes('KubeAPIServerConfig') &&
+    !kinds.includes('KubeAuthenticationConfig')
+  ) {
+    throw new Error('failed to load the authentication configuration');
+  }
+}
+
 export class SimulatedBackend implements KubeBackend {
   constructor(
     private readonly machine: Machine,
@@ -50,6 +62,7 @@ export class SimulatedBackend implements KubeBackend {
   async startContainer({ name, config, output }: ContainerRequest): Promise<Container> {
     refuseDeniedFlags(name, config, this.machine.talosMinor);
     exitOnBadFlags(talosFlags(name, config, this.machine.talosMinor));
+    exitWithoutAuthentication(name, config);
     const api = name === 'kube-apiserver' ? await this.startApi(config) : undefined;
     output(`${name} v${config.components[name]} is simulated and writes no log`);
     const running = new AbortController();
