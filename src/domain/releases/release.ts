@@ -13,8 +13,19 @@ export interface TalosRelease {
   readonly withdrawn?: { readonly reason: string; readonly use: string };
   /** A known issue. The release is allowed, with a warning. */
   readonly caution?: string;
+  readonly upgradeCaution?: UpgradeCaution;
   /** The release was found at an Image Factory, and is not in the shipped catalog. */
   readonly discovered?: true;
+}
+
+/** A hazard of every upgrade from an earlier release to this one or a later one. */
+export interface UpgradeCaution {
+  readonly reason: string;
+  readonly remedy: string;
+  /** Only clusters with this system extension are affected. */
+  readonly extension?: string;
+  /** Upgrades that go straight to this release or a later one are safe again. */
+  readonly fixedIn?: string;
 }
 
 export interface TalosMinor {

@@ -2,7 +2,7 @@
  * The catalog of Talos releases shipped with Quorate. Any Kubernetes patch release in a Talos minor's range
  * is accepted. Source: tags, changelogs and the compatibility package of siderolabs/talos.
  */
-import type { ReleaseCatalogue, TalosMinor, TalosRelease } from './release';
+import type { ReleaseCatalogue, TalosMinor, TalosRelease, UpgradeCaution } from './release';
 
 const MINORS: readonly TalosMinor[] = [
   { minor: '1.8', releasedOn: '2024-09-23', kubernetes: { min: '1.26', max: '1.31' } },
@@ -111,11 +111,27 @@ const CAUTIONS: Readonly<Record<string, string>> = {
   '1.14.1': BOOT_BUG,
 };
 
+const UPGRADE_CAUTIONS: Readonly<Record<string, UpgradeCaution>> = {
+  '1.13.8': {
+    extension: 'siderolabs/iscsi-tools',
+    reason:
+      'iscsi-tools cannot read the iSCSI records of earlier releases, so Longhorn attaches no volume (siderolabs/extensions#1182)',
+    remedy: 'Upgrade to v1.13.9 or later instead, which reads them.',
+    fixedIn: '1.13.9',
+  },
+};
+
 function toRelease([version, releasedOn, defaultKubernetes, etcd]: Row): TalosRelease {
   const withdrawn = WITHDRAWN[version];
   const caution = CAUTIONS[version];
+  const upgradeCaution = UPGRADE_CAUTIONS[version];
   const facts = { version, ...(releasedOn !== undefined && { releasedOn }), defaultKubernetes, etcd };
-  return { ...facts, ...(withdrawn && { withdrawn }), ...(caution && { caution }) };
+  return {
+    ...facts,
+    ...(withdrawn && { withdrawn }),
+    ...(caution && { caution }),
+    ...(upgradeCaution && { upgradeCaution }),
+  };
 }
 
 export const SHIPPED_RELEASES: ReleaseCatalogue = { releases: ROWS.map(toRelease), minors: MINORS };

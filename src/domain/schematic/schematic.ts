@@ -65,6 +65,14 @@ export function combineSchematic(
     : { extensions: [...new Set(extensions)].sort(), kernelArgs: kernelArgs ?? [] };
 }
 
+/** Lists the extensions that the template gives any machine. */
+export const listExtensions = (spec: ClusterSpec): string[] => [
+  ...new Set([
+    ...[spec.controlPlane, ...spec.workers].flatMap((set) => combineSchematic(spec, set)?.extensions ?? []),
+    ...spec.machines.flatMap(({ systemExtensions = [] }) => systemExtensions),
+  ]),
+];
+
 export const isPlain = ({ overlay, extensions, kernelArgs }: Schematic): boolean =>
   overlay === undefined && extensions.length + kernelArgs.length === 0;
 

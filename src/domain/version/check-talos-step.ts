@@ -25,6 +25,7 @@ export function checkTalosStep(
   }
   warnOfEtcd(from, to, context.catalogue, findings);
   warnOfStaging(from, findings);
+  warnOfCrossed(from, to, context, findings);
   return true;
 }
 
@@ -85,6 +86,34 @@ function warnOfEtcd(from: string, to: string, catalogue: ReleaseCatalogue, findi
   if (compareVersions(before, SAFE_ETCD) < 0 && compareVersions(after, '3.6.0') >= 0) {
     const reason = `Talos ${from} runs etcd ${before}, which may leave zombie members when upgraded to ${after}.`;
     findings.warn(TALOS_PATH, 'ETCD_ZOMBIE_MEMBERS', reason, 'Upgrade to v1.10.9 first.');
+  }
+}
+
+/** Warns of the releases that the upgrade reaches or passes. */
+function warnOfCrossed(
+  from: string,
+  to: string,
+  { catalogue, extensions = [] }: VersionContext,
+  findings: VersionFindings,
+): void {
+  for (const { version, upgradeCaution } of catalogue.releases) {
+    if (
+      upgradeCaution === undefined ||
+      compareVersions(from, version) >= 0 ||
+      compareVersions(to, version) < 0
+    ) {
+      continue;
+    }
+    const { reason, remedy, extension, fixedIn } = upgradeCaution;
+    const isFixed = fixedIn !== undefined && compareVersions(to, fixedIn) >= 0;
+    if (!isFixed && (extension === undefined || extensions.includes(extension))) {
+      findings.warn(
+        TALOS_PATH,
+        'TALOS_CAUTION',
+        `The upgrade to Talos ${to} has a known issue of ${version}: ${reason}.`,
+        remedy,
+      );
+    }
   }
 }
 

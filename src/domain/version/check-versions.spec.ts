@@ -347,3 +347,40 @@ test('every shipped release has no invalid date and supports its default Kuberne
   expect(supportEndedOn(SHIPPED_RELEASES, '1.13.9')).toBe('2026-09-03');
   expect(supportEndedOn(SHIPPED_RELEASES, '1.14.0')).toBeUndefined();
 });
+
+describe('a caution about upgrades', () => {
+  const cautioned = (from: string, to: string, given: VersionContext): string[] => {
+    const pair = (talosVersion: string): VersionChange['from'] => ({
+      talosVersion,
+      kubernetesVersion: '1.34.3',
+    });
+    return checkChange({ from: pair(from), to: pair(to) }, given)
+      .warnings.filter(({ code }) => code === 'TALOS_CAUTION')
+      .map(({ reason }) => reason);
+  };
+
+  test.each([
+    ['1.13.7', '1.13.8', 'siderolabs/iscsi-tools', 1],
+    ['1.12.11', '1.13.8', 'siderolabs/iscsi-tools', 1],
+    ['1.13.7', '1.13.8', 'siderolabs/zfs', 0],
+    ['1.13.7', '1.13.9', 'siderolabs/iscsi-tools', 0],
+  ])('from %s to %s with %s, Longhorn is named %i times', (from, to, extension, times) => {
+    const reasons = cautioned(from, to, { ...context(true), extensions: [extension] });
+    expect(reasons.filter((reason) => reason.includes('Longhorn'))).toHaveLength(times);
+  });
+
+  test.each([
+    ['1.13.4', '1.13.5', 0],
+    ['1.13.4', '1.13.6', 1],
+    ['1.13.4', '1.14.2', 1],
+    ['1.13.6', '1.13.7', 0],
+  ])('of 1.13.6 that has no fix, the upgrade from %s to %s gets %i', (from, to, count) => {
+    const upgradeCaution = { reason: 'it breaks', remedy: 'Prepare.' };
+    const releases = SHIPPED_RELEASES.releases.map((one) =>
+      one.version === '1.13.6' ? { ...one, upgradeCaution } : one,
+    );
+    expect(
+      cautioned(from, to, { ...context(true), catalogue: { ...SHIPPED_RELEASES, releases } }),
+    ).toHaveLength(count);
+  });
+});

@@ -27,6 +27,8 @@ export interface VersionContext {
   readonly policy: VersionPolicy;
   readonly managed: boolean;
   readonly now: Date;
+  /** The system extensions of any of the cluster's machines, as its template lists them. */
+  readonly extensions?: readonly string[];
   /** False if users learn elsewhere that the installation's default Kubernetes is out of support. */
   readonly warnsOfDefaultKubernetes?: boolean;
   /** Finds a field's position in the template. Comes from `parseTemplate`. */

@@ -46,7 +46,7 @@ export const isWithdrawnUpstream = (version: string): boolean =>
   findRelease(SHIPPED_RELEASES, version)?.withdrawn !== undefined;
 
 export function presentRelease(catalogue: ReleaseCatalogue, release: TalosRelease): ReleaseView {
-  const { version, releasedOn = null, withdrawn, caution = null, discovered = false } = release;
+  const { version, releasedOn = null, withdrawn, caution, upgradeCaution, discovered = false } = release;
   const range = findMinor(catalogue, version)?.kubernetes;
   return {
     version,
@@ -60,7 +60,7 @@ export function presentRelease(catalogue: ReleaseCatalogue, release: TalosReleas
       withdrawn === undefined
         ? null
         : { reason: withdrawn.reason, use: withdrawn.use, upstream: isWithdrawnUpstream(version) },
-    caution,
+    caution: caution ?? upgradeCaution?.reason ?? null,
     discovered,
   };
 }

@@ -12,6 +12,7 @@ import {
 import type { VersionContext } from '../../domain/version/version-verdict';
 import { Config } from '../../platform/config/config';
 import { ReleaseCatalogRepository, type PolicySubject } from './release-catalog.repository';
+import { listExtensions } from '../../domain/schematic/schematic';
 
 export interface RulesFor extends PolicySubject {
   readonly managed: boolean;
@@ -31,10 +32,15 @@ export class VersionRules {
     return { catalogue, policy, managed, now: new Date(), warnsOfDefaultKubernetes };
   }
 
-  contextForSpec(tenantId: string, spec: ClusterSpec): Promise<VersionContext> {
+  async contextForSpec(tenantId: string, spec: ClusterSpec): Promise<VersionContext> {
     const { source } = spec.controlPlane;
     const isOurs = source.kind === 'managed';
-    return this.contextFor({ tenantId, managed: isOurs, tier: isOurs ? source.size : undefined });
+    const context = await this.contextFor({
+      tenantId,
+      managed: isOurs,
+      tier: isOurs ? source.size : undefined,
+    });
+    return { ...context, extensions: listExtensions(spec) };
   }
 
   async catalogue(): Promise<ReleaseCatalogue> {
