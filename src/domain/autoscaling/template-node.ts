@@ -1,6 +1,6 @@
 /** Predicts the Node of a pool's next machine, so that the autoscaler can grow the pool from zero. */
 import type { ClusterSpec, MachineSetSpec } from '../clusters/cluster-spec';
-import { DATA_DISK_SERIAL } from '../disk/data-disk';
+import { selectsDataDisk } from '../disk/data-disk';
 import { valueAt, type ConfigMap, type ConfigValue } from '../machine-config/config-document';
 import { mapIn, textIn } from '../machine-config/validate/field-rule';
 import { MIB } from '../shared/units';
@@ -51,16 +51,11 @@ const quantities = (
 const entriesIn = (map: ConfigValue | undefined): [string, string][] =>
   Object.entries(mapIn(map)).map(([key, value]) => [key, textIn(value)]);
 
-/** A comparison with `!=`, or a negated group, that has the data disk's serial. */
-const EXCLUDES_DATA_DISK = new RegExp(`(?:!=|!\\s*\\()[^&|)]*${DATA_DISK_SERIAL}`);
-
 /** Only the disk with the EPHEMERAL volume counts as ephemeral storage. A patch can move that to the data disk. */
 function withEphemeralDisk(shape: MachineShape, config: readonly ConfigMap[]): MachineShape {
   const volume = config.find(({ kind, name }) => kind === 'VolumeConfig' && name === 'EPHEMERAL');
   const selector = textIn(valueAt(volume ?? {}, 'provisioning.diskSelector.match'));
-  const namesDataDisk = selector.includes(DATA_DISK_SERIAL) && !EXCLUDES_DATA_DISK.test(selector);
-  const isMoved = namesDataDisk || /!\s*system_disk/.test(selector);
-  return isMoved ? { ...shape, diskBytes: shape.dataDiskBytes ?? shape.diskBytes } : shape;
+  return selectsDataDisk(selector) ? { ...shape, diskBytes: shape.dataDiskBytes ?? shape.diskBytes } : shape;
 }
 
 export function templateNode(

@@ -274,6 +274,8 @@ const REMEDIES: Readonly<Record<string, string>> = {
   KubeExternalManifestConfig: SAVE_MANIFEST,
   KubeAuthenticationConfig:
     'Remove certificateAuthority, and give the issuer a certificate from a public CA.',
+  UnattendedInstallConfig:
+    'Write its settings under machine.install, such as machine.install.wipe. To choose the disk, set install in a Machine document.',
   'machine.install.extensions': 'Use systemExtensions instead.',
   'machine.install': 'Remove it; the platform selects the image and disk of managed control planes.',
 };

@@ -33,6 +33,9 @@ import {
   type Layer,
 } from './config-targets';
 import { talosHas } from '../version/talos-capabilities';
+import { combineSchematic } from '../schematic/schematic';
+import { checkEncryption } from '../volumes/check-volumes';
+import { checkExtensionConfigs } from './check-extension-configs';
 
 export interface ResultContext {
   readonly locate: (path: string) => Place | undefined;
@@ -103,7 +106,7 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): ResultV
       found.filter((finding) => known.has(keyOf(finding))),
     );
     warnings.addIdlePatches(target);
-    warnings.add(target, ({ documents }) => warnOfCoveredAddresses(documents));
+    warnings.add(target, warnerOf(spec, target));
     if (target.set.role === 'worker') {
       const running = context.isRunning === true && old?.machines ? old.top.documents : undefined;
       warnings.add(target, ({ documents }) => checkWorkerNode(documents, spec.talosVersion, running));
@@ -119,6 +122,16 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): ResultV
     }
   }
   return { violations: violations.list(), warnings: warnings.list() };
+}
+
+/** The warnings that depend on neither the machine's role nor the stored template. */
+function warnerOf(spec: ClusterSpec, { set, machine }: ConfigTarget): Inspect {
+  const extensions = combineSchematic(spec, set, machine)?.extensions;
+  return ({ documents }) => [
+    ...warnOfCoveredAddresses(documents),
+    ...checkExtensionConfigs(documents, extensions),
+    ...(spec.features.diskEncryption ? checkEncryption(documents) : []),
+  ];
 }
 
 function inspector(spec: ClusterSpec, targets: readonly ConfigTarget[]): Inspect {

@@ -14,6 +14,7 @@ import { currentReach } from '../../database/cluster-reach';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { rangeOf } from '../../domain/autoscaling/autoscale-range';
 import { refuseAutoscaledSelector } from '../../domain/autoscaling/check-autoscale';
+import type { MachineShape } from '../../domain/sizes/size-tiers';
 
 interface ClassUse {
   readonly set: MachineSetSpec;
@@ -25,6 +26,8 @@ export interface ClassVerdict {
   readonly violations: readonly Violation[];
   /** The tenant's quota of each offered class. */
   readonly limits: ReadonlyMap<string, number>;
+  /** The shapes of the classes whose machines a provider creates. */
+  readonly shapes: ReadonlyMap<string, MachineShape>;
   /** For a template without errors. Throws QUOTA_EXCEEDED or MACHINE_CLASS_UNAVAILABLE. */
   readonly admit: () => void;
 }
@@ -48,12 +51,12 @@ export class ClassAdmission {
         : [];
     });
     if (uses.length === 0) {
-      return { violations: [], limits: new Map(), admit: () => undefined };
+      return { violations: [], limits: new Map(), shapes: new Map(), admit: () => undefined };
     }
     if (hold) {
       await this.offered.hold(tx);
     }
-    const own = await this.references.knownClasses(
+    const own = await this.references.classShapes(
       tx,
       uses.map(({ className }) => className),
     );
@@ -66,9 +69,10 @@ export class ClassAdmission {
     const isHelpDue = currentReach() === undefined && !others.every(({ className }) => isOffered(className));
     const providers = isHelpDue ? await this.providers.list(tx, { size: 1, after: undefined }) : undefined;
     const violations = uses.flatMap((use) => {
-      const kind = own.get(use.className);
-      if (kind !== undefined) {
-        return kind === 'provider' ? refuseUnlimited(use.set) : refuseAutoscaledSelector(use.set);
+      if (own.has(use.className)) {
+        return own.get(use.className) === undefined
+          ? refuseAutoscaledSelector(use.set)
+          : refuseUnlimited(use.set);
       }
       if (!isOffered(use.className)) {
         return [this.unknown(use, offers, providers?.items[0]?.name)];
@@ -80,10 +84,12 @@ export class ClassAdmission {
       const after = withWanted(found.holdings, spec.name, sets);
       offers.forEach((offer) => admitGrowth(offer, after));
     };
-    const limits = offers
-      .filter(({ name }) => !own.has(name))
-      .map(({ name, limit }) => [name, limit] as const);
-    return { violations, limits: new Map(limits), admit };
+    const usable = offers.filter(({ name }) => !own.has(name));
+    const shapes = new Map([
+      ...usable.map(({ name, shape }) => [name, shape] as const),
+      ...[...own].flatMap(([name, shape]) => (shape === undefined ? [] : [[name, shape] as const])),
+    ]);
+    return { violations, limits: new Map(usable.map(({ name, limit }) => [name, limit])), shapes, admit };
   }
 
   private unknown(

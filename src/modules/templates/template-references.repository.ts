@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
+import type { MachineShape } from '../../domain/sizes/size-tiers';
 
 /** Looks up the machine classes and the machines that a template names. */
 @Injectable()
@@ -10,11 +11,25 @@ export class TemplateReferencesRepository {
     tx: TenantTx,
     names: readonly string[],
   ): Promise<ReadonlyMap<string, 'provider' | 'selector'>> {
+    const shapes = await this.classShapes(tx, names);
+    return new Map([...shapes].map(([name, shape]) => [name, shape === undefined ? 'selector' : 'provider']));
+  }
+
+  /** A class that selects existing machines has no shape. */
+  async classShapes(
+    tx: TenantTx,
+    names: readonly string[],
+  ): Promise<ReadonlyMap<string, MachineShape | undefined>> {
     const rows = await clientOf(tx).machineClass.findMany({
       where: { name: { in: [...names] } },
-      select: { name: true, selector: true },
+      select: { name: true, selector: true, shape: true },
     });
-    return new Map(rows.map(({ name, selector }) => [name, selector === null ? 'provider' : 'selector']));
+    return new Map(
+      rows.map(({ name, selector, shape }) => [
+        name,
+        selector === null ? (shape as unknown as MachineShape) : undefined,
+      ]),
+    );
   }
 
   /** Returns those of the given machines that are registered, and whether each is available to the cluster. */

@@ -31,6 +31,7 @@ import { printTemplate, type PrintedTemplate } from '../../domain/templates/prin
 import { warnOfAddOns } from '../../domain/templates/warn-of-add-ons';
 import { withInvisible } from '../../domain/yaml/find-invisible';
 import type { Place, StoredCluster, TemplateReview, TemplateSource } from './ports/template-compiler';
+import { listClassVolumes } from '../../domain/volumes/check-volumes';
 
 type SizedSource = TemplateSource & Pick<TemplateInput, 'sizes'>;
 
@@ -81,7 +82,15 @@ async function review({
     found.map((one) => ({ ...nearestPlace(locate, one.path), ...one }));
   const contents = placed(await checkContents(spec, before));
   if (!canRenderConfigs(errors)) {
-    const nothing = { images: [], configs: [], warnings: [], groups: [], objects: [], networks: [] };
+    const nothing = {
+      images: [],
+      configs: [],
+      warnings: [],
+      groups: [],
+      objects: [],
+      networks: [],
+      volumes: [],
+    };
     return { ...nothing, contents, isFormatOnly: false, keepsSubnets: true };
   }
   const isShown = withDiffs === true && errors.length === 0;
@@ -100,6 +109,7 @@ async function review({
   return {
     contents,
     ...reviewNetworks(spec, before),
+    volumes: listClassVolumes(spec, contractVersion),
     images: placed([...etcd, ...kernelArgs.violations]),
     configs: withInvisible(placed(configs.violations), parsed?.warnings ?? []),
     warnings: placed([

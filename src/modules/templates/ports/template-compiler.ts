@@ -9,6 +9,7 @@ import type { WriterKind } from '../../../domain/templates/writers/writer';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { TargetNetwork } from '../../../domain/network/configured-networks';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
+import type { ClassVolumes } from '../../../domain/volumes/check-volumes';
 
 export interface TemplateSource {
   readonly template: string;
@@ -77,6 +78,7 @@ export interface VersionedCluster {
 
 export interface TemplateReview {
   readonly networks: readonly TargetNetwork[];
+  readonly volumes: readonly ClassVolumes[];
   /** The cluster exists, and has these subnets already. */
   readonly keepsSubnets: boolean;
   /** Errors in the template's manifests, health checks and disk selectors. */
