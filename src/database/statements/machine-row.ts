@@ -49,7 +49,7 @@ export function machineOf(
     requestId: m.requestId ?? undefined,
     failureDomain: m.failureDomain ?? undefined,
     hasDataDisk: hasDataDisk(request) || undefined,
-    memoryBytes: memoryOf(request),
+    ...requestedOf(request),
     ...probesOf(m),
     ...configOf(m),
     ...upgradesOf(m),
@@ -62,8 +62,15 @@ export function machineOf(
   };
 }
 
-const memoryOf = (request: { readonly spec: unknown } | undefined): number | undefined =>
-  (request?.spec as { shape?: MachineShape } | undefined)?.shape?.memoryBytes;
+function requestedOf(
+  request: { readonly spec: unknown } | undefined,
+): Pick<MachineRow, 'memoryBytes' | 'requestedSchematic'> {
+  const { shape, schematicId } = (request?.spec ?? {}) as { shape?: MachineShape; schematicId?: string };
+  return {
+    memoryBytes: shape?.memoryBytes,
+    ...(schematicId !== undefined && { requestedSchematic: schematicId }),
+  };
+}
 
 const configOf = (
   m: MachineRecord,

@@ -42,5 +42,7 @@ export function quote(text: string): string {
   const line = hideIpAddresses(text.slice(0, 4 * MAX_QUOTE_LENGTH))
     .replace(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ')
     .trim();
-  return line.length > MAX_QUOTE_LENGTH ? `${line.slice(0, MAX_QUOTE_LENGTH)}…` : line;
+  const short = line.length > MAX_QUOTE_LENGTH ? `${line.slice(0, MAX_QUOTE_LENGTH)}…` : line;
+  // A cut can split a surrogate pair, which PostgreSQL would not store.
+  return short.replace(/\p{Cs}/gu, '');
 }

@@ -1,6 +1,7 @@
 /** Evaluates a machine's health conditions and their summary. `Unknown` is neither healthy nor a reason to act. */
 import type { ConditionDraft, ConditionStatus } from '../shared/condition';
 import { oncePer } from '../shared/once-per';
+import { waitsForExtension } from './boot-waits';
 import { describeCertificateFault } from './describe-certificate';
 import { describeUnready } from './describe-unready';
 import type { MachineFacts } from './machine-facts';
@@ -76,12 +77,24 @@ export function evaluateMachineHealth(facts: MachineFacts, role: MachineRole): H
 /** The checks that the cluster's users can make fail through Kubernetes: with a webhook, RBAC or a deleted Node or CNI. */
 const TENANT_CONTROLLED: readonly ConditionType[] = ['StaticPodsReady', 'NodeReady', 'TalosReady'];
 
+/** A boot that waits only for an extension service does not count: the same image would wait on any machine. */
+const failedChecks = (facts: MachineFacts, role: MachineRole): readonly ConditionType[] =>
+  evaluateMachineConditions(facts, role)
+    .filter(({ type, status }) => status === 'False' && !(type === 'Running' && waitsForExtension(facts)))
+    .map(({ type }) => type);
+
+/** Whether the machine does its work in Kubernetes, although its boot waits for an extension service. */
+export const worksWhileBooting = (facts: MachineFacts | undefined, role: MachineRole): boolean =>
+  facts !== undefined &&
+  waitsForExtension(facts) &&
+  facts.ready === true &&
+  facts.kubernetesReady !== false &&
+  failedChecks(facts, role).length === 0;
+
 /** Whether the machine itself is at fault: Talos, its services, its etcd member or its API server. */
 export function hasMachineFault(facts: MachineFacts, role: MachineRole): boolean {
   return (
-    evaluateMachineConditions(facts, role).some(
-      ({ type, status }) => status === 'False' && !TENANT_CONTROLLED.includes(type),
-    ) ||
+    failedChecks(facts, role).some((type) => !TENANT_CONTROLLED.includes(type)) ||
     facts.services?.['cri']?.healthy === false ||
     facts.kubernetesReady === false
   );

@@ -1,4 +1,5 @@
 /** How far Talos's installation on a machine's disk has come. */
+import { waitsForExtension } from './boot-waits';
 import type { MachineFacts } from './machine-facts';
 
 /**
@@ -35,7 +36,9 @@ export interface Rejoin {
 export function advanceDisk(known: DiskState | undefined, facts: MachineFacts): DiskState | undefined {
   const { contact, stage, services, isInstalled, lacksBootLoader } = facts;
   // Talos also answers with its config, in the stage `booting`, just before it installs. Only its boot sequence loads etcd.
-  const hasBooted = contact === 'configured' && (stage === 'running' || services?.['etcd'] !== undefined);
+  const hasBooted =
+    contact === 'configured' &&
+    (stage === 'running' || services?.['etcd'] !== undefined || waitsForExtension(facts));
   if (hasBooted && lacksBootLoader !== true) {
     return 'booted';
   }

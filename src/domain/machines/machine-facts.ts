@@ -50,6 +50,12 @@ export interface ServiceFact {
   readonly since?: string;
 }
 
+/** A service or volume, with Talos's words about it. Both are untrusted text, and not every reader may see them. */
+export interface TalosReport {
+  readonly id: string;
+  readonly message: string;
+}
+
 export interface ContainerFact {
   /** The first 12 characters of the container ID. Absent until the container is created. */
   readonly id?: string;
@@ -106,6 +112,12 @@ export interface MachineFacts {
   /** Discovery has shown the machine no other one. Asked only of a control-plane machine whose etcd has no leader. */
   readonly seesOnlyItself?: true;
   readonly services?: Readonly<Record<string, ServiceFact>>;
+  /** The first few services that wait or have failed; absent if there are none. */
+  readonly waitingServices?: readonly TalosReport[];
+  /** The first few volumes that Talos could not set up; absent if there are none. */
+  readonly failedVolumes?: readonly TalosReport[];
+  /** The volumes could not be listed. */
+  readonly volumesUnknown?: true;
   /** The etcd member's status. Absent on workers, or if etcd does not answer. */
   readonly etcd?: EtcdFacts;
   /** Readiness of each static pod, such as `kube-apiserver`. Available without a Node. */

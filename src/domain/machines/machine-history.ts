@@ -1,8 +1,9 @@
 /** Machine state kept between probes. Stored as `machines.history`; only probes write it. */
 import type { Overlay } from '../schematic/schematic';
+import { waitsForExtension } from './boot-waits';
 import { advanceDisk, type DiskState } from './installation';
 import type { MachineFacts } from './machine-facts';
-import { evaluateMachineHealth, lacksNode } from './evaluate-machine-health';
+import { evaluateMachineHealth, lacksNode, worksWhileBooting } from './evaluate-machine-health';
 import { failingKinds, isSilent, OUTAGE_LIMIT_MS, trackOutages, type Outages } from './machine-outages';
 import { trackOverload } from './memory-overload';
 import { advanceStartup, type StartupProgress } from './startup-progress';
@@ -14,7 +15,11 @@ export interface MachineHistory extends StartupProgress {
   readonly bootId?: string;
   /** The last reported schematic, so that the config stays stable while the machine is unreachable. */
   readonly schematicId?: string;
-  /** The board overlay of that schematic, which every new image must keep. */
+  /** The schematic with which it last finished a boot, or ran in maintenance mode. */
+  readonly bootedSchematicId?: string;
+  /** Since then, an extension service has held up its boot for as long as an outage takes to be confirmed. */
+  readonly isBootBlocked?: true;
+  /** The board overlay of the last reported schematic, which every new image must keep. */
   readonly overlay?: Overlay;
   /** The last reported names. A patch may replace the hostname that Quorate assigned. */
   readonly hostname?: string;
@@ -25,7 +30,7 @@ export interface MachineHistory extends StartupProgress {
   readonly registeredKubelet?: string;
   /** Absent until Talos is seen on its disk, and for a machine that only earlier releases have probed. */
   readonly disk?: DiskState;
-  /** When the machine was first seen healthy, if ever. */
+  /** When the machine was first seen healthy, or healthy but for an extension service. From then on it may hold data. */
   readonly healthyAt?: Date;
   /** When the Talos API last recovered after a failed probe. */
   readonly returnedAt?: Date;
@@ -97,7 +102,8 @@ export function remember(
   // Early in a boot a machine lists no extensions, which does not mean that its overlay is gone.
   const { overlay } = (facts.schematicId ?? '') === '' ? history : facts;
   const { status } = evaluateMachineHealth(facts, role);
-  const healthyAt = history.healthyAt ?? (status === 'True' ? at : undefined);
+  const works = status === 'True' || worksWhileBooting(facts, role);
+  const healthyAt = history.healthyAt ?? (works ? at : undefined);
   const began = status === 'False' ? at : undefined;
   const known = history.unhealthySince && leaveOutUnseen(history.unhealthySince, unobservedMs, at);
   const unhealthySince = status === 'True' ? undefined : (known ?? began);
@@ -125,6 +131,7 @@ export function remember(
     ...(bootId !== undefined && { bootId }),
     ...(schematicId !== undefined && { schematicId }),
     ...(overlay && { overlay }),
+    ...rememberBoot(history, facts, outages),
     ...rememberBreak(history, factsAt, timing),
     ...rememberApiReturn(history, outages, at),
     ...rememberOverload(history, facts, outages, at),
@@ -135,6 +142,20 @@ export function remember(
     ...rememberOutages(history, facts, timing),
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
+  };
+}
+
+function rememberBoot(
+  history: MachineHistory,
+  { stage, schematicId }: MachineFacts,
+  outages: Outages | undefined,
+): MachineHistory {
+  const hasBooted = stage === 'running' || stage === 'maintenance';
+  const bootedSchematicId = (hasBooted ? schematicId : undefined) ?? history.bootedSchematicId;
+  const isBootBlocked = hasBooted ? undefined : (history.isBootBlocked ?? outages?.extension?.confirmed);
+  return {
+    ...(bootedSchematicId !== undefined && { bootedSchematicId }),
+    ...(isBootBlocked && { isBootBlocked }),
   };
 }
 
@@ -175,9 +196,13 @@ function rememberOutages(
 }
 
 /** Early in a boot and during a reset a machine may report a default name, which must not replace the known one. */
+const hasReliableNames = ({ healthyAt }: MachineHistory, facts: MachineFacts): boolean =>
+  facts.stage === 'running' ||
+  waitsForExtension(facts) ||
+  (facts.stage === 'booting' && healthyAt === undefined);
+
 function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHistory {
-  const isReliable =
-    facts.stage === 'running' || (facts.stage === 'booting' && history.healthyAt === undefined);
+  const isReliable = hasReliableNames(history, facts);
   const { hostname = history.hostname, nodeName = history.nodeName } = isReliable ? facts : history;
   const kubelet = facts.nodeReady === undefined ? undefined : facts.services?.['kubelet']?.since;
   const registeredKubelet = kubelet ?? history.registeredKubelet;

@@ -2,6 +2,7 @@
  * Tracks how long, and over how many probes, each part of a machine has been failing. One probe decides nothing: every
  * step that reboots, wipes or replaces a machine, or skips a backup, needs a confirmed outage.
  */
+import { waitsForExtension } from './boot-waits';
 import { hasMachineFault, lacksNode, type MachineRole } from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
 
@@ -52,6 +53,8 @@ const CHECKS = {
   discovery: ({ seesOnlyItself }) => seesOnlyItself === true,
   /** Kubernetes says that the Node is not Ready, or the machine has none. A silent Talos API says nothing about it. */
   node: (facts) => facts.nodeReady === false || lacksNode(facts),
+  /** The boot waits for nothing but an extension service. */
+  extension: waitsForExtension,
   /** Any check fails that the cluster's users cannot make fail through Kubernetes. */
   machine: hasMachineFault,
 } satisfies Readonly<Record<string, Check>>;

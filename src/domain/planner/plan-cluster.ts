@@ -50,6 +50,7 @@ import { planPoolNodes } from './autoscaling/plan-pool-nodes';
 import { withholdSecrets } from './observe/changes/leaving-in-rotation';
 import { findCheckedPool, planShrinkChecks } from './autoscaling/check-before-shrinking';
 import { FRESH_MS } from './disruption/await-health-checks';
+import { explainVolumes } from './status/volume-status';
 
 /** A plan without its diagnosis. */
 type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
@@ -101,6 +102,7 @@ function planFeatures(snapshot: ClusterSnapshot): Contribution {
     planServingCertificates(snapshot),
     chooseDisruption(snapshot, snapshot.cluster.standby && snapshot.cluster.wasReady ? [] : DISRUPTIONS),
     explainNetworkPaths(snapshot),
+    explainVolumes(snapshot),
   ]);
 }
 

@@ -11,9 +11,11 @@ import type { ClusterGroup } from '../clusters/cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
+import { BOOT_BLOCKED } from '../../domain/planner/observe/health/unhealthy-machines';
+import { VOLUME_FAILED } from '../../domain/planner/status/volume-status';
 
 /** A JSON path filter for the stuck objects that do not wait for their tenant. */
-const CONCERNS_OPERATOR = [NOT_MACHINE_FAULT, OVERLOADED, ...TENANT_WAITS]
+const CONCERNS_OPERATOR = [NOT_MACHINE_FAULT, OVERLOADED, BOOT_BLOCKED, VOLUME_FAILED, ...TENANT_WAITS]
   .map((wait) => `@.waitsFor != "${wait}"`)
   .join(' && ');
 

@@ -159,6 +159,8 @@ export interface MachineRow extends Presence {
   readonly hasDataDisk: true | undefined;
   /** The memory that it was requested with; undefined if it has no request. */
   readonly memoryBytes: number | undefined;
+  /** The schematic that its request names; absent if the template named no image then. */
+  readonly requestedSchematic?: string;
   readonly gone: boolean;
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;

@@ -1,4 +1,5 @@
 import type { Machine } from './machine-environment';
+import { extensionServices } from './services/extension-services';
 
 export interface ServiceReport {
   readonly id: string;
@@ -33,6 +34,7 @@ export async function reportServices(machine: Machine): Promise<ServiceReport[]>
   services.push(
     running('cri'),
     reportKubelet(machine),
+    ...reportExtensions(machine),
     ...(machine.isSandboxed ? [running('sandboxd')] : []),
   );
   if (machine.etcd !== undefined) {
@@ -48,6 +50,16 @@ export async function reportServices(machine: Machine): Promise<ServiceReport[]>
     )
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
+
+/** An extension service has no health check. */
+const reportExtensions = (machine: Machine): ServiceReport[] =>
+  extensionServices(machine).map(({ id, waitsFor }) => ({
+    id,
+    state: waitsFor === undefined ? 'Running' : 'Waiting',
+    healthy: false,
+    isUnchecked: true,
+    message: waitsFor === undefined ? 'simulated' : `Waiting for ${waitsFor}`,
+  }));
 
 function reportKubelet({ kube }: Machine): ServiceReport {
   const health = kube?.kubeletHealthy ?? true;
@@ -88,7 +100,7 @@ export async function unmetConditions(machine: Machine): Promise<UnmetCondition[
     unmet.push({ name: 'time', reason: 'time is not synced' });
   }
   const unhealthy = (await reportServices(machine))
-    .filter((service) => !service.healthy)
+    .filter(({ id, healthy }) => !healthy && !id.startsWith('ext-'))
     .map((service) => service.id);
   if (unhealthy.length > 0) {
     unmet.push({ name: 'services', reason: `${unhealthy.join(', ')} not healthy` });

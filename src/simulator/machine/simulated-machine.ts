@@ -27,6 +27,7 @@ import { findBootBlocker, type BootBlocker } from './lifecycle/boot-blocker';
 import { installMachine } from './lifecycle/install-machine';
 import { sealVolumes, unsealVolumes } from '../link/disk-encryption';
 import { MachineLink } from '../link/machine-link';
+import { extensionServices } from './services/extension-services';
 
 /** Retry delay while another program holds one of the machine's fixed ports. */
 const BOOT_RETRY_MS = 2_000;
@@ -353,6 +354,13 @@ export class SimulatedMachine implements Machine {
     await this.etcd?.run(signal);
     await this.kube.start(signal);
     await pause(this.world.latencyMs, signal);
+    // Not awaited, because the kubelet takes changes meanwhile. It rejects only when the machine goes down.
+    this.finishBoot(config, signal).catch(() => undefined);
+  }
+
+  private async finishBoot(config: NodeConfig, signal: AbortSignal): Promise<void> {
+    const isWaiting = (): boolean => extensionServices(this).some(({ waitsFor }) => waitsFor !== undefined);
+    await this.waitWhile(isWaiting, config, signal);
     if (!this.leaving) {
       this.stage = 'running';
     }
@@ -370,12 +378,19 @@ export class SimulatedMachine implements Machine {
     this.listenerStarted = true;
   }
 
-  private async waitForBootableConfig(first: NodeConfig, signal: AbortSignal): Promise<void> {
+  private waitForBootableConfig(first: NodeConfig, signal: AbortSignal): Promise<void> {
+    const isBlocked = (): boolean => {
+      this.bootBlocker = findBootBlocker(this.config ?? first, this.record.network?.addresses);
+      return this.bootBlocker !== undefined;
+    };
+    return this.waitWhile(isBlocked, first, signal);
+  }
+
+  /** Checks again whenever something in the cluster changes, such as this machine's config. */
+  private async waitWhile(isBlocked: () => boolean, config: NodeConfig, signal: AbortSignal): Promise<void> {
     const { notifier } = this.world;
-    const topic = clusterTopic(first);
-    while (
-      (this.bootBlocker = findBootBlocker(this.config ?? first, this.record.network?.addresses)) !== undefined
-    ) {
+    const topic = clusterTopic(config);
+    while (isBlocked()) {
       await notifier.wait(topic, notifier.version(topic), signal);
       signal.throwIfAborted();
     }

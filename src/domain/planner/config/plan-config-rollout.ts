@@ -43,6 +43,7 @@ import { memberMachines, rolloutMachines } from '../observe/supply/member-machin
 import { leavingToConfigure } from '../observe/changes/leaving-configs';
 import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
 import { isLeaving } from '../../machines/departure';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
 
 /** How long an unhealthy machine keeps an unverified config before a corrected one may replace it. */
 export const SUPERSEDE_AFTER_MS = 2 * 60_000;
@@ -146,11 +147,16 @@ function planControlPlane(
   return joinContributions([first, ...queued]);
 }
 
-/** Whether the machine's API server is already down or restarting, so that a new config adds no disruption. */
-const isDisrupted = ({ facts, kubernetes: { sent }, configChange }: MachineView): boolean =>
-  facts?.kubernetesReady !== true ||
-  configChange !== undefined ||
-  (sent !== undefined && sent.failure === undefined);
+/** Whether the machine's API server is already down, restarting or being upgraded, so that a new config adds no disruption. */
+function isDisrupted(machine: MachineView): boolean {
+  const { facts, kubernetes, configChange } = machine;
+  return (
+    facts?.kubernetesReady !== true ||
+    configChange !== undefined ||
+    isUpgrading(machine) ||
+    (kubernetes.sent !== undefined && kubernetes.sent.failure === undefined)
+  );
+}
 
 function planWorkers(
   snapshot: ClusterSnapshot,

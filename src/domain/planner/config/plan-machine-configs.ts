@@ -32,6 +32,7 @@ import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { planImageReplacement } from './plan-image-replacement';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { mayOldEtcdRun } from '../observe/etcd/observe-restore';
+import { withWaits } from '../observe/health/describe-waits';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;
@@ -155,7 +156,12 @@ function waitingFor(snapshot: ClusterSnapshot, machine: MachineView): Contributi
     case 'configured':
       return machine.facts.ready === true && machine.facts.stage === 'running'
         ? []
-        : [{ on, message: describeStage(machine) + adviseOnCni(snapshot, machine) }];
+        : [
+            {
+              on,
+              message: withWaits(describeStage(machine), snapshot, machine) + adviseOnCni(snapshot, machine),
+            },
+          ];
   }
 }
 

@@ -8,7 +8,7 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { isLeader, isMachineReady } from '../observe/health/machine-health';
+import { isLeader, isMachineReady, lacksOnlyExtension } from '../observe/health/machine-health';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { awaitsResize } from '../observe/health/observe-overload';
 import { isRemediable } from '../observe/health/unhealthy-machines';
@@ -72,10 +72,12 @@ export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): str
   if (n !== set.replicas || healthy !== n) {
     return `${healthy} of ${n} etcd members are healthy, ${set.replicas} desired`;
   }
+  // Machines that all wait for an extension service would otherwise keep the corrected image from each other.
+  const isInSameState = (m: MachineView): boolean =>
+    but !== undefined && lacksOnlyExtension(but) && lacksOnlyExtension(m);
   const unready = activeMachines(snapshot)
-    .filter(
-      (m) => m.setId === set.id && m !== but && (m.facts?.kubernetesReady !== true || !isMachineReady(m)),
-    )
+    .filter((m) => m.setId === set.id && m !== but)
+    .filter((m) => m.facts?.kubernetesReady !== true || !(isMachineReady(m) || isInSameState(m)))
     .map((m) => m.hostname);
   return unready.length > 0 ? `${unready.join(', ')} is not ready` : undefined;
 }

@@ -193,12 +193,16 @@ function resize(
 function waitingForProvider(alive: readonly MachineRequestView[]): Contribution['waiting'] {
   return alive
     .filter((r) => r.machineId === undefined)
-    .map((r) => ({
-      on: r.name,
-      message: r.givenUp
-        ? 'the provider cannot create this machine'
-        : r.phase === 'Failed'
-          ? 'the provider failed and will try again'
-          : `the machine is being provisioned (${r.phase})`,
-    }));
+    .map((r) => ({ on: r.name, message: describeRequest(r) }));
+}
+
+/** It never quotes the provider, whose messages may be the platform's. */
+function describeRequest({ givenUp, phase, lacksCapacity }: MachineRequestView): string {
+  if (givenUp) {
+    return 'the provider cannot create this machine';
+  }
+  if (phase !== 'Failed') {
+    return `the machine is being provisioned (${phase})`;
+  }
+  return `the provider ${lacksCapacity ? 'has no room for a machine of this size,' : 'failed'} and will try again`;
 }

@@ -17,6 +17,7 @@ import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { hasLeftEtcd, removalUnderWay, memberOf, stayingMachines } from '../observe/etcd/leaving-machines';
 import type { Refusal } from '../model/plan';
 import {
+  BOOT_BLOCKED,
   healthProblems,
   maxUnhealthyWorkers,
   type HealthProblem,
@@ -52,6 +53,9 @@ export function maxUnhealthy(set: MachineSetView, membership: Membership): numbe
 /** Why a machine is not replaced when only tenant-controlled checks fail. */
 export const NOT_MACHINE_FAULT = 'NotMachineFault';
 
+/** Unlike `BOOT_BLOCKED`, this is for the platform's operators to fix. */
+export const MANAGED_BOOT_BLOCKED = 'ManagedBootBlocked';
+
 export interface No {
   readonly refusal: Refusal;
   readonly words: string;
@@ -61,9 +65,10 @@ export function refuseReplacement(
   snapshot: ClusterSnapshot,
   set: MachineSetView,
   membership: Membership,
-  { machine, isTenantControlled }: HealthProblem,
+  problem: HealthProblem,
   unhealthy: number,
 ): No | undefined {
+  const { machine } = problem;
   const no = (reason: string, words: string, arithmetic?: Refusal['arithmetic']): No => ({
     words,
     refusal: { action: 'Remediate', target: machine.hostname, reason, ...(arithmetic && { arithmetic }) },
@@ -76,12 +81,9 @@ export function refuseReplacement(
   if (isBeyondRepair(snapshot, machine) && !isRequested(snapshot, machine)) {
     return no(OVERLOADED, 'another machine of the same size would run out of memory too');
   }
-  // Without a control plane no worker is healthy, which `refuseLoss` reports.
-  if (isTenantControlled && (set.role === 'control-plane' || isAvailable(snapshot))) {
-    return no(
-      NOT_MACHINE_FAULT,
-      'the machine itself is healthy, so the cause is probably inside the cluster',
-    );
+  const blameless = refuseBlameless(snapshot, set, problem, no);
+  if (blameless !== undefined) {
+    return blameless;
   }
   const { facts } = machine;
   if (facts?.nodeReady === true && isTalosDown(facts) && machine.replacementAsked === undefined) {
@@ -111,6 +113,26 @@ export function refuseReplacement(
     refuseLoss(snapshot, set, membership, machine, no) ??
     refuseLastServer(snapshot, machine, no)
   );
+}
+
+/** Refuses to replace a machine for a cause that its successor would have too. */
+function refuseBlameless(
+  snapshot: ClusterSnapshot,
+  { role, sourceKind }: MachineSetView,
+  { isTenantControlled, reason }: HealthProblem,
+  no: Say,
+): No | undefined {
+  if (!isTenantControlled) {
+    return undefined;
+  }
+  if (reason === BOOT_BLOCKED) {
+    const words = 'another machine with the same image and config would wait too';
+    return no(sourceKind === 'managed' ? MANAGED_BOOT_BLOCKED : BOOT_BLOCKED, words);
+  }
+  // Without a control plane no worker is healthy, which `refuseLoss` reports.
+  return role === 'control-plane' || isAvailable(snapshot)
+    ? no(NOT_MACHINE_FAULT, 'the machine itself is healthy, so the cause is probably inside the cluster')
+    : undefined;
 }
 
 /**

@@ -40,6 +40,7 @@ import { autoscalingConditions, awaitedWorkers } from '../autoscaling/autoscalin
 import { leavingMembers } from '../observe/supply/member-machines';
 import { aliveRequests } from '../observe/supply/observe-requests';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
+import { volumeConditions } from './volume-status';
 
 const draft = (
   type: ConditionType,
@@ -84,6 +85,7 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     ...bootstrapManifestConditions(snapshot),
     sizeCondition(snapshot),
     ifSeen(machinesCondition(snapshot)),
+    ...volumeConditions(snapshot),
     discoveryCondition(snapshot),
     ...backupConditions(snapshot),
     ...manifestConditions(snapshot),

@@ -33,6 +33,7 @@ import { isOverloaded } from '../observe/health/observe-overload';
 import { stuckOverload } from './advise-on-overload';
 import { TENANT_FLAG } from './ways-out';
 import { stuckRotation } from './stuck-rotation';
+import { stuckVolumes } from './volume-status';
 
 /** How long a machine may take to return to maintenance mode after a reset before it is reported as stuck. */
 export const RESET_LIMIT_MS = 2 * 60_000;
@@ -66,6 +67,7 @@ export function findStuck(
     ...stuckOverload(snapshot),
     ...stuckAgents(snapshot, conditions),
     ...stuckInstallations(snapshot),
+    ...stuckVolumes(snapshot),
     ...unwiped(snapshot),
     ...snapshot.requests.flatMap((r) => stuckRequestOf(snapshot, r) ?? []),
   ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));

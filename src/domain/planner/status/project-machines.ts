@@ -14,6 +14,8 @@ import type {
 import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { isLeader, isMachineReady } from '../observe/health/machine-health';
 import type { ConditionReason } from '../../shared/condition-names';
+import { describeServices, describeVolumes, withWaits } from '../observe/health/describe-waits';
+import { volumesCondition } from './volume-status';
 
 export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] {
   return snapshot.sets.flatMap((set) => {
@@ -57,7 +59,12 @@ function fromMachine(
     ...(version === undefined ? {} : { talosVersion: version }),
     ...(kubernetesVersion === undefined ? {} : { kubernetesVersion }),
     message: ready ? '' : describeUnready(snapshot, machine, departure ?? worstOf(conditions)),
-    conditions: [...conditions, ...(isLeader(machine) ? [LEADS] : []), ...(departure ? [departure] : [])],
+    conditions: [
+      ...conditions,
+      ...waitConditions(snapshot, machine),
+      ...(isLeader(machine) ? [LEADS] : []),
+      ...(departure ? [departure] : []),
+    ],
   };
 }
 
@@ -65,7 +72,20 @@ const describeUnready = (
   snapshot: ClusterSnapshot,
   machine: MachineView,
   cause: ConditionDraft | undefined,
-): string => describeInstallTrouble(snapshot, machine) ?? cause?.message ?? '';
+): string =>
+  describeInstallTrouble(snapshot, machine) ?? (cause ? withWaits(cause.message, snapshot, machine) : '');
+
+/** A machine has these conditions only while they are false. They do not affect its health. */
+function waitConditions(snapshot: ClusterSnapshot, machine: MachineView): ConditionDraft[] {
+  const message = describeServices(snapshot, machine);
+  const volumes = describeVolumes(snapshot, machine);
+  return [
+    ...(message === undefined
+      ? []
+      : [{ type: 'ServicesStarted', status: 'False', reason: 'ServiceWaiting', message } as const]),
+    ...(volumes === undefined ? [] : [volumesCondition(volumes)]),
+  ];
+}
 
 const CAUSES: Readonly<Record<DepartureReason, string>> = {
   ScaleDown: 'its pool shrinks',

@@ -5,19 +5,19 @@ import { compareVersions, minorOf, readVersion } from '../../version/parse-versi
 import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { mayServe } from '../observe/health/is-available';
-import { NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
+import { MANAGED_BOOT_BLOCKED, NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
 import { checkMachineAction } from './check-actions';
 import { adviseOnDoubtfulLoss } from './advise-on-doubtful-loss';
 import { adviseStarting, mayBeStopped } from './advise-starting';
 import { findWaysOut, TENANT_FLAG, type WayOut } from './ways-out';
+import { isManaged } from '../observe/supply/is-run-by-platform';
+import { withWaits } from '../observe/health/describe-waits';
+import { BOOT_BLOCKED } from '../observe/health/unhealthy-machines';
 
 type Advice = Pick<StuckObject, 'action' | 'operatorAction'>;
 
 export const PLATFORM_ACTS =
   'No action needed: the platform runs this machine, and its operators see the problem.';
-
-export const isManaged = ({ sets }: ClusterSnapshot, { setId }: { readonly setId: string }): boolean =>
-  sets.some(({ id, sourceKind }) => id === setId && sourceKind === 'managed');
 
 /** `command` follows `quorate cluster machine`. */
 export function adviseOnMachine(
@@ -112,6 +112,8 @@ const ADVICE: Readonly<Record<string, string>> = {
   RemediationPaused: 'Wait for the outage to end.',
   BackupRequired: 'Fix the machine: it holds the only copy of etcd.',
   NotLost: 'Fix the machine, and keep its data: it holds the only copy of etcd.',
+  [BOOT_BLOCKED]:
+    'Add the ExtensionServiceConfig, device or disk that Talos waits for, or remove what needs it from the template. To remove the last extension, write systemExtensions: [].',
   QuorumLost: 'Recover the etcd members. Removing any would lose data.',
 };
 
@@ -123,6 +125,14 @@ export function adviseOnUnreplaced(snapshot: ClusterSnapshot, machine: MachineVi
     const action =
       'Look for an admission webhook that rejects Nodes, changed RBAC rules or a broken CNI: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations';
     return { action, operatorAction: 'The cause is probably inside the cluster, so the tenant must act.' };
+  }
+  if (reason === MANAGED_BOOT_BLOCKED) {
+    const cause = withWaits('The machine is booting', snapshot, machine, 'operator');
+    return adviseOnMachine(
+      snapshot,
+      machine,
+      `${cause}. Correct the provider's image or the operator's patch.`,
+    );
   }
   if (reason === 'Kept' || reason === 'Locked') {
     const command = `${reason === 'Kept' ? 'unprotect' : 'unlock'} ${name} ${hostname}`;

@@ -5,14 +5,21 @@ import { AWAITS_DECISION } from '../disruption/plan-machine-teardown';
 import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView } from '../model/cluster-snapshot';
 import { isProviderOffline } from '../observe/supply/observe-requests';
-import { adviseForcing, isManaged, PLATFORM_ACTS } from './stuck-advice';
+import { adviseForcing, PLATFORM_ACTS } from './stuck-advice';
 import { TENANT_FLAG } from './ways-out';
+import { isManaged } from '../observe/supply/is-run-by-platform';
 
 /** A machine request counts as stuck after waiting this long for its provider. */
 export const PROVIDER_LIMIT_MS = 15 * MINUTE_MS;
 
 /** What a stuck object waits for if its deletion can be approved. */
 export const DELETION_DECISION = 'DeletionDecision';
+
+const NO_ROOM = {
+  message: 'the provider has no room; waiting to create the machine',
+  action:
+    "Provisioning resumes when the provider has room. Contact the provider's operator, or choose a smaller size.",
+};
 
 export const stuckRequestOf = (
   snapshot: ClusterSnapshot,
@@ -94,8 +101,12 @@ function awaitingProvider(snapshot: ClusterSnapshot, request: MachineRequestView
     ? {
         ...base,
         since: createdAt,
-        message: `${who}; waiting to create the machine`,
-        action: 'Provisioning resumes when the provider reconnects.',
+        ...(request.lacksCapacity && !isOffline
+          ? NO_ROOM
+          : {
+              message: `${who}; waiting to create the machine`,
+              action: 'Provisioning resumes when the provider reconnects.',
+            }),
         ...(move !== '' && { operatorAction: `Check the provider's agent and its capacity.${move}` }),
         forceable: false,
       }

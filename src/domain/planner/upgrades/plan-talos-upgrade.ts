@@ -22,6 +22,7 @@ import { observeMembership } from '../observe/etcd/observe-membership';
 import { begunFirst, drainFirst } from '../disruption/plan-drain';
 import {
   hasReturned,
+  isBackButBlocked,
   isUpgrading,
   observeRollout,
   talosVersionState,
@@ -31,6 +32,8 @@ import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
 import { awaitSuccessor, beginReplacement } from './plan-upgrade-replacement';
+import { waitsForReboot } from '../observe/changes/config-status';
+import { withWaits } from '../observe/health/describe-waits';
 
 /** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;
@@ -71,6 +74,9 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   if (isBack(snapshot, machine)) {
     return end(upgrade.kind === 'upgrade' ? `rebooted into Talos ${upgrade.target}` : 'rebooted', null);
   }
+  if (needsAnotherReboot(machine, upgrade)) {
+    return end('the machine waits for an extension service, and another image or config is due', null);
+  }
   const sentForMs = snapshot.now.getTime() - upgrade.sentAt.getTime();
   const hasRebooted = facts?.bootId !== upgrade.bootId;
   // Forget an upgrade call that never reached the machine, so that a later unrelated failure is not blamed on it.
@@ -82,15 +88,9 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     hasRebooted &&
     talosVersionState(machine, upgrade.target, upgrade.schematicId) === 'behind'
   ) {
-    const observed = facts?.talosVersion ?? '';
-    return end(
-      talosVersionState(machine, upgrade.target) === 'current'
-        ? `rebooted into the previous image of Talos ${observed}`
-        : `rebooted into Talos ${observed} instead of ${upgrade.target}`,
-      'RolledBack',
-    );
+    return end(describeRollback(machine, upgrade), 'RolledBack');
   }
-  const cause = causeOf(machine);
+  const cause = causeOf(snapshot, machine);
   return hasTimedOut(snapshot, upgrade.sentAt, UPGRADE_LIMIT_MS)
     ? end(
         `the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes${cause}`,
@@ -99,8 +99,26 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     : waitingFor(hostname, doing(upgrade) + cause);
 }
 
-const causeOf = ({ facts }: MachineView): string =>
-  facts?.unmetConditions?.includes('time') === true ? `; it is ${describeTimeWait(facts)}` : '';
+function describeRollback(machine: MachineView, { target }: SentUpgrade): string {
+  const observed = machine.facts?.talosVersion ?? '';
+  return talosVersionState(machine, target) === 'current'
+    ? `rebooted into the previous image of Talos ${observed}`
+    : `rebooted into Talos ${observed} instead of ${target}`;
+}
+
+/** Whether only another image, or a config that needs a reboot, can end the machine's wait for an extension service. */
+function needsAnotherReboot(machine: MachineView, { kind, schematicId }: SentUpgrade): boolean {
+  const { wantedSchematic = schematicId } = machine;
+  return (
+    isBackButBlocked(machine) &&
+    (waitsForReboot(machine) || (kind === 'upgrade' && wantedSchematic !== schematicId))
+  );
+}
+
+const causeOf = (snapshot: ClusterSnapshot, machine: MachineView): string =>
+  machine.facts?.unmetConditions?.includes('time') === true
+    ? `; it is ${describeTimeWait(machine.facts)}`
+    : withWaits('', snapshot, machine);
 
 const isBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   hasReturned(machine) && (machine.role === 'worker' || servesAgain(snapshot, machine));

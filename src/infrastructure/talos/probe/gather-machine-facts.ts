@@ -16,6 +16,7 @@ import {
 import { kubeletSpec, staticPods, staticPodSpecs } from './gather-components';
 import { inspectBootPartition } from './inspect-boot-partition';
 import { readNetwork } from './read-network';
+import { failedVolumes, waitingServices } from './read-waits';
 import { listResources, parseSpec, readResource } from '../read-resource';
 import { schematicFacts } from '../read-running-image';
 import { collect, unary, type TalosConnection } from '../connection/talos-connection';
@@ -69,6 +70,7 @@ export async function gatherMachineFacts(
       networkOf(connection, boot, deadline),
       hostname(connection, deadline),
       listed,
+      failedVolumes(connection, deadline),
       nodeStatus(connection, deadline),
       kubeletSpec(connection, deadline),
       nodeName(connection, deadline),
@@ -188,7 +190,7 @@ async function hostname({ machine }: TalosConnection, deadline: number): Promise
 async function services({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
   const { messages } = await unary(machine, MachineServiceService.serviceList, {}, deadline);
   const list = messages[0]?.services ?? [];
-  return { services: Object.fromEntries(list.map((s) => [s.id, serviceFact(s)])) };
+  return { services: Object.fromEntries(list.map((s) => [s.id, serviceFact(s)])), ...waitingServices(list) };
 }
 
 function serviceFact({ state, health }: ServiceInfo): ServiceFact {

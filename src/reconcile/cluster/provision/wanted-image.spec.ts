@@ -65,3 +65,39 @@ describe('the overlay of a board', () => {
     expect(remember({ history }, facts, 'worker', new Date(0)).overlay).toEqual(expected);
   });
 });
+
+describe('if the template names no image, a machine', () => {
+  const blocked = { schematicId: 'bad', isBootBlocked: true } as const;
+
+  it.each<[string, MachineHistory, string | undefined, string | undefined]>([
+    ['that is booting keeps its own', { schematicId: 'bad', bootedSchematicId: 'own' }, 'bad', undefined],
+    [
+      'that cannot boot a new one returns to its last',
+      { ...blocked, bootedSchematicId: 'own' },
+      undefined,
+      'own',
+    ],
+    [
+      'that had stock Talos returns to the plain one',
+      { ...blocked, bootedSchematicId: '' },
+      undefined,
+      PLAIN_SCHEMATIC,
+    ],
+    ['that once booted the blocked one keeps it', { ...blocked, bootedSchematicId: 'bad' }, 'bad', 'bad'],
+    [
+      "that never booted the template's image gets the plain one",
+      { ...blocked, bootedSchematicId: 'bad', milestones: ['booting'] },
+      'bad',
+      PLAIN_SCHEMATIC,
+    ],
+    [
+      "that never booted its provider's own image keeps it",
+      { ...blocked, bootedSchematicId: 'bad', milestones: ['booting'] },
+      undefined,
+      'bad',
+    ],
+  ])('%s', (_, history, requestedSchematic, wanted) => {
+    const machine = { id: 'm', history, ...(requestedSchematic !== undefined && { requestedSchematic }) };
+    expect(wantedImage(aClusterRow({}), undefined, A_SPEC.controlPlane.name, machine).wanted).toBe(wanted);
+  });
+});

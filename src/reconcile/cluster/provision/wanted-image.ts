@@ -25,26 +25,60 @@ export interface WantedImage {
   readonly key?: string;
 }
 
+type ImageOwner = Pick<MachineRow, 'id' | 'linkArgs' | 'history' | 'requestedSchematic'>;
+
 export function wantedImage(
-  { spec, schematics }: ClusterRow,
+  cluster: ClusterRow,
   factory: string | undefined,
   setName: string,
-  machine?: Pick<MachineRow, 'id' | 'linkArgs' | 'history'>,
+  machine?: ImageOwner,
 ): WantedImage {
+  const { spec } = cluster;
   const schematic = withLinkArgs(wantedSchematic(spec, setName, machine?.id), machine?.linkArgs, spec);
-  if (schematic === undefined) {
-    // A linked machine needs an image with SideroLink kernel arguments, or it would not reconnect after a reset.
-    if (machine?.linkArgs === undefined || ownSchematic(machine) !== PLAIN_SCHEMATIC) {
-      return {};
-    }
-    const { wanted, ...image } = registration(schematics, factory, {
-      extensions: [],
-      kernelArgs: machine.linkArgs,
-    });
-    return { ...image, ...(wanted !== undefined && { preferred: wanted }) };
+  if (schematic !== undefined) {
+    return imageOf(cluster, factory, { ...schematic, overlay: machine?.history.overlay });
   }
-  const forBoard = { ...schematic, overlay: machine?.history.overlay };
-  return isPlain(forBoard) ? { wanted: PLAIN_SCHEMATIC } : registration(schematics, factory, forBoard);
+  return machine === undefined ? {} : unnamedImage(cluster, factory, machine);
+}
+
+const imageOf = (
+  { schematics }: ClusterRow,
+  factory: string | undefined,
+  schematic: Schematic,
+): WantedImage =>
+  isPlain(schematic) ? { wanted: PLAIN_SCHEMATIC } : registration(schematics, factory, schematic);
+
+/** The image of a machine for which the template names none. */
+function unnamedImage(cluster: ClusterRow, factory: string | undefined, machine: ImageOwner): WantedImage {
+  const former = formerSchematic(machine);
+  // A linked machine needs an image with SideroLink kernel arguments, or it would not reconnect after a reset.
+  const plain = { extensions: [], kernelArgs: machine.linkArgs ?? [] };
+  if (former === '' || former === PLAIN_SCHEMATIC) {
+    return imageOf(cluster, factory, { ...plain, overlay: machine.history.overlay });
+  }
+  if (former !== undefined) {
+    return { wanted: former };
+  }
+  if (machine.linkArgs === undefined || ownSchematic(machine) !== PLAIN_SCHEMATIC) {
+    return {};
+  }
+  const { wanted, ...image } = registration(cluster.schematics, factory, plain);
+  return { ...image, ...(wanted !== undefined && { preferred: wanted }) };
+}
+
+/**
+ * A machine keeps its image if the template names none, unless it cannot finish booting that image. It then returns to the
+ * last one that it could boot. If it was created with the template's image, that is the plain one.
+ */
+function formerSchematic({
+  history: { isBootBlocked, bootedSchematicId, milestones },
+  requestedSchematic,
+}: ImageOwner): string | undefined {
+  if (isBootBlocked !== true) {
+    return undefined;
+  }
+  const hasNeverBooted = milestones !== undefined && !milestones.includes('running');
+  return hasNeverBooted && requestedSchematic !== undefined ? PLAIN_SCHEMATIC : bootedSchematicId;
 }
 
 const ownSchematic = ({ history: { schematicId = '' } }: Pick<MachineRow, 'history'>): string =>

@@ -148,8 +148,8 @@ function serviceInfo(report: Awaited<ReturnType<typeof reportServices>>[number])
     lastMessage: report.message,
     lastChange: report.since,
   };
-  const { since: ts, message: msg, state } = report;
-  const events = ts === undefined ? [] : [{ msg, state, ts }]; // talosctl crashes without an event list
+  const { since: ts = new Date(), message: msg, state } = report;
+  const events = [{ msg, state, ts }];
   return { id: report.id, state: report.state, events: { events }, health };
 }
 

@@ -7,6 +7,7 @@ import { defineResource, type ResourceView, type ResourceType } from './resource
 import type { Machine, Stage } from '../machine-environment';
 import { platformOf, schematicTextOf } from '../lifecycle/running-image';
 import { systemVolumes } from '../storage/system-volumes';
+import { userVolumes } from '../storage/user-volumes';
 
 const STAGES: Readonly<Record<Stage, number>> = {
   booting: 1,
@@ -168,7 +169,7 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
   },
   'VolumeStatuses.block.talos.dev': {
     namespace: 'runtime',
-    view: async ({ config }) => systemVolumes(config?.text),
+    view: async (machine) => [...systemVolumes(machine.config?.text), ...userVolumes(machine)],
   },
   'SystemDisks.block.talos.dev': {
     namespace: 'runtime',

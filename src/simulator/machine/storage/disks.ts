@@ -21,7 +21,7 @@ const virtioDisks = ({ diskBytes, dataDiskBytes }: MachineRecord): MachineDisk[]
         { name: 'vdb', size: diskBytes, transport: 'virtio' },
       ];
 
-const disksOf = (record: MachineRecord): readonly MachineDisk[] =>
+export const disksOf = (record: MachineRecord): readonly MachineDisk[] =>
   record.disks ?? [{ name: 'sr0', size: 0, cdrom: true, transport: 'ata' }, ...virtioDisks(record)];
 
 /** Older machine records have no system disk; they used `vda`. */

@@ -1,7 +1,7 @@
 /** Compares each machine's Talos version and image with the target. */
 import { oncePer } from '../../../shared/once-per';
 import { compareVersions, readVersion } from '../../../version/parse-version';
-import { isMachineReady } from '../health/machine-health';
+import { isMachineReady, lacksOnlyExtension } from '../health/machine-health';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { rolloutMachines } from '../supply/member-machines';
 
@@ -35,6 +35,12 @@ export function hasReturned(machine: MachineView): boolean {
     ['current', 'ahead'].includes(talosVersionState(machine, upgrade.target, upgrade.schematicId))
   );
 }
+
+/** Whether the machine has rebooted for an upgrade or a config, and now waits for an extension service. */
+export const isBackButBlocked = (machine: MachineView): boolean =>
+  machine.upgrade !== undefined &&
+  machine.facts?.bootId !== machine.upgrade.bootId &&
+  lacksOnlyExtension(machine);
 
 export interface Rollout {
   readonly target: string;

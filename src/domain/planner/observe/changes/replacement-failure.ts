@@ -13,7 +13,7 @@ import { findBrokenPair } from '../etcd/broken-pair';
 import { isVoter } from '../etcd/leaving-machines';
 import { observeMembership } from '../etcd/observe-membership';
 import { hasTimedOut } from '../health/has-timed-out';
-import { healthProblems, startupLimitOf } from '../health/unhealthy-machines';
+import { BOOT_BLOCKED, healthProblems, startupLimitOf } from '../health/unhealthy-machines';
 import { isProviderOffline } from '../supply/observe-requests';
 import { currentRejection } from './config-status';
 import type { RunningReplacement } from './observe-upgrade-replacement';
@@ -113,9 +113,14 @@ function whyNotRunning(snapshot: ClusterSnapshot, successor: MachineView): strin
   if (isVoter(membership, id) && lacksApiServer(snapshot, successor)) {
     return 'did not start its API server';
   }
+  return isUnhealthyByItself(snapshot, successor) ? 'did not become healthy' : undefined;
+}
+
+/** A boot that an extension blocks counts too, because the new image may be the cause. */
+function isUnhealthyByItself(snapshot: ClusterSnapshot, successor: MachineView): boolean {
   const set = controlPlaneSet(snapshot);
   const problem = set && healthProblems(snapshot, set).find(({ machine }) => machine === successor);
-  return problem?.overdue === true && !problem.isTenantControlled ? 'did not become healthy' : undefined;
+  return problem?.overdue === true && (!problem.isTenantControlled || problem.reason === BOOT_BLOCKED);
 }
 
 function lacksApiServer(snapshot: ClusterSnapshot, successor: MachineView): boolean {

@@ -7,7 +7,7 @@ import { talosHas } from '../../../version/talos-capabilities';
 import type { ClusterSnapshot, ClusterView, MachineView } from '../../model/cluster-snapshot';
 import type { UpgradeHold } from '../../model/cluster-view';
 import { hasFailedCheck } from './failed-checks';
-import { isUpgrading, observeRollout, talosVersionState } from './observe-talos-versions';
+import { isBackButBlocked, isUpgrading, observeRollout, talosVersionState } from './observe-talos-versions';
 import {
   areConfigsRequested,
   awaitedWindow,
@@ -87,12 +87,12 @@ export const isDeferral = (hold: RolloutHold | undefined): boolean =>
 /**
  * Whether the machine gets no config before its Talos upgrade, because it might reject one for the new version. A
  * requested config does not wait for an upgrade that is deferred, nor a CA rotation for one that a health check holds.
- * A leaving worker is not upgraded.
+ * A leaving worker is not upgraded. A new extension may need the config before its machine can finish the upgrade.
  */
 export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const state = talosVersionState(machine, snapshot.cluster.spec.talosVersion, machine.wantedSchematic);
   return (
-    isUpgrading(machine) ||
+    (isUpgrading(machine) && !isBackButBlocked(machine)) ||
     (state === 'behind' &&
       !isLeaving(machine.departure) &&
       !observeOrder(snapshot).configsFirst &&

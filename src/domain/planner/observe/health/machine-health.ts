@@ -1,4 +1,5 @@
 /** Checks of a single machine's health and state. */
+import { worksWhileBooting } from '../../../machines/evaluate-machine-health';
 import type { MachineView } from '../../model/cluster-snapshot';
 
 /** Whether the machine has or may have a config. Its response may have been lost, or the record in a platform restore. */
@@ -19,6 +20,9 @@ export function isMachineReady({ facts }: MachineView): boolean {
     facts.kubernetesReady !== false
   );
 }
+
+/** Whether the machine would be ready, if its boot did not wait for an extension service. */
+export const lacksOnlyExtension = ({ facts, role }: MachineView): boolean => worksWhileBooting(facts, role);
 
 export const isLeader = ({ facts }: MachineView): boolean =>
   facts?.etcd?.leaderId !== undefined && facts.etcd.leaderId === facts.etcd.memberId;

@@ -22,9 +22,15 @@ import { dependsOnDiscovery } from './observe-discovery';
 import { isBeyondRepair, OUT_OF_MEMORY, OVERLOADED } from './observe-overload';
 import { awaitsSuccessor } from '../supply/observe-turnover';
 import { isOutOfSpace } from '../etcd/observe-etcd-space';
+import { waitsForExtension, waitsForUserDisk } from '../../../machines/boot-waits';
+import { withWaits } from './describe-waits';
+import { lacksOnlyExtension } from './machine-health';
 
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
+
+/** The machine's boot waits for an extension service or a disk that its template asks for. */
+export const BOOT_BLOCKED = 'BootBlocked';
 
 export function unhealthyLimitOf({ sets }: ClusterSnapshot, { setId }: MachineView): number {
   const seconds = sets.find(({ id }) => id === setId)?.repair?.afterSeconds;
@@ -49,7 +55,7 @@ export interface HealthProblem {
   readonly machine: MachineView;
   readonly since: Date;
   readonly overdue: boolean;
-  /** Only checks fail that the cluster's users can make fail. They justify no more than a kubelet restart. */
+  /** Only checks fail that the cluster's users can make fail, also with their image or config. They justify no more than a kubelet restart. */
   readonly isTenantControlled: boolean;
   readonly reason: ConditionReason;
   readonly message: string;
@@ -81,7 +87,8 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
  * not wait for it to be healthy.
  */
 export const isRemediable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.overdue === true;
+  lacksOnlyExtension(machine) ||
+  (machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.overdue === true);
 
 /**
  * Whether a machine that waits to be wiped should be restarted by its provider. One that left etcd by itself is not:
@@ -163,11 +170,28 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const isLate = isNew
     ? isStartupOverdue(snapshot, machine, began)
     : now.getTime() - began.getTime() >= limitMs;
-  const isTenantControlled = !hasMachineFault(facts, role);
+  const isBlocked = isBootBlocked(machine);
+  const isTenantControlled = isBlocked || !hasMachineFault(facts, role);
   // Time in which only tenant-controlled checks failed does not count against the machine itself.
   const overdue = isLate && (isTenantControlled || hasOutageFor(machine, 'machine', limitMs, now));
   const cause = describeInstallTrouble(snapshot, machine);
-  return { machine, since: began, overdue, isTenantControlled, reason, message: cause ?? message };
+  return {
+    machine,
+    since: began,
+    overdue,
+    isTenantControlled,
+    reason: isBlocked ? BOOT_BLOCKED : reason,
+    message: cause ?? withWaits(message, snapshot, machine),
+  };
+}
+
+/** Whether a successor would wait for the same thing. A disk that once worked has broken, and a successor would have another. */
+function isBootBlocked({ facts, role, history }: MachineView): boolean {
+  return (
+    facts !== undefined &&
+    ((waitsForExtension(facts) && !hasMachineFault(facts, role)) ||
+      (waitsForUserDisk(facts) && history.healthyAt === undefined))
+  );
 }
 
 /** Whether the machine is waiting for its config, or that config is the cause. Replacing it would not help. */

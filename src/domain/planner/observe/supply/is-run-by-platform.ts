@@ -5,3 +5,6 @@ export const isRunByPlatform = ({ sets }: ClusterSnapshot, { setId }: MachineVie
   sets.some(
     (set) => set.id === setId && (set.sourceKind === 'managed' || set.supply?.offeredClass !== undefined),
   );
+
+export const isManaged = ({ sets }: ClusterSnapshot, { setId }: { readonly setId: string }): boolean =>
+  sets.some(({ id, sourceKind }) => id === setId && sourceKind === 'managed');

@@ -105,8 +105,7 @@ export function countQueued(snapshot: ClusterSnapshot, set: MachineSetView): num
   return set.sourceKind === 'machines' ? queuedWorkers(snapshot, set).length : old.length + surplus.length;
 }
 
-/** Counts the ready workers that are to stay in a pool. */
-export function countReady(snapshot: ClusterSnapshot, set: MachineSetView): number {
+function readyToStay(snapshot: ClusterSnapshot, set: MachineSetView): readonly MachineView[] {
   const staying = new Set(
     set.sourceKind === 'machines'
       ? set.wantedMachineIds
@@ -114,7 +113,36 @@ export function countReady(snapshot: ClusterSnapshot, set: MachineSetView): numb
   );
   return activeMachines(snapshot).filter(
     (m) => m.setId === set.id && staying.has(m.requestId ?? m.id) && isMachineReady(m),
-  ).length;
+  );
+}
+
+/** Counts the ready workers that are to stay in a pool, and can take the place of old ones. */
+export const countReady = (snapshot: ClusterSnapshot, set: MachineSetView): number =>
+  readyToStay(snapshot, set).length - lackingVolumes(snapshot, set).length;
+
+/**
+ * Lists a pool's ready workers that may lack a volume which a worker that waits for them has. Talos reports such a
+ * machine as ready. A volume that has failed on all the old workers too holds nothing up.
+ */
+export function lackingVolumes(snapshot: ClusterSnapshot, set: MachineSetView): readonly MachineView[] {
+  const doubtful = readyToStay(snapshot, set).filter(
+    ({ facts }) => (facts?.failedVolumes ?? facts?.volumesUnknown) !== undefined,
+  );
+  if (doubtful.length === 0) {
+    return [];
+  }
+  const machines = machinesByRequest(snapshot);
+  const old = [
+    ...poolRequests(snapshot, set).old.flatMap(({ id }) => machines.get(id) ?? []),
+    ...poolsGivingWayTo(snapshot, set).flatMap((pool) =>
+      snapshot.machines.filter((m) => m.setId === pool.id),
+    ),
+  ];
+  const lacksMore = ({ facts }: MachineView, other: MachineView): boolean =>
+    facts?.failedVolumes?.some(
+      ({ id }) => other.facts?.failedVolumes?.every((one) => one.id !== id) ?? true,
+    ) ?? true;
+  return doubtful.filter((machine) => old.some((other) => lacksMore(machine, other)));
 }
 
 /** Lists the pools that still have workers which wait for those of `successor`. */

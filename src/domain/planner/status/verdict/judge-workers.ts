@@ -6,7 +6,7 @@ import { awaitedWorkers } from '../../autoscaling/autoscaling-condition';
 import { activeMachines, type ClusterSnapshot, type MachineSetView } from '../../model/cluster-snapshot';
 import type { Advice, WorkerHealth } from '../../model/verdict';
 import { isAvailable } from '../../observe/health/is-available';
-import { isMachineReady } from '../../observe/health/machine-health';
+import { isMachineReady, lacksOnlyExtension } from '../../observe/health/machine-health';
 import { healthProblems } from '../../observe/health/unhealthy-machines';
 import { planRemediation } from '../../remediation/plan-remediation';
 import { adviseOnHold } from './advise';
@@ -76,6 +76,7 @@ const hasLost = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
   healthProblems(snapshot, set).some(
     ({ machine, since, reason }) =>
       reason !== 'AskedFor' &&
+      !lacksOnlyExtension(machine) &&
       machine.history.healthyAt !== undefined &&
       (machine.gone || snapshot.now.getTime() - since.getTime() >= LOSS_MS),
   );

@@ -1,0 +1,187 @@
+import { A_SPEC, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { pool, stepsOf, stuckOf } from '../../../../test/support/a-pool';
+import { ago, living, word } from '../../../../test/support/a-running-control-plane';
+import { probed, UNREACHABLE, type Phase } from '../../../../test/support/probe-history';
+import type { MachineFacts } from '../../machines/machine-facts';
+import type { MachineSetView } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+
+const HOUR_S = 3_600;
+const up = { state: 'Running', healthy: true };
+const TAILSCALE = { id: 'ext-tailscale', message: 'Waiting for extension service config' };
+const WAITING: Partial<MachineFacts> = {
+  stage: 'booting',
+  services: { apid: up, cri: up, kubelet: up, etcd: up, trustd: up },
+  waitingServices: [TAILSCALE],
+};
+const NO_DISK = { id: 'u-data', message: 'no disks matched selector for volume' };
+
+/** A pool of three, whose worker z is new and has gone through the phases. */
+const withNew = (...phases: readonly Phase[]): SnapshotBuilder =>
+  probed(pool(3, {}, false).marked('z', { history: {} }), 'z', ...phases);
+
+const conditionOf = (given: SnapshotBuilder, name: string, type: string): string | undefined =>
+  planCluster(given.build())
+    .machines.find((machine) => machine.name === name)
+    ?.conditions.find((condition) => condition.type === type)?.message;
+
+describe('a new worker', () => {
+  it('that has waited an hour for an extension service is named, and not replaced', () => {
+    const given = withNew([WAITING, HOUR_S]);
+    const words = 'the service ext-tailscale has not started (Waiting for extension service config)';
+    expect(stepsOf(given)).toEqual([]);
+    expect(stuckOf(given)).toEqual(['z BootBlocked false']);
+    expect(conditionOf(given, 'z', 'ServicesStarted')).toBe(words);
+    const { conditions, verdict } = planCluster(given.build());
+    expect(conditions.find(({ type }) => type === 'MachinesHealthy')).toMatchObject({
+      reason: 'BootBlocked',
+      message: `z: the machine is booting; ${words}`,
+    });
+    expect(verdict.workers).toEqual({ ready: 2, wanted: 3 });
+  });
+
+  it('that runs pods while it waits counts as one that may hold data', () => {
+    const z = withNew([WAITING, 60]).build().machines.at(-1);
+    expect(z?.history).toMatchObject({ healthyAt: expect.any(Date), disk: 'booted' });
+  });
+
+  it.each<[string, Phase[]]>([
+    [
+      'that Talos reboots after 70 minutes',
+      [
+        [WAITING, HOUR_S],
+        [UNREACHABLE, 90],
+      ],
+    ],
+    ['whose Node has no CNI yet', [[{ ...WAITING, ready: false, nodeReady: false }, HOUR_S]]],
+    [
+      'that lacks a disk of machine.disks',
+      [[{ stage: 'booting', ready: false, failedVolumes: [{ ...NO_DISK, id: '/dev/sdb-1' }] }, HOUR_S]],
+    ],
+  ])('%s is not replaced', (_, phases) => {
+    expect(stepsOf(withNew(...phases))).toEqual([]);
+  });
+
+  it.each<[string, Partial<MachineFacts>]>([
+    ['an unhealthy kubelet', { services: { apid: up, kubelet: { ...up, healthy: false } } }],
+    ['a kubelet that never starts', { services: { kubelet: { state: 'Preparing', healthy: 'unknown' } } }],
+    ['a failed service of Talos', { waitingServices: [{ id: 'udevd', message: 'Failed' }, TAILSCALE] }],
+  ])('with a waiting extension and %s is replaced', (_, fault) => {
+    expect(stepsOf(withNew([{ ...WAITING, ...fault }, HOUR_S]))).toEqual(['Remediate z']);
+  });
+
+  it('that waits gets a successor on request', () => {
+    const given = withNew([WAITING, HOUR_S]).marked('z', { replacementAsked: word });
+    expect(planCluster(given.build()).steps.map(({ type }) => type)).toEqual(['CreateRequests']);
+  });
+});
+
+describe('a correction reaches', () => {
+  const upgrade = {
+    kind: 'upgrade',
+    target: A_SPEC.talosVersion,
+    schematicId: 'bad',
+    bootId: 'earlier',
+    sentAt: ago(60_000),
+  } as const;
+  const onBadImage = { ...WAITING, schematicId: 'bad', bootId: 'now' };
+  const upgrading = (given: SnapshotBuilder, name: string): SnapshotBuilder =>
+    given.seen(name, onBadImage).marked(name, { upgrade, wantedSchematic: 'bad' });
+
+  it.each([
+    ['a worker', upgrading(pool(3), 'z'), 'z'],
+    ['a control-plane machine', upgrading(living(3), 'c'), 'c'],
+  ])('%s whose new extension needs the config that follows its upgrade', (_, given, name) => {
+    expect(stepsOf(given.marked(name, { desiredConfigHash: 'next' }))).toEqual([`ApplyConfig ${name}`]);
+  });
+
+  it('a worker whose upgrade is still awaited when the template has another image', () => {
+    const given = upgrading(pool(3), 'z');
+    expect(stepsOf(given)).toEqual([]);
+    expect(stepsOf(given.marked('z', { wantedSchematic: 'good' }))).toEqual(['EndUpgrade z']);
+    expect(stepsOf(given.marked('z', { upgrade: undefined }))).toEqual(['DrainNode z']);
+  });
+
+  it('a control plane whose three machines all wait', () => {
+    const given = living(3);
+    for (const name of 'abc') {
+      given.seen(name, onBadImage).marked(name, { wantedSchematic: 'good' });
+    }
+    expect(stepsOf(given)).toEqual([expect.stringMatching(/^(UpgradeTalos|DrainNode) [bc]$/)]);
+  });
+
+  it('no further worker, while the upgraded one waits', () => {
+    const failed = { ...upgrade, failure: 'UpgradeTimedOut' } as const;
+    const given = upgrading(pool(3), 'z').marked('z', { upgrade: failed });
+    expect(stepsOf(given.seen('x', { schematicId: 'old' }).marked('x', { wantedSchematic: 'bad' }))).toEqual(
+      [],
+    );
+  });
+});
+
+describe('a roll of x and y, whose first new worker z', () => {
+  const rolling = (facts: Partial<MachineFacts>): SnapshotBuilder =>
+    pool(2, {}, false).requested('x', { outdated: true }).requested('y', { outdated: true }).seen('z', facts);
+  const leaves = (given: SnapshotBuilder): boolean =>
+    stepsOf(given).some((step) => /^RequestDeprovision [xy]$/.test(step));
+
+  it.each<[string, Partial<MachineFacts>, boolean]>([
+    ['is ready goes on', {}, true],
+    ['waits for an extension service halts', WAITING, false],
+    ['lacks a volume halts', { failedVolumes: [NO_DISK] }, false],
+    ['does not list its volumes halts', { volumesUnknown: true }, false],
+  ])('%s', (_, facts, goesOn) => {
+    expect(leaves(rolling(facts))).toBe(goesOn);
+  });
+
+  it('lacks a volume names it, and leaves the machine ready', () => {
+    const given = rolling({ failedVolumes: [NO_DISK] });
+    const { conditions, machines } = planCluster(given.build());
+    expect(stuckOf(given)).toEqual(['z VolumeFailed false']);
+    expect(machines.find(({ name }) => name === 'z')?.ready).toBe(true);
+    expect(conditions.find(({ type }) => type === 'VolumesReady')?.message).toBe(
+      'z: the volume u-data has failed (no disks matched selector for volume)',
+    );
+  });
+
+  it('lacks a volume that both of them lack too goes on', () => {
+    const lacking = { failedVolumes: [NO_DISK] };
+    expect(leaves(rolling(lacking).seen('x', lacking))).toBe(false);
+    expect(leaves(rolling(lacking).seen('x', lacking).seen('y', lacking))).toBe(true);
+  });
+});
+
+describe('what a tenant reads', () => {
+  const PULL = { id: 'kubelet', message: 'Failed to pull registry.platform.test/kubelet' };
+  const supply = { providerId: 'p', shape: { cpus: 2, memoryBytes: 4, diskBytes: 8 }, offeredClass: 'small' };
+
+  it.each<[string, Partial<MachineSetView>, string]>([
+    ['its own worker', {}, `the service kubelet has not started (${PULL.message}), `],
+    ['an offered worker', { supply }, 'the service kubelet has not started, '],
+  ])('of %s', (_, set, start) => {
+    const given = pool(3, set).seen('z', { ...WAITING, waitingServices: [PULL, TAILSCALE] });
+    expect(conditionOf(given, 'z', 'ServicesStarted')).toBe(
+      `${start}the service ext-tailscale has not started (${TAILSCALE.message})`,
+    );
+  });
+
+  it("of a managed machine names nothing of the platform's image, which its operators see", () => {
+    const agent = {
+      id: 'ext-qemu-guest-agent',
+      message: 'Waiting for file "/dev/virtio-ports/qemu" to exist',
+    };
+    const facts = {
+      ...WAITING,
+      waitingServices: [agent],
+      failedVolumes: [{ id: 'u-qemu', message: 'qemu' }],
+    };
+    const { stuck, conditions, machines, explain, verdict } = planCluster(
+      probed(living(3), 'c', [facts, HOUR_S]).build(),
+    );
+    const shown = stuck.map(({ operatorAction: _, ...rest }) => rest);
+    expect(JSON.stringify([shown, conditions, machines, explain, verdict])).not.toContain('qemu');
+    expect(stuck).toMatchObject([
+      { waitsFor: 'ManagedBootBlocked', operatorAction: expect.stringContaining(agent.message) },
+    ]);
+  });
+});
