@@ -82,7 +82,7 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
     .addOption(
       new Option('--stages <list>', `with --agent: some of ${STAGE_NAMES.join(', ')}`)
         .argParser(stageList)
-        .default(DEFAULT_STAGES, 'all but application, outage, patch-talos and resize'),
+        .default(DEFAULT_STAGES, 'all but application, waiting-extension, outage, patch-talos and resize'),
     )
     .option(
       '--outage-minutes <minutes>',

@@ -7,6 +7,8 @@ export const CLUSTER = 'talos-test';
 /** The machine class of the workers that a provider creates. */
 export const WORKER_CLASS = 'talos-test';
 
+export const EXTRA_POOL = 'extra';
+
 export type Size = 'xs' | 's' | 'm';
 
 /** The parts of the template that stages change. */
@@ -22,6 +24,8 @@ export interface DesiredState {
     readonly nodeLabels?: object;
     readonly nodeTaints?: object;
   };
+  /** A second pool, of one worker. Its patches follow those of `--patch`. */
+  readonly extraPool?: { readonly systemExtensions?: readonly string[]; readonly patches: readonly object[] };
   /** Whether the cluster has metrics-server and the policy webhook. */
   readonly hasAddOns?: boolean;
   /** The size of a managed control plane. */
@@ -39,6 +43,13 @@ export function initialState({
   return { talosVersion, kubernetesVersion, workers: managed ? [] : workers, poolSize: 0, size: 'xs' };
 }
 
+function extraPoolOf(pool: DesiredState['extraPool'], patches: readonly object[]): object[] {
+  const machineClass = { name: WORKER_CLASS, size: 1 };
+  return pool === undefined
+    ? []
+    : [{ kind: 'Workers', name: EXTRA_POOL, machineClass, ...pool, patches: [...patches, ...pool.patches] }];
+}
+
 export function renderTemplate(
   options: SuiteOptions,
   machines: readonly TalosMachine[],
@@ -48,6 +59,7 @@ export function renderTemplate(
     workers,
     poolSize,
     pool,
+    extraPool,
     hasAddOns,
     size,
     apiServerArgs: extraArgs,
@@ -84,6 +96,7 @@ export function renderTemplate(
     ...(poolSize > 0
       ? [{ kind: 'Workers', machineClass: { name: machineClass, size: poolSize }, ...ofNodes, patches }]
       : []),
+    ...extraPoolOf(extraPool, patches),
     ...(disk === undefined
       ? []
       : uuidsOf(tenantAddresses({ ...options, workers })).map((name) => ({

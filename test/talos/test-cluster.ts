@@ -67,12 +67,17 @@ export class TestCluster {
   }
 
   async sync(change: Partial<DesiredState> = {}): Promise<Operation> {
+    return this.follow(await this.startSync(change));
+  }
+
+  /** Returns the operation as JSON, without waiting for it. */
+  async startSync(change: Partial<DesiredState>): Promise<string> {
     this.desired = { ...this.desired, ...change };
     const file = join(this.installation.dir, 'template.yaml');
     writeFileSync(file, renderTemplate(this.options, this.machines, this.desired));
     const started = await this.cli('template', 'sync', '-f', file, '--yes', '-o', 'json');
     this.created = true;
-    return this.follow(started);
+    return started;
   }
 
   /**

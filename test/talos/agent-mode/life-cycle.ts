@@ -12,6 +12,7 @@ import { replacePool } from './replace-pool';
 import { rotateCa, rotateIdentity } from './rotate-ca';
 import type { StageName } from './stage-names';
 import { judgeOverlaps, judgeTrafficGap, judgeWriteGap, writeGapLimitMs, type Poll } from './upgrade-rules';
+import { waitingExtension } from './waiting-extension';
 import { describeFigures, sumFigures } from './write-history';
 import { describeTraffic } from './traffic';
 import type { Writers } from './writers';
@@ -31,6 +32,7 @@ const ACTIONS: Readonly<Record<Exclude<StageName, 'application'>, Action>> = {
   'add-workers': changes.addWorkers,
   'add-ons': installAddOns,
   'replace-pool': replacePool,
+  'waiting-extension': waitingExtension,
   'start-writers': ({ writers, options }) => writers.start(options.writerImage),
   check,
   'lose-only-machine': loseOnlyMachine,

@@ -6,6 +6,7 @@ export const STAGE_NAMES = [
   'add-workers',
   'add-ons',
   'replace-pool',
+  'waiting-extension',
   'start-writers',
   'check',
   'lose-only-machine',
@@ -29,10 +30,16 @@ export const STAGE_NAMES = [
 export type StageName = (typeof STAGE_NAMES)[number];
 
 /**
- * `outage` takes 40 minutes, `application` needs an agent with service addresses, `patch-talos` needs another release, and
- * `resize` a control plane that has not grown.
+ * `outage` takes 40 minutes and `waiting-extension` 25, `application` needs an agent with service addresses, `patch-talos`
+ * needs another release, and `resize` a control plane that has not grown.
  */
-const ON_REQUEST: readonly StageName[] = ['application', 'outage', 'patch-talos', 'resize'];
+const ON_REQUEST: readonly StageName[] = [
+  'application',
+  'waiting-extension',
+  'outage',
+  'patch-talos',
+  'resize',
+];
 export const DEFAULT_STAGES: readonly StageName[] = STAGE_NAMES.filter((name) => !ON_REQUEST.includes(name));
 
 const ALWAYS: readonly StageName[] = ['create', 'delete'];
@@ -40,6 +47,7 @@ const ALWAYS: readonly StageName[] = ['create', 'delete'];
 const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
   'add-ons': 'add-workers',
   'replace-pool': 'add-workers',
+  'waiting-extension': 'add-workers',
   'start-writers': 'add-workers',
   check: 'add-workers',
   'lose-leader': 'grow',
