@@ -14,6 +14,8 @@ const COMMANDS = {
   abortUpgrade: 'cluster rollout abort',
   acceptInvitation: 'invitation accept',
   addWorkerPool: 'cluster pool add',
+  closeFailureDomain: 'provider close',
+  reopenFailureDomain: 'provider reopen',
   createInvitation: 'invitation create',
   createOfferedClass: 'offered-class create',
   createProvider: 'provider create',

@@ -148,6 +148,21 @@ describe('the offered work', () => {
 });
 
 describe('failure domains', () => {
+  it('that are closed are named in a claim, also to an agent that cannot obey', async () => {
+    await world.sql(`UPDATE providers SET closed_domains = '[{"name": "west"}]' WHERE id = $1`, [
+      provider.id,
+    ]);
+    const { request } = await agent.claim(await world.request(provider));
+    expect(request?.closedFailureDomains).toEqual(['west']);
+  });
+
+  it.each([true, undefined])('can be closed if the last heartbeat says %s', async (supportsClosedDomains) => {
+    await agent.call('heartbeat', { softwareVersion: '1', inFlight: 0, supportsClosedDomains: true });
+    await agent.call('heartbeat', { softwareVersion: '1', inFlight: 0, supportsClosedDomains });
+    const sql = 'SELECT FROM provider_agents WHERE provider_id = $1 AND supports_closed_domains';
+    expect(await world.sql(sql, [provider.id])).toHaveLength(supportsClosedDomains ? 1 : 0);
+  });
+
   it('are listed in a claim for the remaining machines of the set', async () => {
     const make = async (failureDomain: string): Promise<string> => {
       const requestId = await world.request(provider);

@@ -71,8 +71,8 @@ beforeEach(async () => {
   await api.sql.query(`
     DELETE FROM fleet_upgrade_clusters; DELETE FROM fleet_upgrades; DELETE FROM events; DELETE FROM operations;
     DELETE FROM machines WHERE request_id IS NULL;
-    UPDATE providers SET loss = NULL, alerts = NULL, last_heartbeat_at = now();
-    UPDATE provider_agents SET capacity = NULL;
+    UPDATE providers SET loss = NULL, alerts = NULL, closed_domains = NULL, last_heartbeat_at = now();
+    UPDATE provider_agents SET capacity = NULL, last_heartbeat_at = NULL, supports_closed_domains = false;
     UPDATE machines SET facts_at = now(), facts = CASE hostname WHEN 'dead' THEN '{"contact": "unreachable"}'
       ELSE '{"contact": "configured", "kubernetesReady": true}' END::jsonb;
     UPDATE machines SET history = '${JSON.stringify({ outages: { kubernetes: OUTAGE, etcd: OUTAGE } })}' WHERE hostname = 'dead';
@@ -369,4 +369,76 @@ test('two workers tell operators once that a provider is offline, lacks capacity
     'provider.recovered | A provider is online again | provider rack-two sends heartbeats again',
     `provider.recovered | A provider has enough capacity again | provider ${SOURCE} has enough capacity again`,
   ]);
+});
+
+describe('closing a failure domain', () => {
+  const PVE2 = { failureDomain: 'pve2', providers: [SOURCE, 'rack-two'] };
+  const close = (target: object = {}, query = ''): Promise<Answered> =>
+    asOperator('POST', `fleet/failure-domains:close${query}`, { ...PVE2, reason: 'new kernel', ...target });
+  const reopen = (): Promise<Answered> => asOperator('POST', 'fleet/failure-domains:reopen', PVE2);
+  const closedOnes = async (): Promise<unknown[]> =>
+    (await api.sql.query(`SELECT name FROM providers WHERE closed_domains <> '[]' ORDER BY name`)).rows;
+  const runOlderAgent = (): Promise<unknown> =>
+    api.sql.query(`UPDATE provider_agents SET supports_closed_domains = false
+                   WHERE id = (SELECT id FROM providers WHERE name = 'rack-two')`);
+  const audited = async (): Promise<string[]> =>
+    (await get('tenants/platform/audit?pageSize=100'))['items']
+      .map(({ action }: { action: string }) => action)
+      .filter((action: string) => /^provider\.(close|reopen)$/.test(action));
+
+  beforeEach(async () => {
+    const hosts = [aHost('pve1', 8), aHost('pve2', 5)];
+    await Promise.all([report(SOURCE, hosts), report('rack-two', hosts)]);
+    await api.sql.query(
+      'UPDATE provider_agents SET supports_closed_domains = true, last_heartbeat_at = now()',
+    );
+  });
+
+  test('takes its room away until it is reopened, and repeating either changes nothing', async () => {
+    const fits = async (): Promise<number> => (await get('fleet/capacity'))['sizes'][0].fits;
+    expect([await fits(), (await close()).status, await fits()]).toEqual([6, 200, 4]);
+    await close({ reason: 'again' });
+    expect((await get('fleet/capacity'))['providers'][0].failureDomains).toMatchObject([
+      { name: 'pve1', problem: null, closure: null },
+      { name: 'pve2', problem: 'is closed', closure: { reason: 'new kernel' } },
+    ]);
+    expect([(await reopen()).status, (await reopen()).status, await fits()]).toEqual([204, 204, 6]);
+    expect((await audited()).sort()).toEqual(
+      ['close', 'close', 'reopen', 'reopen'].map((verb) => `provider.${verb}`),
+    );
+  });
+
+  test("a dry run changes nothing, and counts the host's machines of a provider that it does not name", async () => {
+    expect((await close({ providers: ['rack-two'] }, '?dryRun=true')).body).toMatchObject({
+      summary: expect.stringContaining('would stop 1 machine, take the API from 1 cluster'),
+      warnings: expect.arrayContaining([`The provider ${SOURCE} also places machines on this host.`]),
+      clusters: [{ cluster: 'acme/alive', role: 'control-plane', machines: 1, isOutage: true }],
+    });
+    expect(await closedOnes()).toEqual([]);
+  });
+
+  test.each([
+    [{ failureDomain: 'pve9' }, 'FAILURE_DOMAIN_NOT_FOUND', 'it has pve1, pve2'],
+    [{ providers: [SOURCE, 'nowhere'] }, 'PROVIDER_NOT_FOUND', 'nowhere'],
+  ])('%j is refused with %s, and closes nothing', async (target, code, detail) => {
+    expect((await close(target)).body).toMatchObject({ code, detail: expect.stringContaining(detail) });
+    expect(await closedOnes()).toEqual([]);
+  });
+
+  test('is refused for all providers, also in a dry run, if one has an older agent', async () => {
+    await runOlderAgent();
+    const codes = [await close(), await close({}, '?dryRun=true')].map(({ body }) => body['code']);
+    expect(codes).toEqual(['CLOSED_DOMAINS_UNSUPPORTED', 'CLOSED_DOMAINS_UNSUPPORTED']);
+    expect(await closedOnes()).toEqual([]);
+  });
+
+  test('an older agent that starts afterwards is named, and does not prevent the reopening', async () => {
+    await close();
+    await runOlderAgent();
+    expect((await get('fleet/capacity'))['providers'][0].notes).toEqual([
+      expect.stringMatching(/still place machines in closed failure domains; upgrade them: agent/),
+    ]);
+    await reopen();
+    expect(await closedOnes()).toEqual([]);
+  });
 });

@@ -139,7 +139,7 @@ test('a move wakes the reconciler of an idle cluster', async () => {
   expect(await hints()).toBe(before + 1);
 });
 
-test('a tenant can neither move its cluster, point an alias, nor drain, delete or declare lost a provider', async () => {
+test('a tenant can neither move its cluster, point an alias, nor drain, close, delete or declare lost a provider', async () => {
   const answers = [
     await api.send('POST', 'tenants/acme/clusters/shop:move', {
       token: admin,
@@ -156,6 +156,14 @@ test('a tenant can neither move its cluster, point an alias, nor drain, delete o
       body: lossOf('rack-two', 'rack-three'),
     }),
     await api.send('POST', 'fleet/providers/rack-two:withdraw-loss', { token: admin }),
+    await api.send('POST', 'fleet/failure-domains:close?dryRun=true', {
+      token: admin,
+      body: { failureDomain: 'pve1', providers: ['rack-two'], reason: 'x' },
+    }),
+    await api.send('POST', 'fleet/failure-domains:reopen', {
+      token: admin,
+      body: { failureDomain: 'pve1', providers: ['rack-two'] },
+    }),
   ];
   expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 403));
 });

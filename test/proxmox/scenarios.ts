@@ -40,6 +40,28 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     return undefined;
   },
 
+  'a closed host gets no machine, not even for a repair, and its own machine stays': async (lab) => {
+    const hosts = await lab.hosts();
+    if (hosts.length < 2) {
+      return 'it needs two hosts';
+    }
+    const { request, vm } = await lab.create();
+    const { host } = vm.place;
+    const repair = await lab.create({
+      ...(await lab.on(host)),
+      isRepair: true,
+      closedFailureDomains: [host],
+    });
+    assert.notEqual(repair.vm.place.host, host);
+    const adopted = await lab.create({ ...request, closedFailureDomains: hosts });
+    assert.deepEqual(adopted.vm.place, vm.place);
+    await assert.rejects(lab.create({ closedFailureDomains: hosts }), {
+      code: 'DEPENDENCY',
+      message: /is closed/,
+    });
+    return undefined;
+  },
+
   'a paused VM is named as a problem, and powering it on resumes it': async (lab) => {
     const { request, vm } = await lab.create();
     await lab.api.change('POST', `${pathOf(vm.place)}/status/suspend`);

@@ -74,6 +74,7 @@ export function validBodies({
   return {
     ...FIXED_BODIES,
     addWorkerPool: { name, machineClass, size: 0 },
+    closeFailureDomain: { failureDomain: name, providers: [provider], reason },
     convertTemplate: { template },
     createMachineClass: { name, provider, ...SHAPE },
     createOfferedClass: { name, provider, ...SHAPE },
@@ -93,6 +94,7 @@ export function validBodies({
       accessKeyId: name,
       secretAccessKey: name,
     },
+    reopenFailureDomain: { failureDomain: name, providers: [provider] },
     renderTemplate: { template },
     syncTemplate: { template },
     templateStatus: { template },

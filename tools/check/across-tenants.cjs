@@ -76,6 +76,7 @@ module.exports = [
   'modules/access/token-lookup.repository.ts',
   'modules/autoscaling/pool.repository.ts',
   'modules/capacity/capacity.repository.ts',
+  'modules/capacity/closures/closure.repository.ts',
   'modules/capacity/provider-alert.repository.ts',
   'modules/fleet-upgrades/config-upgrade.repository.ts',
   'modules/fleet-upgrades/fleet-upgrade-run.repository.ts',

@@ -182,6 +182,7 @@ export class LocalProviderService {
       machineRef: before?.request.machineRef ?? '',
       attempt: 0,
       peerFailureDomains: [],
+      closedFailureDomains: [],
       ordinal: 0,
       reportsInstallation: true,
       ...changes,

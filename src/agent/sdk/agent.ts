@@ -288,6 +288,7 @@ export class Agent {
       isolatesClusters: provider.isolatesClusters,
       partlyIsolatesClusters: provider.partlyIsolatesClusters,
       supportsDataDisks: provider.supportsDataDisks,
+      supportsClosedDomains: provider.supportsClosedDomains,
       lacksInventory: provider.list === undefined,
       supportsServiceAddresses: this.addresses && true,
       problem: [provider.problem, this.addresses?.problem].filter(Boolean).join('; ') || undefined,

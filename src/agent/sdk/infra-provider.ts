@@ -24,6 +24,8 @@ export interface WorkRequest {
   readonly attempt: number;
   /** Failure domains of the set's other machines; see `leastUsedDomain`. */
   readonly peerFailureDomains: readonly string[];
+  /** Provision: create no machine in these; see `BaseProvider.supportsClosedDomains`. Absent if there are none. */
+  readonly closedFailureDomains?: readonly string[];
   readonly ordinal: number;
   /** The cluster's ID, for anti-affinity and network isolation. Older servers omit it. */
   readonly clusterId?: string;
@@ -248,6 +250,8 @@ export interface BaseProvider {
    * never boots. `deprovision` deletes or keeps it like the first. Without this, the provider provisions no such request.
    */
   readonly supportsDataDisks?: boolean;
+  /** `provision` creates no machine in `WorkRequest.closedFailureDomains`, which `leastUsedDomain` leaves out. */
+  readonly supportsClosedDomains?: boolean;
   /** The room in each failure domain, by the rules that `provision` applies. Called about once a minute. */
   capacity?(signal: AbortSignal): Promise<readonly DomainCapacity[]>;
   /** Deletes disks whose `keepDiskSeconds` have passed. Called at start and every ten minutes. */

@@ -42,3 +42,12 @@ test.each(ZONES)(
     }
   },
 );
+
+test.each([
+  ['b', 'a'],
+  ['ab', 'c'],
+  ['abc', undefined],
+])('with the closed domains [%s], a machine whose peers are in a and c is placed in %s', (closed, chosen) => {
+  const request = { peerFailureDomains: ['a', 'c'], closedFailureDomains: closed.split(''), ordinal: 0 };
+  expect(leastUsedDomain(ZONES, request)).toBe(chosen);
+});

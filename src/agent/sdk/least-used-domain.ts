@@ -2,20 +2,21 @@ import { createHash } from 'node:crypto';
 import type { WorkRequest } from './infra-provider';
 
 /**
- * Picks the failure domain with the fewest machines of the set. Ties go to a different domain for each cluster and for
+ * Picks the open failure domain with the fewest machines of the set. Ties go to a different domain for each cluster and for
  * each concurrent request.
  * @param domains all of the provider's domains, in a stable order.
  * @param existing the domain of each machine of the set, if you can list them. Quorate knows only the booted ones.
  */
 export function leastUsedDomain(
   domains: readonly string[],
-  request: Pick<WorkRequest, 'peerFailureDomains' | 'ordinal' | 'clusterId'>,
+  request: Pick<WorkRequest, 'peerFailureDomains' | 'closedFailureDomains' | 'ordinal' | 'clusterId'>,
   existing: readonly string[] = [],
 ): string | undefined {
-  const { peerFailureDomains, ordinal, clusterId } = request;
+  const { peerFailureDomains, closedFailureDomains = [], ordinal, clusterId } = request;
+  const open = domains.filter((domain) => !closedFailureDomains.includes(domain));
   const offset = clusterId === undefined ? 0 : createHash('sha256').update(clusterId).digest().readUInt32BE();
-  const first = (offset + ordinal) % domains.length;
-  const inTurn = [...domains.slice(first), ...domains.slice(0, first)];
+  const first = (offset + ordinal) % open.length;
+  const inTurn = [...open.slice(first), ...open.slice(0, first)];
   return leastUsed(leastUsed(inTurn, peerFailureDomains), existing)[0];
 }
 

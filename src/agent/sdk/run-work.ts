@@ -224,7 +224,7 @@ const FLAGS = [
 
 function toWorkRequest(request: MachineRequest): WorkRequest {
   const { requestId, name, shape, talosVersion, schematicId, machineRef, attempt } = request;
-  const { peerFailureDomains, ordinal, keepDiskSeconds = 0 } = request;
+  const { peerFailureDomains, closedFailureDomains, ordinal, keepDiskSeconds = 0 } = request;
   return {
     id: requestId,
     name,
@@ -240,6 +240,7 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
     ...(machineRef === '' ? {} : { machineRef }),
     attempt,
     peerFailureDomains,
+    ...(closedFailureDomains.length > 0 && { closedFailureDomains }),
     ordinal,
     clusterId: request.clusterId,
     ...Object.fromEntries(FLAGS.filter((flag) => request[flag] === true).map((flag) => [flag, true])),

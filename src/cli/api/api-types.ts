@@ -9,6 +9,7 @@ export type Backup = Schemas['Backup'];
 export type ClusterCheck = Schemas['ClusterCheck'];
 export type ClusterLogs = Schemas['ClusterLogs'];
 export type ClusterMetrics = Schemas['ClusterMetrics'];
+export type FailureDomainPreview = Schemas['FailureDomainPreview'];
 export type FleetMetrics = Schemas['FleetMetrics'];
 export type ServiceAddresses = Schemas['ServiceAddresses'];
 export type Size = Schemas['Size'];

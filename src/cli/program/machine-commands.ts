@@ -3,6 +3,7 @@ import type * as actions from '../commands/machines/machine-actions';
 import type * as providers from '../commands/providers/provider-actions';
 import type * as joins from '../commands/join-tokens/join-actions';
 import { group, leaf, option, WATCH } from './declare-leaf';
+import { declareClosureCommands } from './closure-commands';
 import { declareRetirementCommands } from './fleet-commands';
 
 const load = (): typeof actions => require('../commands/machines/machine-actions') as typeof actions;
@@ -96,6 +97,7 @@ function declareProviders(program: Command): void {
     asOperator: true,
     run: () => load().pointAlias,
   });
+  declareClosureCommands(provider);
   declareRetirementCommands(provider);
   leaf(provider, {
     usage: 'delete <name>',

@@ -46,9 +46,11 @@ export const isSafeFor = (agentId: string): Prisma.Sql => Prisma.sql`
 /** The request's machine exists, and must be stopped and booted with a fresh secret. */
 export const IS_REJOIN = Prisma.sql`(rejoin_asked_at IS NOT NULL AND deprovision_requested_at IS NULL)`;
 
-/** Holds for a row of `provider_agents a` that can give a machine a data disk, and has been seen lately. */
-export const SUPPLIES_DATA_DISKS = Prisma.sql`
-  (a.supports_data_disks AND a.revoked_at IS NULL AND a.last_heartbeat_at > now() - interval '1 day')`;
+/** Holds for a row of `provider_agents a` that has been seen lately, and may therefore claim a request. */
+export const IS_ACTIVE_AGENT = Prisma.sql`(a.revoked_at IS NULL AND a.last_heartbeat_at > now() - interval '1 day')`;
+
+/** Holds for such a row that can give a machine a data disk. */
+export const SUPPLIES_DATA_DISKS = Prisma.sql`(a.supports_data_disks AND ${IS_ACTIVE_AGENT})`;
 
 /**
  * An agent without power operations would ignore the condition `only_if_stopped`, and would not keep the disk of an

@@ -73,6 +73,8 @@ describe("a provider's verdict", () => {
   ): ProviderLoad => ({
     name: 'rack',
     hasAlias: true,
+    closed: [],
+    olderAgents: [],
     isLost: false,
     offeredClasses: [],
     report:

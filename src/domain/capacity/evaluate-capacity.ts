@@ -3,6 +3,7 @@ import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import type { MachineShape, SizeTier } from '../sizes/size-tiers';
 import { currentDomains, type CapacityReport, type DomainCapacity } from './capacity-report';
+import { noteIgnoredClosures, withClosed, type ClosableProvider } from './closed-domains';
 import { countGroups, largestFirst, type GroupRoom, type MachineGroup } from './count-room';
 import { RoomLedger } from './room-ledger';
 
@@ -11,8 +12,7 @@ export interface PlacedMachines extends MachineGroup {
   readonly domain: string;
 }
 
-export interface ProviderLoad {
-  readonly name: string;
+export interface ProviderLoad extends ClosableProvider {
   readonly hasAlias: boolean;
   readonly isLost: boolean;
   readonly offeredClasses: readonly { readonly name: string; readonly shape: MachineShape }[];
@@ -36,9 +36,13 @@ export interface CapacityVerdict {
   readonly notes: readonly string[];
 }
 
+const SINGLE_HOST = 'It has a single host, so no machine can be replaced while that host is down.';
+
 /** What a lost provider reports is of no use. */
-export const usableDomains = (provider: ProviderLoad, now: Date): readonly DomainCapacity[] | undefined =>
-  provider.isLost ? undefined : currentDomains(provider.report, now);
+export function usableDomains(provider: ProviderLoad, now: Date): readonly DomainCapacity[] | undefined {
+  const domains = provider.isLost ? undefined : currentDomains(provider.report, now);
+  return domains && withClosed(domains, provider.closed);
+}
 
 /** @param all every provider of the platform, because others may have machines on the same hosts. */
 export function evaluateCapacity(
@@ -51,7 +55,8 @@ export function evaluateCapacity(
   const refusals = refused > 0 ? [`It has refused ${counted(refused, 'machine')} for lack of room.`] : [];
   const domains = usableDomains(provider, now);
   if (domains === undefined) {
-    return { room: [], warnings: provider.isLost ? [] : refusals, notes: [describeSilence(provider)] };
+    const notes = [describeSilence(provider), ...noteIgnoredClosures(provider)];
+    return { room: [], warnings: provider.isLost ? [] : refusals, notes };
   }
   const room: Room[] =
     offeredClasses.length > 0
@@ -69,7 +74,7 @@ export function evaluateCapacity(
   return {
     room,
     warnings: [...refusals, ...(isFull ? [full] : []), ...(isSingle ? [] : warnOfHostLoss(used, all, now))],
-    notes: isSingle ? ['It has a single host, so no machine can be replaced while that host is down.'] : [],
+    notes: [...(isSingle ? [SINGLE_HOST] : []), ...noteIgnoredClosures(provider)],
   };
 }
 
@@ -99,7 +104,7 @@ function warnOfHostLoss(
 }
 
 /** Each machine is replaced by its own provider. One that has no other host is left out, because room would not help it. */
-function replaceMachinesOf(
+export function replaceMachinesOf(
   host: DomainCapacity,
   all: readonly ProviderLoad[],
   now: Date,
@@ -124,5 +129,5 @@ function replaceMachinesOf(
 }
 
 /** Providers share a host if they share its memory. */
-const isSameHost = (a: DomainCapacity, b: DomainCapacity): boolean =>
+export const isSameHost = (a: DomainCapacity, b: DomainCapacity): boolean =>
   a === b || (a.memory !== undefined && a.memory.id === b.memory?.id);

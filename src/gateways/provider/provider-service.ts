@@ -166,6 +166,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
           lacksInventory: q.lacksInventory === true,
           supportsServiceAddresses: q.supportsServiceAddresses === true,
           supportsDataDisks: q.supportsDataDisks === true,
+          supportsClosedDomains: q.supportsClosedDomains === true,
           // It becomes part of a shell command.
           providerType: /^[a-z\d-]{1,40}$/.exec(q.providerType ?? '')?.[0] ?? null,
           // A tenant's agent could otherwise distort the figures of a host that it claims to share.
@@ -332,6 +333,7 @@ function describeClaim(
       machineRef: machineRef ?? '',
       attempt,
       peerFailureDomains: [...claimed.peerFailureDomains],
+      closedFailureDomains: [...claimed.closedFailureDomains],
       controlPlane: claimed.controlPlane,
       ...(claimed.isRepair && { isRepair: true }),
       ordinal: claimed.ordinal,

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { ProviderLoad } from '../../domain/capacity/evaluate-capacity';
 import type { ProviderAlerts } from '../../domain/providers/provider-alerts';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { IS_ACTIVE_AGENT } from '../../database/statements/machine-request-statements';
 
 export interface PlatformProvider extends ProviderLoad {
   readonly id: string;
@@ -22,6 +23,10 @@ export class CapacityRepository {
       SELECT p.id::text, p.name, p.alias IS NOT NULL AS "hasAlias",
         p.loss IS NOT NULL AS "isLost", p.loss ->> 'to' AS successor,
         p.last_heartbeat_at AS "lastHeartbeatAt", coalesce(p.alerts, '{}') AS alerts,
+        coalesce(p.closed_domains, '[]') AS closed,
+        ARRAY(SELECT a.name FROM provider_agents a
+              WHERE a.tenant_id = p.tenant_id AND a.provider_id = p.id AND ${IS_ACTIVE_AGENT} AND NOT a.supports_closed_domains
+              ORDER BY a.name) AS "olderAgents",
         (SELECT coalesce(jsonb_agg(jsonb_build_object('name', k.name, 'shape', k.shape) ORDER BY k.name), '[]')
          FROM machine_classes k WHERE k.tenant_id = p.tenant_id AND k.provider_id = p.id) AS "offeredClasses",
         (SELECT a.capacity FROM provider_agents a

@@ -54,6 +54,10 @@ const ProviderCapacityView = z
       z.strictObject({
         name: z.string().nullable(),
         problem: z.string().nullable().describe('Why it takes no machine now.'),
+        closure: z
+          .strictObject({ by: z.string(), reason: z.string(), at: Time })
+          .nullable()
+          .describe('Set if an operator has closed it to new machines.'),
         ...RESOURCES,
         placed: Placed,
       }),

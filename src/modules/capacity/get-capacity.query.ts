@@ -5,6 +5,7 @@ import {
   type DomainCapacity,
   type ResourceKind,
 } from '../../domain/capacity/capacity-report';
+import { findClosed } from '../../domain/capacity/closed-domains';
 import { countFleetRoom } from '../../domain/capacity/count-room';
 import { evaluateCapacity, usableDomains, type ProviderLoad } from '../../domain/capacity/evaluate-capacity';
 import { offeredTiers, type SizeTier } from '../../domain/sizes/size-tiers';
@@ -55,7 +56,10 @@ function describeProvider(
   const { room, warnings, notes } = evaluateCapacity(provider, all, sizes, now);
   const domains = usableDomains(provider, now) ?? [];
   const ids = new Set(resourceIds(domains));
-  const names = new Set([...domains.map(({ name }) => name), ...provider.placed.map(({ domain }) => domain)]);
+  const names = new Set([
+    ...[...domains, ...provider.closed].map(({ name }) => name),
+    ...provider.placed.map(({ domain }) => domain),
+  ]);
   return {
     name: provider.name,
     reportedAt: provider.report?.reportedAt ?? null,
@@ -69,9 +73,11 @@ function describeProvider(
     room: [...room],
     failureDomains: [...names].sort().map((name) => {
       const reported = domains.filter((domain) => domain.name === name);
+      const closed = findClosed(provider, name);
       return {
         name: name === '' ? null : name,
         problem: reported[0]?.problem ?? null,
+        closure: closed === undefined ? null : { by: closed.by, reason: closed.reason, at: closed.at },
         ...addUpAll(reported),
         placed: addUpPlaced(provider.placed.filter(({ domain }) => domain === name)),
       };

@@ -169,8 +169,8 @@ export class FilledApi {
           role, role <> 'worker', 'Running', true FROM machine_sets;
       INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint)
         SELECT '${this.machineId}', tenant_id, '', '', '' FROM clusters;
-      INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, supports_power, supports_data_disks, last_heartbeat_at)
-        SELECT gen_random_uuid(), tenant_id, id, '${NAME}', '1', true, true, now() FROM providers;
+      INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, supports_power, supports_data_disks, supports_closed_domains, last_heartbeat_at)
+        SELECT gen_random_uuid(), tenant_id, id, '${NAME}', '1', true, true, true, now() FROM providers;
       INSERT INTO etcd_backups (id, tenant_id, cluster_id, cluster_name, managed, taken_at, reason, snapshot_bytes, stored_bytes, sha256, talos_version, kubernetes_version, verified_at)
         SELECT '${this.params['backup']}', tenant_id, id, name, false, now(), 'schedule', 544, 200, 'ab', '1.13.8', '1.36.2', now() FROM clusters`);
   }

@@ -14,6 +14,7 @@ import { Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { ProviderHealth } from '../../ui/state';
 import { TimedText } from '../../ui/time';
+import { ClosureButton } from './closure-button';
 import classes from './capacity.module.css';
 
 type Capacity = Schemas['ProviderCapacity'];
@@ -153,12 +154,26 @@ export function FleetCapacity() {
 export const ProviderCapacity = ({ provider }: { provider: string }) => (
   <CapacitySection>
     {({ providers }) =>
-      providers.filter(({ name }) => name === provider).map((one) => <Hosts key={one.name} {...one} />)
+      providers
+        .filter(({ name }) => name === provider)
+        .map((one) => <Hosts key={one.name} {...one} all={providers} />)
     }
   </CapacitySection>
 );
 
-const Hosts = ({ name: provider, room, failureDomains, notes, sharesWith }: Capacity) => (
+type Domain = Capacity['failureDomains'][number];
+
+/** The providers that have a failure domain of this name, which is as open or closed. */
+const withSameDomain = (providers: readonly Capacity[], { name, closure }: Domain): string[] =>
+  providers
+    .filter(({ failureDomains }) =>
+      failureDomains.some((one) => one.name === name && (one.closure === null) === (closure === null)),
+    )
+    .map((one) => one.name);
+
+type HostsProps = Capacity & { readonly all: readonly Capacity[] };
+
+const Hosts = ({ name: provider, room, failureDomains, notes, sharesWith, all }: HostsProps) => (
   <>
     <Room room={room} hasHosts={failureDomains.length > 1} />
     {failureDomains.length > 0 && (
@@ -167,7 +182,7 @@ const Hosts = ({ name: provider, room, failureDomains, notes, sharesWith }: Capa
           rows={failureDomains}
           idOf={({ name }) => name ?? ''}
           cells={{
-            'Failure domain': ({ name, problem }) => (
+            'Failure domain': ({ name, problem, closure }) => (
               <>
                 {name === null ? (
                   'Unnamed'
@@ -178,11 +193,28 @@ const Hosts = ({ name: provider, room, failureDomains, notes, sharesWith }: Capa
                     {name}
                   </Link>
                 )}
-                {problem !== null && <Note>It {problem}</Note>}
+                {closure !== null && (
+                  <Note>
+                    Closed by {closure.by}: {closure.reason}
+                  </Note>
+                )}
+                {problem !== null && problem !== 'is closed' && <Note>It {problem}</Note>}
               </>
             ),
             ...AMOUNTS,
           }}
+          actions={(domain) =>
+            domain.name !== null && (
+              <ClosureButton
+                failureDomain={domain.name}
+                isClosed={domain.closure !== null}
+                providers={withSameDomain(
+                  all.filter(({ name }) => name === provider || sharesWith.includes(name)),
+                  domain,
+                )}
+              />
+            )
+          }
         />
       </div>
     )}

@@ -1,5 +1,5 @@
 /** Which zone a machine is created in, and where it may move if no host there can run it. */
-import type { WorkRequest } from '../../sdk/infra-provider';
+import { ProviderError, type WorkRequest } from '../../sdk/infra-provider';
 import { leastUsedDomain } from '../../sdk/least-used-domain';
 import { bootFailure } from './boot-failure';
 import { annotationOf, LABELS, machineName, type Resource } from './resources';
@@ -16,6 +16,10 @@ export function chooseZone(
   machines: readonly Resource[],
   full?: string,
 ): string | undefined {
+  const { closedFailureDomains: closed = [] } = request;
+  if (zones.length > 0 && zones.every((zone) => closed.includes(zone))) {
+    throw new ProviderError('DEPENDENCY', 'every zone is closed');
+  }
   const isMember = request.controlPlane === true;
   const taken = machines
     .filter(({ metadata }) => metadata.name !== machineName(request.id))
@@ -28,7 +32,8 @@ export function chooseZone(
   const others = [...zones.slice(at + 1), ...zones.slice(0, Math.max(at, 0))];
   // Members that are older than the label are known only to the server.
   const avoided = isMember ? [...taken, ...request.peerFailureDomains] : [];
-  return others.find((zone) => !avoided.includes(zone)) ?? full;
+  const stayOrLeave = closed.includes(full) ? leastUsedDomain(zones, request, taken) : full;
+  return others.find((zone) => !avoided.includes(zone) && !closed.includes(zone)) ?? stayOrLeave;
 }
 
 /** The zone of a machine that has never run, so that it holds no data, and that no host has accepted within `limitMs`. */

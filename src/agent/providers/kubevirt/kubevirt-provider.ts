@@ -52,6 +52,7 @@ export class KubeVirtProvider implements InfraProvider {
   /** Each machine has a NetworkPolicy. */
   readonly isolatesClusters = true;
   readonly supportsDataDisks = true;
+  readonly supportsClosedDomains = true;
   private readonly client: NamespaceClient;
   private readonly selector: string;
   private changing: Promise<unknown> = Promise.resolve();

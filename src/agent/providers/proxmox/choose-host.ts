@@ -25,6 +25,8 @@ interface Obstacle {
   readonly reason: string;
 }
 
+const CLOSED: Obstacle = { isCapacity: false, reason: 'is closed' };
+
 const gib = (bytes: number): string => `${(Math.max(0, bytes) / GIB).toFixed(1)} GiB`;
 
 export const readHostSizes = (api: ProxmoxApi): Promise<HostSize[]> =>
@@ -37,7 +39,9 @@ export async function chooseHost(
   request: WorkRequest,
   options: SiteOptions,
 ): Promise<string> {
-  const hosts = await findRoom(api, census, request, options);
+  const hosts = (await findRoom(api, census, request, options)).map((host) =>
+    request.closedFailureDomains?.includes(host.name) === true ? { ...host, obstacle: CLOSED } : host,
+  );
   const peers = census.vms.filter(
     ({ identity }) =>
       identity !== undefined &&

@@ -49,6 +49,7 @@ export interface ProxmoxProviderOptions extends SiteOptions, BootOptions {
 
 export class ProxmoxProvider implements BaseProvider {
   readonly supportsDataDisks = true;
+  readonly supportsClosedDomains = true;
   readonly powerControl: PowerControl = {
     state: async (target, signal) => (await this.findLive(target, signal))?.powerState() ?? 'absent',
     on: async (target, signal) => (await this.findLive(target, signal))?.start(),

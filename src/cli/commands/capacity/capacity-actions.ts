@@ -33,8 +33,12 @@ const roomText = (room: readonly { readonly name: string; readonly fits: number 
     ? 'not known'
     : room.map(({ name, fits }) => `${fits ?? 'any number of'} ${name}`).join(' or ');
 
-const remarksOf = ({ warnings, notes, sharesWith }: ProviderCapacity): string[] => [
+const remarksOf = ({ warnings, notes, sharesWith, failureDomains }: ProviderCapacity): string[] => [
   ...warnings.map((warning) => `Warning: ${warning}`),
+  // A server of an older release sends no closure.
+  ...failureDomains.flatMap(({ name, closure }) =>
+    closure ? `${name} was closed to new machines by ${closure.by}: ${closure.reason}` : [],
+  ),
   ...notes,
   ...(sharesWith.length === 0
     ? []

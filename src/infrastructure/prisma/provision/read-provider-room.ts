@@ -1,5 +1,6 @@
 /** Reads whether the provider of a control plane has room to spare. The reads cross tenants, and show them nothing. */
 import { currentDomains, type CapacityReport } from '../../../domain/capacity/capacity-report';
+import { withClosed, type ClosedDomain } from '../../../domain/capacity/closed-domains';
 import { hasSpareRoom, type ProviderRoom } from '../../../domain/capacity/spare-room';
 import type { SetSupply } from '../../../domain/planner/model/cluster-snapshot';
 import { isReplacedForUpgrade } from '../../../domain/planner/observe/changes/observe-upgrade-replacement';
@@ -28,7 +29,7 @@ export async function withProviderRoom(tx: Tx, rows: ClusterRows): Promise<Clust
 
 /** A provider without a current report decides for itself. */
 async function readRoom(tx: Tx, { providerId, shape }: SetSupply, isWanted: boolean): Promise<ProviderRoom> {
-  const { tenantId } = await tx.provider.findUniqueOrThrow({ where: { id: providerId } });
+  const { tenantId, closedDomains } = await tx.provider.findUniqueOrThrow({ where: { id: providerId } });
   const ofProvider = { tenantId, providerId };
   if (await hasRefusedRepair(tx, ofProvider)) {
     return 'needed';
@@ -46,7 +47,8 @@ async function readRoom(tx: Tx, { providerId, shape }: SetSupply, isWanted: bool
     shape: (spec as unknown as { shape: MachineShape }).shape,
     isUnreported: machineId === null || createdAt >= new Date(report.reportedAt),
   }));
-  return hasSpareRoom(domains, requested, shape) ? 'spare' : 'none';
+  const open = withClosed(domains, (closedDomains ?? []) as unknown as ClosedDomain[]);
+  return hasSpareRoom(open, requested, shape) ? 'spare' : 'none';
 }
 
 interface OfProvider {

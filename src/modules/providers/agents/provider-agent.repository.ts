@@ -20,6 +20,7 @@ export interface AgentReport {
   readonly supportsServiceAddresses: boolean;
   readonly lacksInventory: boolean;
   readonly supportsDataDisks: boolean;
+  readonly supportsClosedDomains: boolean;
   readonly problem: string | null;
   readonly providerType: string | null;
   /** Undefined keeps the agent's last one. */
@@ -75,7 +76,7 @@ export class ProviderAgentRepository {
           supports_power = ${supportsPower}, isolates_clusters = ${isolatesClusters},
           partly_isolates_clusters = ${partlyIsolatesClusters}, supports_service_addresses = ${report.supportsServiceAddresses},
           lacks_inventory = ${lacksInventory}, problem = ${problem}, provider_type = ${providerType},
-          supports_data_disks = ${report.supportsDataDisks},
+          supports_data_disks = ${report.supportsDataDisks}, supports_closed_domains = ${report.supportsClosedDomains},
           capacity = coalesce(${capacity}::jsonb, capacity)
         WHERE id = ${agentId}::uuid RETURNING id, supports_power)
       UPDATE providers p SET last_heartbeat_at = ${now}, supports_power = agent.supports_power OR EXISTS (

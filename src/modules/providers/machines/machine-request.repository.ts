@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { ClosedDomain } from '../../../domain/capacity/closed-domains';
 import { CONTROL_PLANE_SET } from '../../../domain/clusters/cluster-spec';
 import { linkAddressOf } from '../../../domain/link/link-addresses';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
@@ -43,6 +44,7 @@ export interface ClaimedRequest extends PendingWork, Pick<DeprovisionTerms, 'onl
   readonly attempt: number;
   /** The failure domain of each other machine that stays in the set and has one. */
   readonly peerFailureDomains: readonly string[];
+  readonly closedFailureDomains: readonly string[];
   readonly ordinal: number;
   readonly controlPlane: boolean;
   readonly isRepair: boolean;
@@ -107,6 +109,7 @@ interface ClaimedRow {
   readonly fencing_token: bigint;
   readonly lease_expires_at: Date;
   readonly peer_domains: readonly string[];
+  readonly closed_domains: readonly ClosedDomain[] | null;
   readonly set_name: string;
   readonly ordinal: number;
   readonly only_if_stopped: boolean;
@@ -162,6 +165,7 @@ export class MachineRequestRepository {
       RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,
                 fencing_token, lease_expires_at, only_if_stopped, keep_disk, ${IS_REJOIN} AS is_rejoin,
                 abandoned_at IS NOT NULL AS is_abandoned,
+                (SELECT p.closed_domains FROM providers p WHERE p.id = machine_requests.provider_id) AS closed_domains,
                 (SELECT name FROM machine_request_sets s WHERE s.id = request_set_id) AS set_name,
                 (SELECT count(*)::int FROM ${PEERS} AND p.id < machine_requests.id) AS ordinal,
                 ARRAY(SELECT m.failure_domain FROM machines m
@@ -335,6 +339,7 @@ function claimedOf(row: ClaimedRow): ClaimedRequest {
     machineRef: row.provider_machine_ref,
     attempt: row.attempt,
     peerFailureDomains: row.peer_domains,
+    closedFailureDomains: (row.closed_domains ?? []).map(({ name }) => name),
     ordinal: row.ordinal,
     controlPlane: row.set_name === CONTROL_PLANE_SET,
     isRepair: row.spec.isRepair === true,

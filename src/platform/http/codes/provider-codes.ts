@@ -53,6 +53,16 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The provider was declared lost',
     help: 'Choose another provider. If this one works again, run quorate provider withdraw-loss.',
   },
+  FAILURE_DOMAIN_NOT_FOUND: {
+    status: 404,
+    title: 'The provider has no such failure domain',
+    help: 'List its failure domains: quorate provider get NAME --tenant platform.',
+  },
+  CLOSED_DOMAINS_UNSUPPORTED: {
+    status: 409,
+    title: "The provider's agents cannot close a failure domain",
+    help: 'Upgrade them, or revoke those that no longer run. The agents for Proxmox and KubeVirt can close one.',
+  },
   DATA_DISK_UNSUPPORTED: {
     status: 409,
     title: 'The provider does not support data disks',
