@@ -35,7 +35,10 @@ const warningsOf = ({ body }: Answered, wanted: string): unknown[] =>
 
 beforeAll(async () => {
   // An Image Factory that does not answer leaves the extensions unchecked.
-  api = await createTestApi({ IMAGE_FACTORY_URL: `http://127.0.0.1:${await freePort()}` });
+  api = await createTestApi({
+    TENANT_PROVIDERS: 'true',
+    IMAGE_FACTORY_URL: `http://127.0.0.1:${await freePort()}`,
+  });
   token = await api.token('acme', 'admin');
   const operator = await api.token('platform', 'platform-admin');
   const staff = (path: string, body: object): Promise<Answered> =>
@@ -62,4 +65,18 @@ test('the plan of an upgrade to Talos 1.13.8 warns a cluster with iscsi-tools of
   expect(
     warningsOf(await post('clusters/shop/upgrade:plan', { talosVersion: 'v1.13.8' }), 'TALOS_CAUTION'),
   ).toMatchObject([{ reason: expect.stringContaining('Longhorn') }]);
+});
+
+test("a class of the tenant's own is compared too, except for a token that may not read it", async () => {
+  await post('providers', { name: 'rack' });
+  await post('machine-classes', { ...SHAPE, name: 'own', provider: 'rack' });
+  const scoped = await post('tokens', { name: 'ci', role: 'operator', clusters: ['shop'] });
+  const body = { template: template('own').replace('name: db', 'name: other') };
+  const misfitsFor = async (caller: string): Promise<unknown[]> =>
+    warningsOf(
+      await api.send('POST', 'tenants/acme/templates:preview', { token: caller, body }),
+      'VOLUME_DOES_NOT_FIT',
+    );
+  expect(await misfitsFor(token)).toHaveLength(1);
+  expect(await misfitsFor(scoped.body.token as string)).toEqual([]);
 });

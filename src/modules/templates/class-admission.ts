@@ -26,7 +26,7 @@ export interface ClassVerdict {
   readonly violations: readonly Violation[];
   /** The tenant's quota of each offered class. */
   readonly limits: ReadonlyMap<string, number>;
-  /** The shapes of the classes whose machines a provider creates. */
+  /** The shapes that the caller may read, of the classes whose machines a provider creates. */
   readonly shapes: ReadonlyMap<string, MachineShape>;
   /** For a template without errors. Throws QUOTA_EXCEEDED or MACHINE_CLASS_UNAVAILABLE. */
   readonly admit: () => void;
@@ -56,7 +56,7 @@ export class ClassAdmission {
     if (hold) {
       await this.offered.hold(tx);
     }
-    const own = await this.references.classShapes(
+    const own = await this.references.knownClasses(
       tx,
       uses.map(({ className }) => className),
     );
@@ -69,10 +69,9 @@ export class ClassAdmission {
     const isHelpDue = currentReach() === undefined && !others.every(({ className }) => isOffered(className));
     const providers = isHelpDue ? await this.providers.list(tx, { size: 1, after: undefined }) : undefined;
     const violations = uses.flatMap((use) => {
-      if (own.has(use.className)) {
-        return own.get(use.className) === undefined
-          ? refuseAutoscaledSelector(use.set)
-          : refuseUnlimited(use.set);
+      const kind = own.get(use.className);
+      if (kind !== undefined) {
+        return kind === 'provider' ? refuseUnlimited(use.set) : refuseAutoscaledSelector(use.set);
       }
       if (!isOffered(use.className)) {
         return [this.unknown(use, offers, providers?.items[0]?.name)];
@@ -87,9 +86,17 @@ export class ClassAdmission {
     const usable = offers.filter(({ name }) => !own.has(name));
     const shapes = new Map([
       ...usable.map(({ name, shape }) => [name, shape] as const),
-      ...[...own].flatMap(([name, shape]) => (shape === undefined ? [] : [[name, shape] as const])),
+      ...(await this.ownShapes(tx, own)),
     ]);
     return { violations, limits: new Map(usable.map(({ name, limit }) => [name, limit])), shapes, admit };
+  }
+
+  private async ownShapes(
+    tx: TenantTx,
+    own: ReadonlyMap<string, 'provider' | 'selector'>,
+  ): Promise<(readonly [string, MachineShape])[]> {
+    const names = [...own].flatMap(([name, kind]) => (kind === 'provider' ? name : []));
+    return names.length === 0 || currentReach() !== undefined ? [] : this.references.classShapes(tx, names);
   }
 
   private unknown(

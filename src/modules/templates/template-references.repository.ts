@@ -11,25 +11,20 @@ export class TemplateReferencesRepository {
     tx: TenantTx,
     names: readonly string[],
   ): Promise<ReadonlyMap<string, 'provider' | 'selector'>> {
-    const shapes = await this.classShapes(tx, names);
-    return new Map([...shapes].map(([name, shape]) => [name, shape === undefined ? 'selector' : 'provider']));
-  }
-
-  /** A class that selects existing machines has no shape. */
-  async classShapes(
-    tx: TenantTx,
-    names: readonly string[],
-  ): Promise<ReadonlyMap<string, MachineShape | undefined>> {
     const rows = await clientOf(tx).machineClass.findMany({
       where: { name: { in: [...names] } },
-      select: { name: true, selector: true, shape: true },
+      select: { name: true, selector: true },
     });
-    return new Map(
-      rows.map(({ name, selector, shape }) => [
-        name,
-        selector === null ? (shape as unknown as MachineShape) : undefined,
-      ]),
-    );
+    return new Map(rows.map(({ name, selector }) => [name, selector === null ? 'provider' : 'selector']));
+  }
+
+  /** A cluster-scoped caller may not read shapes. */
+  async classShapes(tx: TenantTx, names: readonly string[]): Promise<(readonly [string, MachineShape])[]> {
+    const rows = await clientOf(tx).machineClass.findMany({
+      where: { name: { in: [...names] } },
+      select: { name: true, shape: true },
+    });
+    return rows.map(({ name, shape }) => [name, shape as unknown as MachineShape] as const);
   }
 
   /** Returns those of the given machines that are registered, and whether each is available to the cluster. */
