@@ -126,7 +126,7 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
       await sql('UPDATE reconcile_keys SET due_at = now()');
       expect((await cluster.conditions())['WebhooksSafe']).toContain('system pods');
     });
-    await sql(`DELETE FROM fleet_upgrades WHERE state = 'Aborted'`);
+    await sql(`UPDATE fleet_upgrades SET superseded = true WHERE state = 'Aborted'`);
     await expectRollout('Upgrading');
     await expectHaproxy('newest', EARLIER_HAPROXY_IMAGE);
     expect((await cluster.conditions())['KonnectivityUpToDate']).toMatch(/policy would block their new pods/);
