@@ -193,14 +193,29 @@ describe('disks', () => {
     expect(await problem()).toContain(`${ADDED} local-lvm:vm-8000-disk-0;`);
   });
 
-  it("another VM's disk and a host's device, which Proxmox leaves alone, need no record", async () => {
+  it("a file that was moved into the VM's directory remains, although its name has another VM's ID", async () => {
     const { request, vm } = await bench.create();
-    const borrowed = 'local-lvm:vm-100-disk-0';
-    fake.host(vm.host).volumes.add(borrowed);
-    Object.assign(vm.config, { scsi1: borrowed, scsi2: '/dev/disk/by-path/pci-0000:00:17.0-ata-1' });
+    const moved = 'files:8000/vm-100-disk-0.qcow2';
+    fake.host(vm.host).volumes.add(moved);
+    vm.config['scsi1'] = moved;
     await bench.deprovision(request);
-    expect([volumes(), fake.vms.size]).toEqual([[borrowed], 0]);
+    expect([volumes(), await problem()]).toEqual([[moved], expect.stringContaining(moved)]);
   });
+
+  it.each([
+    'local-lvm:vm-100-disk-0',
+    'files:100/archive.qcow2',
+    'files:8000/base-8000-disk-0.qcow2/100/vm-100-disk-0.qcow2',
+  ])(
+    "another VM's disk %s and a host's device, which Proxmox leaves alone, need no record",
+    async (borrowed) => {
+      const { request, vm } = await bench.create();
+      fake.host(vm.host).volumes.add(borrowed);
+      Object.assign(vm.config, { scsi1: borrowed, scsi2: '/dev/disk/by-path/pci-0000:00:17.0-ata-1' });
+      await bench.deprovision(request);
+      expect([volumes(), fake.vms.size]).toEqual([[borrowed], 0]);
+    },
+  );
 
   it.each([
     ['deleted', [], 0],

@@ -85,9 +85,14 @@ function keptVolumesOf(config: VmConfig): Volume[] {
   return unused.length <= Math.max(1, kept.length) ? unused : [];
 }
 
-/** Proxmox destroys only the volumes that a VM owns, and most storages have the owner's ID in a volume's name. */
-export const isOfAnotherVm = ({ id }: Volume, vmid: number): boolean =>
-  Number(/[:/](?:vm|base)-(\d+)-[^/]*$/.exec(id)?.[1] ?? vmid) !== vmid;
+/**
+ * Proxmox destroys only the volumes that a VM owns. A file belongs to the VM whose directory it is in, whatever its name.
+ * Most other storages have the owner's ID in a volume's name.
+ */
+export function isOfAnotherVm({ id }: Volume, vmid: number): boolean {
+  const owner = /[:/](\d+)\/[^/]+$/.exec(id) ?? /[:/](?:vm|base)-(\d+)-[^/]*$/.exec(id);
+  return owner !== null && Number(owner[1]) !== vmid;
+}
 
 /** Proxmox gives a new disk the lowest free number, so each number that it skipped is a disk that an earlier VM with this ID left. */
 export function disksBefore({ scsi0 = '', virtio0 = scsi0 }: VmConfig): string[] {
