@@ -17,6 +17,7 @@ test.each([
   ['', 'a', 'b'],
   ['b', 'a', 'a'],
   ['ab', 'a', 'c'],
+  ['abc', 'a', 'a'],
 ])('with the closed zones [%s] and the full zone %s, a member goes to %s', (closed, full, zone) => {
   expect(choose(closed, full)).toBe(zone);
 });

@@ -18,6 +18,10 @@ export function chooseZone(
 ): string | undefined {
   const { closedFailureDomains: closed = [] } = request;
   if (zones.length > 0 && zones.every((zone) => closed.includes(zone))) {
+    // A machine that exists keeps waiting in its zone.
+    if (full !== undefined) {
+      return full;
+    }
     throw new ProviderError('DEPENDENCY', 'every zone is closed');
   }
   const isMember = request.controlPlane === true;
