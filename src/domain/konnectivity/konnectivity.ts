@@ -9,8 +9,9 @@ export const KONNECTIVITY_IMAGES = {
   haproxy: 'docker.io/library/haproxy:3.2.22-alpine',
 } as const;
 
-/** What a cluster runs until its platform config has been rolled forward. */
-export const EARLIER_HAPROXY_IMAGE: string = KONNECTIVITY_IMAGES.haproxy.replace(/:.*/, ':3.2.4-alpine');
+/** What a cluster runs until its platform config has been rolled forward. A mirror's image has this tag too. */
+export const EARLIER_HAPROXY_TAG = ':3.2.4-alpine';
+export const EARLIER_HAPROXY_IMAGE: string = KONNECTIVITY_IMAGES.haproxy.replace(/:.*/, EARLIER_HAPROXY_TAG);
 
 export const withEarlierHaproxy = <T extends { readonly content: string }>(owned: T): T => ({
   ...owned,

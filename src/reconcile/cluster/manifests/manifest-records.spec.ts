@@ -83,6 +83,7 @@ describe("a change of the agents' manifest", () => {
   const OLD = agentsOf({ platformConfig: { revision: 3 } });
   const NEW = agentsOf({ platformConfig: { revision: 4 } });
   const MOVED = agentsOf({ platformConfig: { revision: 4 }, endpointHost: 'other.test' });
+  const MOVED_OLD = agentsOf({ platformConfig: { revision: 3 }, endpointHost: 'other.test' });
   const overrides = { 'docker.io/library/haproxy': 'registry.test/haproxy' };
   const MIRRORED = agentsOf({ platformConfig: { revision: 4, images: { overrides, workerMirrors: {} } } });
   const OF_RELEASE_6: ManifestRecord = { ...APPLIED, hash: hashOf(OLD.content) };
@@ -103,6 +104,7 @@ describe("a change of the agents' manifest", () => {
     ['a rollback', after(NEW), OLD, false],
     ['a rollback after a check for drift', after(NEW, NEW), OLD, false],
     ['another address of the gateway', after(OLD), MOVED, false],
+    ['another address that comes with the upgrade from 0.6.0', OF_RELEASE_6, MOVED_OLD, false],
     ['the first application', undefined, NEW, false],
   ])('%s is a planned restart or not', (_, record, wanted, isPlanned) => {
     const [view] = viewManifests([wanted], record === undefined ? {} : { [AGENTS_MANIFEST]: record });

@@ -7,7 +7,11 @@ import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import type { ManifestView } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow, ClusterRows, ManifestRecord } from '../cluster-rows';
 import { withFeaturesInForce } from '../config/reverted-patches';
-import { usesKonnectivity, withEarlierHaproxy } from '../../../domain/konnectivity/konnectivity';
+import {
+  EARLIER_HAPROXY_TAG,
+  usesKonnectivity,
+  withEarlierHaproxy,
+} from '../../../domain/konnectivity/konnectivity';
 import { hasFix, type ConfigSettings } from '../config/machine-config-inputs';
 import { isIPv4 } from 'node:net';
 import {
@@ -84,7 +88,10 @@ function isPlannedRestart(record: ManifestRecord | undefined, content: string, h
   if (applied === undefined || applied === hash || record?.formerHash === hash) {
     return false;
   }
-  return record?.imagelessHash === undefined || record.imagelessHash === hashOf(withoutImages(content));
+  // A record of release 0.6 cannot say what has changed. It is not HAProxy if the manifest still has that release's.
+  return record?.imagelessHash === undefined
+    ? !content.includes(EARLIER_HAPROXY_TAG)
+    : record.imagelessHash === hashOf(withoutImages(content));
 }
 
 /** What the record of a manifest that was just applied needs to tell the agents' next planned restart from others. */
