@@ -24,8 +24,8 @@ export interface DesiredState {
     readonly nodeLabels?: object;
     readonly nodeTaints?: object;
   };
-  /** A second pool, of one worker. Its patches follow those of `--patch`. */
-  readonly extraPool?: { readonly systemExtensions?: readonly string[]; readonly patches: readonly object[] };
+  /** A second pool, of one worker. */
+  readonly extraPool?: { readonly systemExtensions?: readonly string[] };
   /** Whether the cluster has metrics-server and the policy webhook. */
   readonly hasAddOns?: boolean;
   /** The size of a managed control plane. */
@@ -47,7 +47,7 @@ function extraPoolOf(pool: DesiredState['extraPool'], patches: readonly object[]
   const machineClass = { name: WORKER_CLASS, size: 1 };
   return pool === undefined
     ? []
-    : [{ kind: 'Workers', name: EXTRA_POOL, machineClass, ...pool, patches: [...patches, ...pool.patches] }];
+    : [{ kind: 'Workers', name: EXTRA_POOL, machineClass, ...pool, patches }];
 }
 
 export function renderTemplate(

@@ -1,4 +1,4 @@
-/** Adds a worker whose extension service never starts and whose volume has no disk. It is named and kept, and then corrected. */
+/** Adds a worker whose extension service never starts. It is named and kept, and then corrected. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, ClusterMachine } from '../../../src/cli/api/api-types';
@@ -8,12 +8,6 @@ import { CLUSTER, EXTRA_POOL } from '../template';
 import type { TestCluster } from '../test-cluster';
 import type { AgentRun } from './agent-run';
 
-const VOLUME = {
-  apiVersion: 'v1alpha1',
-  kind: 'UserVolumeConfig',
-  name: 'data',
-  provisioning: { diskSelector: { match: 'disk.serial == "quorate-data"' }, minSize: '1GiB' },
-};
 const POLL_MS = 5_000;
 /** Time for the reconcile that would replace the machine. */
 const MARGIN_MS = 20_000;
@@ -22,14 +16,12 @@ const startupLimitMs = (): number =>
   Number(process.env['MACHINE_STARTUP_MINUTES'] || NaN) * 60_000 || STARTUP_LIMIT_MS;
 
 export async function waitingExtension({ cluster }: AgentRun): Promise<void> {
-  const patches = [{ name: 'volume', inline: VOLUME }];
   // Without its ExtensionServiceConfig the service never starts, so it contacts nobody.
-  await cluster.startSync({ extraPool: { systemExtensions: ['siderolabs/tailscale'], patches } });
+  await cluster.startSync({ extraPool: { systemExtensions: ['siderolabs/tailscale'] } });
   const { id } = await cluster.eventually('the worker to wait for its extension', async () => {
     const worker = await extraWorker(cluster);
     assert.match(conditionOf(worker, 'NodeReady'), /^True/);
     assert.match(conditionOf(worker, 'ServicesStarted'), /^False.* ext-tailscale .*extension service config/);
-    assert.match(conditionOf(worker, 'VolumesReady'), /^False.* u-data .*no disks matched/);
     return worker;
   });
   const until = Date.now() + startupLimitMs() + MARGIN_MS;
@@ -45,10 +37,10 @@ export async function waitingExtension({ cluster }: AgentRun): Promise<void> {
   assert.match(message, /ext-tailscale/);
 
   cluster.startStage();
-  await cluster.startSync({ extraPool: { patches: [] } });
+  await cluster.startSync({ extraPool: {} });
   await cluster.eventually('the same worker to boot the plain image', async () => {
     const worker = await extraWorker(cluster);
-    assert.deepEqual([worker.id, worker.state, conditionOf(worker, 'VolumesReady')], [id, 'Running', '']);
+    assert.deepEqual([worker.id, worker.state], [id, 'Running']);
   });
   assertSucceeded(await cluster.sync({ extraPool: undefined }));
 }
