@@ -45,9 +45,7 @@ export function initialState({
 
 function extraPoolOf(pool: DesiredState['extraPool'], patches: readonly object[]): object[] {
   const machineClass = { name: WORKER_CLASS, size: 1 };
-  return pool === undefined
-    ? []
-    : [{ kind: 'Workers', name: EXTRA_POOL, machineClass, ...pool, patches }];
+  return pool === undefined ? [] : [{ kind: 'Workers', name: EXTRA_POOL, machineClass, ...pool, patches }];
 }
 
 export function renderTemplate(
