@@ -7,6 +7,9 @@
 # errors from the machines of other clusters, which could lower its path MTU or redirect it. Those of routers pass. The
 # guard changes nothing for other guests.
 #
+# Proxmox's firewall has no rules for a machine until some seconds after it has migrated to this host. Until then, the
+# guard lets it exchange only KubeSpan and packets with its own cluster.
+#
 # The agent has only the API, which lists no nftables rules but does list tap devices. So while its rules are loaded, the
 # guard holds marker devices open: two for itself, one for each machine on this host, and one for each worker's service
 # addresses. They carry no traffic, and the kernel removes them when the guard ends. The rules stay. The agent reads the
@@ -17,6 +20,7 @@ use warnings;
 use Digest::SHA qw(sha256);
 use JSON::PP ();
 use MIME::Base64 qw(decode_base64);
+use Time::HiRes qw(sleep);
 
 my $PROGRAM = '/usr/local/sbin/quorate-guard';
 my $UNIT = '/etc/systemd/system/quorate-guard.service';
@@ -29,7 +33,11 @@ my @HOST_MARKERS = ('tap1i1', 'tap1i2');
 my $MACHINE_MARKER = 'tap2i';
 my $SERVICE_SET = 'quorate-services';
 my $OCTET = qr/25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d/;
+my $KUBESPAN_PORT = 51820;
 my $PAUSE_SECONDS = 2;
+my $MIGRATION_PAUSE_SECONDS = 0.5;
+# A firewall that has not written a machine's rules by then does not run, which the agent reports.
+my $ARRIVAL_LIMIT_SECONDS = 30;
 # A guard that hangs must not keep its markers.
 my $PASS_LIMIT_SECONDS = 60;
 
@@ -65,7 +73,8 @@ sub addresses_in {
     my ($ip) = ($config{ipconfig0} // '') =~ m{(?:^|,)ip=(\d+(?:\.\d+){3})/};
     my $is_worker = decode_base64($smbios{version} // '') eq 'worker';
     return if !defined($mac) || !defined($ip);
-    return (mac => lc($mac), ip => $ip, is_worker => $is_worker, cluster => $smbios{sku} // '');
+    my %owner = (site => $smbios{family}, cluster => $smbios{sku} // '');
+    return (mac => lc($mac), ip => $ip, is_worker => $is_worker, %owner);
 }
 
 # Returns the addresses in the set that the agent keeps in a worker's firewall, or nothing if it has no such set. Proxmox
@@ -100,6 +109,70 @@ sub read_machines {
         push @machines, { $configs{$id}->%*, %services, id => $id, is_local => $host eq $own_host };
     }
     return \@machines;
+}
+
+sub is_firewall_on {
+    my $path = "$CLUSTER_FILES/firewall/cluster.fw";
+    return -e $path && read_file($path) =~ /^enable:\s*[1-9]/mi;
+}
+
+# Asks the iptables firewall and the nftables firewall. Unlike iptables, iptables-save takes no lock.
+sub has_firewall {
+    my ($id) = @_;
+    return (qx(iptables-save -t filter 2>/dev/null) // '') =~ /^:tap${id}i0-IN /m
+        || qx(nft list chain bridge proxmox-firewall-guests guest-$id-in 2>/dev/null);
+}
+
+# Does now what the iptables firewall would do within ten seconds. A second reload in a row would kill its daemon.
+sub update_firewall {
+    system('perl', '-MPVE::Cluster', '-MPVE::Firewall', '-e', 'PVE::Cluster::cfs_update(); PVE::Firewall::update()');
+}
+
+# For each machine that may run here without Proxmox's rules, the time when its config arrived, or 0 until then.
+my %arrivals;
+
+sub update_arrivals {
+    my ($machines) = @_;
+    my %before = %arrivals;
+    %arrivals = ();
+    return if !is_firewall_on();
+    %arrivals = map { $_->{id} => 0 } grep { !$_->{is_local} } @$machines;
+    my @arrived = grep { exists $before{$_} } map { $_->{id} } grep { $_->{is_local} } @$machines;
+    update_firewall() if grep { !$before{$_} } @arrived;
+    for my $id (@arrived) {
+        my $since = $before{$id} || time;
+        $arrivals{$id} = $since if time - $since < $ARRIVAL_LIMIT_SECONDS && !has_firewall($id);
+    }
+}
+
+# The machines of one cluster and site trust each other, as in their firewalls.
+sub arrival_rules_for {
+    my ($machines) = @_;
+    my %members;
+    push @{ $members{"$_->{site} $_->{cluster}"} }, $_ for @$machines;
+    my $rules = '';
+    for my $members (map { $members{$_} } sort keys %members) {
+        my @arriving = grep { exists $arrivals{ $_->{id} } } @$members or next;
+        my $name = "arrival_$members->[0]{id}";
+        my $addresses = join ', ', map { $_->{ip} } @$members;
+        $rules .= <<"END";
+table $TABLE {
+    set $name { type ipv4_addr; elements = { $addresses }; }
+    chain $name {
+        ip saddr \@$name ip daddr \@$name return
+        ip saddr \@$name udp dport $KUBESPAN_PORT return
+        ip daddr \@$name udp dport $KUBESPAN_PORT return
+        drop
+    }
+}
+END
+        $rules .= "add element $TABLE arrivals { \"tap$_->{id}i0\" : jump $name }\n" for @arriving;
+    }
+    return $rules;
+}
+
+sub read_devices {
+    return map { $_ => 1 } read_file('/proc/net/dev') =~ /^\s*(\S+):/mg;
 }
 
 # A bridge learns the source of an LLDP frame without calling any of its hooks. So link-local frames are dropped at the
@@ -151,10 +224,10 @@ sub elements_for {
 sub rules_for {
     my ($machines) = @_;
     my $elements = join '', map { elements_for($_) } @$machines;
-    my %devices = map { $_ => 1 } read_file('/proc/net/dev') =~ /^\s*(\S+):/mg;
+    my %devices = read_devices();
     my $device_chains = join '', map { device_chain_for($_) } grep { $devices{$_} } map { "tap$_->{id}i0" } @$machines;
     # nft applies all of this in one transaction.
-    return $REMOVE_TABLES . <<"END" . $elements . cluster_rules_for($machines);
+    return $REMOVE_TABLES . <<"END" . $elements . cluster_rules_for($machines) . arrival_rules_for($machines);
 table $DEVICE_TABLE {
 $device_chains}
 table $TABLE {
@@ -164,7 +237,9 @@ table $TABLE {
     set receivers { type ifname . ipv4_addr; }
     set addresses { type ipv4_addr; }
     map clusters { type ifname : verdict; }
+    map arrivals { type ifname : verdict; }
     chain from_machine {
+        ether type ip iifname vmap \@arrivals
         ether type ip iifname . ether saddr . ip saddr \@senders return
         ether type arp iifname . ether saddr . arp saddr ip \@senders iifname . arp saddr ether . arp saddr ip \@senders return
         # After a live migration, QEMU sends RARP to tell the switches where the machine is.
@@ -172,6 +247,7 @@ table $TABLE {
         drop
     }
     chain to_machine {
+        ether type ip oifname vmap \@arrivals
         # The sender's host has checked the source address.
         ether type ip ip saddr \@addresses icmp type != { echo-request, echo-reply } oifname vmap \@clusters
         ether type ip oifname . ip daddr \@receivers return
@@ -227,6 +303,7 @@ my ($loaded, $listing) = ('', '');
 # Also restores rules that something else has changed or removed. Returns the machines.
 sub update_rules {
     my $machines = read_machines();
+    update_arrivals($machines);
     my $rules = rules_for($machines);
     if ($rules ne $loaded || list_rules() ne $listing) {
         load_rules($rules);
@@ -237,12 +314,16 @@ sub update_rules {
 
 # A second error in a row ends the guard, which systemd then starts again. Its rules stay in force meanwhile.
 sub watch {
+    # A guard that was stopped could not end the restriction of a machine that arrives later.
+    local $SIG{TERM} = sub { system('nft', "flush map $TABLE arrivals"); exit };
     while (1) {
         alarm $PASS_LIMIT_SECONDS;
         # A config can move to another host, and a device can disappear, just after it was listed.
         my $machines = eval { update_rules() } // do { sleep 1; update_rules() };
         hold_markers(@HOST_MARKERS, map { markers_of($_) } grep { $_->{is_local} } @$machines);
-        sleep $PAUSE_SECONDS;
+        my %devices = read_devices();
+        my $is_migrating = grep { $devices{"tap${_}i0"} } keys %arrivals;
+        sleep($is_migrating ? $MIGRATION_PAUSE_SECONDS : $PAUSE_SECONDS);
     }
 }
 

@@ -10,7 +10,7 @@ import {
   markerOf,
   serviceMarkerOf,
 } from '../../src/agent/providers/proxmox/isolation/guard';
-import { isErrorBetweenClusters, passesGuard } from '../fakes/proxmox/filter-packet';
+import { isErrorBetweenClusters, passesGuard, passesOnArrival } from '../fakes/proxmox/filter-packet';
 import { addressFrames, type FrameMachine, type FrameSite } from '../proxmox/frames/frame-site';
 import { FRAMES, type Port } from '../proxmox/frames/frame-table';
 import { probe } from '../proxmox/frames/send-frames';
@@ -79,6 +79,10 @@ ${SITE.releasedAddress}
 `;
 const EMPTY_SET = `[IPSET ${SERVICE_SET}]\n\n\n[RULES]\n`;
 
+/** Stands in for Proxmox's firewall, when it writes the rules of one VM. */
+const writeFirewall = (vmid: number): string =>
+  `nft "add table bridge proxmox-firewall-guests; add chain bridge proxmox-firewall-guests guest-${vmid}-in"`;
+
 let folder: string;
 
 beforeAll(() => {
@@ -90,6 +94,12 @@ beforeAll(() => {
   writeFileSync(join(folder, '.members'), JSON.stringify({ nodename: 'pve1' }));
   writeFileSync(join(folder, '.version'), JSON.stringify({ starttime: 1 }));
   writeFileSync(join(folder, '.vmlist'), JSON.stringify({ ids }));
+  mkdirSync(join(folder, 'PVE'));
+  writeFileSync(join(folder, 'PVE/Cluster.pm'), 'sub PVE::Cluster::cfs_update {} 1;');
+  writeFileSync(
+    join(folder, 'PVE/Firewall.pm'),
+    `sub PVE::Firewall::update { system('${writeFirewall(8000)}') } 1;`,
+  );
   mkdirSync(join(folder, 'firewall'));
   writeFileSync(join(folder, 'firewall/8000.fw'), WORKER_FIREWALL);
   writeFileSync(join(folder, 'firewall/8002.fw'), EMPTY_SET);
@@ -111,7 +121,7 @@ function onHost(script: string, input = ''): string {
     await() { for _ in $(seq 600); do "$@" >/dev/null 2>&1 && return; sleep 0.1; done; false; }
     mount -t tmpfs none /etc
     ln -s "$1" /etc/pve
-    perl "$2" watch &
+    PERL5LIB="$1" perl "$2" watch &
     await grep ${HOST_MARKER} /proc/net/dev`;
   const namespaces = ['--map-root-user', '--net', '--mount', '--pid', '--kill-child'];
   const command = [...namespaces, 'bash', '-ec', `${start}\n${script}`, 'host', folder, GUARD];
@@ -179,4 +189,44 @@ it("a guard that cannot read the cluster's files loses its markers, and keeps it
   const output = onHost('rm /etc/pve; wait; cat /proc/net/dev; nft list set bridge quorate ports');
   expect(output).toContain('tap8000i0');
   expect(output).not.toMatch(/tap[12]i/);
+});
+
+describe('machines that migrate to the host', () => {
+  const listArrivals = 'nft list map bridge quorate arrivals';
+  /** Switches the firewall on, and renames this host, so that all machines are elsewhere until it is `pve1` again. */
+  const leave = `
+    mkdir /etc/copy; cp -a /etc/pve/. /etc/copy; ln -s copy /etc/new; mv -T /etc/new /etc/pve
+    rename() { echo "{\\"nodename\\":\\"$1\\"}" >/etc/pve/new; mv /etc/pve/new /etc/pve/.members; }
+    restricted() { ${listArrivals} | grep tap$1i0; }
+    released() { ! restricted $1; }
+    rename pve3; printf '[OPTIONS]\\n\\nenable: 1\\n' >/etc/pve/firewall/cluster.fw
+    await restricted 8000`;
+  const restrictedAfter = (script: string): string[] =>
+    (onHost(`${leave}\n${script}\n${listArrivals}`).match(/tap\w+/g) ?? []).sort();
+
+  it("without Proxmox's rules, no forbidden frame arrives, and those of the own cluster and KubeSpan do", async () => {
+    const arrived = await probe(SITE, false, async (program) => onHost(`${leave}\npython3 -`, program));
+    const { worker, controlPlane, otherWorker, otherControlPlane } = SITE.machines;
+    const first = [worker.address, controlPlane.address];
+    const second = [otherWorker.address, otherControlPlane.address];
+    const expected = FRAMES.map((one) => {
+      const frame = addressFrames(SITE, one, 40_000).at(-1)!;
+      const passes = (port: Port): boolean =>
+        port === 'lan' || passesOnArrival(port.startsWith('other') ? second : first, frame);
+      return [one.title, one.arrives && passes(frame.from) && passes(frame.to)] as const;
+    });
+    expect(arrived).toEqual(Object.fromEntries(expected));
+  });
+
+  it('their arrival updates the firewall, and each is restricted until its rules exist', () => {
+    const script = `rename pve1; await released 8000; ${writeFirewall(8001)}; await released 8001`;
+    expect(restrictedAfter(script)).toEqual(['tap8002i0', 'tap8003i0', 'tap8004i0']);
+  });
+
+  it.each([
+    ['the firewall is off', 'rm /etc/pve/firewall/cluster.fw; await released 8000'],
+    ['the guard was stopped', 'kill $!; wait'],
+  ])('none is restricted once %s', (_, script) => {
+    expect(restrictedAfter(script)).toEqual([]);
+  });
 });

@@ -42,7 +42,7 @@ const withSickHost =
   };
 
 /** Creates two clusters on one host, and stops their VMs so that the frames' sender can take their place. */
-async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; provider: ProxmoxProvider }> {
+export async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; provider: ProxmoxProvider }> {
   const { range, gateway, bridge, vlan } = lab.options;
   const [first = '', , , fourth = '', lanAddress = '', serviceAddress = '', releasedAddress = ''] =
     range.addresses;

@@ -17,6 +17,8 @@ export interface HostFaults {
   setStorageActive(host: string, storage: string, isActive: boolean): Promise<void>;
   /** Moves a stopped VM's system disk to the hidden storage. */
   moveToHiddenStorage(place: VmPlace): Promise<void>;
+  /** Migrates a VM with its local disks, and live if it runs. */
+  migrate(place: VmPlace, target: string): Promise<void>;
   /** Deletes a stopped VM's config and leaves its volumes, as removing a lost host does. */
   forgetVm(place: VmPlace, pool: string): Promise<void>;
   /** Runs the command that the provider advises for leftover volumes. */
@@ -65,6 +67,11 @@ export class ShellFaults implements HostFaults {
     await this.run(host, `pvesm add dir ${HIDDEN_STORAGE} --path ${folder} --content images --nodes ${host}`);
     this.removals.push([host, `pvesm remove ${HIDDEN_STORAGE} && rm -r ${folder}`]);
     await this.run(host, `qm disk move ${vmid} scsi0 ${HIDDEN_STORAGE} --delete 1`);
+  }
+
+  async migrate({ host, vmid }: VmPlace, target: string): Promise<void> {
+    // Proxmox prints the reasons for a refusal to its standard output.
+    await this.run(host, `qm migrate ${vmid} ${target} --online --with-local-disks >&2`);
   }
 
   async forgetVm({ host, vmid }: VmPlace, pool: string): Promise<void> {

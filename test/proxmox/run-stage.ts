@@ -9,6 +9,7 @@ import { checkConformance } from './conformance';
 import { FAULT_SCENARIOS } from './fault-scenarios';
 import { ShellFaults, type HostFaults } from './host-faults';
 import { Lab, SITE } from './lab';
+import { MIGRATION_SCENARIOS } from './migration-scenarios';
 import { readStageOptions, USAGE, type StageOptions } from './options';
 import { SCENARIOS, type Scenario } from './scenarios';
 import { TENANCY_SCENARIOS } from './tenancy-scenarios';
@@ -86,10 +87,12 @@ async function runScenarios(
       () => checkConformance(lab, link).then(() => undefined),
     ],
     ...Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS }),
-    ...Object.entries(FAULT_SCENARIOS).map(([title, scenario]): [string, Scenario] => [
-      title,
-      async () => (faults === undefined ? 'it needs --disposable-hosts' : scenario(lab, faults)),
-    ]),
+    ...Object.entries({ ...FAULT_SCENARIOS, ...MIGRATION_SCENARIOS }).map(
+      ([title, scenario]): [string, Scenario] => [
+        title,
+        async () => (faults === undefined ? 'it needs --disposable-hosts' : scenario(lab, faults)),
+      ],
+    ),
   ];
   const { major, minor } = await readRelease(lab.api);
   print(

@@ -5,6 +5,7 @@ import { InProcessConnections } from '../fakes/proxmox/in-process-connections';
 import { checkConformance } from '../proxmox/conformance';
 import { FAULT_SCENARIOS } from '../proxmox/fault-scenarios';
 import { Lab } from '../proxmox/lab';
+import { MIGRATION_SCENARIOS } from '../proxmox/migration-scenarios';
 import { main } from '../proxmox/run-stage';
 import { SCENARIOS } from '../proxmox/scenarios';
 import { TENANCY_SCENARIOS } from '../proxmox/tenancy-scenarios';
@@ -32,7 +33,7 @@ it('the provider passes every conformance check, and leaves no VM, volume or joi
   expect(fake.hosts.flatMap(({ volumes }) => [...volumes])).toEqual([]);
 });
 
-it.each(Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS, ...FAULT_SCENARIOS }))(
+it.each(Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS, ...FAULT_SCENARIOS, ...MIGRATION_SCENARIOS }))(
   '%s',
   async (_, scenario) => {
     ['second', 'thick', 'thick-safe'].forEach((name) => fake.addStorage(name));

@@ -363,7 +363,7 @@ export class FakeCluster {
 
   migrate(vm: FakeVm, host: string): void {
     if (this.isosOf(vm).length > 0) {
-      throw new Error('a VM with an ISO on local storage cannot migrate');
+      throw new Error(`can't migrate local disk '${this.isosOf(vm)[0]}': local cdrom image`);
     }
     for (const volume of volumesOf(vm)) {
       this.host(vm.host).volumes.delete(volume);

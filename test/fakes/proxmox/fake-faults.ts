@@ -20,6 +20,10 @@ export class FakeFaults implements HostFaults {
     this.fake.moveDisk(this.fake.vms.get(vmid)!, 'scsi0', HIDDEN_STORAGE);
   }
 
+  async migrate({ vmid }: VmPlace, target: string): Promise<void> {
+    this.fake.migrate(this.fake.vms.get(vmid)!, target);
+  }
+
   async forgetVm({ vmid }: VmPlace): Promise<void> {
     this.fake.vms.delete(vmid);
   }

@@ -3,7 +3,7 @@
  * options, sets and rules. Its verdicts on the table of frames are those of real hosts, with and without the guard.
  */
 import { BlockList, isIPv4 } from 'node:net';
-import { SERVICE_SET } from '../../../src/agent/providers/proxmox/isolation/firewall-rules';
+import { CLUSTER_SET, SERVICE_SET } from '../../../src/agent/providers/proxmox/isolation/firewall-rules';
 import { propertyOf } from '../../../src/agent/providers/proxmox/vm-config';
 import {
   addressFrames,
@@ -44,7 +44,13 @@ export function fakeFrames(fake: FakeCluster, site: FrameSite): Record<string, b
       const crosses = (port: Port, direction: Packet['direction']): boolean => {
         const vm = vmAt(port);
         const isRefused = vm !== undefined && hasGuard && !passesGuard(vm, frame, direction);
-        return vm === undefined || (!isRefused && passesFirewall(vm, frame, direction, isEstablished));
+        if (vm === undefined || isRefused) {
+          return !isRefused;
+        }
+        // A host's firewall has rules only for the VMs whose configs are there.
+        return vm.host === site.host
+          ? passesFirewall(vm, frame, direction, isEstablished)
+          : guard !== 'running' || passesOnArrival(vm.firewall.sets.get(CLUSTER_SET) ?? [], frame);
       };
       // The host tracks a flow from the first bridge that it crosses, even if the receiver's firewall drops it.
       const hasLeft = crosses(frame.from, 'out');
@@ -90,6 +96,16 @@ export function passesGuard(
   return direction === 'in'
     ? frame.proto === 'arp' || isOwn(frame.dest)
     : isOwn(frame.source) && hasMac(vm, frame.sourceMac) && hasMac(vm, frame.arpMac);
+}
+
+/** What the guard lets pass while a machine has no firewall on the host that it migrates to. */
+export function passesOnArrival(
+  members: readonly string[],
+  { proto, source, dest, dport }: AddressedFrame,
+): boolean {
+  const memberEnds = [source, dest].filter((address) => members.includes(address)).length;
+  const isKubeSpan = proto === 'udp' && dport === 51820;
+  return proto === 'arp' || proto === 'rarp' || memberEnds >= (isKubeSpan ? 1 : 2);
 }
 
 function passesFirewall(

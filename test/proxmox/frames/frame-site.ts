@@ -10,6 +10,8 @@ export interface FrameMachine {
 /** Four stopped machines on one host, whose workers offer Services to their whole subnet. */
 export interface FrameSite {
   readonly host: string;
+  /** The machines' configs are still on this other host, as they are while they migrate. */
+  readonly migratesFrom?: string;
   readonly hostAddress: string;
   readonly gateway: string;
   readonly bridge: string;

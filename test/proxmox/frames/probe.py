@@ -43,6 +43,8 @@ def open_tap(device: str) -> int:
 
 def plug_into_proxmox(job: dict) -> None:
     script = next(path for path in PLUG_SCRIPTS if os.path.exists(path))
+    if job["migratesFrom"]:
+        os.environ["PVE_MIGRATED_FROM"] = job["migratesFrom"]
     for port, device in job["devices"].items():
         if port == "lan":
             run("perl", "-e", PLUG_WITHOUT_FIREWALL, device, job["bridge"], job["vlan"])

@@ -63,6 +63,7 @@ export async function probe(
   const devices = Object.fromEntries(ROLES.map((role) => [role, `tap${site.machines[role].vmid}i0`]));
   const job = {
     hasProxmox,
+    migratesFrom: site.migratesFrom ?? '',
     bridge: site.bridge,
     vlan: site.vlan,
     devices: { ...devices, lan: LAN_DEVICE },
