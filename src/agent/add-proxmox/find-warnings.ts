@@ -18,7 +18,7 @@ export async function findWarnings(api: ProxmoxApi, options: ProxmoxOptions): Pr
   const online = census.hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
   const oldGuards = (await findOldGuards(api, census.hosts)).map(
     ({ name, ip = name }) =>
-      `The guard on ${name} lets ICMP errors pass between clusters. Install it again, in this checkout:\n  ${guardInstallCommand(ip)}`,
+      `The guard on ${name} lets ICMP errors pass between clusters and leaves a migrated machine open for some seconds. Install it again, in this checkout:\n  ${guardInstallCommand(ip)}`,
   );
   return [
     ...oldGuards,

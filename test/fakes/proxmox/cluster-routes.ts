@@ -22,7 +22,7 @@ function vmResource(cluster: FakeCluster, vm: FakeVm): object {
   const { vmid, host, pool, config, isRunning, halt } = vm;
   const type = vm.isContainer === true ? 'lxc' : 'qemu';
   const statistics = {
-    status: isRunning ? (halt ?? 'running') : 'stopped',
+    status: isRunning ? (halt ?? vm.listedStatus ?? 'running') : 'stopped',
     maxmem: Number(config['memory'] ?? 512) * 2 ** 20,
     mem: usedBy(vm),
     maxcpu: Number(config['cores'] ?? 1) * Number(config['sockets'] ?? 1),

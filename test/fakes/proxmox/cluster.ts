@@ -92,6 +92,8 @@ export interface FakeVm {
   isRunning: boolean;
   /** QEMU's state, if the running VM is halted. */
   halt?: 'paused' | 'io-error' | undefined;
+  /** The cluster's statistics are some seconds old. After a live migration, they can show the pause at its end. */
+  listedStatus?: string | undefined;
   starts: number;
   uptimeSeconds: number;
   readonly firewall: Firewall;
@@ -324,7 +326,7 @@ export class FakeCluster {
 
   async stop(vm: FakeVm): Promise<void> {
     await this.guests.stop(vm);
-    Object.assign(vm, { isRunning: false, halt: undefined });
+    Object.assign(vm, { isRunning: false, halt: undefined, listedStatus: undefined });
   }
 
   /** No guest runs the agent. Proxmox falls back to ACPI for such a guest only since qemu-server 8.3.4. */
@@ -370,6 +372,7 @@ export class FakeCluster {
       this.host(host).volumes.add(volume);
     }
     vm.host = host;
+    vm.listedStatus = vm.isRunning ? 'paused' : undefined;
   }
 
   /** Returns the task's ID at once. A failure appears only in its status. */

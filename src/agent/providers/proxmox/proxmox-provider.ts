@@ -246,7 +246,7 @@ export class ProxmoxProvider implements BaseProvider {
     const problems = [
       ...(await this.isolation.audit(api, survey, mayRun)),
       ...(await applyLimits(api, this.finder.liveMachinesOf(survey), this.options.workerLimits)),
-      ...fleetWarnings(this.finder.machinesOf(survey), survey),
+      ...(await fleetWarnings(api, this.finder.machinesOf(survey), survey)),
     ];
     this.problem = problems.join('; ') || undefined;
     return survey;

@@ -8,7 +8,7 @@ import { inBatches, type ProxmoxApi } from '../proxmox-api';
 import { addressOf, type VmConfig } from '../vm-config';
 
 export const HOST_MARKER = 'tap1i1';
-/** A guard that drops ICMP errors between clusters also has this marker. That of 0.6.0 does not. */
+/** A guard that drops ICMP errors between clusters and covers migrations also has this marker. That of 0.6.0 does not. */
 export const ICMP_MARKER = 'tap1i2';
 /** The guard looks for changes every two seconds. */
 export const MARKER_POLLS = 10;

@@ -28,7 +28,7 @@ function describeOldGuards(hosts: readonly Host[]): string[] {
   return hosts.length === 0
     ? []
     : [
-        `the guard on ${names} lets ICMP errors pass between clusters; install it again, as "Install the guard" in docs/how-to/proxmox.md describes`,
+        `the guard on ${names} lets ICMP errors pass between clusters and leaves a migrated machine open for some seconds; install it again, as "Install the guard" in docs/how-to/proxmox.md describes`,
       ];
 }
 
