@@ -4,6 +4,8 @@
  */
 import type { Page } from 'playwright-core';
 import { READY_MS, until } from '../../e2e/support/installation';
+import { aHost } from '../../support/capacity';
+import { barriers, cutOff } from '../support/browser';
 import { declaredDialogs, DialogTour } from '../support/dialogs';
 import { fillIn, open, routePatterns } from '../support/pages';
 import { enter, installation, order, startConsole } from './fixture';
@@ -267,6 +269,33 @@ test("no dialog of the platform's rare states shows an error", async () => {
     await tour.openAll(page);
   }
   expect(tour.errors).toEqual([]);
+});
+
+test('a host is closed for the chosen providers after its preview, and reopened for those alone', async () => {
+  await installation.sql(
+    `INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, supports_closed_domains, last_heartbeat_at, capacity)
+     SELECT gen_random_uuid(), tenant_id, id, 'pve', '1', true, now(), $1 FROM providers WHERE name IN ('spare', 'racks')`,
+    [{ reportedAt: new Date(), domains: [aHost('pve1', 8), aHost('pve2', 8)] }],
+  );
+  await installation.sql(`UPDATE machines SET failure_domain = 'pve1', provider_id = (SELECT id FROM providers WHERE name = 'spare')
+                          WHERE provider_id = (SELECT id FROM providers WHERE name = 'embedded')`);
+  const page = await enter(installation.quickstart.operatorToken);
+  const dialog = page.getByRole('dialog');
+  await open(page, '/platform/providers/spare');
+  await tour.open(page, () => press(page, 'Close…'));
+  await press(page, 'Close…');
+  await dialog.getByLabel('racks').uncheck();
+  await dialog.getByText('The provider racks also places machines on this host.').waitFor();
+  await dialog.getByText('Its API would be down: it has one machine.').waitFor();
+  expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
+  await dialog.getByLabel('Reason').fill('new kernel');
+  await press(page, 'Close pve1');
+  await page.getByText(/^Closed by .*: new kernel$/).waitFor();
+  await press(page, 'Reopen…');
+  await dialog.getByText('No machine moves back.').waitFor();
+  expect(await dialog.getByRole('checkbox').count()).toBe(0);
+  await press(page, 'Reopen pve1');
+  await page.getByText('Closed by').waitFor({ state: 'detached' });
 });
 
 test('the tests above have opened every dialog in the source', () => {

@@ -98,7 +98,7 @@ function Preview(target: Omit<Props, 'isClosed'>) {
 }
 
 const Clusters = ({ clusters }: Pick<Schemas['FailureDomainPreview'], 'clusters'>) => (
-  <div className={classes.clusters} role="region" aria-label="Clusters" tabIndex={0}>
+  <div className={classes.clusters} role="region" aria-label="Affected clusters" tabIndex={0}>
     <PlainTable
       rows={clusters}
       idOf={({ cluster, role }) => `${cluster} ${role}`}

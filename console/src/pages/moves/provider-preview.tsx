@@ -66,7 +66,7 @@ export function ProviderPreview({ provider, action }: { provider: string; action
 }
 
 const Clusters = ({ clusters }: Pick<Preview, 'clusters'>) => (
-  <div className={classes.clusters} role="region" aria-label="Clusters" tabIndex={0}>
+  <div className={classes.clusters} role="region" aria-label="Affected clusters" tabIndex={0}>
     <PlainTable
       rows={clusters}
       idOf={({ name }) => name}
