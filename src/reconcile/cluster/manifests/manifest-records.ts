@@ -143,6 +143,11 @@ function gatewayRoutesOf(cluster: ClusterRow, settings: ConfigSettings): Gateway
   };
 }
 
+/** A `one-time` manifest is never applied again, even if it or its objects change. */
+const isApplied = (record: ManifestRecord | undefined, mode: ManifestSpec['mode'], hash: string): boolean =>
+  record?.hash !== undefined &&
+  (mode === 'one-time' || (record.hash === hash && record.mode === mode && record.failure === undefined));
+
 export function viewManifests(
   manifests: readonly ManifestSpec[],
   records: ClusterRow['manifests'],
@@ -150,17 +155,13 @@ export function viewManifests(
   const wanted = manifests.map(({ name, mode, content }): ManifestView => {
     const record = Object.hasOwn(records, name) ? records[name] : undefined;
     const hash = hashOf(content);
-    // A `one-time` manifest is never applied again, even if it or its objects change.
-    const isApplied =
-      record?.hash !== undefined &&
-      (mode === 'one-time' || (record.hash === hash && record.mode === mode && record.failure === undefined));
     const restartsAgents =
       (name === MEMBERS_MANIFEST && hasIndirectAgents(records)) ||
       (name === AGENTS_MANIFEST && isPlannedRestart(record, content, hash));
     return {
       name,
       mode,
-      need: isApplied ? 'nothing' : 'application',
+      need: isApplied(record, mode, hash) ? 'nothing' : 'application',
       ...(restartsAgents && { restartsAgents }),
       ...(record?.appliedAt && { appliedAt: record.appliedAt }),
       // A changed manifest is applied at once, even if its earlier content failed.
