@@ -11,6 +11,15 @@ export type Phase = readonly [change: Partial<MachineFacts>, seconds: number];
 
 export const UNREACHABLE = { contact: 'unreachable' } as const;
 
+const UP = { state: 'Running', healthy: true };
+export const TAILSCALE = { id: 'ext-tailscale', message: 'Waiting for extension service config' };
+/** The boot waits for nothing but an extension service. */
+export const WAITING: Partial<MachineFacts> = {
+  stage: 'booting',
+  services: { apid: UP, cri: UP, kubelet: UP, etcd: UP, trustd: UP },
+  waitingServices: [TAILSCALE],
+};
+
 /** Takes a machine through the phases, with a probe every ten seconds. The last probe is now. */
 export function probed(given: SnapshotBuilder, name: string, ...phases: readonly Phase[]): SnapshotBuilder {
   const { machines, now } = given.build();

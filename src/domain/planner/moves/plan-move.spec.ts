@@ -1,4 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { WAITING } from '../../../../test/support/probe-history';
 import { MINUTE_MS } from '../../shared/units';
 import type { ClusterView } from '../model/cluster-snapshot';
 import type { MoveState, MoveView } from '../model/move-view';
@@ -137,6 +138,10 @@ describe('a running move', () => {
       .machines.find(({ facts }) => facts?.etcd?.memberId === facts?.etcd?.leaderId);
     expect(leader?.hostname).toBe('a');
     expect(stepsOf(given)).toEqual(['RequestDeprovision b']);
+  });
+
+  test('removes no old member for a new one that waits for an extension service', () => {
+    expect(stepsOf(joined({}).seen('n', WAITING))).toEqual([]);
   });
 
   test('ends when no machine is left at another provider', () => {

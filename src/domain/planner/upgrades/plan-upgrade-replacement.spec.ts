@@ -1,5 +1,6 @@
 import { A_SPEC, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { ago, also, healthy, LATE, living, word } from '../../../../test/support/a-running-control-plane';
+import { probed, WAITING } from '../../../../test/support/probe-history';
 import { WEEKDAYS } from '../../maintenance/maintenance-window';
 import { STARTUP_LIMIT_MS } from '../../machines/startup-progress';
 import type { ClusterSpec } from '../../clusters/cluster-spec';
@@ -26,6 +27,8 @@ const withVoter = (): SnapshotBuilder =>
   begun()
     .machine('b', 'ready', { history: { ...healthy, memberId: 'b' } })
     .seen('b', { talosVersion: TARGET });
+
+const withBlockedVoter = (seconds: number): SnapshotBuilder => probed(withVoter(), 'b', [WAITING, seconds]);
 
 const registered = (holders?: readonly string[]): SnapshotBuilder =>
   due()
@@ -152,6 +155,8 @@ describe('a replacement', () => {
         .marked('b', { history: { memberId: 'b', unhealthySince: ago(SECOND_VOTER_LIMIT_MS) } }),
       giveUp('halted'),
     ],
+    ['keeps the old machine while the new one waits for an extension service', withBlockedVoter(60), []],
+    ['halts if that lasts', withBlockedVoter(600), giveUp('halted')],
   ]);
 
   test('that failed halts the upgrade, and names the new machine', () => {

@@ -1,11 +1,13 @@
 /** The one rule for when a new control-plane machine serves, so that the machine that it replaces may leave. */
 import { MEMBERS_MANIFEST } from '../../../konnectivity/agent-manifests';
+import { waitsForExtension } from '../../../machines/boot-waits';
 import { hasOutage } from '../../../machines/machine-outages';
 import { MINUTE_MS } from '../../../shared/units';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
 import { isUnfinished } from '../../model/move-view';
 import { configAwaitsWindow, haltedRollouts, needsLiveConfig } from '../changes/config-status';
 import { lacksChain } from '../changes/observe-rotation';
+import { runningReplacement } from '../changes/observe-upgrade-replacement';
 import { isVoter, stayingMachines } from '../etcd/leaving-machines';
 import { observeMembership } from '../etcd/observe-membership';
 import { hasTimedOut } from '../health/has-timed-out';
@@ -40,6 +42,9 @@ export function whyNotServing(
   if (successor.facts?.kubernetesReady !== true) {
     return 'its API server is not ready';
   }
+  if (haltsOnBoot(snapshot, successor)) {
+    return 'its boot waits for a service';
+  }
   if (awaitsConfig(snapshot, successor)) {
     return 'its API server may restart for a new config';
   }
@@ -47,6 +52,12 @@ export function whyNotServing(
     ? 'it has no konnectivity agent'
     : whyWorkersCannotUse(snapshot, successor);
 }
+
+/** Talos reboots a waiting machine every 70 minutes, so a move or an upgrade halts instead, and keeps the old one. */
+const haltsOnBoot = (snapshot: ClusterSnapshot, { facts }: MachineView): boolean =>
+  facts !== undefined &&
+  waitsForExtension(facts) &&
+  (isMoving(snapshot) || runningReplacement(snapshot) !== undefined);
 
 /** The serving chain arrives as a second config. A config that nothing is about to send is not awaited. */
 function awaitsConfig(snapshot: ClusterSnapshot, successor: MachineView): boolean {
