@@ -83,7 +83,13 @@ describe('if the template names no image, a machine', () => {
       undefined,
       PLAIN_SCHEMATIC,
     ],
-    ['that once booted the blocked one keeps it', { ...blocked, bootedSchematicId: 'bad' }, 'bad', 'bad'],
+    ['that once booted the blocked one keeps it', { ...blocked, bootedSchematicId: 'bad' }, 'bad', undefined],
+    [
+      'with an image that no Image Factory built keeps it',
+      { ...blocked, schematicId: '', bootedSchematicId: '' },
+      undefined,
+      undefined,
+    ],
     [
       "that never booted the template's image gets the plain one",
       { ...blocked, bootedSchematicId: 'bad', milestones: ['booting'] },
@@ -94,10 +100,17 @@ describe('if the template names no image, a machine', () => {
       "that never booted its provider's own image keeps it",
       { ...blocked, bootedSchematicId: 'bad', milestones: ['booting'] },
       undefined,
-      'bad',
+      undefined,
     ],
   ])('%s', (_, history, requestedSchematic, wanted) => {
     const machine = { id: 'm', history, ...(requestedSchematic !== undefined && { requestedSchematic }) };
     expect(wantedImage(aClusterRow({}), undefined, A_SPEC.controlPlane.name, machine).wanted).toBe(wanted);
+  });
+
+  it('that cannot boot the installer of a patch keeps it', () => {
+    const patches = [{ name: 'image', content: 'machine: {install: {image: registry.test/installer}}' }];
+    const cluster = aClusterRow({ spec: { ...A_SPEC, patches } });
+    const machine = { id: 'm', history: { ...blocked, bootedSchematicId: PLAIN_SCHEMATIC } };
+    expect(wantedImage(cluster, undefined, A_SPEC.controlPlane.name, machine)).toEqual({});
   });
 });

@@ -11,6 +11,7 @@ import {
   type Schematic,
   type UnregisteredSchematic,
 } from '../../../domain/schematic/schematic';
+import { patchesInstaller } from '../../../domain/templates/patches-installer';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { withLinkArgs } from '../../../domain/link/join-configuration';
 
@@ -38,7 +39,7 @@ export function wantedImage(
   if (schematic !== undefined) {
     return imageOf(cluster, factory, { ...schematic, overlay: machine?.history.overlay });
   }
-  return machine === undefined ? {} : unnamedImage(cluster, factory, machine);
+  return machine === undefined ? {} : unnamedImage(cluster, factory, setName, machine);
 }
 
 const imageOf = (
@@ -49,8 +50,15 @@ const imageOf = (
   isPlain(schematic) ? { wanted: PLAIN_SCHEMATIC } : registration(schematics, factory, schematic);
 
 /** The image of a machine for which the template names none. */
-function unnamedImage(cluster: ClusterRow, factory: string | undefined, machine: ImageOwner): WantedImage {
-  const former = formerSchematic(machine);
+function unnamedImage(
+  cluster: ClusterRow,
+  factory: string | undefined,
+  setName: string,
+  machine: ImageOwner,
+): WantedImage {
+  const mayReturn =
+    machine.history.isBootBlocked === true && !patchesInstaller(cluster.spec, setName, machine.id);
+  const former = mayReturn ? formerSchematic(machine) : undefined;
   // A linked machine needs an image with SideroLink kernel arguments, or it would not reconnect after a reset.
   const plain = { extensions: [], kernelArgs: machine.linkArgs ?? [] };
   if (former === '' || former === PLAIN_SCHEMATIC) {
@@ -71,14 +79,14 @@ function unnamedImage(cluster: ClusterRow, factory: string | undefined, machine:
  * last one that it could boot. If it was created with the template's image, that is the plain one.
  */
 function formerSchematic({
-  history: { isBootBlocked, bootedSchematicId, milestones },
+  history: { schematicId, bootedSchematicId, milestones },
   requestedSchematic,
 }: ImageOwner): string | undefined {
-  if (isBootBlocked !== true) {
-    return undefined;
-  }
   const hasNeverBooted = milestones !== undefined && !milestones.includes('running');
-  return hasNeverBooted && requestedSchematic !== undefined ? PLAIN_SCHEMATIC : bootedSchematicId;
+  if (hasNeverBooted && requestedSchematic !== undefined) {
+    return PLAIN_SCHEMATIC;
+  }
+  return bootedSchematicId === schematicId ? undefined : bootedSchematicId;
 }
 
 const ownSchematic = ({ history: { schematicId = '' } }: Pick<MachineRow, 'history'>): string =>
