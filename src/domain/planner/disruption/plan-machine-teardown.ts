@@ -2,6 +2,7 @@
  * Tears down one machine: reset it, allow deprovisioning, wait for the provider, delete its record. An unreachable
  * machine delays this only until a deadline, and the skipped reset is recorded.
  */
+import { waitsForExtension } from '../../machines/boot-waits';
 import { hasOutageFor } from '../../machines/machine-outages';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
@@ -63,7 +64,8 @@ function resetTriedMs({ resetAttempts }: MachineView, requestedAt: Date): number
 }
 
 function hasLostReset(now: Date, { facts, resetSentAt = now }: MachineView): boolean {
-  return facts?.stage === 'running' && now.getTime() - resetSentAt.getTime() >= RESET_LOST_MS;
+  const isUp = facts !== undefined && (facts.stage === 'running' || waitsForExtension(facts));
+  return isUp && now.getTime() - resetSentAt.getTime() >= RESET_LOST_MS;
 }
 
 export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boolean {

@@ -1,19 +1,14 @@
 import { A_SPEC, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { pool, stepsOf, stuckOf } from '../../../../test/support/a-pool';
 import { ago, living, word } from '../../../../test/support/a-running-control-plane';
-import { probed, UNREACHABLE, type Phase } from '../../../../test/support/probe-history';
+import { probed, TAILSCALE, UNREACHABLE, WAITING, type Phase } from '../../../../test/support/probe-history';
 import type { MachineFacts } from '../../machines/machine-facts';
 import type { MachineSetView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
+import { UPGRADE_LOST_MS } from '../upgrades/plan-talos-upgrade';
 
 const HOUR_S = 3_600;
 const up = { state: 'Running', healthy: true };
-const TAILSCALE = { id: 'ext-tailscale', message: 'Waiting for extension service config' };
-const WAITING: Partial<MachineFacts> = {
-  stage: 'booting',
-  services: { apid: up, cri: up, kubelet: up, etcd: up, trustd: up },
-  waitingServices: [TAILSCALE],
-};
 const NO_DISK = { id: 'u-data', message: 'no disks matched selector for volume' };
 
 /** A pool of three, whose worker z is new and has gone through the phases. */
@@ -102,6 +97,12 @@ describe('a correction reaches', () => {
     expect(stepsOf(given.marked('z', { upgrade: undefined }))).toEqual(['DrainNode z']);
   });
 
+  it('a waiting worker that missed the call for its upgrade', () => {
+    const missed = { ...upgrade, schematicId: 'good', bootId: 'now', sentAt: ago(UPGRADE_LOST_MS) };
+    const given = upgrading(pool(3), 'z').marked('z', { upgrade: missed, wantedSchematic: 'good' });
+    expect(planCluster(given.build()).steps).toMatchObject([{ type: 'EndUpgrade', failure: null }]);
+  });
+
   it('a control plane whose three machines all wait', () => {
     const given = living(3);
     for (const name of 'abc') {
@@ -117,6 +118,14 @@ describe('a correction reaches', () => {
       [],
     );
   });
+});
+
+test('a waiting worker that missed its reset gets another before it is destroyed', () => {
+  const given = pool(3, {}, false)
+    .with({ deleteRequestedAt: ago(120_000), teardownStartedAt: ago(120_000) })
+    .seen('z', WAITING)
+    .marked('z', { resetSentAt: ago(90_000) });
+  expect(stepsOf(given)).toContain('ResetMachine z');
 });
 
 describe('a roll of x and y, whose first new worker z', () => {

@@ -17,7 +17,7 @@ import type { SentUpgrade } from '../model/machine-view';
 import { step } from '../model/cluster-step';
 import { awaitFreshBackup } from '../disruption/await-backup';
 import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';
-import { isLeader, isMachineReady } from '../observe/health/machine-health';
+import { isLeader, isMachineReady, lacksOnlyExtension } from '../observe/health/machine-health';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { begunFirst, drainFirst } from '../disruption/plan-drain';
 import {
@@ -80,7 +80,11 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   const sentForMs = snapshot.now.getTime() - upgrade.sentAt.getTime();
   const hasRebooted = facts?.bootId !== upgrade.bootId;
   // Forget an upgrade call that never reached the machine, so that a later unrelated failure is not blamed on it.
-  if (isMachineReady(machine) && !hasRebooted && sentForMs >= UPGRADE_LOST_MS) {
+  if (
+    (isMachineReady(machine) || lacksOnlyExtension(machine)) &&
+    !hasRebooted &&
+    sentForMs >= UPGRADE_LOST_MS
+  ) {
     return end('the machine did not reboot', null);
   }
   if (
