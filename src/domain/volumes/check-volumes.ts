@@ -62,11 +62,9 @@ function findMisfits(
       'Choose a class with a data disk. For a user volume on the system disk, set volumeType: directory.',
   };
   return [
-    ...(dataDiskBytes === undefined
-      ? on('data')
-          .slice(0, 1)
-          .map(() => lacksDisk)
-      : tooLarge(on('data'), 'its data disk', dataDiskBytes)),
+    ...(dataDiskBytes === undefined && on('data').length > 0
+      ? [lacksDisk]
+      : tooLarge(on('data'), 'its data disk', dataDiskBytes ?? 0)),
     ...tooLarge(on('system'), 'its system disk', systemBytes),
     ...on('either')
       .slice(0, 3)
