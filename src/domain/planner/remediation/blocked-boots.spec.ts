@@ -103,6 +103,11 @@ describe('a correction reaches', () => {
     expect(planCluster(given.build()).steps).toMatchObject([{ type: 'EndUpgrade', failure: null }]);
   });
 
+  it('a pool that shrinks, without waiting for the upgrade of the worker that leaves', () => {
+    const given = upgrading(pool(2, {}, false), 'z').requested('z', { deprovisionRequestedAt: ago(1_000) });
+    expect(planCluster(given.build()).steps).toMatchObject([{ type: 'EndUpgrade', failure: null }]);
+  });
+
   it('a control plane whose three machines all wait', () => {
     const given = living(3);
     for (const name of 'abc') {

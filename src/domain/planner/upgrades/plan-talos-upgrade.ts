@@ -4,6 +4,7 @@
  * first failure halts the upgrade. `plan-upgrade-replacement.ts` can spare the only control-plane machine its reboot.
  */
 import { findUnreadyPod } from '../../machines/component-instances';
+import { isLeaving } from '../../machines/departure';
 import { describeTimeWait } from '../../machines/describe-unready';
 import { minorsUp } from '../../version/parse-version';
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
@@ -74,8 +75,8 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   if (isBack(snapshot, machine)) {
     return end(upgrade.kind === 'upgrade' ? `rebooted into Talos ${upgrade.target}` : 'rebooted', null);
   }
-  if (needsAnotherReboot(machine, upgrade)) {
-    return end('the machine waits for an extension service, and another image or config is due', null);
+  if (isSuperseded(machine, upgrade)) {
+    return end('the machine waits for an extension service, and another change is due', null);
   }
   const sentForMs = snapshot.now.getTime() - upgrade.sentAt.getTime();
   const hasRebooted = facts?.bootId !== upgrade.bootId;
@@ -110,12 +111,14 @@ function describeRollback(machine: MachineView, { target }: SentUpgrade): string
     : `rebooted into Talos ${observed} instead of ${target}`;
 }
 
-/** Whether only another image, or a config that needs a reboot, can end the machine's wait for an extension service. */
-function needsAnotherReboot(machine: MachineView, { kind, schematicId }: SentUpgrade): boolean {
+/** Whether the machine waits for an extension service, and is due for its removal, another image or another reboot. */
+function isSuperseded(machine: MachineView, { kind, schematicId }: SentUpgrade): boolean {
   const { wantedSchematic = schematicId } = machine;
   return (
     isBackButBlocked(machine) &&
-    (waitsForReboot(machine) || (kind === 'upgrade' && wantedSchematic !== schematicId))
+    (isLeaving(machine.departure) ||
+      waitsForReboot(machine) ||
+      (kind === 'upgrade' && wantedSchematic !== schematicId))
   );
 }
 
