@@ -9,6 +9,7 @@ import { rollHungPool, rollPool } from './workers/roll-pool';
 import { patched, sized, withWorkers } from './universe/orders';
 import { autoscale } from './workers/autoscaling';
 import { DEPARTURE_INCIDENTS } from './departures/departure-incidents';
+import { blockBoot } from './blocked-boot';
 import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
 import { failInstalls, failInstallsAlone } from './failed-installs';
 import { HOLDS } from './holds';
@@ -94,6 +95,7 @@ const EPISODES = {
   fillProvider: toCluster(fillProvider),
   drainProvider,
   patchByReplacement,
+  blockBoot,
   loseSite: toCluster(loseSite),
   loseRestoredEtcd: toCluster(loseRestoredEtcd),
   rollHungPool: toCluster(rollHungPool),

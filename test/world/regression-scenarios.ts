@@ -888,6 +888,17 @@ const REGRESSIONS: readonly Regression[] = [
     ],
   },
   {
+    name: 'A worker waits for an extension service until Talos reboots it',
+    scenarios: [
+      {
+        seed: 1,
+        lagMs: 60_000,
+        clusters: [{ size: 'xs', workers: 2 }],
+        incidents: [{ at: 360_000, kind: 'blockBoot', luck: 0.0005 }],
+      },
+    ],
+  },
+  {
     name: 'An autoscaler beside upgrades and repairs',
     scenarios: [
       {

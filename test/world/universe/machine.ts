@@ -108,6 +108,8 @@ export class Machine {
   /** Its member was removed. etcd stays down until the next boot (left) or reset (removed). */
   etcdEnded: 'left' | 'removed' | undefined;
   hasAlarmUntil = 0;
+  /** An extension service keeps its boots from finishing, while all else runs. */
+  bootWaitsUntil = 0;
 
   constructor(
     readonly id: string,
@@ -172,7 +174,7 @@ export class Machine {
   get sight(): string {
     const { now } = this.clock;
     const isWarm = now >= this.awayUntil + WARM_UP_MS;
-    return `${this.answersPlatform}${isWarm}${this.memberId}${this.isCutFromPeers}${this.lacksNode}${now < this.hasAlarmUntil}${this.kubernetes.areReady(now)}${this.kubernetes.seemReady(now)}`;
+    return `${this.answersPlatform}${isWarm}${this.memberId}${this.isCutFromPeers}${this.lacksNode}${now < this.hasAlarmUntil}${now < this.bootWaitsUntil}${this.kubernetes.areReady(now)}${this.kubernetes.seemReady(now)}`;
   }
 
   reboot(because: 'asked' | 'fate', ms = BOOT_MS): void {
@@ -252,6 +254,12 @@ export class Machine {
       : { ready: isReady, nodeReady: isReady };
   }
 
+  private boot(isWarm: boolean): Pick<MachineFacts, 'stage' | 'waitingServices'> {
+    return this.clock.now < this.bootWaitsUntil
+      ? { stage: 'booting', waitingServices: [{ id: 'ext-agent', message: 'Waiting for a device' }] }
+      : { stage: isWarm ? 'running' : 'booting' };
+  }
+
   /** The facts that an authenticated probe sees. */
   facts(secrets: SecretsBundle | undefined, etcd: Etcd | undefined): MachineFacts {
     const { config, talosVersion } = this;
@@ -275,8 +283,7 @@ export class Machine {
       ...this.kubernetes.facts(now),
     } as const;
     if (config.role === 'worker') {
-      const stage = isWarm ? 'running' : 'booting';
-      return { ...base, stage, ...this.readiness(hasKubernetes), services: { kubelet } };
+      return { ...base, ...this.boot(isWarm), ...this.readiness(hasKubernetes), services: { kubelet } };
     }
     const own = etcd?.members.find((m) => m.id === this.memberId);
     const services = {
@@ -299,7 +306,7 @@ export class Machine {
     const hasEtcd = leaderId !== undefined && !own.isLearner;
     return {
       ...base,
-      stage: isWarm ? 'running' : 'booting',
+      ...this.boot(isWarm),
       ...this.readiness(hasEtcd && hasKubernetes),
       services,
       ...(leaderId === undefined && discovery),
