@@ -400,7 +400,12 @@ describe('closing a failure domain', () => {
     await close({ reason: 'again' });
     expect((await get('fleet/capacity'))['providers'][0].failureDomains).toMatchObject([
       { name: 'pve1', problem: null, closure: null },
-      { name: 'pve2', problem: 'is closed', closure: { reason: 'new kernel' } },
+      {
+        name: 'pve2',
+        problem: 'is closed',
+        closure: { reason: 'new kernel' },
+        memory: { total: 64 * GIB, available: 0 },
+      },
     ]);
     expect([(await reopen()).status, (await reopen()).status, await fits()]).toEqual([204, 204, 6]);
     expect((await audited()).sort()).toEqual(

@@ -1,6 +1,7 @@
 /** Sums what providers report and what Quorate has placed. */
 import { totalDiskBytes } from '../sizes/size-tiers';
 import type { DomainCapacity, Resource, ResourceKind } from './capacity-report';
+import { IS_CLOSED } from './closed-domains';
 import type { MachineGroup } from './count-room';
 
 export interface ResourceTotal {
@@ -37,6 +38,14 @@ export function addUpResource(domains: readonly DomainCapacity[], kind: Resource
         promised: sum(resources, ({ promised }) => promised),
         available: isLimited ? sum(resources, ({ available = 0 }) => available) : null,
       };
+}
+
+/** One failure domain's own figures. A closed one still shows what it holds, so that an operator can watch it empty. */
+export function resourceOf(domain: DomainCapacity, kind: ResourceKind): ResourceTotal | null {
+  const resource = domain[kind];
+  return domain.problem === IS_CLOSED && resource !== undefined
+    ? { total: resource.total, promised: resource.promised, available: 0 }
+    : addUpResource([domain], kind);
 }
 
 export const addUpPlaced = (groups: readonly MachineGroup[]): PlacedTotal => ({

@@ -19,6 +19,8 @@ export interface ClosableProvider {
   readonly olderAgents: readonly string[];
 }
 
+export const IS_CLOSED = 'is closed';
+
 export const findClosed = ({ closed }: ClosableProvider, domain: string): ClosedDomain | undefined =>
   closed.find(({ name }) => name === domain);
 
@@ -29,7 +31,7 @@ export const withClosed = (
 ): DomainCapacity[] =>
   domains.map((domain) =>
     domain.problem === undefined && closed.some(({ name }) => name === domain.name)
-      ? { ...domain, problem: 'is closed' }
+      ? { ...domain, problem: IS_CLOSED }
       : domain,
   );
 

@@ -1,5 +1,10 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { addUpPlaced, addUpResource, type ResourceTotal } from '../../domain/capacity/add-up-resources';
+import {
+  addUpPlaced,
+  addUpResource,
+  resourceOf,
+  type ResourceTotal,
+} from '../../domain/capacity/add-up-resources';
 import {
   RESOURCE_KINDS,
   type DomainCapacity,
@@ -37,12 +42,17 @@ export class GetCapacityHandler implements IQueryHandler<GetCapacity> {
   }
 }
 
-const addUpAll = (domains: readonly DomainCapacity[]): Record<ResourceKind, ResourceTotal | null> => ({
-  memory: addUpResource(domains, 'memory'),
-  cpus: addUpResource(domains, 'cpus'),
-  storage: addUpResource(domains, 'storage'),
-  addresses: addUpResource(domains, 'addresses'),
+type Totals = Record<ResourceKind, ResourceTotal | null>;
+
+const totalsBy = (totalOf: (kind: ResourceKind) => ResourceTotal | null): Totals => ({
+  memory: totalOf('memory'),
+  cpus: totalOf('cpus'),
+  storage: totalOf('storage'),
+  addresses: totalOf('addresses'),
 });
+
+const addUpAll = (domains: readonly DomainCapacity[]): Totals =>
+  totalsBy((kind) => addUpResource(domains, kind));
 
 const resourceIds = (domains: readonly DomainCapacity[] = []): string[] =>
   domains.flatMap((domain) => RESOURCE_KINDS.flatMap((kind) => domain[kind]?.id ?? []));
@@ -72,13 +82,13 @@ function describeProvider(
       .map(({ name }) => name),
     room: [...room],
     failureDomains: [...names].sort().map((name) => {
-      const reported = domains.filter((domain) => domain.name === name);
+      const reported = domains.find((domain) => domain.name === name);
       const closed = findClosed(provider, name);
       return {
         name: name === '' ? null : name,
-        problem: reported[0]?.problem ?? null,
+        problem: reported?.problem ?? null,
         closure: closed === undefined ? null : { by: closed.by, reason: closed.reason, at: closed.at },
-        ...addUpAll(reported),
+        ...totalsBy((kind) => (reported === undefined ? null : resourceOf(reported, kind))),
         placed: addUpPlaced(provider.placed.filter(({ domain }) => domain === name)),
       };
     }),
