@@ -74,6 +74,8 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'TestWebhook',
     'UpdateWebhook',
   ],
+  'It only changes where a provider places a machine. A provider that is left without room is an incident of its own.':
+    ['CloseFailureDomain', 'ReopenFailureDomain'],
   'It only decides which later commands are accepted, or what they default to.': [
     'CreateMachineClass',
     'CreateOfferedClass',
