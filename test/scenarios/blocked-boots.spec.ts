@@ -108,6 +108,19 @@ test(
 );
 
 test(
+  'a new worker that never booted its extension gets the plain image when the template drops it',
+  async () => {
+    await createWith('drops', TAILSCALE);
+    const { hostname } = await workerThat('waits', waits);
+    await setPool(undefined);
+    const plain = await workerThat('runs', runs);
+    expect(plain.hostname).toBe(hostname);
+    expect(world.cloud.imageFactory.extensionsOf(plain.facts.schematicId ?? '') ?? []).toEqual([]);
+  },
+  2 * LIMIT_MS,
+);
+
+test(
   'a running worker gives up an extension when the template is reverted, and takes it together with its config',
   async () => {
     await createWith('reverts', undefined);

@@ -19,6 +19,8 @@ export interface MachineHistory extends StartupProgress {
   readonly bootedSchematicId?: string;
   /** Since then, an extension service has held up its boot for as long as an outage takes to be confirmed. */
   readonly isBootBlocked?: true;
+  /** It has not finished a boot since it was seen in maintenance mode. Release 0.6 did not record this. */
+  readonly awaitsFirstBoot?: true;
   /** The board overlay of the last reported schematic, which every new image must keep. */
   readonly overlay?: Overlay;
   /** The last reported names. A patch may replace the hostname that Quorate assigned. */
@@ -147,14 +149,16 @@ export function remember(
 
 function rememberBoot(
   history: MachineHistory,
-  { stage, schematicId }: MachineFacts,
+  { contact, stage, schematicId }: MachineFacts,
   outages: Outages | undefined,
 ): MachineHistory {
   const hasBooted = stage === 'running' || stage === 'maintenance';
   const bootedSchematicId = (hasBooted ? schematicId : undefined) ?? history.bootedSchematicId;
   const isBootBlocked = hasBooted ? undefined : (history.isBootBlocked ?? outages?.extension?.confirmed);
+  const awaitsFirstBoot = contact === 'maintenance' || (stage !== 'running' && history.awaitsFirstBoot);
   return {
     ...(bootedSchematicId !== undefined && { bootedSchematicId }),
+    ...(awaitsFirstBoot && { awaitsFirstBoot }),
     ...(isBootBlocked && { isBootBlocked }),
   };
 }

@@ -92,13 +92,14 @@ describe('if the template names no image, a machine', () => {
     ],
     [
       "that never booted the template's image gets the plain one",
-      { ...blocked, bootedSchematicId: 'bad', milestones: ['booting'] },
+      { ...blocked, bootedSchematicId: 'bad', awaitsFirstBoot: true },
       'bad',
       PLAIN_SCHEMATIC,
     ],
+    ['that release 0.6.0 left waiting keeps it', { ...blocked, milestones: ['booting'] }, 'bad', undefined],
     [
       "that never booted its provider's own image keeps it",
-      { ...blocked, bootedSchematicId: 'bad', milestones: ['booting'] },
+      { ...blocked, bootedSchematicId: 'bad', awaitsFirstBoot: true },
       undefined,
       undefined,
     ],

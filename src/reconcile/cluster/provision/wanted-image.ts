@@ -76,14 +76,14 @@ function unnamedImage(
 
 /**
  * A machine keeps its image if the template names none, unless it cannot finish booting that image. It then returns to the
- * last one that it could boot. If it was created with the template's image, that is the plain one.
+ * last one that it could boot. If it was created with the template's image, that is the plain one. A machine
+ * that an earlier release left waiting has no such record, so upgrading Quorate does not reboot it.
  */
 function formerSchematic({
-  history: { schematicId, bootedSchematicId, milestones },
+  history: { schematicId, bootedSchematicId, awaitsFirstBoot },
   requestedSchematic,
 }: ImageOwner): string | undefined {
-  const hasNeverBooted = milestones !== undefined && !milestones.includes('running');
-  if (hasNeverBooted && requestedSchematic !== undefined) {
+  if (awaitsFirstBoot === true && requestedSchematic !== undefined) {
     return PLAIN_SCHEMATIC;
   }
   return bootedSchematicId === schematicId ? undefined : bootedSchematicId;
