@@ -9,6 +9,7 @@ import { PLATFORM } from '../../api/platform';
 import { providersQuery } from '../../api/tenant';
 import { bytes, grouped } from '../../ui/format';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
+import { Meter, toneOfUse } from '../../ui/meter';
 import { Notice } from '../../ui/notice';
 import { Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
@@ -20,41 +21,51 @@ import classes from './capacity.module.css';
 type Capacity = Schemas['ProviderCapacity'];
 type Place = Pick<Capacity, 'memory' | 'cpus' | 'storage' | 'addresses' | 'placed'>;
 
-function describeAvailable(
-  { total, promised, available }: Schemas['CapacityResource'],
-  format: (count: number) => string,
-): string {
-  if (available === null) {
-    return 'no limit';
-  }
-  return `${format(available)} ${available > 0 && promised + available > total ? 'with overcommit' : 'available'}`;
-}
-
 /** Without a report, only what Quorate has placed there is known. */
 function amountOf(
+  label: string,
   resource: Capacity['memory'],
   placed: number,
   format: (count: number) => string,
 ): ReactNode {
-  return resource === null ? (
-    <span className={classes.amount}>
-      {format(placed)}
-      <Note>placed</Note>
-    </span>
-  ) : (
-    <span className={classes.amount}>
-      {format(resource.promised)} of {format(resource.total)}
-      <Note>{describeAvailable(resource, format)}</Note>
-    </span>
+  if (resource === null) {
+    return (
+      <span className={classes.amount}>
+        {format(placed)}
+        <Note>Total not reported</Note>
+      </span>
+    );
+  }
+  const { total, promised, available } = resource;
+  if (available === null) {
+    return (
+      <Meter label={label} used={promised} limit={total} format={format} tone="idle">
+        <Note>Can be overcommitted</Note>
+      </Meter>
+    );
+  }
+  const isOvercommitted = available > 0 && promised + available > total;
+  return (
+    <Meter
+      label={label}
+      used={promised}
+      limit={total}
+      format={format}
+      tone={toneOfUse(promised, promised + available)}
+    >
+      <Note>
+        {format(available)} {isOvercommitted ? 'with overcommit' : 'available'}
+      </Note>
+    </Meter>
   );
 }
 
 const AMOUNTS = {
   Machines: ({ placed }: Place) => grouped(placed.machines),
-  Memory: ({ memory, placed }: Place) => amountOf(memory, placed.memoryBytes, bytes),
-  CPUs: ({ cpus, placed }: Place) => amountOf(cpus, placed.cpus, grouped),
-  Storage: ({ storage, placed }: Place) => amountOf(storage, placed.diskBytes, bytes),
-  Addresses: ({ addresses, placed }: Place) => amountOf(addresses, placed.machines, grouped),
+  Memory: ({ memory, placed }: Place) => amountOf('Memory', memory, placed.memoryBytes, bytes),
+  CPUs: ({ cpus, placed }: Place) => amountOf('CPUs', cpus, placed.cpus, grouped),
+  Storage: ({ storage, placed }: Place) => amountOf('Storage', storage, placed.diskBytes, bytes),
+  Addresses: ({ addresses, placed }: Place) => amountOf('Addresses', addresses, placed.machines, grouped),
 };
 
 interface Fit {
@@ -103,7 +114,10 @@ export function CapacityWarnings({ provider }: { provider?: string }) {
 function CapacitySection({ children }: { children: (capacity: Schemas['FleetCapacity']) => ReactNode }) {
   const { data, error, refetch } = useQuery(capacityQuery);
   return (
-    <Section title="Capacity" aside={<span className="q-dim">Promised to all guests, used or not</span>}>
+    <Section
+      title="Capacity"
+      aside={<span className="q-dim">Allocated to VMs, including those that are not Quorate’s</span>}
+    >
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {data === undefined ? error === null && <Loading rows={2} /> : children(data)}
     </Section>
