@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { pathOf } from '../../src/agent/providers/proxmox/owned-vm';
 import { GIB } from '../../src/agent/providers/proxmox/vm-config';
-import { volumesOf } from '../../src/agent/providers/proxmox/volumes';
+import { volumesOf, type Volume } from '../../src/agent/providers/proxmox/volumes';
 import { NEVER, type Lab } from './lab';
 
 /** Resolves to the reason if the cluster cannot run the scenario. */
 export type Scenario<T extends unknown[] = []> = (lab: Lab, ...more: T) => Promise<string | undefined>;
+
+const byKey = (a: Volume, b: Volume): number => a.key.localeCompare(b.key);
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'a machine is created, listed, stopped, started, power-cycled and deleted': async (lab) => {
@@ -84,14 +86,13 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'a data disk is created with its serial, deleted with its machine, and kept on request': async (lab) => {
     const shape = { ...lab.request().shape, dataDiskBytes: 2 * GIB };
     const first = await lab.create({ shape });
-    const { virtio0 = '', scsi0 } = await first.vm.config();
-    assert.match(virtio0, /-disk-1.*,serial=quorate-data,size=2G/);
+    const config = await first.vm.config();
+    assert.match(config.virtio0 ?? '', /-disk-1.*,serial=quorate-data,size=2G/);
     await lab.remove(first.request);
     assert.deepEqual(await lab.vms(), []);
     // The next VM gets the same ID, and the same volume names only if the earlier volumes are gone.
     const { request, vm } = await lab.create({ shape });
-    const again = await vm.config();
-    assert.deepEqual([again.scsi0, again.virtio0], [scsi0, virtio0]);
+    assert.deepEqual(volumesOf(await vm.config()).sort(byKey), volumesOf(config).sort(byKey));
     await lab.remove({ ...request, keepDiskSeconds: 0 });
     const kept = await vm.config();
     assert.match(JSON.stringify(kept), /"unused1":"[^"]+-disk-1/);

@@ -237,6 +237,21 @@ export const TENANCY_SCENARIOS: Readonly<Record<string, Scenario>> = {
       }
     },
 
+  'a disk that someone else swapped into scsi0 outlives its machine as a named leftover': async (lab) => {
+    const { request, vm } = await lab.create();
+    await vm.stop();
+    await vm.configure({ scsi0: `${lab.options.storage}:1,discard=on,iothread=1` });
+    const added = volumesOf(await vm.config()).find(({ key }) => key === 'scsi0');
+    await lab.remove(request);
+    assert.equal(await lab.power('state', request), 'absent');
+    const left = (await lab.vms()).flatMap(({ config }) => volumesOf(config));
+    assert.deepEqual(
+      left.filter(({ key }) => key === 'scsi0'),
+      [added],
+    );
+    assert.match((await lab.audit()).problem, new RegExp(`left the volumes .*${added?.id}`));
+  },
+
   'disks that were moved to another storage are deleted with their machine': async (lab) => {
     const { request, vm } = await lab.create({ shape: { ...lab.request().shape, dataDiskBytes: GIB } });
     const storage = await findSecondStorage(lab, vm.place.host);

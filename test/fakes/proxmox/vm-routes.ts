@@ -169,6 +169,10 @@ export const VM_ROUTES: Routes = {
       requireDigest(call, digestOf(vm.config));
       const allocated = allocate(call, vm, options);
       deleted.forEach((key) => deleteOption(call, vm, key));
+      // A disk that a new one replaces becomes unused.
+      Object.keys(allocated)
+        .filter((key) => /^(scsi|virtio)\d$/.test(key) && allocated[key] !== options[key])
+        .forEach((key) => deleteOption(call, vm, key));
       // An option that has a pending change which needs a restart stays pending.
       const waiting = Object.keys(vm.isRunning ? (vm.pending ?? {}) : {}).filter((key) => key in allocated);
       waiting.forEach((key) => Object.assign(vm.pending ?? {}, { [key]: allocated[key] }));

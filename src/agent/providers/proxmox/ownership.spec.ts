@@ -139,6 +139,12 @@ describe('disks', () => {
     vm[section] = { ...vm[section], [key]: key.startsWith('unused') ? ADDED : `${ADDED},size=100G` };
   }
 
+  /** Leaves the VM as 0.6.0 created it. */
+  function dropSerial({ config }: FakeVm): void {
+    config['description'] = 'Managed by Quorate.';
+    config['scsi0'] = config['scsi0']!.replace(/,serial=[^,]+/, '');
+  }
+
   describe.each([
     ['a removal', {}],
     ['the expiry of kept disks', { keepDiskSeconds: 0 }],
@@ -158,14 +164,59 @@ describe('disks', () => {
       expect([vm.config['net0'], vm.config['onboot']]).toEqual([undefined, '0']);
     });
 
-    it('disks that were moved to a storage which the token cannot see are gone', async () => {
-      const { request, vm } = await bench.create(WITH_DATA);
-      fake.addStorage('archive', { isHidden: true });
-      ['virtio0', 'scsi0'].forEach((key) => fake.moveDisk(vm, key, 'archive'));
+    it.each([
+      ['a new VM', ',discard=on,iothread=1', false],
+      ['a new VM', ',discard=on,iothread=1,serial=quorate-0123456789ab', false],
+      ['a VM of 0.6.0', ',iothread=1', false],
+      ['a VM of 0.6.0', ',discard=on,iothread=1', true],
+    ])(
+      'a disk that was swapped into scsi0 of %s with the options %s remains',
+      async (age, options, keepsFirst) => {
+        const { request, vm } = await bench.create();
+        if (age === 'a VM of 0.6.0') {
+          dropSerial(vm);
+        }
+        const first = 'local-lvm:vm-8000-disk-0';
+        if (keepsFirst) {
+          vm.config['unused0'] = first;
+        } else {
+          fake.free(vm, first);
+        }
+        attach(vm, 'scsi0');
+        vm.config['scsi0'] = `${ADDED}${options},size=100G`;
+        await bench.deprovision({ ...request, ...terms });
+        await bench.provider.removeExpiredDisks(NEVER);
+        expect([volumes(), await bench.power('state', request)]).toEqual([
+          keepsFirst ? [first, ADDED] : [ADDED],
+          'absent',
+        ]);
+        expect(await problem()).toContain(ADDED);
+      },
+    );
+
+    it("the system disk of a VM of 0.6.0 is gone, also beside someone else's unused disk", async () => {
+      const { request, vm } = await bench.create();
+      dropSerial(vm);
+      attach(vm, 'unused0');
       await bench.deprovision({ ...request, ...terms });
       await bench.provider.removeExpiredDisks(NEVER);
-      expect([volumes(), fake.vms.size]).toEqual([[], 0]);
+      expect(volumes()).toEqual([ADDED]);
     });
+
+    it.each(['a new VM', 'a VM of 0.6.0'])(
+      'disks of %s that were moved to a storage which the token cannot see are gone',
+      async (age) => {
+        const { request, vm } = await bench.create(WITH_DATA);
+        if (age === 'a VM of 0.6.0') {
+          dropSerial(vm);
+        }
+        fake.addStorage('archive', { isHidden: true });
+        ['virtio0', 'scsi0'].forEach((key) => fake.moveDisk(vm, key, 'archive'));
+        await bench.deprovision({ ...request, ...terms });
+        await bench.provider.removeExpiredDisks(NEVER);
+        expect([volumes(), fake.vms.size]).toEqual([[], 0]);
+      },
+    );
   });
 
   it("the ID of a record with someone else's disk goes to no machine, even if it is the last", async () => {

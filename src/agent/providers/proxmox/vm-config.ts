@@ -96,6 +96,9 @@ export function macOf(uuid: string): string {
   return `02${bytes.replace(/../g, ':$&')}`;
 }
 
+/** QEMU allows 20 characters. Each VM has its own, because a disk keeps its serial when it is reassigned to another VM. */
+export const systemSerialOf = (uuid: string): string => `quorate-${uuid.slice(-12)}`;
+
 /**
  * Talos does not finish booting while the extension qemu-guest-agent lacks its channel. Before qemu-server 8.3.4, a host
  * asks only the agent to shut down a VM that has the channel, and so kills a guest without the extension after a timeout.
@@ -111,11 +114,11 @@ export function newVmConfig(
 ): Parameters & Omit<VmConfig, 'digest'> {
   const { id: uuid, name, shape, clusterId = uuid, controlPlane = false } = request;
   const { site, pool, storage, bridge, vlan, range, gateway, nameservers } = options;
+  const serial = systemSerialOf(uuid);
   return {
     name,
     pool,
-    description:
-      'Managed by Quorate. Do not change its name, SMBIOS settings, network or firewall, and do not detach its disks.',
+    description: `Managed by Quorate. Do not change its name, SMBIOS settings, network or firewall, and do not detach its disks. Its system disk has the serial ${serial}.`,
     smbios1: smbiosOf({ uuid, site, clusterId, isControlPlane: controlPlane }),
     ostype: 'l26',
     cpu: options.cpuType,
@@ -123,7 +126,7 @@ export function newVmConfig(
     memory: Math.ceil(shape.memoryBytes / MIB),
     balloon: 0,
     scsihw: 'virtio-scsi-single',
-    scsi0: `${storage}:${Math.ceil(shape.diskBytes / GIB)},discard=on,iothread=1`,
+    scsi0: `${storage}:${Math.ceil(shape.diskBytes / GIB)},discard=on,iothread=1,serial=${serial}`,
     ...(shape.dataDiskBytes !== undefined && {
       virtio0: `${storage}:${Math.ceil(shape.dataDiskBytes / GIB)},discard=on,iothread=1,serial=${DATA_DISK_SERIAL}`,
     }),

@@ -2,7 +2,7 @@
 import { DATA_DISK_SERIAL } from '../../sdk/infra-provider';
 import type { OwnedVm } from './owned-vm';
 import { ProxmoxError, type Parameters } from './proxmox-api';
-import { GIB, identityOf, propertyOf, type VmConfig } from './vm-config';
+import { GIB, identityOf, propertyOf, systemSerialOf, uuidOf, type VmConfig } from './vm-config';
 
 const DRIVE = /^(scsi|ide|sata|virtio|efidisk|tpmstate|unused|mp|rootfs)\d*$/;
 const UNITS = ['', 'K', 'M', 'G', 'T'];
@@ -62,17 +62,42 @@ export function volumesOf(config: VmConfig): Volume[] {
 export const isCloudInit = ({ id }: Volume): boolean => /vm-\d+-cloudinit/.test(id);
 
 /**
- * The volumes that Quorate created. A machine's disks are known by their drives and the data disk's serial, because a move
- * to another storage keeps those and changes the volumes' IDs. If that move keeps its source, that is the operator's copy.
+ * The volumes that Quorate created. A machine's disks are known by their drives and serials, because a move to
+ * another storage keeps those and changes the volumes' IDs. If that move keeps its source, that is the operator's copy.
  */
 export function ownVolumesOf(config: VmConfig): Volume[] {
   const volumes = volumesOf(config);
   const hasDataDisk = propertyOf(config.virtio0, 'serial') === DATA_DISK_SERIAL;
   const disks =
     identityOf(config)?.keptUntil === undefined
-      ? volumes.filter(({ key }) => key === 'scsi0' || (key === 'virtio0' && hasDataDisk))
+      ? volumes.filter(
+          ({ key }) => (key === 'scsi0' && hasSystemDisk(config)) || (key === 'virtio0' && hasDataDisk),
+        )
       : keptVolumesOf(config);
   return [...disks, ...volumes.filter(isCloudInit)];
+}
+
+/** Whether `scsi0` is the disk that Quorate created. A VM whose description names no serial is from 0.6.0 or earlier. */
+function hasSystemDisk(config: VmConfig): boolean {
+  const { scsi0, description = '' } = config;
+  const wanted = systemSerialOf(uuidOf(config) ?? '');
+  const serial = propertyOf(scsi0, 'serial');
+  if (serial !== undefined || description.includes(wanted)) {
+    return serial === wanted;
+  }
+  const hasOptions = propertyOf(scsi0, 'discard') === 'on' && propertyOf(scsi0, 'iothread') === '1';
+  return hasOptions && !mayHaveBeenSwapped(volumesOf(config));
+}
+
+/** A swap leaves the first disk unused, and a later disk on its storage has a higher number. */
+function mayHaveBeenSwapped(volumes: readonly Volume[]): boolean {
+  const system = volumes.find(({ key }) => key === 'scsi0');
+  return volumes.some(
+    ({ key, id, storage }) =>
+      key.startsWith('unused') &&
+      storage === system?.storage &&
+      id.localeCompare(system.id, 'en', { numeric: true }) < 0,
+  );
 }
 
 function keptVolumesOf(config: VmConfig): Volume[] {
