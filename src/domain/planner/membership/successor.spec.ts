@@ -1,5 +1,6 @@
 import { T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { ago, check, healthy, living, type Row } from '../../../../test/support/a-running-control-plane';
+import { WAITING } from '../../../../test/support/probe-history';
 import { MEMBERS_MANIFEST } from '../../konnectivity/agent-manifests';
 import { OUTAGE_LIMIT_MS } from '../../machines/machine-outages';
 import type { MachineView, ManifestView } from '../model/cluster-snapshot';
@@ -62,6 +63,28 @@ describe('the old machine of a resize', () => {
         OUTAGE_LIMIT_MS,
       ),
       steps: [],
+    },
+    {
+      name: 'stays while its successor waits for an extension service',
+      given: resizing().seen('b', WAITING),
+      steps: [],
+    },
+    {
+      name: 'stays while its waiting successor gets a corrected config',
+      given: resizing().seen('b', WAITING).marked('b', { desiredConfigHash: 'corrected' }),
+      steps: ['ApplyConfig b'],
+    },
+    {
+      name: 'leaves so that its waiting successor can get a corrected image',
+      given: resizing()
+        .seen('b', { ...WAITING, schematicId: 'bad' })
+        .marked('b', { wantedSchematic: 'good' }),
+      steps: ['RequestDeprovision a'],
+    },
+    {
+      name: 'leaves if it waits for an extension service like its successor',
+      given: resizing().seen('a', WAITING).seen('b', WAITING),
+      steps: ['RequestDeprovision a'],
     },
     {
       name: 'stays while its successor has no agent',

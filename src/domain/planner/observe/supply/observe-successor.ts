@@ -5,8 +5,14 @@ import { hasOutage } from '../../../machines/machine-outages';
 import { MINUTE_MS } from '../../../shared/units';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
 import { isUnfinished } from '../../model/move-view';
-import { configAwaitsWindow, haltedRollouts, needsLiveConfig } from '../changes/config-status';
+import {
+  configAwaitsWindow,
+  haltedRollouts,
+  needsLiveConfig,
+  waitsForReboot,
+} from '../changes/config-status';
 import { lacksChain } from '../changes/observe-rotation';
+import { talosVersionState } from '../changes/observe-talos-versions';
 import { runningReplacement } from '../changes/observe-upgrade-replacement';
 import { isVoter, stayingMachines } from '../etcd/leaving-machines';
 import { observeMembership } from '../etcd/observe-membership';
@@ -42,7 +48,7 @@ export function whyNotServing(
   if (successor.facts?.kubernetesReady !== true) {
     return 'its API server is not ready';
   }
-  if (haltsOnBoot(snapshot, successor)) {
+  if (awaitsBoot(snapshot, successor, old)) {
     return 'its boot waits for a service';
   }
   if (awaitsConfig(snapshot, successor)) {
@@ -53,11 +59,25 @@ export function whyNotServing(
     : whyWorkersCannotUse(snapshot, successor);
 }
 
-/** Talos reboots a waiting machine every 70 minutes, so a move or an upgrade halts instead, and keeps the old one. */
-const haltsOnBoot = (snapshot: ClusterSnapshot, { facts }: MachineView): boolean =>
-  facts !== undefined &&
-  waitsForExtension(facts) &&
-  (isMoving(snapshot) || runningReplacement(snapshot) !== undefined);
+const isWaiting = ({ facts }: MachineView): boolean => facts !== undefined && waitsForExtension(facts);
+
+/**
+ * Talos reboots a waiting machine every 70 minutes, so the old one stays. A move or an upgrade then halts. A resize goes on
+ * if the old machine is no better, or if a correction needs a reboot, which no member gets while there is one too many.
+ */
+function awaitsBoot(snapshot: ClusterSnapshot, successor: MachineView, old: MachineView): boolean {
+  if (!isWaiting(successor)) {
+    return false;
+  }
+  if (isMoving(snapshot) || runningReplacement(snapshot) !== undefined) {
+    return true;
+  }
+  const { talosVersion } = snapshot.cluster.spec;
+  const isRebootDue =
+    waitsForReboot(successor) ||
+    talosVersionState(successor, talosVersion, successor.wantedSchematic) === 'behind';
+  return !isRebootDue && !isWaiting(old) && !isOverloaded(old);
+}
 
 /** The serving chain arrives as a second config. A config that nothing is about to send is not awaited. */
 function awaitsConfig(snapshot: ClusterSnapshot, successor: MachineView): boolean {
