@@ -282,6 +282,23 @@ describe('isolation at the provider gateway', () => {
     expect(await stored()).toEqual(before);
   });
 
+  it("reserves a cluster's service address in the claims of all platform providers, and tells no tenant's agent", async () => {
+    const owner = await world.join(await world.provider(world.platformId));
+    await owner.call('syncServiceAddresses', {
+      firstAddress: '192.0.2.40',
+      lastAddress: '192.0.2.49',
+      revision: 1n,
+      held: { items: [{ address: '192.0.2.40', clusterId: newId() }] },
+    });
+    const reservedFor = async (tenantId: string): Promise<string[] | undefined> => {
+      const provider = await world.provider(tenantId);
+      const claimant = await world.join(provider);
+      return (await claimant.claim(await world.request(provider))).request?.reservedAddresses;
+    };
+    expect(await reservedFor(world.platformId)).toContain('192.0.2.40');
+    expect(await reservedFor(await world.tenant('tenant'))).toEqual([]);
+  });
+
   it('rejects an invalid request with the name of the field', async () => {
     const otherCaller = await world.join(await world.provider(await world.tenant('tenant')));
     const refusal = await otherCaller.refusal('claimMachineRequest', { requestId: 'not-a-uuid' });

@@ -183,6 +183,7 @@ export class LocalProviderService {
       attempt: 0,
       peerFailureDomains: [],
       closedFailureDomains: [],
+      reservedAddresses: [],
       ordinal: 0,
       reportsInstallation: true,
       ...changes,

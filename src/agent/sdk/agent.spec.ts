@@ -202,6 +202,13 @@ describe('work', () => {
     });
   });
 
+  it('passes the reserved addresses on to the provider', async () => {
+    startAgent();
+    service.ask('a', Action.ACTION_PROVISION, { reservedAddresses: ['192.0.2.9'] });
+    await until(() => service.provisioned.length === 1);
+    expect(provider.works[0]!.request.reservedAddresses).toEqual(['192.0.2.9']);
+  });
+
   it('deprovisions the machine that the request names', async () => {
     startAgent();
     service.ask('a', Action.ACTION_DEPROVISION, { machineRef: 'its-ref' });

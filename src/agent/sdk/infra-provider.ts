@@ -26,6 +26,8 @@ export interface WorkRequest {
   readonly peerFailureDomains: readonly string[];
   /** Provision: create no machine in these; see `BaseProvider.supportsClosedDomains`. Absent if there are none. */
   readonly closedFailureDomains?: readonly string[];
+  /** Provision: give a new machine none of these, because clusters hold them as service addresses. Absent if there are none. */
+  readonly reservedAddresses?: readonly string[];
   readonly ordinal: number;
   /** The cluster's ID, for anti-affinity and network isolation. Older servers omit it. */
   readonly clusterId?: string;

@@ -224,7 +224,13 @@ const FLAGS = [
 
 function toWorkRequest(request: MachineRequest): WorkRequest {
   const { requestId, name, shape, talosVersion, schematicId, machineRef, attempt } = request;
-  const { peerFailureDomains, closedFailureDomains, ordinal, keepDiskSeconds = 0 } = request;
+  const {
+    peerFailureDomains,
+    closedFailureDomains,
+    reservedAddresses,
+    ordinal,
+    keepDiskSeconds = 0,
+  } = request;
   return {
     id: requestId,
     name,
@@ -241,6 +247,7 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
     attempt,
     peerFailureDomains,
     ...(closedFailureDomains.length > 0 && { closedFailureDomains }),
+    ...(reservedAddresses.length > 0 && { reservedAddresses }),
     ordinal,
     clusterId: request.clusterId,
     ...Object.fromEntries(FLAGS.filter((flag) => request[flag] === true).map((flag) => [flag, true])),

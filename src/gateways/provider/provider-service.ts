@@ -192,7 +192,8 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       const claimed = await agentWork.claim(caller, readUuid('request_id', q.requestId));
       const isNew = claimed.action === 'provision' && !claimed.isRejoin;
       const join = isNew ? await parts.joinFor?.(claimed.requestId, 0) : undefined;
-      return describeClaim(claimed, agentWork.leaseSeconds, join);
+      const reserved = isNew ? await parts.addresses.listReserved(agent) : [];
+      return describeClaim(claimed, agentWork.leaseSeconds, join, reserved);
     }),
     renewLease: known('RenewLease', async (q, agent) => {
       const { requestId, fencingToken } = heldOf(q);
@@ -314,6 +315,7 @@ function describeClaim(
   claimed: Claim,
   leaseSeconds: number,
   join: JoinConfiguration | undefined,
+  reservedAddresses: string[],
 ): ClaimMachineRequestResponse {
   const { requestId, name, action, shape, talosVersion, schematicId, machineRef, attempt } = claimed;
   return {
@@ -334,6 +336,7 @@ function describeClaim(
       attempt,
       peerFailureDomains: [...claimed.peerFailureDomains],
       closedFailureDomains: [...claimed.closedFailureDomains],
+      reservedAddresses,
       controlPlane: claimed.controlPlane,
       ...(claimed.isRepair && { isRepair: true }),
       ordinal: claimed.ordinal,

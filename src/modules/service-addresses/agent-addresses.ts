@@ -24,6 +24,11 @@ export class AgentAddresses {
     private readonly ownAddresses: () => Promise<readonly string[]>,
   ) {}
 
+  /** The addresses that no new machine may get. The platform's providers may share a subnet, so each learns of all. */
+  async listReserved({ agent }: AgentCall): Promise<string[]> {
+    return agent.ofPlatform ? this.ranges.listOpenAddresses() : [];
+  }
+
   async sync(
     { agent, callId }: AgentCall,
     range: AddressRange,

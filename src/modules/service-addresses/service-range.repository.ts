@@ -45,6 +45,15 @@ export class ServiceRangeRepository {
     });
   }
 
+  /** The addresses of all providers that have not left the firewalls. */
+  async listOpenAddresses(): Promise<string[]> {
+    const open = await this.prisma.serviceAddress.findMany({
+      where: { leftAt: null },
+      select: { address: true },
+    });
+    return open.map(({ address }) => address);
+  }
+
   async write(
     tx: TenantTx,
     providerId: string,

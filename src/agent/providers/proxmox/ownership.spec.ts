@@ -88,6 +88,11 @@ describe('addresses', () => {
     });
   });
 
+  it("the control planes' agent skips a service address that no worker has, if the request names it", async () => {
+    const request = aRequest({ controlPlane: true, reservedAddresses: ['198.51.100.200'] });
+    expect((await bench.provision(request)).addresses).toEqual(['198.51.100.201']);
+  });
+
   it('a running machine keeps its address when the range moves', async () => {
     const { request, vm } = await bench.create();
     const moved = bench.newProvider({ PROXMOX_ADDRESSES: '198.51.100.199-198.51.100.209/24' });

@@ -229,7 +229,10 @@ export class ProxmoxProvider implements BaseProvider {
     await this.isos.fetchTalos(api, host, request);
     // From here on, the reference tells later attempts that a VM may exist.
     await progress('create-machine', 2, STEPS, 'Creating the machine', this.refOf(request.id));
-    await this.inTurn(() => createVm(api, this.finder, request, this.assigned, options));
+    const { reservedAddresses = [] } = request;
+    await this.inTurn(() =>
+      createVm(api, this.finder, request, [...this.assigned, ...reservedAddresses], options),
+    );
     const vm = await this.finder.find(api, request.id);
     if (vm === undefined) {
       throw new ProviderError('DEPENDENCY', 'the new VM was deleted before it booted');
