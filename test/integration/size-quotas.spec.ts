@@ -18,8 +18,11 @@ beforeEach(() =>
     DELETE FROM etcd_backups; DELETE FROM tenant_quotas; DELETE FROM quota_defaults`),
 );
 
-const asOperator = (method: 'GET' | 'POST' | 'PUT', path: string, body?: object): Promise<Answered> =>
-  api.send(method, path, { token: operator, body });
+const asOperator = (
+  method: 'GET' | 'POST' | 'PUT' | 'PATCH',
+  path: string,
+  body?: object,
+): Promise<Answered> => api.send(method, path, { token: operator, body });
 const post = (path: string, body?: object): Promise<Answered> =>
   api.send('POST', `tenants/acme/${path}`, { token: admin, body });
 const limit = (sizes: object): Promise<Answered> => asOperator('PUT', 'tenants/acme/quota', { sizes });
@@ -198,4 +201,72 @@ describe('the default quota', () => {
       });
     },
   );
+});
+
+describe('a partial update', () => {
+  const QUOTA = 'tenants/acme/quota';
+  const DEFAULTS = 'fleet/quota-defaults';
+  const FULL = { clusters: 2, machines: 5, tokens: 7, serviceAddresses: 1, sizes: { xs: 2, s: 1, '*': 0 } };
+
+  test.each([QUOTA, DEFAULTS])('of %s keeps every limit that it omits', async (path) => {
+    const before = (await asOperator('PUT', path, FULL)).body;
+    expect((await asOperator('PATCH', path, {})).body).toEqual(before);
+    expect((await asOperator('PATCH', path, { serviceAddresses: 4 })).body).toEqual({
+      ...before,
+      serviceAddresses: path === QUOTA ? { limit: 4, used: 0 } : 4,
+    });
+    const { body } = await asOperator('PATCH', path, { sizes: { xs: 'default', m: null } });
+    expect(body.sizeLimits).toEqual({ s: 1, m: null, '*': 0 });
+  });
+
+  test("resets an amount to the operator's default, and that to the built-in one", async () => {
+    await asOperator('PUT', QUOTA, FULL);
+    await asOperator('PATCH', DEFAULTS, { clusters: 9 });
+    expect((await asOperator('PATCH', QUOTA, { clusters: 'default' })).body.clusters.limit).toBe(9);
+    expect((await asOperator('PATCH', DEFAULTS, { clusters: 'default' })).body.clusters).toBe(500);
+  });
+
+  test('leaves the other sizes of a tenant from before size quotas unlimited', async () => {
+    await asOperator('PATCH', DEFAULTS, { sizes: { '*': 0 } });
+    expect((await asOperator('PATCH', QUOTA, { sizes: { xs: 1 } })).body.sizeLimits).toEqual({
+      xs: 1,
+      '*': null,
+    });
+  });
+
+  test("sets and resets one offered class's limit", async () => {
+    await asOperator('POST', 'tenants/platform/providers', { name: 'racks' });
+    const shape = { provider: 'racks', cpus: 2, memoryBytes: 4 * GIB, diskBytes: 20 * GIB };
+    for (const name of ['one', 'two']) {
+      await asOperator('POST', 'offered-classes', {
+        name,
+        ...shape,
+        defaultQuota: 3,
+        acceptSharedNetwork: true,
+      });
+    }
+    await asOperator('PATCH', QUOTA, { classes: { one: 5, two: 6 } });
+    expect((await asOperator('PATCH', QUOTA, { classes: { one: 'default' } })).body.classes).toMatchObject([
+      { name: 'one', limit: 3, isDefault: true },
+      { name: 'two', limit: 6, isDefault: false },
+    ]);
+  });
+
+  test.each([QUOTA, DEFAULTS])('of %s loses none of five concurrent changes', async (path) => {
+    const sizes = { xs: 1, s: 2, m: 3, l: 4, xl: 5 };
+    await Promise.all(
+      Object.entries(sizes).map(([size, count]) => asOperator('PATCH', path, { sizes: { [size]: count } })),
+    );
+    expect((await asOperator('GET', path)).body.sizeLimits).toMatchObject(sizes);
+  });
+
+  test.each([
+    [{ sizes: { huge: 1 } }, 'TIER_NOT_FOUND'],
+    [{ classes: { huge: 1 } }, 'MACHINE_CLASS_NOT_FOUND'],
+    [{ clusters: null }, 'REQUEST_INVALID'],
+  ])('with %j gets %s, and so does a new tenant, which is not created', async (quota, code) => {
+    expect((await asOperator('PATCH', QUOTA, quota)).body.code).toBe(code);
+    expect((await asOperator('POST', 'tenants', { name: 'never', quota })).body.code).toBe(code);
+    expect((await asOperator('GET', 'tenants/never')).status).toBe(404);
+  });
 });

@@ -23,7 +23,7 @@ const CHECK_ID = newId();
 
 interface Operation {
   readonly id: string;
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly isPublic: boolean;
   readonly access: { readonly resource: string; readonly verb: string };
@@ -32,7 +32,7 @@ interface Operation {
 
 let bodies: Readonly<Record<string, Body>>;
 const bodyOf = ({ id }: Operation): Body => bodies[id] ?? {};
-const hasBody = ({ method }: Operation): boolean => method === 'POST' || method === 'PUT';
+const hasBody = ({ method }: Operation): boolean => method !== 'GET' && method !== 'DELETE';
 
 describe('isolation over REST', () => {
   let api: TestApi;

@@ -66,7 +66,7 @@ export interface TestApi {
   readonly tenantIds: Readonly<Record<TestTenant | 'platform', string>>;
   /** A new token of that role; `platform` is a tenant here too. */
   token(tenant: TestTenant | 'platform', role: AccessRole, expiresAt?: Date): Promise<string>;
-  send(method: 'GET' | 'POST' | 'PUT' | 'DELETE', path: string, sent?: Sent): Promise<Answered>;
+  send(method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE', path: string, sent?: Sent): Promise<Answered>;
   /** What the relay does: numbers what was committed and wakes the watches. */
   publish(): Promise<void>;
   close(): Promise<void>;
@@ -165,7 +165,7 @@ async function addToken(sql: Client, tenantId: string, role: AccessRole, expires
 
 export async function send(
   app: NestFastifyApplication,
-  method: 'GET' | 'POST' | 'PUT' | 'DELETE',
+  method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE',
   path: string,
   { token, body, headers }: Sent,
 ): Promise<Answered> {

@@ -103,6 +103,11 @@ export class ApiClient {
     return new ApiClient(async () => ({ ...server, token, tenant: '', source: 'login' }));
   }
 
+  /** A client with the same server and token, whose routes are those of another tenant. */
+  forTenant(tenant: string): ApiClient {
+    return new ApiClient(async () => ({ ...(await this.configured()), tenant }));
+  }
+
   /** Resolved on first use, so that invalid usage is reported before a missing login. */
   private configured(): Promise<Target> {
     return (this.resolved ??= this.resolve());
@@ -153,6 +158,10 @@ export class ApiClient {
 
   put<R extends Route<'put'>>(route: R, input: Input<'put', NoInfer<R>>): Promise<Result<'put', R>> {
     return this.call('PUT', route, input);
+  }
+
+  patch<R extends Route<'patch'>>(route: R, input: Input<'patch', NoInfer<R>>): Promise<Result<'patch', R>> {
+    return this.call('PATCH', route, input);
   }
 
   delete<R extends Route<'delete'>>(

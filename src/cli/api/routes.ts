@@ -11,7 +11,7 @@ type Shortened<Path> = Path extends `/api/v1/tenants/{tenant}/${infer Rest}`
     : never;
 type Routes = { [Path in keyof paths as Shortened<Path>]: paths[Path] };
 
-export type Method = 'get' | 'post' | 'put' | 'delete';
+export type Method = 'get' | 'post' | 'put' | 'patch' | 'delete';
 /** The routes that have this method, and whose operation matches `Filter`. */
 export type Route<M extends Method, Filter = unknown> = {
   [R in keyof Routes]: Routes[R][M] extends { responses: unknown } & Filter ? R : never;

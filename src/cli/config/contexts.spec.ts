@@ -164,6 +164,7 @@ describe('quickstart.json', () => {
   test.each([
     ['support open --cluster demo-xs --reason slow', 'support-sessions', 'op-token'],
     ['tenant quota --clusters 20', 'quota', 'op-token'],
+    ['tenant quota --service-addresses 4', 'quota', 'op-token'],
     ['tenant quota', 'quota', 'demo-token'],
   ])('uses the operator token for operator commands in the demo: %s', async (command, asked, token) => {
     writeQuickstart(path.join(terminal.cwd, '.data'));

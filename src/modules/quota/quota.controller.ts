@@ -2,7 +2,14 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
-import { getQuota, getQuotaDefaults, putQuota, putQuotaDefaults } from './quota.schemas';
+import {
+  getQuota,
+  getQuotaDefaults,
+  putQuota,
+  putQuotaDefaults,
+  updateQuota,
+  updateQuotaDefaults,
+} from './quota.schemas';
 import { ReadQuota, ReadQuotaDefaults } from './read-quota.query';
 import { WriteQuota, WriteQuotaDefaults } from './write-quota.command';
 
@@ -20,7 +27,13 @@ export class QuotaController {
 
   @Route(putQuota)
   async put(@Checked() call: Call<typeof putQuota>): Promise<ResponseOf<typeof putQuota>> {
-    await this.commands.execute(new WriteQuota(invocationOf(call), call.body));
+    await this.commands.execute(new WriteQuota(invocationOf(call), { isPartial: false, limits: call.body }));
+    return this.read(call.tenant.id);
+  }
+
+  @Route(updateQuota)
+  async update(@Checked() call: Call<typeof updateQuota>): Promise<ResponseOf<typeof updateQuota>> {
+    await this.commands.execute(new WriteQuota(invocationOf(call), { isPartial: true, limits: call.body }));
     return this.read(call.tenant.id);
   }
 
@@ -34,7 +47,19 @@ export class QuotaController {
   async putDefaults(
     @Checked() call: Call<typeof putQuotaDefaults>,
   ): Promise<ResponseOf<typeof putQuotaDefaults>> {
-    await this.commands.execute(new WriteQuotaDefaults(invocationOf(call), call.body));
+    await this.commands.execute(
+      new WriteQuotaDefaults(invocationOf(call), { isPartial: false, limits: call.body }),
+    );
+    return this.getDefaults();
+  }
+
+  @Route(updateQuotaDefaults)
+  async updateDefaults(
+    @Checked() call: Call<typeof updateQuotaDefaults>,
+  ): Promise<ResponseOf<typeof updateQuotaDefaults>> {
+    await this.commands.execute(
+      new WriteQuotaDefaults(invocationOf(call), { isPartial: true, limits: call.body }),
+    );
     return this.getDefaults();
   }
 

@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { OfferedClassesModule } from '../offered-classes/offered-classes.module';
 import { SizeRepository } from '../sizes/size.repository';
 import { QuotaController } from './quota.controller';
+import { QuotaNames } from './quota-names';
 import { QuotaRepository } from './quota.repository';
 import { ReadQuotaDefaultsHandler, ReadQuotaHandler } from './read-quota.query';
 import { WriteQuotaDefaultsHandler, WriteQuotaHandler } from './write-quota.command';
@@ -18,11 +19,12 @@ import { SizeAdmission } from './size-admission';
     QuotaDefaultsRepository,
     SizeQuotaRepository,
     SizeAdmission,
+    QuotaNames,
     ReadQuotaHandler,
     ReadQuotaDefaultsHandler,
     WriteQuotaHandler,
     WriteQuotaDefaultsHandler,
   ],
-  exports: [QuotaRepository, SizeAdmission, SizeQuotaRepository],
+  exports: [QuotaNames, QuotaRepository, SizeAdmission, SizeQuotaRepository],
 })
 export class QuotaModule {}

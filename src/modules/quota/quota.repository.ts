@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import {
   DEFAULT_QUOTA,
+  NO_QUOTA_DEFAULTS,
   refuseBeyondQuota,
   type Amounts,
   type QuotaDefaults,
@@ -10,7 +11,8 @@ import { DomainError } from '../../domain/shared/errors';
 import { acrossTenant, clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { Prisma } from '../../generated/prisma/client';
-import type { SizeLimits } from '../../domain/quota/size-quotas';
+import { changeAmounts, changeLimits, type QuotaChange } from '../../domain/quota/change-quota';
+import { NO_SIZE_LIMITS, type SizeLimits } from '../../domain/quota/size-quotas';
 
 export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>>> & {
   /** Replaces the limits for offered classes; absent keeps them. */
@@ -41,11 +43,18 @@ export class QuotaRepository {
       ...(classes && { classes }),
       ...(sizes && { sizes }),
     };
-    const { tenantId } = tx;
-    await clientOf(tx).tenantQuota.upsert({
-      where: { tenantId },
-      create: { tenantId, ...data },
-      update: data,
+    await lockQuota(tx);
+    await store(tx, data);
+  }
+
+  /** Changes only the limits that `change` names. */
+  async change(tx: TenantTx, change: QuotaChange, defaults: QuotaDefaults): Promise<void> {
+    await lockQuota(tx);
+    const row = await clientOf(tx).tenantQuota.findUnique({ where: { tenantId: tx.tenantId } });
+    await store(tx, {
+      ...changeAmounts(row ?? NO_QUOTA_DEFAULTS, change, defaults),
+      classes: changeLimits((row?.classes ?? {}) as Record<string, number>, change.classes),
+      sizes: changeLimits((row?.sizes ?? NO_SIZE_LIMITS) as SizeLimits, change.sizes),
     });
   }
 
@@ -62,6 +71,11 @@ export class QuotaRepository {
     await lockQuota(tx);
     await this.check(tx, Object.fromEntries(kinds.map((kind) => [kind, 0])));
   }
+}
+
+async function store(tx: TenantTx, data: Omit<Prisma.TenantQuotaCreateInput, 'tenantId'>): Promise<void> {
+  const { tenantId } = tx;
+  await clientOf(tx).tenantQuota.upsert({ where: { tenantId }, create: { tenantId, ...data }, update: data });
 }
 
 type StoredLimits = Readonly<Record<QuotaKind, number | null>> | null;

@@ -1,16 +1,43 @@
 import { z } from 'zod';
+import { USE_DEFAULT } from '../../domain/quota/change-quota';
 import { Count, Name, TenantParams } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 
 const Use = z.strictObject({ limit: Count, used: Count });
 const SizeLimit = Count.nullable().describe('Null is no limit.');
-const SizeLimits = z.record(z.string().min(1).max(63), SizeLimit);
+const SizeName = z.string().min(1).max(63);
+const SizeLimits = z.record(SizeName, SizeLimit);
 const AMOUNTS = {
   clusters: Count.optional(),
   machines: Count.optional(),
   tokens: Count.optional(),
   serviceAddresses: Count.optional().describe('If omitted, it stays.'),
 };
+
+const ChangedCount = z.union([Count, z.literal(USE_DEFAULT)], 'must be a whole number from 0, or "default"');
+const CHANGES = {
+  clusters: ChangedCount.optional(),
+  machines: ChangedCount.optional(),
+  tokens: ChangedCount.optional(),
+  serviceAddresses: ChangedCount.optional(),
+  sizes: z
+    .record(SizeName, ChangedCount.nullable())
+    .optional()
+    .describe(
+      'Control planes by size. Null is no limit, and `*` stands for each size without a limit of its own.',
+    ),
+};
+
+export const FirstQuota = z
+  .strictObject({
+    ...AMOUNTS,
+    serviceAddresses: Count.optional(),
+    classes: z.record(Name, Count).optional().describe('Machines of each offered class.'),
+    sizes: SizeLimits.optional().describe(
+      'Control planes by size. `*` stands for the sizes that it does not name.',
+    ),
+  })
+  .describe('An omitted limit gets its default.');
 
 export const QuotaView = z
   .strictObject({
@@ -58,6 +85,8 @@ export const putQuota = declareRoute({
   path: 'tenants/{tenant}/quota',
   tag: 'Tenancy',
   summary: "Sets the tenant's quota; omitted limits are reset to their defaults",
+  description:
+    'That applies to clusters, machines and tokens. To change some limits and keep all others, use PATCH.',
   access: { resource: 'quota', verb: 'write' },
   params: TenantParams,
   body: z.strictObject({
@@ -71,6 +100,24 @@ export const putQuota = declareRoute({
     sizes: SizeLimits.optional().describe(
       'Control planes by size. `*` stands for the sizes that it does not name, which otherwise get their defaults. If omitted, they all stay.',
     ),
+  }),
+  status: 200,
+  response: QuotaView,
+});
+
+export const updateQuota = declareRoute({
+  id: 'updateQuota',
+  method: 'PATCH',
+  path: 'tenants/{tenant}/quota',
+  tag: 'Tenancy',
+  summary: "Operators only: changes some limits of the tenant's quota",
+  description:
+    'Every limit that the request omits stays, also within `sizes` and `classes`. The value `default` resets a limit.',
+  access: { resource: 'quota', verb: 'write' },
+  params: TenantParams,
+  body: z.strictObject({
+    ...CHANGES,
+    classes: z.record(Name, ChangedCount).optional().describe('Machines of each offered class.'),
   }),
   status: 200,
   response: QuotaView,
@@ -116,6 +163,20 @@ export const putQuotaDefaults = declareRoute({
       'Control planes by size. `*` stands for the sizes that it does not name, which otherwise have no limit. If omitted, they all stay.',
     ),
   }),
+  status: 200,
+  response: QuotaDefaultsView,
+});
+
+export const updateQuotaDefaults = declareRoute({
+  id: 'updateQuotaDefaults',
+  method: 'PATCH',
+  path: 'fleet/quota-defaults',
+  tag: 'Tenancy',
+  summary: 'Operators only: changes some limits of the default quota',
+  description:
+    'Every limit that the request omits stays, also within `sizes`. The value `default` resets a limit to the built-in one.',
+  access: { resource: 'quota-defaults', verb: 'write' },
+  body: z.strictObject(CHANGES),
   status: 200,
   response: QuotaDefaultsView,
 });

@@ -1,19 +1,22 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { DomainError } from '../../domain/shared/errors';
-import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { OTHER_SIZES, type SizeLimits } from '../../domain/quota/size-quotas';
-import type { StoredTier } from '../../domain/sizes/size-tiers';
-import { SizeRepository } from '../sizes/size.repository';
+import { changeAmounts, changeLimits, type QuotaChange } from '../../domain/quota/change-quota';
+import { NO_QUOTA_DEFAULTS, type QuotaDefaults } from '../../domain/quota/check-quota';
 import { QuotaRepository, type QuotaLimits } from './quota.repository';
 import { QuotaDefaultsRepository } from './quota-defaults.repository';
+import { QuotaNames } from './quota-names';
+
+/** A partial request keeps every limit that it omits. The other kind resets some. */
+export type QuotaRequest =
+  | { readonly isPartial: false; readonly limits: QuotaLimits }
+  | { readonly isPartial: true; readonly limits: QuotaChange };
 
 export class WriteQuota extends Command<void> {
   constructor(
     readonly invocation: Invocation,
-    readonly limits: QuotaLimits,
+    readonly request: QuotaRequest,
   ) {
     super();
   }
@@ -25,24 +28,18 @@ export class WriteQuotaHandler implements ICommandHandler<WriteQuota> {
     private readonly work: TenantUnitOfWork,
     private readonly quotas: QuotaRepository,
     private readonly audit: AuditLog,
-    private readonly offered: OfferedClassRepository,
-    private readonly sizes: SizeRepository,
+    private readonly names: QuotaNames,
     private readonly defaults: QuotaDefaultsRepository,
   ) {}
 
-  async execute({ invocation, limits }: WriteQuota): Promise<void> {
-    const offered = new Set((await this.offered.list()).map(({ name }) => name));
-    const unknown = Object.keys(limits.classes ?? {}).find((name) => !offered.has(name));
-    if (unknown !== undefined) {
-      throw new DomainError('not-found', 'MACHINE_CLASS_NOT_FOUND', `there is no offered class ${unknown}`, {
-        help: 'quorate offered-class list shows them.',
-      });
-    }
-    refuseUnknownSizes(limits.sizes, await this.sizes.list());
+  async execute({ invocation, request }: WriteQuota): Promise<void> {
+    await this.names.check(request.limits);
     const defaults = await this.defaults.read();
     return this.work.run(invocation.tenantId, async (tx) => {
-      await this.quotas.write(tx, limits, defaults);
-      await this.audit.allowed(tx, invocation, 'quota.write', 'quota', { ...limits });
+      await (request.isPartial
+        ? this.quotas.change(tx, request.limits, defaults)
+        : this.quotas.write(tx, request.limits, defaults));
+      await this.audit.allowed(tx, invocation, 'quota.write', 'quota', auditDetail(request));
     });
   }
 }
@@ -51,7 +48,7 @@ export class WriteQuotaHandler implements ICommandHandler<WriteQuota> {
 export class WriteQuotaDefaults extends Command<void> {
   constructor(
     readonly invocation: Invocation,
-    readonly limits: Omit<QuotaLimits, 'classes'>,
+    readonly request: QuotaRequest,
   ) {
     super();
   }
@@ -62,28 +59,38 @@ export class WriteQuotaDefaultsHandler implements ICommandHandler<WriteQuotaDefa
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly defaults: QuotaDefaultsRepository,
-    private readonly sizes: SizeRepository,
+    private readonly names: QuotaNames,
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, limits }: WriteQuotaDefaults): Promise<void> {
-    refuseUnknownSizes(limits.sizes, await this.sizes.list());
-    const stored = await this.defaults.read();
-    const { clusters = null, machines = null, tokens = null } = limits;
-    const { sizes = stored.sizes, serviceAddresses = stored.serviceAddresses } = limits;
+  async execute({ invocation, request }: WriteQuotaDefaults): Promise<void> {
+    await this.names.check(request.limits);
     return this.work.run(invocation.tenantId, async (tx) => {
-      await this.defaults.write(tx, { clusters, machines, tokens, serviceAddresses, sizes });
-      await this.audit.allowed(tx, invocation, 'quota-defaults.write', 'quota-defaults', { ...limits });
+      await this.defaults.update(tx, (stored) => defaultsAfter(stored, request));
+      await this.audit.allowed(
+        tx,
+        invocation,
+        'quota-defaults.write',
+        'quota-defaults',
+        auditDetail(request),
+      );
     });
   }
 }
 
-function refuseUnknownSizes(limits: SizeLimits | undefined, sizes: readonly StoredTier[]): void {
-  const names = sizes.map(({ name }) => name);
-  const unknown = Object.keys(limits ?? {}).find((name) => name !== OTHER_SIZES && !names.includes(name));
-  if (unknown !== undefined) {
-    throw new DomainError('not-found', 'TIER_NOT_FOUND', `there is no size ${unknown}`, {
-      help: `The sizes are ${names.join(', ')}.`,
-    });
+function defaultsAfter(stored: QuotaDefaults, { isPartial, limits }: QuotaRequest): QuotaDefaults {
+  if (isPartial) {
+    return {
+      ...changeAmounts(stored, limits, NO_QUOTA_DEFAULTS),
+      sizes: changeLimits(stored.sizes, limits.sizes),
+    };
   }
+  const { clusters = null, machines = null, tokens = null } = limits;
+  const { sizes = stored.sizes, serviceAddresses = stored.serviceAddresses } = limits;
+  return { clusters, machines, tokens, serviceAddresses, sizes };
 }
+
+const auditDetail = ({ isPartial, limits }: QuotaRequest): Record<string, unknown> => ({
+  ...limits,
+  ...(isPartial && { partial: true }),
+});

@@ -90,7 +90,7 @@ export class FilledApi {
   send({ method, path }: Operation, { token, params, query, body }: ApiRequest): Promise<Answered> {
     const search = Object.entries(query).map(([name, value], n) => `${n === 0 ? '?' : '&'}${name}=${value}`);
     const url = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => params[name] ?? '') + search.join('');
-    return this.api.send(method, url, { token, ...((method === 'POST' || method === 'PUT') && { body }) });
+    return this.api.send(method, url, { token, ...(method !== 'GET' && method !== 'DELETE' && { body }) });
   }
 
   /** Sends a route's valid request with these changes, and throws if it is refused. */

@@ -1,5 +1,6 @@
 /** `quorate tenant quota` and `quorate tenant quota-defaults`. */
 import type { Quota, QuotaDefaults } from '../../api/api-types';
+import { ApiError } from '../../api/read-problem';
 import { usageError } from '../../cli-error';
 import { printOne } from '../../output/print-result';
 import { renderTable } from '../../output/render-table';
@@ -15,39 +16,105 @@ export interface QuotaFlags {
   readonly otherSizes?: string;
 }
 const COUNTED = ['clusters', 'machines', 'tokens'] as const;
+const DEFAULTS = '/fleet/quota-defaults';
 
-/** The API replaces all of a tenant's quota limits at once, so limits without a flag are sent unchanged. */
-export async function quota(session: Session, flags: QuotaFlags): Promise<void> {
-  const wanted = readAmounts(flags);
+type Limits<T> = Readonly<Record<string, T>>;
+type Amounts = Readonly<Partial<Record<(typeof COUNTED)[number] | 'serviceAddresses', number>>>;
+
+interface WholeQuota extends Amounts {
+  readonly classes?: Limits<number>;
+  readonly sizes?: Limits<number | null>;
+}
+
+interface QuotaChange extends Amounts {
+  readonly classes?: Limits<number | 'default'>;
+  readonly sizes?: Limits<number | null | 'default'>;
+}
+
+/** A server of an older release reports no classes, sizes or service addresses. */
+type AnyQuota = Pick<Quota, (typeof COUNTED)[number]> & Partial<Quota>;
+
+/** The limits that the flags name, as the body of a partial update. */
+function readChange(flags: QuotaFlags): QuotaChange {
   const sizes = readSizeLimits(flags);
   const classes = namesFlag(flags.class ?? '').map(readClassLimit);
+  return {
+    ...Object.fromEntries(readAmounts(flags)),
+    ...(classes.length > 0 && { classes: Object.fromEntries(classes) }),
+    ...(sizes.length > 0 && { sizes: Object.fromEntries(sizes) }),
+  };
+}
 
-  let found = await session.api.get('quota');
-  if (wanted.length + classes.length + sizes.length > 0) {
-    const kept = COUNTED.map((what) => [what, found[what].limit] as const);
-    found = await session.api.put('quota', {
-      body: {
-        ...Object.fromEntries([...kept, ...wanted]),
-        ...(classes.length > 0 && { classes: withClassLimits(found, classes) }),
-        ...(sizes.length > 0 && { sizes: withSizeLimits(found, sizes) }),
-      },
-    });
+/** The quota for a new tenant. Undefined if no flag names a limit. */
+export function readFirstQuota(flags: QuotaFlags): WholeQuota | undefined {
+  const change = readChange(flags);
+  return Object.keys(change).length === 0 ? undefined : mergeInto({}, change);
+}
+
+function mergeInto(stored: WholeQuota, { classes, sizes, ...amounts }: QuotaChange): WholeQuota {
+  const merge = <T>(own: Limits<T> = {}, changed: Limits<T | 'default'>): Limits<T> =>
+    Object.fromEntries(
+      Object.entries({ ...own, ...changed }).filter(([, limit]) => limit !== 'default'),
+    ) as Limits<T>;
+  const { classes: ownClasses, sizes: ownSizes, ...kept } = stored;
+  return {
+    ...kept,
+    ...amounts,
+    ...(classes && { classes: merge(ownClasses, classes) }),
+    ...(sizes && { sizes: merge(ownSizes, sizes) }),
+  };
+}
+
+/** A server up to 0.6.0 has only PUT, which resets omitted amounts, so it gets the current ones again. */
+async function patchOrPut<T>(patch: Promise<T>, put: () => Promise<T>): Promise<T> {
+  try {
+    return await patch;
+  } catch (error) {
+    if (error instanceof ApiError && error.problem.code === 'ROUTE_NOT_FOUND') {
+      return put();
+    }
+    throw error;
   }
+}
+
+export async function quota(session: Session, flags: QuotaFlags): Promise<void> {
+  const { api } = session;
+  const change = readChange(flags);
+  const put = async (): Promise<Quota> => {
+    const {
+      clusters,
+      machines,
+      tokens,
+      classes = [],
+      sizeLimits = {},
+    } = (await api.get('quota')) as AnyQuota;
+    const own = classes
+      .filter(({ isDefault }) => !isDefault)
+      .map(({ name, limit }) => [name, limit] as const);
+    const amounts = { clusters: clusters.limit, machines: machines.limit, tokens: tokens.limit };
+    const stored = { ...amounts, classes: Object.fromEntries(own), sizes: sizeLimits };
+    return api.put('quota', { body: mergeInto(stored, change) });
+  };
+  const found =
+    Object.keys(change).length === 0
+      ? await api.get('quota')
+      : await patchOrPut(api.patch('quota', { body: change }), put);
   const { tenant } = await session.api.target();
   const shape = { noun: 'quota', name: () => tenant, columns: [] };
   await printOne(session, found, shape, quotaText);
 }
 
 export async function quotaDefaults(session: Session, flags: Omit<QuotaFlags, 'class'>): Promise<void> {
-  const wanted = readAmounts(flags);
-  const sizes = readSizeLimits(flags);
-  let found = await session.api.get('/fleet/quota-defaults');
-  if (wanted.length + sizes.length > 0) {
-    const kept = COUNTED.map((what) => [what, found[what]] as const);
-    found = await session.api.put('/fleet/quota-defaults', {
-      body: { ...Object.fromEntries([...kept, ...wanted]), sizes: withSizeLimits(found, sizes) },
-    });
-  }
+  const { api } = session;
+  const change = readChange(flags);
+  const put = async (): Promise<QuotaDefaults> => {
+    const { clusters, machines, tokens, sizeLimits: sizes } = await api.get(DEFAULTS);
+    return api.put(DEFAULTS, { body: mergeInto({ clusters, machines, tokens, sizes }, change) });
+  };
+  const found =
+    Object.keys(change).length === 0
+      ? await api.get(DEFAULTS)
+      : await patchOrPut(api.patch(DEFAULTS, { body: change }), put);
   const shape = { noun: 'quota', name: () => 'defaults', columns: [] };
   await printOne(session, found, shape, (defaults) =>
     renderTable(limitsOf(defaults), [
@@ -74,8 +141,8 @@ const limitsOf = ({
 
 const limitText = (limit: number | null): string => String(limit ?? 'unlimited');
 
-export const quotaLine = (defaults: QuotaDefaults): string =>
-  limitsOf(defaults)
+export const quotaLine = (found: AnyQuota): string =>
+  usesOf(found)
     .map(({ name, limit }) => `${name}: ${limitText(limit)}`)
     .join(', ');
 
@@ -86,8 +153,8 @@ const readAmounts = (flags: QuotaFlags): (readonly [string, number])[] =>
     return text === undefined ? [] : [[what, countFlag(flag, text)] as const];
   });
 
-/** Null is no limit, and undefined removes the entry. The name `*` stands for all other sizes. */
-type SizeLimit = readonly [name: string, limit: number | null | undefined];
+/** Null is no limit. The name `*` stands for all other sizes. */
+type SizeLimit = readonly [name: string, limit: number | null | 'default'];
 
 function readSizeLimits({ size = '', otherSizes }: QuotaFlags): SizeLimit[] {
   const read = (text: string, typed: string, example: string): SizeLimit => {
@@ -98,7 +165,7 @@ function readSizeLimits({ size = '', otherSizes }: QuotaFlags): SizeLimit[] {
     if (limit === 'unlimited') {
       return [name, null];
     }
-    return [name, limit === 'default' ? undefined : Number(limit)];
+    return [name, limit === 'default' ? limit : Number(limit)];
   };
   return [
     ...namesFlag(size).map((text) => read(text, `--size ${text}`, 'xs=2, xs=unlimited or xs=default')),
@@ -108,18 +175,7 @@ function readSizeLimits({ size = '', otherSizes }: QuotaFlags): SizeLimit[] {
   ];
 }
 
-function withSizeLimits(
-  { sizeLimits = {} }: Partial<Pick<Quota, 'sizeLimits'>>,
-  wanted: readonly SizeLimit[],
-): Record<string, number | null> {
-  const limits = new Map([...Object.entries(sizeLimits), ...wanted]);
-  return Object.fromEntries(
-    [...limits].flatMap(([name, limit]) => (limit === undefined ? [] : [[name, limit]])),
-  );
-}
-
-/** An undefined limit stands for the class's default. */
-type ClassLimit = readonly [name: string, limit: number | undefined];
+type ClassLimit = readonly [name: string, limit: number | 'default'];
 
 function readClassLimit(text: string): ClassLimit {
   const [, name, limit] = /^([^=]+)=(\d+|default)$/.exec(text) ?? [];
@@ -129,36 +185,24 @@ function readClassLimit(text: string): ClassLimit {
       'use a value such as small=5 or small=default',
     );
   }
-  return [name, limit === 'default' ? undefined : Number(limit)];
+  return [name, limit === 'default' ? limit : Number(limit)];
 }
 
-const withClassLimits = ({ classes }: Quota, wanted: readonly ClassLimit[]): Record<string, number> => {
-  const limits = new Map([
-    ...classes.filter(({ isDefault }) => !isDefault).map(({ name, limit }): ClassLimit => [name, limit]),
-    ...wanted,
-  ]);
-  return Object.fromEntries(
-    [...limits].flatMap(([name, limit]) => (limit === undefined ? [] : [[name, limit]])),
-  );
-};
-
-/** A server of an older release reports no classes, sizes or service addresses. */
-const quotaText = ({
+const usesOf = ({
   classes = [],
   sizes = [],
   serviceAddresses,
   ...found
-}: Omit<Quota, 'classes' | 'sizes' | 'serviceAddresses'> & Partial<Quota>): string =>
-  renderTable(
-    [
-      ...COUNTED.map((name) => ({ name, ...found[name] })),
-      ...(serviceAddresses === undefined ? [] : [{ name: 'service addresses', ...serviceAddresses }]),
-      ...sizes.map((one) => ({ ...one, name: `size ${one.name}` })),
-      ...classes.map((one) => ({ ...one, name: `class ${one.name}` })),
-    ],
-    [
-      { title: 'RESOURCE', cell: ({ name }) => name },
-      { title: 'USED', cell: ({ used }) => String(used) },
-      { title: 'LIMIT', cell: ({ limit }) => limitText(limit) },
-    ],
-  );
+}: AnyQuota): { name: string; used: number; limit: number | null }[] => [
+  ...COUNTED.map((name) => ({ name, ...found[name] })),
+  ...(serviceAddresses === undefined ? [] : [{ name: 'service addresses', ...serviceAddresses }]),
+  ...sizes.map((one) => ({ ...one, name: `size ${one.name}` })),
+  ...classes.map((one) => ({ ...one, name: `class ${one.name}` })),
+];
+
+const quotaText = (found: AnyQuota): string =>
+  renderTable(usesOf(found), [
+    { title: 'RESOURCE', cell: ({ name }) => name },
+    { title: 'USED', cell: ({ used }) => String(used) },
+    { title: 'LIMIT', cell: ({ limit }) => limitText(limit) },
+  ]);
