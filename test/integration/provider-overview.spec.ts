@@ -335,7 +335,9 @@ async function notifications(): Promise<string[]> {
   };
   return rows
     .flatMap((row) =>
-      routeEvent({ ...row, tenant: 'platform', tenantKind: 'platform', cluster: null }, [webhook]),
+      routeEvent({ ...row, tenant: 'platform', tenantKind: 'platform', cluster: null, clusterId: null }, [
+        webhook,
+      ]),
     )
     .map(({ notification: { type, data } }) => [type, data.summary, data.detail].join(' | '));
 }

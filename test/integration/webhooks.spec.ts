@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Webhook } from 'standardwebhooks';
 import type { Notification } from '../../src/domain/notifications/notification';
-import { recordEvent } from '../../src/database/statements/write-cluster-state';
+import { deleteClusterRows, recordEvent } from '../../src/database/statements/write-cluster-state';
 import { pruneOutbox } from '../../src/infrastructure/prisma/events/outbox-relay-statements';
 import { NotificationRepository } from '../../src/modules/notifications/notification.repository';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
@@ -132,6 +132,7 @@ describe('the routes', () => {
     [{ authHeader: 'Content-Length: 0' }, 'REQUEST_INVALID'],
     [{ authHeader: 'Webhook-Signature: v1,a' }, 'REQUEST_INVALID'],
     [{ events: ['fleet_upgrade.halted'] }, 'REQUEST_INVALID'],
+    [{ events: ['cluster.created'] }, 'REQUEST_INVALID'],
   ])('a tenant that sends %j gets %s, on create and on update', async (bad, code) => {
     await register('acme');
     const created = await call('acme', 'POST', 'webhooks', { name: 'new', url: 'https://ops.test/', ...bad });
@@ -200,6 +201,30 @@ describe('storage', () => {
     await set(`name = 'shop', tenant_id = '${api.tenantIds.acme}'`, 'acme');
     await set('delete_requested_at = NULL', 'globex');
     expect([await logOf('acme'), await logOf('globex')]).toEqual([[], []]);
+  });
+
+  test('a cluster that is gone before a worker looks sends its creation and deletion, only to a webhook that lists them', async () => {
+    await register('platform', 'portal', { events: ['cluster.created', 'cluster.deleted'] });
+    await Promise.all([register('platform'), register('acme')]);
+    await call('acme', 'POST', 'templates:sync', { template: managedTemplate('brief') });
+    await call('acme', 'POST', 'templates:sync', {
+      template: managedTemplate('brief').replace('size: xs', 'size: s'),
+    });
+    const { id } = (await call('acme', 'GET', 'clusters/brief')).body;
+    await call('acme', 'DELETE', 'clusters/brief');
+    const cluster = { id, tenantId: api.tenantIds.acme } as Parameters<typeof deleteClusterRows>[1];
+    await api.app.get(SystemPrisma).$transaction((tx) => deleteClusterRows(tx, cluster, `cluster:${id}`));
+    await api.publish();
+    await queueNotifications(repository());
+    const sent: { notification: Notification }[] = await logOf('platform', 'portal');
+    const data = { tenant: 'acme', cluster: 'brief', clusterId: id, detail: null };
+    expect(
+      sent.map(({ notification }) => notification).sort((a, b) => a.type.localeCompare(b.type)),
+    ).toMatchObject([
+      { type: 'cluster.created', data },
+      { type: 'cluster.deleted', data },
+    ]);
+    expect([await logOf('platform'), await logOf('acme')]).toEqual([[], []]);
   });
 
   const fill = (name: string, state: string, count: number) =>

@@ -7,6 +7,10 @@ import { PROVIDER_EVENTS } from '../providers/provider-alerts';
 /** A support session is no cluster event, so its outbox entry is given this reason. */
 export const SUPPORT_SESSION_OPENED = 'SupportSessionOpened';
 
+/** The creation and the deletion of a cluster are no events either. */
+export const CLUSTER_CREATED = 'ClusterCreated';
+export const CLUSTER_DELETED = 'ClusterDeleted';
+
 /** The only event that notifies even if its cluster is deleted. */
 export const CLUSTER_EXPORTED = 'ClusterExported';
 
@@ -70,6 +74,8 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'WorkerStranded', subject: 'cluster', type: 'workers.stranded', summary: 'has a leaving worker that is down, and whose data disk stays' },
   { reason: 'VersionSupportEnding', subject: 'cluster', type: 'version.support_ending', summary: 'runs a version whose support is ending' },
   { reason: 'MaintenanceWindowOverridden', subject: 'cluster', type: 'maintenance_window.overridden', summary: 'had its maintenance window overridden' },
+  { reason: CLUSTER_CREATED, subject: 'cluster', type: 'cluster.created', summary: 'was created' },
+  { reason: CLUSTER_DELETED, subject: 'cluster', type: 'cluster.deleted', summary: 'was deleted' },
   { reason: SUPPORT_SESSION_OPENED, subject: 'tenant', type: 'support_session.opened', summary: 'has a new support session' },
   ...ofRollouts('FleetUpgradeSucceeded', 'fleet_upgrade.finished', 'finished'),
   ...ofRollouts('FleetUpgradeHalted', 'fleet_upgrade.halted', 'halted'),

@@ -21,6 +21,9 @@ export const TENANT_NOTIFICATION_TYPES = [
   'support_session.opened',
 ] as const;
 
+/** Only a webhook that lists these receives them, so that one for alerts gets no routine events. */
+export const OPT_IN_NOTIFICATION_TYPES = ['cluster.created', 'cluster.deleted'] as const;
+
 /** Only the platform's own webhooks receive these. */
 export const PLATFORM_NOTIFICATION_TYPES = [
   'fleet_upgrade.finished',
@@ -29,6 +32,7 @@ export const PLATFORM_NOTIFICATION_TYPES = [
   'provider.offline',
   'provider.lacks_capacity',
   'provider.recovered',
+  ...OPT_IN_NOTIFICATION_TYPES,
 ] as const;
 
 /** The types that a webhook can subscribe to. */
@@ -45,6 +49,8 @@ export interface Notification {
   readonly data: {
     readonly tenant: string;
     readonly cluster: string | null;
+    /** Only for a cluster's creation and deletion. */
+    readonly clusterId?: string;
     readonly summary: string;
     readonly detail: string | null;
   };

@@ -10,6 +10,7 @@ const DOWN: PublishedEvent = {
   tenant: 'acme',
   tenantKind: 'tenant',
   cluster: 'shop',
+  clusterId: null,
   reason: 'ClusterUnavailable',
   message: 'no quorum',
   at: AT,
@@ -98,4 +99,16 @@ test('the event of a replacement that succeeded is sent as machine.replaced, and
   expect(outcomes.map((outcome) => route({ reason: `Remediation${outcome}` })[0]?.notification.type)).toEqual(
     ['machine.replaced', undefined],
   );
+});
+
+test.each([
+  ['ClusterCreated', 'cluster.created', 'Cluster acme/shop was created'],
+  ['ClusterDeleted', 'cluster.deleted', 'Cluster acme/shop was deleted'],
+] as const)('%s reaches only a webhook that lists %s, and none for all types', (reason, type, summary) => {
+  const portal = subscriber('portal', { tenantId: 'platform', inPlatform: true, events: [type] });
+  const routed = route({ reason, clusterId: 'c-1' }, [...EVERYONE, portal]);
+  expect(routed.map(({ webhookId, notification }) => [webhookId, notification.data])).toEqual([
+    ['portal', { tenant: 'acme', cluster: 'shop', clusterId: 'c-1', summary, detail: null }],
+  ]);
+  expect(route({ reason, tenantId: 'standby', tenantKind: 'standby' }, [portal])).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /** Decides which webhooks are notified of an event, and what each may see. */
 import { hideIpAddresses } from '../shared/hide-ip-addresses';
-import type { Notification, NotificationType } from './notification';
+import { OPT_IN_NOTIFICATION_TYPES, type Notification, type NotificationType } from './notification';
 import { NOTIFICATION_TABLE, type NotificationRow } from './notification-table';
 
 export interface PublishedEvent {
@@ -8,6 +8,8 @@ export interface PublishedEvent {
   readonly tenant: string;
   readonly tenantKind: string;
   readonly cluster: string | null;
+  /** Only for a cluster's creation and deletion. */
+  readonly clusterId: string | null;
   readonly reason: string;
   readonly message: string;
   readonly at: Date;
@@ -18,7 +20,7 @@ export interface Subscriber {
   readonly id: string;
   readonly tenantId: string;
   readonly inPlatform: boolean;
-  /** Empty means all types. */
+  /** Empty means all types that need no opt-in. */
   readonly events: readonly NotificationType[];
   readonly createdAt: Date;
 }
@@ -51,7 +53,7 @@ export function routeEvent(event: PublishedEvent, subscribers: readonly Subscrib
 
 /** Subscribers of cluster.down also get cluster.at_risk, because it covered those cases before that type existed. */
 const isSubscribed = (events: readonly NotificationType[], type: NotificationType): boolean =>
-  events.length === 0 ||
+  (events.length === 0 && !OPT_IN_NOTIFICATION_TYPES.some((one) => one === type)) ||
   events.includes(type) ||
   (type === 'cluster.at_risk' && events.includes('cluster.down'));
 
@@ -65,7 +67,7 @@ function subjectOf({ tenantKind, cluster }: PublishedEvent): NotificationRow['su
 
 /** Only the owner gets the message: operators read a tenant's events only in a support session. */
 function notificationOf(event: PublishedEvent, row: NotificationRow, isOwner: boolean): Notification {
-  const { tenant, cluster, message, at } = event;
+  const { tenant, cluster, clusterId, message, at } = event;
   const summary = {
     cluster: `Cluster ${tenant}/${cluster} ${row.summary}`,
     tenant: `Tenant ${tenant} ${row.summary}`,
@@ -73,5 +75,6 @@ function notificationOf(event: PublishedEvent, row: NotificationRow, isOwner: bo
   }[row.subject];
   // Cut by code points, because PostgreSQL rejects half a surrogate pair.
   const detail = isOwner ? Array.from(hideIpAddresses(message)).slice(0, MAX_DETAIL).join('') : null;
-  return { type: row.type, timestamp: at.toISOString(), data: { tenant, cluster, summary, detail } };
+  const data = { tenant, cluster, ...(clusterId !== null && { clusterId }), summary, detail };
+  return { type: row.type, timestamp: at.toISOString(), data };
 }

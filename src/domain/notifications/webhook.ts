@@ -28,7 +28,9 @@ export function admitSubscription(events: readonly NotificationType[], inPlatfor
           path: `/events/${index}`,
           code: 'FIELD_INVALID',
           reason: `${type} is sent only to the platform's webhooks`,
-          remedy: 'Remove it. Your own clusters send upgrade.finished and upgrade.halted.',
+          remedy: type.startsWith('cluster.')
+            ? 'Remove it. A watch reports the creation and deletion of your own clusters.'
+            : 'Remove it. Your own clusters send upgrade.finished and upgrade.halted.',
         }
       : [],
   );

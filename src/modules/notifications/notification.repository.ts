@@ -1,6 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import { TEST_TYPE, type Notification } from '../../domain/notifications/notification';
-import { CLUSTER_EXPORTED, SUPPORT_SESSION_OPENED } from '../../domain/notifications/notification-table';
+import {
+  CLUSTER_CREATED,
+  CLUSTER_DELETED,
+  CLUSTER_EXPORTED,
+  SUPPORT_SESSION_OPENED,
+} from '../../domain/notifications/notification-table';
 import type { PublishedEvent, RoutedNotification, Subscriber } from '../../domain/notifications/route-event';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { newId } from '../../platform/ids';
@@ -55,20 +60,27 @@ export class NotificationRepository {
 
   /**
    * The range's events that have one of these reasons, in order. Of a deleted cluster, only exports count. The event and
-   * its cluster must still be in the outbox row's tenant, so a new owner gets no earlier events.
+   * its cluster must still be in the outbox row's tenant, so a new owner gets no earlier events. The name of a cluster that
+   * was created or deleted comes from its operations, which outlast it.
    */
   events({ from, to }: OutboxRange, reasons: readonly string[]): Promise<PublishedEvent[]> {
     return this.prisma.$queryRaw<PublishedEvent[]>`
       SELECT t.id::text AS "tenantId", t.name AS tenant, t.kind AS "tenantKind", o.created_at AS at, found.*
       FROM outbox o JOIN tenants t ON t.id = o.tenant_id, LATERAL (
-        SELECT coalesce(c.name, b.cluster_name) AS cluster, e.reason, e.message
+        SELECT coalesce(c.name, b.cluster_name) AS cluster, NULL::text AS "clusterId", e.reason, e.message
         FROM events e
         LEFT JOIN clusters c ON c.id = e.cluster_id AND c.tenant_id = e.tenant_id AND c.delete_requested_at IS NULL
         LEFT JOIN backup_schedules b ON b.cluster_id = e.cluster_id AND b.tenant_id = e.tenant_id AND e.reason = ${CLUSTER_EXPORTED}
         WHERE o.kind = 'Event' AND e.id = o.object_id AND e.tenant_id = o.tenant_id
           AND (e.cluster_id IS NULL OR c.id IS NOT NULL OR b.cluster_id IS NOT NULL)
         UNION ALL
-        SELECT NULL, ${SUPPORT_SESSION_OPENED}::text, format('%s opened a support session on %s: %s', s.staff,
+        (SELECT p.cluster_name, o.object_id::text,
+           CASE o.change WHEN 'created' THEN ${CLUSTER_CREATED}::text ELSE ${CLUSTER_DELETED}::text END, ''
+         FROM operations p
+         WHERE o.kind = 'Cluster' AND o.change <> 'updated' AND p.tenant_id = o.tenant_id AND p.cluster_id = o.object_id
+         ORDER BY p.created_at DESC LIMIT 1)
+        UNION ALL
+        SELECT NULL, NULL, ${SUPPORT_SESSION_OPENED}::text, format('%s opened a support session on %s: %s', s.staff,
           (SELECT string_agg(named ->> 'name', ', ') FROM jsonb_array_elements(s.clusters) named), s.reason)
         FROM support_sessions s WHERE o.kind = 'SupportSession' AND o.change = 'created' AND s.id = o.object_id
       ) found

@@ -28,7 +28,9 @@ const Format = z
 const Events = z
   .array(z.enum(NOTIFICATION_TYPES))
   .max(100)
-  .describe('The notification types to send. An empty list means all of them, including future ones.');
+  .describe(
+    'The notification types to send. An empty list means all of them, including future ones, except cluster.created and cluster.deleted.',
+  );
 
 const Enabled = z.boolean().describe('A disabled webhook gets no new notifications, except for tests.');
 
@@ -78,6 +80,7 @@ const NotificationView = z
     data: z.strictObject({
       tenant: z.string(),
       cluster: z.string().nullable(),
+      clusterId: z.string().optional().describe('Only in cluster.created and cluster.deleted.'),
       summary: z.string(),
       detail: z.string().nullable(),
     }),

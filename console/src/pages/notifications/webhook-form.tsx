@@ -37,7 +37,11 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'provider.offline': 'Provider is offline',
   'provider.lacks_capacity': 'Provider lacks capacity',
   'provider.recovered': 'Provider has recovered',
+  'cluster.created': 'Cluster was created',
+  'cluster.deleted': 'Cluster was deleted',
 };
+
+const PLATFORM_ONLY = /^(fleet_upgrade\.|provider\.|cluster\.(created|deleted)$)/;
 
 const FORMATS = [
   { value: 'standard', label: 'Signed JSON (Standard Webhooks)' },
@@ -144,10 +148,14 @@ export function EditWebhook({
 
 function EventChoice({ tenant, field }: { tenant: string } & Pick<Fields<{ events: Events }>, 'field'>) {
   const offered = Object.entries(EVENT_LABELS).filter(
-    ([type]) => tenant === PLATFORM || !type.startsWith('fleet_'),
+    ([type]) => tenant === PLATFORM || !PLATFORM_ONLY.test(type),
   );
   return (
-    <Checkbox.Group label="Events" description="Select none to receive all events." {...field('events')}>
+    <Checkbox.Group
+      label="Events"
+      description={`Select none to receive all events${tenant === PLATFORM ? ', except the creation and deletion of clusters' : ''}.`}
+      {...field('events')}
+    >
       <Stack gap="xs" mt="xs">
         {offered.map(([type, label]) => (
           <Checkbox key={type} value={type} label={label} />
