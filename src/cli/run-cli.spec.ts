@@ -67,7 +67,7 @@ describe('other commands', () => {
     expect([await terminal.run(...args), terminal.stderr.includes('Error')]).toEqual([0, false]);
     expect(
       server.asked
-        .filter(({ path }) => path !== 'fleet/quota-defaults')
+        .filter(({ path }) => !path.endsWith('/quota'))
         .map((asked) => [`${asked.method} ${asked.path}`, asked.body]),
     ).toEqual([[route, body]]);
     expect(terminal.stderr).not.toContain('s3cret');

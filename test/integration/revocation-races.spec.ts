@@ -12,11 +12,11 @@ import { AuditLog } from '../../src/database/audit-log';
 import { Outbox } from '../../src/database/outbox';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import { newId } from '../../src/platform/ids';
-import { managedTemplate, type Answered, type TestApi } from '../support/api';
+import { managedTemplate, type Answered, type Sent, type TestApi } from '../support/api';
 import { booted, createLinkFixture, newKey, type LinkFixture } from '../support/link-fixture';
 import { eventually } from '../support/reconcile-fixture';
 
-type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
+type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 type Caller = (method: Method, path: string, body?: object) => Promise<Answered>;
 
 interface Race {
@@ -417,4 +417,112 @@ test('revoking an invitation refuses its acceptance, and is itself refused once 
   let code: unknown;
   await overlap(write, async () => ({ code } = (await end()).body));
   expect(code).toBe('INVITATION_ACCEPTED');
+});
+
+describe('a demotion', () => {
+  const VIEWER = { role: 'viewer' };
+  const roleOf = async (sent: Sent): Promise<string> => {
+    const { body } = await api.send('GET', 'whoami', sent);
+    return body.role ?? body.code;
+  };
+  const outcomeOf = ({ status, body }: Answered): string => (status === 200 ? 'changed' : body.code);
+
+  test('of a token keeps its secret, and ends its browser session', async () => {
+    const tenant = await newTenant();
+    const token = await newToken(tenant);
+    const cookie = (await api.send('POST', 'session', { body: { token } })).headers['set-cookie'] ?? '';
+    await tenant.admin('PATCH', '/tokens/leaked', { role: 'admin' });
+    expect(await roleOf({ headers: { cookie } })).toBe('admin');
+    await tenant.admin('PATCH', '/tokens/leaked', VIEWER);
+    expect([await roleOf({ token }), await roleOf({ headers: { cookie } })]).toEqual([
+      'viewer',
+      'BROWSER_SESSION_ENDED',
+    ]);
+  });
+
+  test('of a token keeps its clusters, which no admin can be limited to', async () => {
+    const { admin } = await newTenant();
+    await admin('POST', '/templates:sync', { template: managedTemplate('shop') });
+    await admin('POST', '/tokens', { name: 'ci', role: 'operator', clusters: ['shop'] });
+    expect((await admin('PATCH', '/tokens/ci', VIEWER)).body).toMatchObject({
+      ...VIEWER,
+      clusters: ['shop'],
+    });
+    expect((await admin('PATCH', '/tokens/ci', { role: 'admin' })).body.code).toBe('TOKEN_ROLE_INVALID');
+    expect((await admin('PATCH', '/tokens/ci', { role: 'platform-admin', clusters: null })).body.code).toBe(
+      'TOKEN_ROLE_INVALID',
+    );
+    expect((await admin('PATCH', '/tokens/ci', { role: 'admin', clusters: null })).body.clusters).toBeNull();
+  });
+
+  test('of a token is not undone by a request that its holder has already sent', async () => {
+    const tenant = await newTenant();
+    const token = await newToken(tenant);
+    await overlap(
+      () => tenant.admin('PATCH', '/tokens/leaked', VIEWER),
+      () => tenant.as(token)('PATCH', '/tokens/leaked', { role: 'admin' }),
+    );
+    expect(await roleOf({ token })).toBe('viewer');
+  });
+
+  test('of a member ends a login that is being written', async () => {
+    const tenant = await newTenant();
+    const { binding, logIn } = await withMember(tenant);
+    const end = (): Promise<Answered> => tenant.admin('PATCH', `/role-bindings/${binding}`, VIEWER);
+    expect(await survives({ end, write: logIn }, 'write')).toBe(false);
+  });
+
+  test('of the last admin is refused, although an expired, a revoked and a recovery token have the role', async () => {
+    const { id, admin, staff } = await newTenant();
+    await admin('POST', '/tokens', { name: 'expired', role: 'admin' });
+    await api.sql.query(
+      `UPDATE api_tokens SET expires_at = '2020-01-01Z' WHERE tenant_id = $1 AND name = 'expired'`,
+      [id],
+    );
+    await admin('POST', '/tokens', { name: 'revoked', role: 'admin' });
+    await admin('DELETE', '/tokens/revoked');
+    await staff('POST', '/tokens', {
+      name: 'found',
+      role: 'admin',
+      recovery: 'the admin has left the company',
+    });
+    expect(outcomeOf(await admin('PATCH', '/tokens/admin', VIEWER))).toBe('LAST_ADMIN');
+    expect(outcomeOf(await admin('POST', '/tokens/admin:reissue', VIEWER))).toBe('LAST_ADMIN');
+    expect((await admin('GET', '/tokens/admin')).body.role).toBe('admin');
+  });
+
+  test("of the platform's last admin is refused", async () => {
+    const { name } = (await api.send('GET', 'whoami', { token: staffToken })).body;
+    const body = { role: 'platform-support' };
+    expect(
+      outcomeOf(await api.send('PATCH', `tenants/platform/tokens/${name}`, { token: staffToken, body })),
+    ).toBe('LAST_ADMIN');
+  });
+
+  test.each(['token', 'member'])(
+    'of the last two admins at once, the %s first, leaves the other',
+    async (first) => {
+      const tenant = await newTenant();
+      const { binding } = await withMember(tenant);
+      const grant = {
+        id: newId(),
+        tenantId: tenant.id,
+        bindingIds: [binding],
+        subject: 'corp:ann',
+        expiresAt: Infinity,
+      };
+      const member = tenant.as(
+        (await api.app.get(CreateLoginHandler).execute(new CreateLogin(grant, newId()))).token,
+      );
+      const outcomes: Record<string, string> = {};
+      const token = async (): Promise<void> => {
+        outcomes['token'] = outcomeOf(await tenant.admin('PATCH', '/tokens/admin', VIEWER));
+      };
+      const group = async (): Promise<void> => {
+        outcomes['member'] = outcomeOf(await member('PATCH', `/role-bindings/${binding}`, VIEWER));
+      };
+      await (first === 'token' ? overlap(token, group) : overlap(group, token));
+      expect(outcomes).toEqual({ token: 'LAST_ADMIN', member: 'LAST_ADMIN', [first]: 'changed' });
+    },
+  );
 });

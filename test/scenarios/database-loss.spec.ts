@@ -14,7 +14,7 @@ beforeEach(async () => {
 afterEach(() => site.remove());
 
 /** A successful call of acme's admin. It is repeated while the API reconnects. */
-async function change(method: 'POST' | 'PUT' | 'DELETE', url: string, body?: object) {
+async function change(method: 'POST' | 'PUT' | 'PATCH' | 'DELETE', url: string, body?: object) {
   const answer = await until(`${url} is answered`, async () => {
     const one = await site.call(site.tokens.acme, method, `tenants/acme/${url}`, body);
     return one.body?.code !== 'UNAVAILABLE' && one.status !== 500 && one;
@@ -159,12 +159,13 @@ test('a copy from the hold is put back after the restore: a second restore keeps
 test('a copy that is put back while Quorate is stopped refuses every lost revocation, even before a worker starts', async () => {
   await site.start();
   const former = { rotated: await newToken('rotated'), reissued: await newToken('reissued') };
+  await change('POST', 'tokens', { name: 'demoted', role: 'operator' });
   await change('POST', 'providers', { name: 'lab' });
   const joinToken = await change('POST', 'providers/lab/join-tokens', {});
   const [acme] = await site.select(`SELECT id FROM tenants WHERE name = 'acme'`);
   await site.select(`
     INSERT INTO role_bindings (id, tenant_id, issuer, "group", role, created_by, created_at)
-    SELECT gen_random_uuid(), '${String(acme)}', 'i', g, 'viewer', 'test', now() FROM unnest('{kept,early,late}'::text[]) g`);
+    SELECT gen_random_uuid(), '${String(acme)}', 'i', g, 'operator', 'test', now() FROM unnest('{kept,early,late}'::text[]) g`);
   await site.select(`
     INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version)
     SELECT id, tenant_id, id, 'stolen', '1' FROM providers WHERE name = 'lab'`);
@@ -179,6 +180,9 @@ test('a copy that is put back while Quorate is stopped refuses every lost revoca
   await unbind('early');
   await site.admin('backup');
   await unbind('late');
+  const kept = await site.select(`SELECT id FROM role_bindings WHERE "group" = 'kept'`);
+  await change('PATCH', `role-bindings/${String(kept)}`, { role: 'viewer' });
+  await change('PATCH', 'tokens/demoted', { role: 'viewer' });
   const current = {
     rotated: (await change('POST', 'tokens/rotated:rotate', { keepFormerSeconds: 0 })).token,
     reissued: (await change('POST', 'tokens/reissued:reissue', { role: 'operator' })).token,
@@ -205,6 +209,11 @@ test('a copy that is put back while Quorate is stopped refuses every lost revoca
       UNION ALL SELECT 'join token' FROM provider_join_tokens WHERE revoked_at IS NULL
       UNION ALL SELECT name FROM tenants WHERE suspension IS NOT NULL`),
   ).toEqual(['kept', 'globex']);
+  expect(
+    await site.select(
+      `SELECT role FROM role_bindings UNION ALL SELECT role FROM api_tokens WHERE name = 'demoted'`,
+    ),
+  ).toEqual(['viewer', 'viewer']);
 });
 
 test('a replica that has every change but missed the confirmations of their records holds nothing', async () => {

@@ -58,6 +58,8 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'RevokeMachineJoinToken',
     'RevokeToken',
     'RotateToken',
+    'UpdateRoleBinding',
+    'UpdateToken',
     'SetSupportConsent',
   ],
   'It changes no cluster, machine or placement, but only reads, reports or notifies.': [

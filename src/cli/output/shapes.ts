@@ -235,6 +235,7 @@ export const tenantShape = (now: number): ListShape<api.Tenant> => ({
     { title: 'CLUSTERS', cell: ({ clusters }) => clusters && clusterCountsText(clusters) },
     { title: 'REASON', cell: (t) => t.suspension?.reason, wide: true },
     { title: 'EXPORT POLICY', cell: (t) => t.exportPolicy, wide: true },
+    { title: 'LABELS', cell: (t) => labelsText(t.labels), wide: true },
   ],
 });
 

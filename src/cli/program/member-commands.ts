@@ -1,6 +1,11 @@
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import type * as actions from '../commands/identity/member-actions';
 import { group, leaf, option, required } from './declare-leaf';
+
+export const SCOPE = (): Option[] => [
+  option('--cluster <names>', 'limit access to these clusters; viewer and operator roles only'),
+  option('--all-clusters', 'remove the limit to some clusters').conflicts('cluster'),
+];
 
 export function declareMemberCommands(program: Command): void {
   const load = (): typeof actions => require('../commands/identity/member-actions') as typeof actions;
@@ -23,6 +28,17 @@ export function declareMemberCommands(program: Command): void {
       option('--cluster <names>', 'limit access to these clusters; viewer and operator roles only'),
     ],
     run: () => load().add,
+  });
+  leaf(member, {
+    usage: 'set-role <issuer:group> <role>',
+    about: 'Change the role of a user or group. A demotion ends their logins',
+    summary: 'Change the role of a user or group',
+    examples: [
+      'quorate member set-role corp:user:bob@example.com viewer',
+      'quorate member set-role corp:shop-team admin --all-clusters',
+    ],
+    options: SCOPE(),
+    run: () => load().setRole,
   });
   leaf(member, {
     usage: 'remove <issuer:group>',

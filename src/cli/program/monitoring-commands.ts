@@ -76,6 +76,7 @@ export function declareUsageCommand(parent: Command, scope: 'tenant' | 'fleet'):
         "each tenant's hours of each size and offered class, and of service addresses",
       ).conflicts('workers'),
       option('--csv', 'print CSV').conflicts('output'),
+      option('--labels <names>', 'with --csv, add a column for each of these tenant labels'),
     ],
     asOperator: () => scope === 'fleet',
     run: () => usage().report(scope === 'fleet' ? '/fleet/usage' : 'usage'),

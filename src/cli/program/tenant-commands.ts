@@ -3,6 +3,7 @@ import type * as quotas from '../commands/quota/quota-actions';
 import type * as actions from '../commands/tenancy/tenant-actions';
 import { group, leaf, option, required } from './declare-leaf';
 import { METHOD } from './invitation-commands';
+import { SCOPE } from './member-commands';
 
 const loadQuotas = (): typeof quotas => require('../commands/quota/quota-actions') as typeof quotas;
 
@@ -18,6 +19,9 @@ const LIMITS = (): Option[] => [
   ),
 ];
 
+const CLASS_LIMITS = (): Option =>
+  option('--class <limits>', 'maximum machines of offered classes, such as small=5,large=default');
+
 export function declareTenantCommands(program: Command): void {
   const load = (): typeof actions => require('../commands/tenancy/tenant-actions') as typeof actions;
   const tenant = group(program, 'tenant', 'Tenants: list, create, suspend, delete, set quotas');
@@ -32,14 +36,34 @@ export function declareTenantCommands(program: Command): void {
   leaf(tenant, {
     usage: 'create <name>',
     about: 'Create a tenant, and print the invitation link for its first admin',
-    examples: ['quorate tenant create acme --display-name "Acme Inc."'],
+    examples: [
+      'quorate tenant create acme --display-name "Acme Inc."',
+      'quorate tenant create trial --label customer=C-1042 --clusters 2 --size xs=2 --other-sizes 0',
+    ],
     options: [
       option('--display-name <text>', 'display name'),
+      option('--label <labels>', 'labels for the usage report, such as customer=C-1042,plan=trial'),
       option('--admin <name>', 'name of the first admin (default: admin)'),
       METHOD(),
+      ...LIMITS(),
+      CLASS_LIMITS(),
     ],
     asOperator: true,
     run: () => load().create,
+  });
+  leaf(tenant, {
+    usage: 'update <name>',
+    about: "Change a tenant's display name or labels",
+    examples: [
+      'quorate tenant update acme --display-name "Acme Ltd."',
+      'quorate tenant update acme --label plan=business,trial-',
+    ],
+    options: [
+      option('--display-name <text>', 'display name'),
+      option('--label <labels>', 'set labels with KEY=VALUE, or remove them with KEY-; the others stay'),
+    ],
+    asOperator: true,
+    run: () => load().update,
   });
   leaf(tenant, {
     usage: 'suspend <name>',
@@ -82,12 +106,11 @@ export function declareTenantCommands(program: Command): void {
       'quorate tenant quota --tenant acme --clusters 20',
       'quorate tenant quota --tenant trial --size xs=2 --other-sizes 0',
     ],
-    options: [
-      ...LIMITS(),
-      option('--class <limits>', 'maximum machines of offered classes, such as small=5,large=default'),
-    ],
+    options: [...LIMITS(), CLASS_LIMITS()],
     asOperator: (flags) =>
-      ['clusters', 'machines', 'tokens', 'size', 'otherSizes', 'class'].some((limit) => limit in flags),
+      ['clusters', 'machines', 'tokens', 'serviceAddresses', 'size', 'otherSizes', 'class'].some(
+        (limit) => limit in flags,
+      ),
     run: () => loadQuotas().quota,
   });
   leaf(tenant, {
@@ -139,6 +162,14 @@ export function declareTokenCommands(program: Command): void {
     examples: ['quorate token rotate ci --keep-former 1h > token.txt'],
     options: [option('--keep-former <duration>', 'how long the previous secret stays valid')],
     run: () => load().rotateToken,
+  });
+  leaf(token, {
+    usage: 'set-role <name> <role>',
+    about: "Change a token's role. It keeps its secret, and its browser sessions and talosconfigs end",
+    summary: "Change a token's role",
+    examples: ['quorate token set-role bob viewer', 'quorate token set-role deploy operator --cluster shop'],
+    options: SCOPE(),
+    run: () => load().setTokenRole,
   });
   leaf(token, {
     usage: 'revoke <name>',

@@ -57,6 +57,7 @@ export const ACCESS_MATRIX = [
   { resource: 'token', verb: 'create', reach: { ...admins, 'platform-admin': 'any' } },
   { resource: 'token', verb: 'rotate', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'token', verb: 'reissue', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'token', verb: 'update', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'token', verb: 'delete', reach: { ...admins, 'platform-admin': 'own' } },
 
   // Any role may create a sign-in link, because it signs in only its creator.
@@ -74,6 +75,7 @@ export const ACCESS_MATRIX = [
 
   { resource: 'role-binding', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'role-binding', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'role-binding', verb: 'update', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'role-binding', verb: 'delete', reach: { ...admins, 'platform-admin': 'own' } },
 
   // All tenant members see support sessions. Platform operators open them; only platform admins elevate them.

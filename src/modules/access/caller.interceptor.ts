@@ -2,6 +2,7 @@ import { Injectable, type CallHandler, type ExecutionContext, type NestIntercept
 import type { FastifyRequest } from 'fastify';
 import type { Observable } from 'rxjs';
 import { withCaller } from '../../database/access-lock';
+import { DomainError } from '../../domain/shared/errors';
 import { handleWithin } from '../../platform/http/handle-within';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
@@ -22,8 +23,14 @@ export class CallerInterceptor implements NestInterceptor {
       return next.handle();
     }
     const request = context.switchToHttp().getRequest<FastifyRequest>();
-    const { tenantId } = requestContext(request).principal;
-    const confirm = (): Promise<unknown> => this.authenticator.authenticate(this.credentials.read(request));
+    const { tenantId, tokenId } = requestContext(request).principal;
+    const confirm = async (): Promise<void> => {
+      const current = await this.authenticator.authenticate(this.credentials.read(request));
+      // A token keeps its secret when its role changes, but gets a new ID.
+      if (current.tokenId !== tokenId) {
+        throw new DomainError('forbidden', 'FORBIDDEN', 'the role of your token changed during this request');
+      }
+    };
     return handleWithin(next, (handle) => withCaller({ tenantId, confirm }, handle));
   }
 }

@@ -2,6 +2,7 @@ import { Controller, Req } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { FastifyRequest } from 'fastify';
 import type { z } from 'zod';
+import { makerOf } from '../../domain/access/admit-token';
 import { HttpResponse } from '../../platform/http/http-response';
 import { parsePart } from '../../platform/http/parse-part';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
@@ -20,8 +21,9 @@ import {
   listRoleBindings,
   presentBinding,
   redeemLogin,
+  updateRoleBinding,
 } from './identity.schemas';
-import { CreateRoleBinding, DeleteRoleBinding } from './role-bindings.command';
+import { CreateRoleBinding, DeleteRoleBinding, UpdateRoleBinding } from './role-bindings.command';
 import { GetRoleBinding, ListRoleBindings } from './role-bindings.query';
 import { SignIn, type Granted } from './sign-in';
 
@@ -94,6 +96,15 @@ export class IdentityController {
     @Checked() call: Call<typeof createRoleBinding>,
   ): Promise<ResponseOf<typeof createRoleBinding>> {
     const command = new CreateRoleBinding(invocationOf(call), call.principal.isPlatform, call.body);
+    return presentBinding(await this.commands.execute(command));
+  }
+
+  @Route(updateRoleBinding)
+  async update(
+    @Checked() call: Call<typeof updateRoleBinding>,
+  ): Promise<ResponseOf<typeof updateRoleBinding>> {
+    const maker = makerOf(call.principal, call.tenant);
+    const command = new UpdateRoleBinding(invocationOf(call), maker, call.params.binding, call.body);
     return presentBinding(await this.commands.execute(command));
   }
 

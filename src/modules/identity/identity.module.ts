@@ -7,7 +7,11 @@ import { PublicUrl } from './admit-redirect';
 import { CreateLoginHandler } from './create-login.command';
 import { IdentityController } from './identity.controller';
 import { RoleBindingRepository } from './role-binding.repository';
-import { CreateRoleBindingHandler, DeleteRoleBindingHandler } from './role-bindings.command';
+import {
+  CreateRoleBindingHandler,
+  DeleteRoleBindingHandler,
+  UpdateRoleBindingHandler,
+} from './role-bindings.command';
 import { GetRoleBindingHandler, ListRoleBindingsHandler } from './role-bindings.query';
 import { SignIn } from './sign-in';
 import { SignInRepository } from './sign-in.repository';
@@ -24,6 +28,7 @@ import { SignInRepository } from './sign-in.repository';
     ListRoleBindingsHandler,
     GetRoleBindingHandler,
     CreateRoleBindingHandler,
+    UpdateRoleBindingHandler,
     DeleteRoleBindingHandler,
   ],
   exports: [PublicUrl, RoleBindingRepository, SignIn],

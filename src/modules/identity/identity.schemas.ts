@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { TOKEN_ROLES } from '../../domain/access/roles';
 import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
+import { RoleChangeBody } from '../tenancy/tokens.schemas';
 import type { RoleBindingRow } from './role-binding.repository';
 
 /** A PKCE challenge (RFC 7636): 32 bytes in base64url. */
@@ -206,6 +207,21 @@ export const getRoleBinding = declareRoute({
   summary: 'Reads one role binding',
   access: { resource: 'role-binding', verb: 'list' },
   params: BindingParams,
+  status: 200,
+  response: RoleBindingView,
+});
+
+export const updateRoleBinding = declareRoute({
+  id: 'updateRoleBinding',
+  method: 'PATCH',
+  path: 'tenants/{tenant}/role-bindings/{binding}',
+  tag: 'Identity',
+  summary: 'Changes the role or scope of a user or group',
+  description:
+    'Whatever the request omits stays. A demotion ends the logins that depend on the binding, and a promotion applies from the next login. The last admin cannot be demoted.',
+  access: { resource: 'role-binding', verb: 'update' },
+  params: BindingParams,
+  body: RoleChangeBody,
   status: 200,
   response: RoleBindingView,
 });

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { ScopedRole } from '../../domain/access/change-role';
 import type { Binding } from '../../domain/access/choose-binding';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
@@ -59,11 +60,22 @@ export class RoleBindingRepository {
     })) as unknown as RoleBindingRow;
   }
 
+  async setRole(tx: TenantTx, id: string, { role, clusters }: ScopedRole, at: Date): Promise<RoleBindingRow> {
+    const data = {
+      role,
+      clusters: clusters?.map((cluster) => ({ ...cluster })) ?? Prisma.DbNull,
+      changedAt: at,
+    };
+    return (await clientOf(tx).roleBinding.update({ where: { id }, data })) as unknown as RoleBindingRow;
+  }
+
+  async remove(tx: TenantTx, id: string): Promise<void> {
+    await clientOf(tx).roleBinding.delete({ where: { id } });
+  }
+
   /** Ends the logins that depend on the binding, and returns their token IDs. */
-  async remove(tx: TenantTx, id: string, at: Date): Promise<readonly string[]> {
-    const client = clientOf(tx);
-    await client.roleBinding.delete({ where: { id } });
-    const ended = await client.apiToken.updateManyAndReturn({
+  async endLogins(tx: TenantTx, id: string, at: Date): Promise<readonly string[]> {
+    const ended = await clientOf(tx).apiToken.updateManyAndReturn({
       where: { bindingIds: { has: id }, revokedAt: null },
       data: { revokedAt: at },
       select: { id: true },

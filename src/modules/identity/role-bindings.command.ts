@@ -1,12 +1,14 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
-import { admitTokenRole } from '../../domain/access/admit-token';
+import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
+import { isDemotion, isSameGrant } from '../../domain/access/change-role';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { findNamed } from '../clusters/existing-cluster';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
+import { auditedRole, RoleChanges, type RoleChange } from '../tenancy/role-changes';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { existingRoleBinding } from './existing-role-binding';
@@ -70,6 +72,54 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
   }
 }
 
+/** A demotion ends the logins that depend on the binding. After a promotion, they keep their role until they end. */
+export class UpdateRoleBinding extends Command<RoleBindingRow> {
+  constructor(
+    readonly invocation: Invocation,
+    readonly maker: TokenMaker,
+    readonly id: string,
+    readonly change: RoleChange,
+  ) {
+    super();
+  }
+}
+
+@CommandHandler(UpdateRoleBinding)
+export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBinding> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly bindings: RoleBindingRepository,
+    private readonly roles: RoleChanges,
+    private readonly outbox: Outbox,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, maker, id, change }: UpdateRoleBinding): Promise<RoleBindingRow> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      await lockAccess(tx);
+      const former = await existingRoleBinding(this.bindings, tx, id);
+      const wanted = await this.roles.resolve(tx, maker, former, change);
+      if (isSameGrant(former, wanted)) {
+        return former;
+      }
+      const now = new Date();
+      const row = await this.bindings.setRole(tx, id, wanted, now);
+      await this.roles.refuseLastAdmin(tx, former, row);
+      const ended = isDemotion(former, row) ? await this.bindings.endLogins(tx, id, now) : [];
+      for (const objectId of ended) {
+        await this.outbox.append(tx, { kind: 'Token', objectId, change: 'updated' });
+      }
+      await this.audit.allowed(tx, invocation, 'role-binding.update', `role-binding/${id}`, {
+        group: `${row.issuer}:${row.group}`,
+        ...auditedRole(row),
+        former: auditedRole(former),
+        logins: ended.length,
+      });
+      return row;
+    });
+  }
+}
+
 export class DeleteRoleBinding extends Command<void> {
   constructor(
     readonly invocation: Invocation,
@@ -92,7 +142,8 @@ export class DeleteRoleBindingHandler implements ICommandHandler<DeleteRoleBindi
     await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const found = await existingRoleBinding(this.bindings, tx, id);
-      const ended = await this.bindings.remove(tx, id, new Date());
+      await this.bindings.remove(tx, id);
+      const ended = await this.bindings.endLogins(tx, id, new Date());
       for (const objectId of ended) {
         await this.outbox.append(tx, { kind: 'Token', objectId, change: 'updated' });
       }

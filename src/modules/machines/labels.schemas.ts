@@ -6,7 +6,7 @@ export const MAX_LABELS = 64;
 const WORD = '[A-Za-z0-9](?:[\\w.-]{0,61}[A-Za-z0-9])?';
 const RULE = 'up to 63 letters, digits, "-", "_" or ".", starting and ending with a letter or digit';
 
-const LabelKey = z.string().regex(new RegExp(`^(?:[a-z0-9.-]{1,253}/)?${WORD}$`), `must be ${RULE}`);
+export const LabelKey = z.string().regex(new RegExp(`^(?:[a-z0-9.-]{1,253}/)?${WORD}$`), `must be ${RULE}`);
 export const LabelValue = z.string().regex(new RegExp(`^(?:${WORD})?$`), `must be empty or ${RULE}`);
 
 export const labelsOf = <V extends z.ZodType>(value: V): z.ZodRecord<typeof LabelKey, V> =>

@@ -4,7 +4,7 @@ import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { MAX_LABELS } from './labels.schemas';
+import { changeLabels } from './change-labels';
 import { MachineRepository, type MachineRow } from './machine.repository';
 
 export class LabelMachine extends Command<MachineRow> {
@@ -29,15 +29,7 @@ export class LabelMachineHandler implements ICommandHandler<LabelMachine> {
   execute({ invocation, machineId, changes }: LabelMachine): Promise<MachineRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const machine = await this.machines.lock(tx, machineId);
-      const entries = Object.entries({ ...machine.labels, ...changes }).filter(
-        (entry): entry is [string, string] => entry[1] !== null,
-      );
-      if (entries.length > MAX_LABELS) {
-        throw new DomainError('limited', 'QUOTA_EXCEEDED', `a machine can have ${MAX_LABELS} labels`, {
-          help: 'Remove some labels first.',
-        });
-      }
-      const labels = Object.fromEntries(entries);
+      const labels = changeLabels('machine', machine.labels, changes);
       await this.machines.setLabels(tx, machine.id, labels);
       await this.audit.allowed(tx, invocation, 'machine.label', `machine/${machine.id}`, { labels: changes });
       return { ...machine, labels };

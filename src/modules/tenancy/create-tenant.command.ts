@@ -3,14 +3,14 @@ import { asStaff } from '../../domain/access/staff-actor';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from './invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { TenantRepository } from './tenant.repository';
+import { QuotaNames } from '../quota/quota-names';
+import { TenantRepository, type NewTenant } from './tenant.repository';
 
 export class CreateTenant extends Command<{ readonly id: string }> {
   constructor(
     /** The command runs in the platform tenant. */
     readonly invocation: Invocation,
-    readonly name: string,
-    readonly displayName: string,
+    readonly tenant: NewTenant,
   ) {
     super();
   }
@@ -20,16 +20,22 @@ export class CreateTenant extends Command<{ readonly id: string }> {
 export class CreateTenantHandler implements ICommandHandler<CreateTenant> {
   constructor(
     private readonly tenants: TenantRepository,
+    private readonly quotaNames: QuotaNames,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, name, displayName }: CreateTenant): Promise<{ readonly id: string }> {
-    const { id } = await this.tenants.create({ name, displayName });
+  async execute({ invocation, tenant }: CreateTenant): Promise<{ readonly id: string }> {
+    const { name, labels, quota } = tenant;
+    await this.quotaNames.check(quota ?? {});
+    const { id } = await this.tenants.create(tenant);
+    const detail = { ...(labels && { labels }), ...(quota && { quota }) };
     // Audit the creation in both the platform's log and the new tenant's.
     for (const tenantId of [invocation.tenantId, id]) {
       const by = tenantId === id ? { ...invocation, actor: asStaff(invocation.actor) } : invocation;
-      await this.work.run(tenantId, (tx) => this.audit.allowed(tx, by, 'tenant.create', `tenant/${name}`));
+      await this.work.run(tenantId, (tx) =>
+        this.audit.allowed(tx, by, 'tenant.create', `tenant/${name}`, detail),
+      );
     }
     return { id };
   }

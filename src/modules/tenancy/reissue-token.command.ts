@@ -11,6 +11,7 @@ import type { TokenRequest } from './create-token.command';
 import type { Invocation } from './invocation';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { auditedRole, RoleChanges } from './role-changes';
 import { TokenRepository, type TokenRow } from './token.repository';
 
 /** Replaces all of a token but its name. Whatever the previous secret has opened ends, and so gains no new rights. */
@@ -31,6 +32,7 @@ export class ReissueTokenHandler implements ICommandHandler<ReissueToken> {
     private readonly tokens: TokenRepository,
     private readonly clusters: ClusterRepository,
     private readonly quotas: QuotaRepository,
+    private readonly roles: RoleChanges,
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
   ) {}
@@ -50,6 +52,7 @@ export class ReissueTokenHandler implements ICommandHandler<ReissueToken> {
       if (former === undefined || row === undefined) {
         throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);
       }
+      await this.roles.refuseLastAdmin(tx, former, row);
       // An expired token did not count.
       if (former.expiresAt !== null && former.expiresAt.getTime() <= now) {
         await this.quotas.admit(tx, 'tokens');
@@ -65,8 +68,7 @@ export class ReissueTokenHandler implements ICommandHandler<ReissueToken> {
   }
 }
 
-const auditedTerms = ({ role, expiresAt, clusters }: TokenRow): Record<string, unknown> => ({
-  role,
-  expiresAt: expiresAt?.toISOString() ?? null,
-  clusters: clusters?.map(({ name }) => name) ?? null,
+const auditedTerms = (token: TokenRow): Record<string, unknown> => ({
+  ...auditedRole(token),
+  expiresAt: token.expiresAt?.toISOString() ?? null,
 });

@@ -10,6 +10,8 @@ import { InstallationRepository } from './installation.repository';
 import { ListTokensHandler } from './list-tokens.query';
 import { RevokeTokenHandler } from './revoke-token.command';
 import { ReissueTokenHandler } from './reissue-token.command';
+import { RoleChanges } from './role-changes';
+import { UpdateTokenHandler } from './update-token.command';
 import { RotateTokenHandler } from './rotate-token.command';
 import { ChangeTenantHandler } from './tenant-lifecycle.command';
 import { TenantRepository } from './tenant.repository';
@@ -33,12 +35,14 @@ import { TokensController } from './tokens.controller';
     RevokeTokenHandler,
     ReissueTokenHandler,
     RotateTokenHandler,
+    UpdateTokenHandler,
+    RoleChanges,
     BootstrapInstallationHandler,
     ListTenantsHandler,
     GetTenantHandler,
     ListTokensHandler,
     GetTokenHandler,
   ],
-  exports: [TenantRepository, TokenRepository],
+  exports: [RoleChanges, TenantRepository, TokenRepository],
 })
 export class TenancyModule {}

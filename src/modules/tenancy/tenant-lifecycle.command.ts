@@ -1,20 +1,30 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
 import type { ExportPolicy } from '../../domain/exports/export-policy';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupBucketRepository } from '../backups/backup-bucket.repository';
+import { changeLabels } from '../machines/change-labels';
 import { QuotaRepository } from '../quota/quota.repository';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from './invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { TenantRepository, type TenantRow } from './tenant.repository';
 
+interface TenantUpdate {
+  readonly verb: 'update';
+  readonly displayName?: string | undefined;
+  /** Null removes a label. */
+  readonly labels?: Readonly<Record<string, string | null>> | undefined;
+}
+
 export type TenantChange =
+  | TenantUpdate
   | { readonly verb: 'suspend'; readonly reason: string }
   | { readonly verb: 'configure'; readonly exportPolicy: ExportPolicy }
   | { readonly verb: 'resume' | 'delete' };
 
-/** Suspends, resumes, configures or deletes the invocation's tenant. */
+/** Updates, suspends, resumes, configures or deletes the invocation's tenant. */
 export class ChangeTenant extends Command<void> {
   constructor(
     readonly invocation: Invocation,
@@ -67,6 +77,9 @@ export class ChangeTenantHandler implements ICommandHandler<ChangeTenant> {
     if (tenant.deletedAt !== null) {
       return false;
     }
+    if (change.verb === 'update') {
+      return this.update(tx, tenant, change);
+    }
     if (change.verb === 'suspend') {
       await this.tenants.setSuspension(tx, {
         by,
@@ -91,5 +104,12 @@ export class ChangeTenantHandler implements ICommandHandler<ChangeTenant> {
     await this.buckets.leave(tx, at);
     await this.tenants.remove(tx, by, at);
     return true;
+  }
+
+  private async update(tx: TenantTx, tenant: TenantRow, change: TenantUpdate): Promise<boolean> {
+    const { displayName = tenant.displayName } = change;
+    const labels = changeLabels('tenant', tenant.labels ?? {}, change.labels ?? {});
+    await this.tenants.setDetails(tx, displayName, labels);
+    return displayName !== tenant.displayName || !isDeepStrictEqual(labels, tenant.labels ?? {});
   }
 }

@@ -11,14 +11,24 @@ import { translateUnique } from '../../database/prisma/translate-unique';
 import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
-import { lockQuota } from '../quota/quota.repository';
+import { lockQuota, type QuotaLimits } from '../quota/quota.repository';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { createFirstQuota } from '../quota/quota-defaults.repository';
+
+export type TenantLabels = Readonly<Record<string, string>>;
+
+export interface NewTenant {
+  readonly name: string;
+  readonly displayName: string;
+  readonly labels?: TenantLabels | undefined;
+  readonly quota?: QuotaLimits | undefined;
+}
 
 export interface TenantRow {
   readonly id: string;
   readonly name: string;
   readonly displayName: string;
+  readonly labels: TenantLabels | null;
   readonly kind: 'tenant' | 'platform';
   /** The installation's profile; only the platform tenant can have one. */
   readonly profile: InstallationProfile | null;
@@ -71,16 +81,12 @@ export class TenantRepository {
   }
 
   /** Throws TENANT_NAME_TAKEN. */
-  async create({
-    name,
-    displayName,
-  }: {
-    readonly name: string;
-    readonly displayName: string;
-  }): Promise<TenantRow> {
+  async create({ name, displayName, labels, quota }: NewTenant): Promise<TenantRow> {
     const write = this.prisma.$transaction(async (tx) => {
-      const tenant = await tx.tenant.create({ data: { id: newId(), name, displayName } });
-      await createFirstQuota(tx, tenant.id);
+      const tenant = await tx.tenant.create({
+        data: { id: newId(), name, displayName, ...(labels && { labels }) },
+      });
+      await createFirstQuota(tx, tenant.id, quota);
       return tenant;
     });
     const taken = () =>
@@ -106,6 +112,10 @@ export class TenantRepository {
   async setSuspension(tx: TenantTx, suspension: Suspension | null): Promise<void> {
     const data = { suspension: suspension === null ? Prisma.DbNull : { ...suspension } };
     await clientOf(tx).tenant.updateMany({ where: { id: tx.tenantId }, data });
+  }
+
+  async setDetails(tx: TenantTx, displayName: string, labels: TenantLabels): Promise<void> {
+    await clientOf(tx).tenant.updateMany({ where: { id: tx.tenantId }, data: { displayName, labels } });
   }
 
   async setExportPolicy(tx: TenantTx, exportPolicy: ExportPolicy): Promise<void> {

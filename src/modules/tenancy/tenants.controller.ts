@@ -1,5 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { makerOf } from '../../domain/access/admit-token';
 import { chooseMethod } from '../../domain/access/invitation';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
@@ -20,6 +21,7 @@ import {
   resumeTenant,
   setExportPolicy,
   suspendTenant,
+  updateTenant,
 } from './tenants.schemas';
 
 @Controller()
@@ -43,11 +45,13 @@ export class TenantsController {
 
   @Route(createTenant)
   async create(@Checked() call: Call<typeof createTenant>): Promise<ResponseOf<typeof createTenant>> {
-    const { name, displayName, firstAdmin } = call.body;
+    const { name, displayName = name, labels, quota, firstAdmin } = call.body;
     // Refuse a method that cannot work before the tenant exists.
     const method = chooseMethod(firstAdmin.method, hasIssuer(this.identity, 'tenants'));
     const invocation = invocationOf(call);
-    const { id } = await this.commands.execute(new CreateTenant(invocation, name, displayName ?? name));
+    const { id } = await this.commands.execute(
+      new CreateTenant(invocation, { name, displayName, labels, quota }),
+    );
     const invited = await this.commands.execute(
       new CreateInvitation(invocationOf({ ...call, tenant: { id } }), 'visitor', invocation.tenantId, {
         ...firstAdmin,
@@ -59,6 +63,11 @@ export class TenantsController {
       ...presentTenant(await this.queries.execute(new GetTenant(name))),
       invitation: presentCreatedInvitation(invited),
     };
+  }
+
+  @Route(updateTenant)
+  update(@Checked() call: Call<typeof updateTenant>): Promise<ResponseOf<typeof getTenant>> {
+    return this.change(call, { verb: 'update', ...call.body });
   }
 
   @Route(suspendTenant)
@@ -91,7 +100,8 @@ export class TenantsController {
 
   @Route(getTenant)
   async get(@Checked() call: Call<typeof getTenant>): Promise<ResponseOf<typeof getTenant>> {
-    return presentTenant(await this.queries.execute(new GetTenant(call.tenant.name)));
+    const withAdmin = makerOf(call.principal, call.tenant) === 'visitor';
+    return presentTenant(await this.queries.execute(new GetTenant(call.tenant.name, withAdmin)));
   }
 
   @Route(listPermissions)

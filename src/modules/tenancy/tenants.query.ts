@@ -1,13 +1,16 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { decideAccess } from '../../domain/access/decide-access';
 import type { Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import { TenantRepository, type ClusterCounts, type TenantRow } from './tenant.repository';
+import { TokenRepository } from './token.repository';
 
 export interface ListedTenant extends TenantRow {
   /** Only for callers who may view the fleet. */
   readonly clusters?: ClusterCounts;
+  readonly hasAdmin?: boolean;
 }
 
 const NO_CLUSTERS: ClusterCounts = { total: 0, atRisk: 0, unavailable: 0 };
@@ -44,21 +47,31 @@ export class ListTenantsHandler implements IQueryHandler<ListTenants> {
   }
 }
 
-export class GetTenant extends Query<TenantRow> {
-  constructor(readonly name: string) {
+export class GetTenant extends Query<ListedTenant> {
+  constructor(
+    readonly name: string,
+    /** Also finds out whether the tenant has an admin. */
+    readonly withAdmin = false,
+  ) {
     super();
   }
 }
 
 @QueryHandler(GetTenant)
 export class GetTenantHandler implements IQueryHandler<GetTenant> {
-  constructor(private readonly tenants: TenantRepository) {}
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly tenants: TenantRepository,
+    private readonly tokens: TokenRepository,
+  ) {}
 
-  async execute({ name }: GetTenant): Promise<TenantRow> {
+  async execute({ name, withAdmin }: GetTenant): Promise<ListedTenant> {
     const found = await this.tenants.find(name);
     if (found === undefined) {
       throw new DomainError('not-found', 'TENANT_NOT_FOUND', `there is no tenant ${name}`);
     }
-    return found;
+    return withAdmin
+      ? { ...found, hasAdmin: await this.work.run(found.id, (tx) => this.tokens.hasAdmin(tx)) }
+      : found;
   }
 }

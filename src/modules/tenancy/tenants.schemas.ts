@@ -5,6 +5,8 @@ import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import type { ListedTenant } from './tenants.query';
 import { CreatedInvitationView, InvitationTerms } from '../invitations/invitations.schemas';
+import { labelsOf, LabelsView, LabelValue } from '../machines/labels.schemas';
+import { FirstQuota } from '../quota/quota.schemas';
 
 const Line = z
   .string()
@@ -22,11 +24,20 @@ export const TenantView = z
   .strictObject({
     name: z.string(),
     displayName: z.string(),
+    labels: LabelsView.describe(
+      'Set by operators, for example to a customer number. The tenant can read them.',
+    ),
     createdAt: Time,
     state: z.enum(['Active', 'Suspended', 'Deleted']),
     suspension: z.strictObject({ at: Time, reason: z.string() }).nullable(),
     exportPolicy: ExportPolicy,
     deletedAt: Time.nullable(),
+    hasAdmin: z
+      .boolean()
+      .optional()
+      .describe(
+        'Only when an operator reads one tenant: whether it has a valid admin token or an admin role binding.',
+      ),
     clusters: z
       .strictObject({ total: Count, atRisk: Count, unavailable: Count })
       .optional()
@@ -37,15 +48,17 @@ export const TenantView = z
   .meta({ id: 'Tenant' });
 
 export function presentTenant(tenant: ListedTenant): z.output<typeof TenantView> {
-  const { name, displayName, suspension, deletedAt, clusters } = tenant;
+  const { name, displayName, suspension, deletedAt, hasAdmin, clusters } = tenant;
   return {
     name,
     displayName,
+    labels: tenant.labels ?? {},
     createdAt: timeOf(tenant.createdAt),
     state: deletedAt !== null ? 'Deleted' : suspension !== null ? 'Suspended' : 'Active',
     suspension: suspension && { at: suspension.at, reason: suspension.reason },
     exportPolicy: tenant.exportPolicy ?? 'default',
     deletedAt: optionalTimeOf(deletedAt),
+    ...(hasAdmin !== undefined && { hasAdmin }),
     ...(clusters && { clusters }),
   };
 }
@@ -76,6 +89,8 @@ export const createTenant = declareRoute({
   body: z.strictObject({
     name: Name,
     displayName: DisplayName.optional(),
+    labels: labelsOf(LabelValue).optional().describe('They appear in the usage report.'),
+    quota: FirstQuota.optional(),
     firstAdmin: z.strictObject({ ...InvitationTerms, name: Name.default('admin') }).prefault({}),
   }),
   status: 201,
@@ -93,6 +108,23 @@ export const getTenant = declareRoute({
   summary: 'Reads one tenant',
   access: { resource: 'tenant', verb: 'get' },
   params: TenantParams,
+  status: 200,
+  response: TenantView,
+});
+
+export const updateTenant = declareRoute({
+  id: 'updateTenant',
+  method: 'PATCH',
+  path: 'tenants/{tenant}',
+  tag: 'Tenancy',
+  summary: "Operators only: changes a tenant's display name or labels",
+  description: 'Whatever the request omits stays.',
+  access: { resource: 'tenant', verb: 'configure' },
+  params: TenantParams,
+  body: z.strictObject({
+    displayName: DisplayName.optional(),
+    labels: labelsOf(LabelValue.nullable()).optional().describe('Null removes a label. Other labels stay.'),
+  }),
   status: 200,
   response: TenantView,
 });

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { ScopedRole } from '../../domain/access/change-role';
 import type { NamedCluster } from '../../domain/access/principal';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
@@ -78,6 +79,15 @@ export class TokenRepository {
     );
   }
 
+  /** Whether a role binding, or an API token that works now, has the role. A login does not count, because it soon ends. */
+  async hasLastingHolder(tx: TenantTx, role: TokenRole): Promise<boolean> {
+    const [{ found }] = await clientOf(tx).$queryRaw<[{ found: boolean }]>`
+      SELECT EXISTS (SELECT FROM role_bindings WHERE role = ${role}) OR EXISTS (
+        SELECT FROM api_tokens WHERE role = ${role} AND subject IS NULL AND revoked_at IS NULL
+          AND (valid_from IS NULL OR valid_from <= now()) AND (expires_at IS NULL OR expires_at > now())) AS found`;
+    return found;
+  }
+
   /** Stores a token. Throws TOKEN_NAME_TAKEN, or LOGIN_FAILED for a reused login code. */
   async create(tx: TenantTx, token: NewToken): Promise<TokenRow> {
     const { clusters, ...rest } = token;
@@ -132,6 +142,20 @@ export class TokenRepository {
       data: { id: newId(), ...terms, clusters: named, ...cleared, rotatedAt: new Date() },
     });
     return row as unknown as TokenRow | undefined;
+  }
+
+  /** The token gets a new ID, as in `reissue`. It keeps its current secret, but not one from before a rotation. */
+  async setRole(tx: TenantTx, id: string, { role, clusters }: ScopedRole): Promise<TokenRow> {
+    const named = clusters?.map((cluster) => ({ ...cluster })) ?? Prisma.DbNull;
+    const data = {
+      id: newId(),
+      role,
+      clusters: named,
+      formerHash: null,
+      formerUntil: null,
+      rotatedAt: new Date(),
+    };
+    return (await clientOf(tx).apiToken.update({ where: { id }, data })) as unknown as TokenRow;
   }
 
   /** Returns the token's ID, even if it was already revoked; undefined if no token has that name. */

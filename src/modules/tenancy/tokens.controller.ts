@@ -19,8 +19,10 @@ import {
   presentToken,
   reissueToken,
   rotateToken,
+  updateToken,
   whoAmI,
 } from './tokens.schemas';
+import { UpdateToken } from './update-token.command';
 
 @Controller()
 export class TokensController {
@@ -76,6 +78,13 @@ export class TokensController {
     const command = new ReissueToken(invocationOf(call), makerOf(call.principal, call.tenant), request);
     const { row, token } = await this.commands.execute(command);
     return { ...presentToken(row), token };
+  }
+
+  @Route(updateToken)
+  async update(@Checked() call: Call<typeof updateToken>): Promise<ResponseOf<typeof updateToken>> {
+    const maker = makerOf(call.principal, call.tenant);
+    const command = new UpdateToken(invocationOf(call), maker, call.params.name, call.body);
+    return presentToken(await this.commands.execute(command));
   }
 
   @Route(deleteToken)

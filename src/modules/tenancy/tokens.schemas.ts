@@ -177,13 +177,41 @@ export const reissueToken = declareRoute({
   tag: 'Tenancy',
   summary: 'Gives a token a new role, scope, expiry and secret; the secret is shown once',
   description:
-    'The token keeps only its name. The previous secret ends at once, with its browser sessions and talosconfigs. A revoked token cannot be reissued.',
+    'The token keeps only its name. The previous secret ends at once, with its browser sessions and talosconfigs. A revoked token cannot be reissued, and the last admin cannot be demoted.',
   access: { resource: 'token', verb: 'reissue' },
   params: TokenParams,
   body: z.strictObject(TokenTerms),
   status: 200,
   secret: true,
   response: CreatedToken,
+});
+
+export const RoleChangeBody = z.strictObject({
+  role: z.enum(TOKEN_ROLES).optional(),
+  clusters: z
+    .array(PathName)
+    .min(1)
+    .max(50)
+    .nullable()
+    .optional()
+    .describe(
+      'Limits access to these clusters; viewer and operator roles only. Null means the whole tenant.',
+    ),
+});
+
+export const updateToken = declareRoute({
+  id: 'updateToken',
+  method: 'PATCH',
+  path: 'tenants/{tenant}/tokens/{name}',
+  tag: 'Tenancy',
+  summary: "Changes an API token's role or scope, and keeps its secret",
+  description:
+    "Whatever the request omits stays. The token's browser sessions, watches and talosconfigs end. The last admin cannot be demoted.",
+  access: { resource: 'token', verb: 'update' },
+  params: TokenParams,
+  body: RoleChangeBody,
+  status: 200,
+  response: TokenView,
 });
 
 export const deleteToken = declareRoute({

@@ -22,12 +22,13 @@ export class GetUsageHandler implements IQueryHandler<GetUsage> {
   ) {}
 
   async execute({ scope, period }: GetUsage): Promise<UsageReport> {
-    const { items, workers, serviceAddresses } = await (scope === 'fleet'
+    const { tenants, items, workers, serviceAddresses } = await (scope === 'fleet'
       ? this.usage.ofFleet(period)
       : this.work.run(scope.id, (tx) => this.usage.ofTenant(tx, period)));
     return {
       from: timeOf(period.from),
       to: timeOf(period.to),
+      tenants,
       items,
       totals: addUp(items.map(({ tenant, tier, hours }) => ({ tenant, tier, hours }))),
       workers,

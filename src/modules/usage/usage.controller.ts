@@ -3,31 +3,24 @@ import { QueryBus } from '@nestjs/cqrs';
 import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call } from '../../platform/http/route';
 import { GetUsage } from './get-usage.query';
+import { EXPORTS, usageCsv } from './usage-csv';
 import {
-  addressUsageCsv,
   exportFleetUsage,
   exportUsage,
   getFleetUsage,
   getUsage,
   periodOf,
-  totalsCsv,
-  usageCsv,
-  workerUsageCsv,
   type UsageReport,
 } from './usage.schemas';
 
-const EXPORTS = {
-  'control-planes': { name: 'usage', toCsv: usageCsv },
-  workers: { name: 'worker-usage', toCsv: workerUsageCsv },
-  'service-addresses': { name: 'service-address-usage', toCsv: addressUsageCsv },
-  totals: { name: 'usage-totals', toCsv: totalsCsv },
-} as const;
-
-const asCsv = (report: UsageReport, of: keyof typeof EXPORTS): HttpResponse<string> =>
-  new HttpResponse(EXPORTS[of].toCsv(report), {
+const asCsv = (
+  report: UsageReport,
+  { of, labels }: Call<typeof exportUsage>['query'],
+): HttpResponse<string> =>
+  new HttpResponse(usageCsv(report, of, labels?.split(',') ?? []), {
     headers: {
       'content-type': 'text/csv',
-      'content-disposition': `attachment; filename="${EXPORTS[of].name}-${report.from.slice(0, 10)}.csv"`,
+      'content-disposition': `attachment; filename="${EXPORTS[of].fileName}-${report.from.slice(0, 10)}.csv"`,
     },
   });
 
@@ -42,7 +35,7 @@ export class UsageController {
 
   @Route(exportUsage)
   async export(@Checked() call: Call<typeof exportUsage>): Promise<HttpResponse<string>> {
-    return asCsv(await this.queries.execute(new GetUsage(call.tenant, periodOf(call.query))), call.query.of);
+    return asCsv(await this.queries.execute(new GetUsage(call.tenant, periodOf(call.query))), call.query);
   }
 
   @Route(getFleetUsage)
@@ -52,6 +45,6 @@ export class UsageController {
 
   @Route(exportFleetUsage)
   async exportFleet(@Checked() call: Call<typeof exportFleetUsage>): Promise<HttpResponse<string>> {
-    return asCsv(await this.queries.execute(new GetUsage('fleet', periodOf(call.query))), call.query.of);
+    return asCsv(await this.queries.execute(new GetUsage('fleet', periodOf(call.query))), call.query);
   }
 }

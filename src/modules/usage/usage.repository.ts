@@ -30,7 +30,16 @@ export interface AddressUsageRow extends Omit<UsageRow, 'tier'> {
   readonly address: string;
 }
 
+/** A tenant's current display name and labels. */
+export interface UsageTenant {
+  readonly name: string;
+  readonly displayName: string;
+  readonly labels: Record<string, string>;
+}
+
 export interface UsageRows {
+  /** The tenants that the other rows name. */
+  readonly tenants: UsageTenant[];
   readonly items: UsageRow[];
   readonly workers: WorkerUsageRow[];
   readonly serviceAddresses: AddressUsageRow[];
@@ -67,11 +76,16 @@ const addressUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   WHERE overlap > interval '0' AND u.cluster_name IS NOT NULL
   GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.assigned_at), 4`;
 
-const read = async (client: Pick<SystemPrisma, '$queryRaw'>, period: ReportPeriod): Promise<UsageRows> => ({
-  items: await client.$queryRaw(usageIn(period)),
-  workers: await client.$queryRaw(workerUsageIn(period)),
-  serviceAddresses: await client.$queryRaw(addressUsageIn(period)),
-});
+async function read(client: Pick<SystemPrisma, '$queryRaw'>, period: ReportPeriod): Promise<UsageRows> {
+  const items = await client.$queryRaw<UsageRow[]>(usageIn(period));
+  const workers = await client.$queryRaw<WorkerUsageRow[]>(workerUsageIn(period));
+  const serviceAddresses = await client.$queryRaw<AddressUsageRow[]>(addressUsageIn(period));
+  const names = new Set([...items, ...workers, ...serviceAddresses].map(({ tenant }) => tenant));
+  const tenants = await client.$queryRaw<UsageTenant[]>`
+    SELECT name, display_name AS "displayName", coalesce(labels, '{}') AS labels
+    FROM tenants WHERE name = ANY (${[...names]}::text[]) ORDER BY name`;
+  return { tenants, items, workers, serviceAddresses };
+}
 
 @Injectable()
 export class UsageRepository {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { TenantParams, Time } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
+import { LabelKey, LabelsView, MAX_LABELS } from '../machines/labels.schemas';
 import type { ReportPeriod } from './usage.repository';
 
 const Instant = z
@@ -30,6 +31,9 @@ const UsageView = z
   .strictObject({
     from: Time,
     to: Time,
+    tenants: z
+      .array(z.strictObject({ name: z.string(), displayName: z.string(), labels: LabelsView }))
+      .describe('The tenants in this report, with the display names and labels that they have now.'),
     items: z.array(
       z.strictObject({
         tenant: z.string(),
@@ -73,60 +77,7 @@ const UsageView = z
   .meta({ id: 'Usage' });
 export type UsageReport = z.output<typeof UsageView>;
 
-/** A leading apostrophe keeps a spreadsheet from reading the cell as a formula. */
-function cellOf(value: string | number | boolean | null): string {
-  const text = String(value ?? '').replace(/^[=+\-@\t\r]/, "'$&");
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
-
-export const usageCsv = ({ from, to, items }: UsageReport): string =>
-  [
-    'tenant,cluster,cluster_id,tier,hours,deleted,from,to',
-    ...items.map((row) =>
-      [row.tenant, row.cluster, row.clusterId, row.tier, row.hours, row.deleted, from, to]
-        .map(cellOf)
-        .join(','),
-    ),
-    '',
-  ].join('\n');
-
-export const workerUsageCsv = ({ from, to, workers }: UsageReport): string =>
-  [
-    'tenant,cluster,cluster_id,machine_class,hours,deleted,from,to',
-    ...workers.map((row) =>
-      [row.tenant, row.cluster, row.clusterId, row.machineClass, row.hours, row.deleted, from, to]
-        .map(cellOf)
-        .join(','),
-    ),
-    '',
-  ].join('\n');
-
-export const addressUsageCsv = ({ from, to, serviceAddresses }: UsageReport): string =>
-  [
-    'tenant,cluster,cluster_id,address,hours,deleted,from,to',
-    ...serviceAddresses.map((row) =>
-      [row.tenant, row.cluster, row.clusterId, row.address, row.hours, row.deleted, from, to]
-        .map(cellOf)
-        .join(','),
-    ),
-    '',
-  ].join('\n');
-
-/** One row for each tenant and control-plane size or offered class, and one for its service addresses. */
-export function totalsCsv({ from, to, totals, workerTotals, serviceAddressTotals }: UsageReport): string {
-  const rows = [
-    ...totals.map(({ tenant, tier, hours }) => ({ tenant, kind: 'control-plane', name: tier, hours })),
-    ...workerTotals.map(({ tenant, machineClass: name, hours }) => ({ tenant, kind: 'worker', name, hours })),
-    ...serviceAddressTotals.map((total) => ({ ...total, kind: 'service-address', name: 'ipv4' })),
-  ].sort((a, b) => a.tenant.localeCompare(b.tenant, 'en'));
-  return [
-    'tenant,kind,name,hours,from,to',
-    ...rows.map(({ tenant, kind, name, hours }) =>
-      [tenant, kind, name, hours, from, to].map(cellOf).join(','),
-    ),
-    '',
-  ].join('\n');
-}
+const LabelKeys = z.array(LabelKey).max(MAX_LABELS);
 
 const common = { method: 'GET', tag: 'Usage', query: PeriodQuery, status: 200 } as const;
 const ofTenant = { ...common, access: { resource: 'usage', verb: 'get' }, params: TenantParams } as const;
@@ -141,6 +92,14 @@ const csv = {
       .describe(
         "totals: each tenant's hours of each size and offered class, and of service addresses. The others list clusters.",
       ),
+    labels: z
+      .string()
+      .refine(
+        (text) => LabelKeys.safeParse(text.split(',')).success,
+        `must be up to ${MAX_LABELS} label keys, separated by commas`,
+      )
+      .optional()
+      .describe('Keys of tenant labels, separated by commas. Each adds a column `label:KEY` at the end.'),
   }),
 } as const;
 

@@ -124,9 +124,15 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   },
 
   // The platform
-  createTenant: [
-    { body: { displayName: 'Some name', firstAdmin: { name: NAME, method: 'token', ttlSeconds } } },
-  ],
+  createTenant: afterCall('createOfferedClass', OFFER, {
+    body: {
+      displayName: 'Some name',
+      labels,
+      quota: { ...QUOTA, classes: { offered: 1 } },
+      firstAdmin: { name: NAME, method: 'token', ttlSeconds },
+    },
+  }),
+  updateTenant: [{ body: { displayName: 'Some name', labels } }],
   deleteTenant: [{ params: { tenant: 'globex' } }],
   previewProviderAction: [
     { ...OF_HIDDEN_PROVIDER, query: { action: 'drain', to: NAME } },
@@ -138,8 +144,11 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   }),
   drainProvider: afterCall('pointProviderAlias', DEFAULT_ALIAS, { ...OF_HIDDEN_PROVIDER, body: STAGES }),
   readFleetKernelLog: [{ refusal: 'KERNEL_LOG_NOT_FOUND' }],
-  putQuotaDefaults: [{ body: QUOTA }],
-  putQuota: afterCall('createOfferedClass', OFFER, { body: { ...QUOTA, classes: { offered: 1 } } }),
+  ...each(['putQuotaDefaults', 'updateQuotaDefaults'], [{ body: QUOTA }]),
+  ...each(
+    ['putQuota', 'updateQuota'],
+    afterCall('createOfferedClass', OFFER, { body: { ...QUOTA, classes: { offered: 1 } } }),
+  ),
   createOfferedClass: [{ body: { dataDiskBytes: 2 ** 30, defaultQuota: 1, acceptSharedNetwork: true } }],
   ...each(
     ['deleteOfferedClass', 'setOfferedClassQuota'],
@@ -195,6 +204,7 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   ],
   reissueToken: [{ body: { clusters, ttlSeconds } }],
   rotateToken: [{ body: { keepFormerSeconds: 60 } }],
+  ...each(['updateToken', 'updateRoleBinding'], [{ body: { role: 'operator', clusters } }]),
   createRoleBinding: [{ body: { clusters } }],
   createProvider: async ({ operator }) => [
     {},

@@ -20,13 +20,26 @@ test('tenant quota shows limits and usage', async () => {
   );
 });
 
-test('tenant quota sets one limit and leaves the others as they are', async () => {
+test.each([
+  ['quota', 'tenants/acme/quota', quota(20)],
+  ['quota-defaults', 'fleet/quota-defaults', { clusters: 20, sizes: [], classes: [] }],
+])('tenant %s sends only the limits that its flags name', async (command, path, body) => {
+  server.on(`PATCH ${path}`, { body });
+  expect(await terminal.run('tenant', command, '--clusters', '20', '--size', 'm=default,l=unlimited')).toBe(
+    0,
+  );
+  expect(server.asked.map((asked) => asked.body)).toEqual([
+    { clusters: 20, sizes: { m: 'default', l: null } },
+  ]);
+});
+
+test('on a server without PATCH, tenant quota sets one limit and leaves the others as they are', async () => {
   server.on('GET tenants/acme/quota', { body: quota(5) }).on('PUT tenants/acme/quota', { body: quota(20) });
   expect(await terminal.run('tenant', 'quota', '--clusters', '20')).toBe(0);
   expect(server.asked.at(-1)?.body).toEqual({ clusters: 20, machines: 50, tokens: 10 });
 });
 
-test('tenant quota changes the limits of the sizes that it names, and keeps the others', async () => {
+test('on a server without PATCH, tenant quota changes the limits of the sizes that it names, and keeps the others', async () => {
   const body = {
     ...quota(5),
     sizeLimits: { s: 1, m: 1, '*': null },
@@ -45,17 +58,44 @@ test('tenant quota changes the limits of the sizes that it names, and keeps the 
   expect(terminal.stdout).toMatch(/size l +1 +unlimited/);
 });
 
-test('tenant create names the quota of the new tenant', async () => {
-  const defaults = {
-    clusters: 10,
-    machines: 50,
-    tokens: 100,
-    classes: [],
-    sizes: [{ name: 'xs', limit: 3 }],
+test('tenant create sends the labels and limits, and names the quota of the new tenant', async () => {
+  server.on('POST tenants', { body: { name: 'new' } }).on('GET tenants/new/quota', { body: quota(2) });
+  const flags = '--label a=1 --label b=2 --clusters 2 --size xs=2,s=default --other-sizes 0 -o name';
+  expect(await terminal.run('tenant', 'create', 'new', ...flags.split(' '))).toBe(0);
+  expect(server.asked[0]?.body).toEqual({
+    name: 'new',
+    labels: { a: '1', b: '2' },
+    quota: { clusters: 2, sizes: { xs: 2, '*': 0 } },
+  });
+  expect(terminal.stderr).toContain('Its quota: clusters: 2, machines: 50, tokens: 10\n');
+});
+
+test('tenant update sets and removes labels, and prints no control character of a display name', async () => {
+  const body = {
+    name: 'new',
+    displayName: 'Ltd\u202e\u001b[2J',
+    labels: { a: '1' },
+    createdAt: '2026-06-01T12:00:00Z',
   };
-  server.on('POST tenants', { body: { name: 'new' } }).on('GET fleet/quota-defaults', { body: defaults });
-  expect(await terminal.run('tenant', 'create', 'new', '-o', 'name')).toBe(0);
-  expect(terminal.stderr).toContain('Its quota: clusters: 10, machines: 50, tokens: 100, size xs: 3\n');
+  server.on('PATCH tenants/new', { body });
+  expect(await terminal.run('tenant', 'update', 'new', '--display-name', 'Ltd', '--label', 'a=1,b-')).toBe(0);
+  expect(server.asked[0]?.body).toEqual({ displayName: 'Ltd', labels: { a: '1', b: null } });
+  expect(terminal.stdout).toContain('Ltd');
+  expect(['\u202e', '\u001b'].filter((control) => terminal.stdout.includes(control))).toEqual([]);
+});
+
+test.each([
+  ['member set-role corp:devs viewer', 'role-bindings/b-1', { role: 'viewer' }],
+  ['member set-role corp:devs admin --all-clusters', 'role-bindings/b-1', { role: 'admin', clusters: null }],
+  ['token set-role ci viewer --cluster a,b', 'tokens/ci', { role: 'viewer', clusters: ['a', 'b'] }],
+])('%s patches %s with %j', async (line, path, body) => {
+  const found = { id: 'b-1', issuer: 'corp', group: 'devs', name: 'ci', role: 'viewer', clusters: null };
+  server
+    .on('GET tenants/acme/role-bindings', { body: { items: [found] } })
+    .on(`PATCH tenants/acme/${path}`, { body: found });
+  expect(await terminal.run(...line.split(' '), '-o', 'json')).toBe(0);
+  expect(server.asked.at(-1)).toMatchObject({ method: 'PATCH' });
+  expect(server.asked.at(-1)?.body).toEqual(body);
 });
 
 describe('provider declare-lost', () => {

@@ -32,7 +32,7 @@ export async function add(
   await printOne(session, created, roleBindingShape(session.now));
 }
 
-export async function remove(session: Session, member: string): Promise<void> {
+async function find(session: Session, member: string): Promise<RoleBinding> {
   const found = (await read(session)).find(({ issuer, group }) => `${issuer}:${group}` === member);
   if (found === undefined) {
     throw new CliError(`${member} has no role in this tenant`, {
@@ -40,6 +40,43 @@ export async function remove(session: Session, member: string): Promise<void> {
       next: 'quorate member list',
     });
   }
+  return found;
+}
+
+export interface ScopeFlags {
+  readonly cluster?: string;
+  readonly allClusters?: boolean;
+}
+
+/** Without a flag, the scope stays. */
+export const roleChangeOf = (
+  role: string,
+  { cluster, allClusters }: ScopeFlags,
+): { role: string; clusters?: string[] | null } => ({
+  role,
+  ...(cluster !== undefined && { clusters: namesFlag(cluster) }),
+  ...(allClusters === true && { clusters: null }),
+});
+
+export async function setRole(
+  session: Session,
+  member: string,
+  role: string,
+  flags: ScopeFlags,
+): Promise<void> {
+  const { id: binding } = await find(session, member);
+  const changed = await session.api.patch('role-bindings/{binding}', {
+    binding,
+    body: roleChangeOf(role, flags),
+  });
+  await printOne(session, changed, roleBindingShape(session.now));
+  session.terminal.err(
+    'A demotion ends the logins that used the former role. A promotion applies from the next login.\n',
+  );
+}
+
+export async function remove(session: Session, member: string): Promise<void> {
+  const found = await find(session, member);
   await session.api.delete('role-bindings/{binding}', { binding: found.id });
   session.terminal.err(`Removed the role of ${member} and ended the logins that used it\n`);
 }

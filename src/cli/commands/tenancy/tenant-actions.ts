@@ -1,4 +1,5 @@
 import type { CreatedTenant, Token } from '../../api/api-types';
+import { usageError } from '../../cli-error';
 import { readQuickstart, updateQuickstart } from '../../config/quickstart';
 import { endpointOf } from '../../config/resolve-target';
 import { printForPrograms, printList, printOne } from '../../output/print-result';
@@ -6,32 +7,41 @@ import { tenantShape, tokenShape } from '../../output/shapes';
 import { namesFlag, secondsFlag, type Session } from '../session';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
 import { unlessMissing } from '../../api/unless-missing';
-import { quotaLine } from '../quota/quota-actions';
+import { labelsText, parseLabelChanges, parseLabels } from '../../output/labels';
+import { roleChangeOf, type ScopeFlags } from '../identity/member-actions';
+import { quotaLine, readFirstQuota, type QuotaFlags } from '../quota/quota-actions';
 
 export async function list(session: Session, flags: { readonly deleted?: boolean }): Promise<void> {
   const query = flags.deleted === true ? { deleted: 'true' } : {};
   await printList(session, await session.api.list('/tenants', { query }), tenantShape(session.now));
 }
 
+interface TenantFlags {
+  readonly displayName?: string;
+  readonly label?: string;
+}
+
 export async function create(
   session: Session,
   name: string,
-  flags: { readonly displayName?: string; readonly admin?: string; readonly method?: string },
+  flags: QuotaFlags & TenantFlags & { readonly admin?: string; readonly method?: string },
 ): Promise<void> {
-  const { displayName, admin, method } = flags;
+  const { displayName, label, admin, method } = flags;
   const firstAdmin = (admin ?? method) === undefined ? undefined : { name: admin, method };
   const created = await session.api.post('/tenants', {
     body: {
       name,
       displayName,
+      labels: label === undefined ? undefined : parseLabels([label]),
+      quota: readFirstQuota(flags),
       firstAdmin,
     },
   });
   await printOne(session, created, tenantShape(session.now));
-  const defaults = await unlessMissing(session.api.get('/fleet/quota-defaults'));
-  if (defaults !== undefined) {
+  const quota = await unlessMissing(session.api.forTenant(name).get('quota'));
+  if (quota !== undefined) {
     session.terminal.err(
-      `Its quota: ${quotaLine(defaults)}\nTo change it: quorate tenant quota --tenant ${name} --help\n`,
+      `Its quota: ${quotaLine(quota)}\nTo change it: quorate tenant quota --tenant ${name} --help\n`,
     );
   }
   // A server of an older release does not send it.
@@ -41,6 +51,23 @@ export async function create(
       ? `Next: quorate token create NAME --role admin --tenant ${name}\n`
       : `Send this link to its first admin. It works once, until ${invitation.expiresAt}:\n${invitation.url}\n`,
   );
+}
+
+export async function update(
+  session: Session,
+  name: string,
+  { displayName, label }: TenantFlags,
+): Promise<void> {
+  if (displayName === undefined && label === undefined) {
+    throw usageError('there is nothing to change', 'add --display-name or --label');
+  }
+  const labels = label === undefined ? undefined : parseLabelChanges(namesFlag(label));
+  const tenant = await session.api.patch('/tenants/{tenant}', {
+    tenant: name,
+    body: { displayName, labels },
+  });
+  await printOne(session, tenant, tenantShape(session.now));
+  session.terminal.err(`Its labels: ${labelsText(tenant.labels) || 'none'}\n`);
 }
 
 export async function suspend(
@@ -137,6 +164,17 @@ export async function rotateToken(
   ) {
     terminal.err(`Saved it in ${local.file}\n`);
   }
+}
+
+export async function setTokenRole(
+  session: Session,
+  name: string,
+  role: string,
+  flags: ScopeFlags,
+): Promise<void> {
+  const token = await session.api.patch('tokens/{name}', { name, body: roleChangeOf(role, flags) });
+  await printOne(session, token, tokenShape(session.now));
+  session.terminal.err(`Token ${name} is ${reachText(token)}, and keeps its secret.\n`);
 }
 
 export async function revokeToken({ terminal, api }: Session, name: string): Promise<void> {

@@ -11,6 +11,9 @@ test("--csv prints the server's export for the period", async () => {
     expect(await terminal.run('fleet', 'usage', '--from', '2026-03-01', '--csv')).toBe(0);
     expect(terminal.stdout).toBe('tenant,hours\nacme,2\n');
     expect(server.asked).toMatchObject([{ path: 'fleet/usage:export?from=2026-03-01' }]);
+    expect(await terminal.run('fleet', 'usage', '--csv', '--labels', 'customer,plan')).toBe(0);
+    expect(server.asked.at(-1)?.path).toBe('fleet/usage:export?labels=customer%2Cplan');
+    expect(await terminal.run('fleet', 'usage', '--labels', 'customer')).toBe(2);
   } finally {
     terminal.remove();
     await server.stop();

@@ -1,4 +1,5 @@
 import type { Usage } from '../../api/api-types';
+import { usageError } from '../../cli-error';
 import { type ListShape, printForPrograms, printList } from '../../output/print-result';
 import type { Session } from '../session';
 
@@ -6,6 +7,7 @@ export interface UsageFlags {
   readonly from?: string;
   readonly to?: string;
   readonly csv?: boolean;
+  readonly labels?: string;
   readonly workers?: boolean;
   readonly serviceAddresses?: boolean;
   readonly totals?: boolean;
@@ -82,10 +84,15 @@ export const report =
   async (session: Session, flags: UsageFlags): Promise<void> => {
     const { terminal, api, format } = session;
     const query = { from: flags.from, to: flags.to };
+    if (flags.labels !== undefined && flags.csv !== true) {
+      throw usageError('--labels needs --csv', 'add --csv, or use -o json, which has all labels');
+    }
     if (flags.csv === true) {
       const part = (['workers', 'totals'] as const).find((one) => flags[one] === true);
       const of = flags.serviceAddresses === true ? 'service-addresses' : part;
-      for await (const text of api.stream(`${route}:export`, { query: { ...query, of } })) {
+      for await (const text of api.stream(`${route}:export`, {
+        query: { ...query, of, labels: flags.labels },
+      })) {
         terminal.out(text);
       }
       return;

@@ -14,7 +14,7 @@ const revoke = (table: string, isSame: string): [string, string] => [
    WHERE ${isSame} AND t.revoked_at IS NULL AND o.revoked_at IS NOT NULL`,
 ];
 
-/** A reissue changes a token's ID, and a new registration changes an agent's. Their names stay. */
+/** A reissue or a new role changes a token's ID, and a new registration changes an agent's. Their names stay. */
 const SAME_TOKEN = 't.tenant_id = o.tenant_id AND t.name = o.name';
 
 const UPDATES: readonly (readonly [table: string, statement: string])[] = [
@@ -24,9 +24,14 @@ const UPDATES: readonly (readonly [table: string, statement: string])[] = [
      SET (id, hash, former_hash, former_until, rotated_at, role, clusters, valid_from, expires_at) =
          (o.id, o.hash, o.former_hash, o.former_until, o.rotated_at, o.role, o.clusters, o.valid_from, o.expires_at)
      FROM ${otherRows('api_tokens')}
-     WHERE ${SAME_TOKEN} AND t.hash <> o.hash AND coalesce(o.rotated_at, o.created_at) >= coalesce(t.rotated_at, t.created_at)`,
+     WHERE ${SAME_TOKEN} AND (t.hash, t.id) <> (o.hash, o.id) AND coalesce(o.rotated_at, o.created_at) >= coalesce(t.rotated_at, t.created_at)`,
   ],
   revoke('api_tokens', SAME_TOKEN),
+  [
+    'role_bindings',
+    `UPDATE role_bindings t SET role = o.role, clusters = o.clusters, changed_at = o.changed_at FROM ${otherRows('role_bindings')}
+     WHERE t.id = o.id AND o.changed_at > coalesce(t.changed_at, '-infinity')`,
+  ],
   revoke('provider_join_tokens', 't.id = o.id'),
   revoke('machine_join_tokens', 't.id = o.id'),
   [

@@ -156,7 +156,12 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   ROLE_BINDING_EXISTS: {
     status: 409,
     title: 'The group already has a role',
-    help: 'Remove it first: quorate member remove ISSUER:GROUP.',
+    help: 'Change its role instead: quorate member set-role ISSUER:GROUP ROLE.',
+  },
+  LAST_ADMIN: {
+    status: 409,
+    title: 'The last admin cannot be demoted',
+    help: 'First give the role to another member or API token. quorate member list and quorate token list show who has which role.',
   },
 
   // Support session errors.
