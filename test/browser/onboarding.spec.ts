@@ -57,9 +57,15 @@ test('an operator creates a tenant, whose admin follows the invitation once', as
   await operator.getByRole('alert').getByText('Name must be lower-case letters').waitFor();
   expect(await field(operator, 'Name').getAttribute('aria-invalid')).toBe('true');
   await field(operator, 'Name').fill('acme');
+  await field(operator, 'Labels').fill('customer=C-1042');
+  await operator.getByText(/^Quota: /).click();
+  await operator.getByLabel('API tokens').fill('33');
   await click(operator, 'Create');
   const link = await operator.getByText('#invitation=').innerText();
   await click(operator, 'Done');
+  await operator.getByText('customer=C-1042').waitFor();
+  await operator.getByText('0 of 33').waitFor();
+  await operator.getByRole('button', { name: 'Invite the first admin' }).waitFor();
 
   admin = await open('about:blank', /status of 40[14]/);
   const urls: string[] = [];
@@ -164,7 +170,10 @@ test('the operator suspends and resumes the tenant, and deletes it once it has n
   await click(operator, 'Change export policy…');
   await operator.getByRole('combobox', { name: 'Cluster exports' }).selectOption('allow-suspended');
   await operator.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
-  await operator.getByText('Allowed, even while the tenant is suspended.').waitFor();
+  await operator
+    .getByText('Allowed, even while the tenant is suspended')
+    .and(operator.locator('dd'))
+    .waitFor();
   await click(operator, 'Resume');
 
   await click(operator, 'Delete…');

@@ -30,7 +30,6 @@ describe('the platform in the console', () => {
     await page.getByRole('link', { name: 'demo', exact: true }).click();
     await page.getByRole('region', { name: 'Clusters' }).getByRole('link', { name: 'private' }).waitFor();
     await page.getByText('Control-plane hours').waitFor();
-    // Its quota has a field for clusters, too.
     const entrance = page.getByRole('region', { name: 'New support session' });
     await entrance.getByRole('textbox', { name: 'Reason' }).fill('etcd answers slowly');
     await entrance.getByLabel('Clusters').first().fill('visited');
@@ -89,28 +88,58 @@ describe('the platform in the console', () => {
     expect(await search.inputValue()).toBe('');
   });
 
-  test('keeps quota edits while the usage changes', async () => {
-    await order('measured');
-    const session = JSON.stringify({ reason: 'etcd answers slowly', clusters: ['measured'] });
+  test("edits a tenant's quota, name and labels, and keeps what a portal has changed meanwhile", async () => {
     const { operatorToken, url } = installation.quickstart;
-    await installation.api(
-      '/tenants/demo/support-sessions',
-      { method: 'POST', body: session },
-      operatorToken,
-    );
+    const patch = (path: string, body: object): Promise<{ body: unknown }> =>
+      installation.api(
+        `/tenants/demo${path}`,
+        { method: 'PATCH', body: JSON.stringify(body) },
+        operatorToken,
+      );
     const page = await enter(operatorToken);
+    const dialog = page.getByRole('dialog');
     await page.goto(`${url}/platform/tenants/demo`);
-    const tokens = page.getByRole('region', { name: 'Quota' }).getByLabel('Tokens');
-    await tokens.fill('77');
-    const body = JSON.stringify({ name: 'one-more', role: 'viewer' });
+    await page.getByRole('button', { name: 'Edit quota…' }).click();
+    await dialog.getByLabel('API tokens').fill('77');
+    await patch('/quota', { machines: 444 });
+    await dialog.getByRole('button', { name: 'Save' }).click();
+    await page
+      .getByRole('row', { name: /^API tokens/ })
+      .getByText(/ of 77$/)
+      .waitFor();
+    await page
+      .getByRole('row', { name: /^Machines/ })
+      .getByText(/ of 444$/)
+      .waitFor();
+
+    await page.getByRole('button', { name: 'Edit…' }).click();
+    await dialog.getByLabel('Display name').fill('<b>Demo</b> Ltd.');
+    await dialog.getByLabel('Labels').fill('customer=C-1042');
+    await patch('', { labels: { plan: 'trial' } });
+    await dialog.getByRole('button', { name: 'Save' }).click();
+    for (const text of ['<b>Demo</b> Ltd.', 'customer=C-1042', 'plan=trial']) {
+      await page.getByRole('region', { name: 'Details' }).getByText(text).waitFor();
+    }
+    expect(await page.getByRole('button', { name: 'Invite the first admin' }).count()).toBe(0);
+  });
+
+  test("changes a token's role, and refuses to demote the last admin", async () => {
+    const body = JSON.stringify({ name: 'promoted', role: 'viewer' });
     await installation.api('/tenants/demo/tokens', { method: 'POST', body });
-    const readAgain = page.waitForResponse('**/quota');
-    await page.getByRole('button', { name: 'End', exact: true }).first().click();
-    await readAgain;
-    await page.getByRole('button', { name: 'End', exact: true }).waitFor({ state: 'hidden' });
-    expect(await tokens.inputValue()).toBe('77');
-    await page.getByRole('button', { name: 'Save' }).click();
-    await page.getByRole('region', { name: 'Quota' }).getByText('Saved').waitFor();
+    const page = await enter(undefined, /status of 409/);
+    await page.goto(`${installation.quickstart.url}/t/demo/access`);
+    const rowOf = (name: string) =>
+      page.getByRole('row').filter({ has: page.getByRole('rowheader', { name, exact: true }) });
+    const change = async (name: string, role: string): Promise<void> => {
+      await rowOf(name).getByRole('button', { name: 'Change role…' }).click();
+      await page.getByRole('dialog').getByRole('combobox', { name: 'Role' }).selectOption(role);
+      await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
+    };
+    await change('promoted', 'operator');
+    await rowOf('promoted').getByText('operator', { exact: true }).waitFor();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await change('admin', 'viewer');
+    await page.getByRole('dialog').getByText('The last admin cannot be demoted').waitFor();
   });
 
   test('hides the notice of a support session when it expires', async () => {

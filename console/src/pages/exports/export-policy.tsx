@@ -1,22 +1,36 @@
 /** Whether a tenant may export its clusters, as the operator sees it. */
 import { NativeSelect } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
 import { api, type Schemas } from '../../api/client';
-import { useRefusals } from '../../api/permissions';
+import { useMay, useRefusals } from '../../api/permissions';
+import { installationQuery, PLATFORM } from '../../api/platform';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { Section } from '../../ui/page';
-import list from '../../ui/lists/list.module.css';
 
 const POLICIES: Readonly<Record<Schemas['Tenant']['exportPolicy'], string>> = {
-  default: "As the installation's setting CLUSTER_EXPORT says",
+  default: 'Installation default',
   deny: 'Denied',
   allow: 'Allowed, unless the tenant is suspended',
   'allow-suspended': 'Allowed, even while the tenant is suspended',
 };
 
-export function ExportPolicy({ tenant: { name, exportPolicy } }: { tenant: Schemas['Tenant'] }) {
+/** The policy, and for the default what it currently means. */
+export function ExportPolicy({ tenant: { exportPolicy } }: { tenant: Schemas['Tenant'] }) {
+  const isDefault = exportPolicy === 'default';
+  const { data } = useQuery({
+    ...installationQuery,
+    enabled: useMay(PLATFORM, 'installation', 'get') && isDefault,
+  });
+  const setting = data?.settings.find(({ name }) => name === 'CLUSTER_EXPORT');
+  if (!isDefault || setting === undefined) {
+    return POLICIES[exportPolicy];
+  }
+  return `${POLICIES[setting.value === 'true' ? 'allow' : 'deny']} (installation default)`;
+}
+
+export function ChangeExportPolicy({ tenant: { name, exportPolicy } }: { tenant: Schemas['Tenant'] }) {
   const refused = useRefusals(name)('tenant', 'configure');
   const params = { path: { tenant: name } };
-  const change = (
+  return (
     <ConfirmButton
       look="section"
       text="Change export policy…"
@@ -35,10 +49,5 @@ export function ExportPolicy({ tenant: { name, exportPolicy } }: { tenant: Schem
         />
       )}
     </ConfirmButton>
-  );
-  return (
-    <Section title="Cluster exports" aside={change}>
-      <p className={list.line}>{POLICIES[exportPolicy]}.</p>
-    </Section>
   );
 }

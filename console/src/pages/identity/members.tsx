@@ -7,6 +7,7 @@ import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { ListTable } from '../../ui/lists/listing';
 import { Empty, Section } from '../../ui/page';
 import { Age } from '../../ui/time';
+import { ChangeRole } from '../access/change-role';
 import { GRANT_CELLS, GrantFields, grantOf, leastIn } from '../access/grant';
 import { useIssuers } from './use-issuers';
 
@@ -47,17 +48,31 @@ export function Members({ tenant }: { tenant: string }) {
               </span>
             ),
           }}
-          actions={({ id: binding, group }) => (
-            <ConfirmButton
-              look="row"
-              refused={refused('role-binding', 'delete')}
-              title={`Remove ${group}`}
-              label="Remove"
-              isDanger
-              act={() => api.DELETE(`${PATH}/{binding}`, { params: { path: { tenant, binding } } })}
-            >
-              <p>Users who have access only through this group are signed out immediately.</p>
-            </ConfirmButton>
+          actions={({ id: binding, group, ...current }) => (
+            <>
+              <ChangeRole
+                tenant={tenant}
+                name={group}
+                current={current}
+                refused={refused('role-binding', 'update')}
+                change={(body) =>
+                  api.PATCH(`${PATH}/{binding}`, { params: { path: { tenant, binding } }, body })
+                }
+              >
+                A demotion signs out the users who have their role from here. A promotion applies from their
+                next sign-in.
+              </ChangeRole>
+              <ConfirmButton
+                look="row"
+                refused={refused('role-binding', 'delete')}
+                title={`Remove ${group}`}
+                label="Remove"
+                isDanger
+                act={() => api.DELETE(`${PATH}/{binding}`, { params: { path: { tenant, binding } } })}
+              >
+                <p>Users who have access only through this group are signed out immediately.</p>
+              </ConfirmButton>
+            </>
           )}
         />
       )}

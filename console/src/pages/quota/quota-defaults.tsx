@@ -4,42 +4,47 @@ import { api, type Schemas } from '../../api/client';
 import { quotaDefaultsQuery } from '../../api/fleet';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
-import { Facts } from '../../ui/facts';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { CountInput } from '../../ui/forms/fields';
+import type { Fields } from '../../ui/forms/use-request-form';
 import { Notice } from '../../ui/notice';
-import { Loading } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
-import { LIMITS } from './quota-section';
-import { limitText, SizeLimitFields } from './size-limit-fields';
-import classes from '../../ui/forms/inline-form.module.css';
+import { quotaChangeOf, type Limits } from './quota-change';
+import { QuotaFields } from './quota-fields';
+import classes from './quota.module.css';
 
-const listLimits = (limits: Schemas['QuotaDefaults']['sizes']): string =>
-  limits.map(({ name, limit }) => `${name}: ${limitText(limit).toLowerCase()}`).join(', ');
+type Defaults = Schemas['QuotaDefaults'];
 
-export function NewTenantQuota() {
-  const { data, error, refetch } = useQuery(quotaDefaultsQuery);
-  if (data === undefined) {
-    return error === null ? <Loading rows={2} /> : <ProblemNotice error={error} retry={refetch} />;
-  }
-  const { clusters, machines, tokens, serviceAddresses, sizes, classes: offered } = data;
+/** A new tenant gets the default amounts, and has no limits of its own for sizes and classes. */
+export const firstLimitsOf = ({ clusters, machines, tokens, serviceAddresses }: Defaults): Limits => ({
+  clusters,
+  machines,
+  tokens,
+  serviceAddresses,
+  sizes: {},
+  classes: {},
+});
+
+export function NewTenantQuota({ defaults, ...fields }: Fields<Limits> & { defaults: Defaults }) {
+  const { clusters, machines, tokens, sizes: own } = fields.values;
+  const hasUnlimitedSize = defaults.sizes.some(({ name, limit }) => {
+    const key = Object.hasOwn(own, name) ? name : '*';
+    return (Object.hasOwn(own, key) ? own[key] : limit) === null;
+  });
   return (
-    <section aria-label="Its quota">
-      <Facts
-        facts={{
-          Quota: `${clusters} clusters, ${machines} machines, ${tokens} tokens`,
-          'Control planes': listLimits(sizes),
-          'Offered workers': listLimits(offered) || null,
-          'Service addresses': String(serviceAddresses),
-        }}
-      />
-      {sizes.some(({ limit }) => limit === null) && (
+    <>
+      <details className={classes.fold}>
+        <summary>
+          Quota: {clusters} clusters, {machines} machines and {tokens} API tokens
+        </summary>
+        <div>
+          <QuotaFields {...fields} sizes={defaults.sizes} defaults={defaults} />
+        </div>
+      </details>
+      {hasUnlimitedSize && (
         <Notice tone="warn">
-          It could create {clusters} control planes of a size without a limit. Change that under Default
-          quota, or on the tenant’s page.
+          The tenant could create {clusters} control planes of a size that has no limit.
         </Notice>
       )}
-    </section>
+    </>
   );
 }
 
@@ -49,47 +54,34 @@ export function EditQuotaDefaults() {
     ...quotaDefaultsQuery,
     enabled: refusals('quota-defaults', 'get') === undefined,
   });
-  const refused = refusals('quota-defaults', 'write');
+  if (data === undefined) {
+    return null;
+  }
+  const limits = { ...firstLimitsOf(data), sizes: data.sizeLimits };
   return (
-    data !== undefined && (
-      <ConfirmButton
-        look="plain"
-        text="Default quota…"
-        refused={refused}
-        title="Default quota"
-        label="Save"
-        isWide
-        initial={{
-          clusters: data.clusters,
-          machines: data.machines,
-          tokens: data.tokens,
-          serviceAddresses: data.serviceAddresses,
-          sizes: data.sizeLimits,
-        }}
-        act={({ values: body }) => api.PUT('/api/v1/fleet/quota-defaults', { body })}
-      >
-        {({ field, values }) => (
-          <>
-            <fieldset className={classes.group}>
-              <legend>For each new tenant</legend>
-              {(Object.keys(LIMITS) as (keyof typeof LIMITS)[]).map((name) => (
-                <CountInput key={name} className={classes.limit} label={LIMITS[name]} {...field(name)} />
-              ))}
-            </fieldset>
-            <fieldset className={classes.group}>
-              <legend>Control planes, for each tenant without a limit of its own</legend>
-              <SizeLimitFields
-                sizes={data.sizes}
-                limits={values.sizes}
-                setLimits={field('sizes').onChange as (limits: object) => void}
-              />
-            </fieldset>
-            <p className="q-dim">
-              A lower limit removes no cluster. Each offered class has its default under Providers.
-            </p>
-          </>
-        )}
-      </ConfirmButton>
-    )
+    <ConfirmButton
+      look="plain"
+      text="Default quota…"
+      refused={refusals('quota-defaults', 'write')}
+      title="Default quota"
+      label="Save"
+      isWide
+      initial={{ ...limits, before: limits }}
+      act={({ values }) => {
+        const { classes: _, ...body } = quotaChangeOf(values.before, values);
+        return api.PATCH('/api/v1/fleet/quota-defaults', { body });
+      }}
+    >
+      {(fields) => (
+        <>
+          <p>
+            Each new tenant gets the totals. The limit of a size also applies to existing tenants that have
+            none of their own. A lower limit removes no cluster.
+          </p>
+          <QuotaFields {...fields} sizes={data.sizes} />
+          <p className="q-dim">Each offered class has its default under Providers.</p>
+        </>
+      )}
+    </ConfirmButton>
   );
 }

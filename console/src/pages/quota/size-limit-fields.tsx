@@ -1,14 +1,14 @@
 import { NativeSelect } from '@mantine/core';
 import type { Schemas } from '../../api/client';
 import { CountInput } from '../../ui/forms/fields';
-import classes from '../../ui/forms/inline-form.module.css';
+import classes from './quota.module.css';
 
 type SizeLimits = Schemas['Quota']['sizeLimits'];
 /** Null means unlimited, and undefined means that no limit is set. */
 type Limit = number | null | undefined;
 
 interface SizeLimitProps {
-  readonly sizes: readonly { readonly name: string; readonly used?: number }[];
+  readonly sizes: readonly { readonly name: string }[];
   /** The default of each size. It is absent in the form of the defaults themselves. */
   readonly defaults?: Schemas['QuotaDefaults']['sizes'];
   readonly limits: SizeLimits;
@@ -18,7 +18,7 @@ interface SizeLimitProps {
 /** The key of the limit for every size that has none of its own. */
 const OTHERS = '*';
 
-export const limitText = (limit: number | null): string => String(limit ?? 'No limit');
+const limitText = (limit: number | null): string => String(limit ?? 'No limit');
 
 /** Describes the limit that applies to a size while its field is empty. */
 function placeholderOf(name: string, limits: SizeLimits, defaults: SizeLimitProps['defaults']): string {
@@ -36,7 +36,7 @@ function placeholderOf(name: string, limits: SizeLimits, defaults: SizeLimitProp
 /** The choices for sizes without a limit of their own. A value is the limit as JSON, or empty if none is set. */
 function choicesFor(current: Limit, hasDefaults: boolean): { value: string; label: string }[] {
   return [
-    { value: '', label: hasDefaults ? 'Their default' : 'No limit' },
+    { value: '', label: hasDefaults ? 'Use the default quota' : 'No limit' },
     ...(hasDefaults ? [{ value: 'null', label: 'No limit' }] : []),
     { value: '0', label: 'Not allowed' },
     ...(typeof current === 'number' && current > 0
@@ -57,13 +57,11 @@ export function SizeLimitFields({ sizes, defaults, limits, setLimits }: SizeLimi
   const isUnset = others === undefined || (others === null && !hasDefaults);
   return (
     <>
-      {sizes.map(({ name, used }) => (
+      {sizes.map(({ name }) => (
         <CountInput
           key={name}
           required={false}
-          className={classes.limit}
           label={`Size ${name}`}
-          description={used === undefined ? undefined : `${used} in use`}
           placeholder={placeholderOf(name, limits, defaults)}
           hideControls
           value={limits[name] ?? ''}
@@ -71,7 +69,9 @@ export function SizeLimitFields({ sizes, defaults, limits, setLimits }: SizeLimi
         />
       ))}
       <NativeSelect
-        label="Empty and future sizes"
+        className={classes.others}
+        label="Other sizes"
+        description="Applies to each size that is empty above, and to sizes that are added later."
         value={isUnset ? '' : String(others)}
         data={choicesFor(others, hasDefaults)}
         onChange={({ target: { value } }) =>

@@ -6,12 +6,12 @@ import { useRefusals, useMay } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { tenantQuery } from '../../api/tenant';
 import { Page } from '../../ui/page';
-import { ExportPolicy } from '../exports/export-policy';
 import { Invitations } from '../invitations/invitations';
 import { QuotaSection } from '../quota/quota-section';
 import { OpenSession, StaffSessions } from '../support/staff-sessions';
 import { TenantClusters } from './tenant-clusters';
-import { TenantStatus } from './tenant-status';
+import { TenantActions } from './tenant-actions';
+import { TenantDetails } from './tenant-details';
 
 export function TenantPage() {
   const { account = '' } = useParams();
@@ -25,18 +25,20 @@ export function TenantPage() {
       back={<Link to="/platform/tenants">Tenants</Link>}
       lead="Open a support session to look inside a cluster. The tenant can see every session."
       actions={
-        <Button component={Link} to={`/platform/audit/${account}`} variant="default">
-          Audit log
-        </Button>
+        <>
+          <Button component={Link} to={`/platform/audit/${account}`} variant="default">
+            Audit log
+          </Button>
+          {tenant !== undefined && !isDeleted && <TenantActions tenant={tenant} />}
+        </>
       }
     >
-      {tenant !== undefined && <TenantStatus tenant={tenant} />}
-      {!isDeleted && refused('quota', 'get') === undefined && <QuotaSection tenant={account} />}
+      {tenant !== undefined && <TenantDetails tenant={tenant} />}
       {!isDeleted && maySeeFleet && <TenantClusters tenant={account} />}
-      {!isDeleted && tenant !== undefined && <ExportPolicy tenant={tenant} />}
+      {!isDeleted && refused('quota', 'get') === undefined && <QuotaSection tenant={account} />}
       {!isDeleted && <OpenSession tenant={account} />}
       <StaffSessions tenant={account} />
-      {!isDeleted && refused('invitation', 'list') === undefined && (
+      {!isDeleted && tenant?.hasAdmin === false && refused('invitation', 'list') === undefined && (
         <Invitations tenant={account} isFirstAdmin />
       )}
     </Page>

@@ -1,17 +1,15 @@
-import { Checkbox, TextInput } from '@mantine/core';
+import { Checkbox } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { Link, useNavigate } from 'react-router';
-import { unwrap, api, type Schemas } from '../../api/client';
-import { useRefusals } from '../../api/permissions';
-import { PLATFORM, tenantsQuery } from '../../api/platform';
-import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { Link } from 'react-router';
+import type { Schemas } from '../../api/client';
+import { tenantsQuery } from '../../api/platform';
 import { DataTable } from '../../ui/lists/data-table';
 import { Page, Empty } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { InvitationLink } from '../invitations/invitations';
-import { EditQuotaDefaults, NewTenantQuota } from '../quota/quota-defaults';
+import { EditQuotaDefaults } from '../quota/quota-defaults';
+import { NewTenant } from './new-tenant';
 
 const TONES = { Active: 'ok', Suspended: 'warn', Deleted: 'idle' } as const;
 
@@ -60,47 +58,5 @@ function Health({ atRisk, unavailable }: NonNullable<Schemas['Tenant']['clusters
     <State state={`${unavailable} unavailable${risk === undefined ? '' : `, ${risk}`}`} tone="bad" />
   ) : (
     <State state={risk ?? 'No problems'} tone={risk === undefined ? 'ok' : 'warn'} />
-  );
-}
-
-function NewTenant() {
-  const navigate = useNavigate();
-  const [created, setCreated] = useState<Schemas['CreatedTenant']>();
-  return (
-    <>
-      <ConfirmButton
-        text="New tenant"
-        refused={useRefusals(PLATFORM)('tenant', 'create')}
-        title="New tenant"
-        label="Create"
-        initial={{ name: '', displayName: '' }}
-        act={({ values: { name, displayName } }) =>
-          unwrap(api.POST('/api/v1/tenants', { body: { name, displayName: displayName || undefined } })).then(
-            setCreated,
-          )
-        }
-      >
-        {({ field }) => (
-          <>
-            <TextInput
-              data-autofocus
-              required
-              label="Name"
-              description="Lowercase letters, digits and hyphens. Cannot be changed later."
-              {...field('name')}
-            />
-            <TextInput label="Display name" {...field('displayName')} />
-            <NewTenantQuota />
-            <p className="q-dim">You get an invitation link for the tenant’s first admin.</p>
-          </>
-        )}
-      </ConfirmButton>
-      {created !== undefined && (
-        <InvitationLink
-          invitation={created.invitation}
-          close={() => void navigate(`/platform/tenants/${created.name}`)}
-        />
-      )}
-    </>
   );
 }

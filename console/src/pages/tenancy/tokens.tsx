@@ -7,10 +7,12 @@ import { ListTable } from '../../ui/lists/listing';
 import { Empty, Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { LastTime } from '../../ui/time';
+import { ChangeRole } from '../access/change-role';
 import { GRANT_CELLS } from '../access/grant';
 import { NewToken } from './new-token';
 
 type Token = Schemas['Token'];
+const PATH = '/api/v1/tenants/{tenant}/tokens/{name}';
 
 const isOver = ({ revokedAt, expiresAt }: Token): boolean =>
   revokedAt !== null || (expiresAt !== null && Date.parse(expiresAt) < Date.now());
@@ -19,8 +21,7 @@ export function Tokens({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant);
   const mayNotList = refused('token', 'list');
   const list = useQuery({ ...tokensQuery(tenant), enabled: mayNotList === undefined });
-  const revoke = (name: string) =>
-    api.DELETE('/api/v1/tenants/{tenant}/tokens/{name}', { params: { path: { tenant, name } } });
+  const revoke = (name: string) => api.DELETE(PATH, { params: { path: { tenant, name } } });
   return (
     <Section title="Tokens" aside={<NewToken tenant={tenant} />}>
       {mayNotList !== undefined ? (
@@ -47,16 +48,31 @@ export function Tokens({ tenant }: { tenant: string }) {
           }}
           actions={(token) =>
             !isOver(token) && (
-              <ConfirmButton
-                look="row"
-                refused={refused('token', 'delete')}
-                title={`Revoke ${token.name}`}
-                label="Revoke"
-                isDanger
-                act={() => revoke(token.name)}
-              >
-                <p>The token stops working immediately, including on open connections.</p>
-              </ConfirmButton>
+              <>
+                {token.person === null && (
+                  <ChangeRole
+                    tenant={tenant}
+                    name={token.name}
+                    current={token}
+                    refused={refused('token', 'update')}
+                    change={(body) =>
+                      api.PATCH(PATH, { params: { path: { tenant, name: token.name } }, body })
+                    }
+                  >
+                    The token keeps its secret. Its browser sessions and talosconfigs end.
+                  </ChangeRole>
+                )}
+                <ConfirmButton
+                  look="row"
+                  refused={refused('token', 'delete')}
+                  title={`Revoke ${token.name}`}
+                  label="Revoke"
+                  isDanger
+                  act={() => revoke(token.name)}
+                >
+                  <p>The token stops working immediately, including on open connections.</p>
+                </ConfirmButton>
+              </>
             )
           }
         />

@@ -10,6 +10,7 @@ import { Empty, Page, Section } from '../../ui/page';
 import { Tag } from '../../ui/state';
 import { useUrlState } from '../../ui/use-url-state';
 import { monthsAgo } from './months';
+import { UsageTotals } from './usage-totals';
 
 export function UsagePage() {
   const { tenant = PLATFORM } = useParams();
@@ -18,11 +19,6 @@ export function UsagePage() {
   const months = Array.from({ length: 13 }, (_, count) => monthsAgo(count));
   const { value: from, to } = months.find(({ value }) => value === state.from) ?? monthsAgo(0);
   const query = useQuery(usageQuery(tenant, { from, to }));
-  const totals = [
-    ...(query.data?.totals ?? []).map((row) => ({ ...row, resource: `Control plane ${row.tier}` })),
-    ...(query.data?.workerTotals ?? []).map((row) => ({ ...row, resource: `Worker ${row.machineClass}` })),
-    ...(query.data?.serviceAddressTotals ?? []).map((row) => ({ ...row, resource: 'Service addresses' })),
-  ].sort((a, b) => a.tenant.localeCompare(b.tenant));
   const workers = query.data?.workers ?? [];
   const csv = `/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?from=${from}&to=${to}`;
   const ofTenant = isFleet && { Tenant: (row: { tenant: string }) => row.tenant };
@@ -44,19 +40,7 @@ export function UsagePage() {
         </>
       }
     >
-      {totals.length > 0 && (
-        <Section title="Totals">
-          <PlainTable
-            rows={totals}
-            idOf={(row) => `${row.tenant} ${row.resource}`}
-            cells={{
-              ...ofTenant,
-              Resource: ({ resource }) => resource,
-              Hours: ({ hours }) => hours.toFixed(2),
-            }}
-          />
-        </Section>
-      )}
+      {query.data !== undefined && <UsageTotals usage={query.data} isFleet={isFleet} csv={csv} />}
       <Section
         title="By cluster"
         aside={

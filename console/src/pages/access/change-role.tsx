@@ -1,0 +1,41 @@
+import type { ReactNode } from 'react';
+import { namesIn } from '../../ui/forms/fields';
+import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import type { Role } from '../../ui/roles';
+import { GrantFields } from './grant';
+
+interface ChangeRoleProps {
+  readonly tenant: string;
+  readonly name: string;
+  readonly current: { readonly role: Role; readonly clusters: readonly string[] | null };
+  readonly refused: string | undefined;
+  readonly change: (body: { role: Role; clusters?: string[] | null }) => Promise<unknown>;
+  /** The consequence. */
+  readonly children: ReactNode;
+}
+
+export function ChangeRole({ tenant, name, current, refused, change, children }: ChangeRoleProps) {
+  const scope = current.clusters?.join(', ') ?? '';
+  return (
+    <ConfirmButton
+      look="row"
+      text="Change role…"
+      refused={refused}
+      title={`Change the role of ${name}`}
+      label="Save"
+      initial={{ role: current.role, clusters: scope }}
+      act={({ values: { role, clusters } }) => {
+        const named = namesIn(clusters);
+        // An unchanged scope is not sent, because one of its names may now belong to another cluster.
+        return change({ role, ...(clusters !== scope && { clusters: named.length > 0 ? named : null }) });
+      }}
+    >
+      {({ field, values }) => (
+        <>
+          <p>{children} Kubeconfigs keep their rights until they expire.</p>
+          <GrantFields tenant={tenant} field={field} values={values} />
+        </>
+      )}
+    </ConfirmButton>
+  );
+}

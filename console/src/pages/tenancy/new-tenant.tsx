@@ -1,0 +1,72 @@
+import { SimpleGrid, TextInput } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { useNavigate } from 'react-router';
+import { api, unwrap, type Schemas } from '../../api/client';
+import { quotaDefaultsQuery } from '../../api/fleet';
+import { useMay, useRefusals } from '../../api/permissions';
+import { PLATFORM } from '../../api/platform';
+import { ActionButton } from '../../ui/forms/action-button';
+import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { InvitationLink } from '../invitations/invitations';
+import { parseLabels } from '../machines/labels';
+import { firstLimitsOf, NewTenantQuota } from '../quota/quota-defaults';
+import { LabelsInput } from './edit-tenant';
+
+export function NewTenant() {
+  const navigate = useNavigate();
+  const [created, setCreated] = useState<Schemas['CreatedTenant']>();
+  const refused = useRefusals(PLATFORM)('tenant', 'create');
+  const { data: defaults, error } = useQuery({
+    ...quotaDefaultsQuery,
+    enabled: useMay(PLATFORM, 'quota-defaults', 'get'),
+  });
+  if (defaults === undefined) {
+    const reason = refused ?? (error === null ? undefined : 'The default quota could not be loaded.');
+    return (
+      <ActionButton refused={reason} loading={reason === undefined}>
+        New tenant
+      </ActionButton>
+    );
+  }
+  return (
+    <>
+      <ConfirmButton
+        text="New tenant"
+        refused={refused}
+        title="New tenant"
+        label="Create"
+        isWide
+        initial={{ name: '', displayName: '', labels: '', ...firstLimitsOf(defaults) }}
+        act={({ values: { name, displayName, labels, ...quota } }) => {
+          const body = { name, displayName: displayName || undefined, labels: parseLabels(labels), quota };
+          return unwrap(api.POST('/api/v1/tenants', { body })).then(setCreated);
+        }}
+      >
+        {({ field, values }) => (
+          <>
+            <p>You get an invitation link for the tenant’s first admin.</p>
+            <SimpleGrid cols={{ base: 1, xs: 2 }}>
+              <TextInput
+                data-autofocus
+                required
+                label="Name"
+                description="Lowercase letters, digits and hyphens. Cannot be changed."
+                {...field('name')}
+              />
+              <TextInput label="Display name" description="Defaults to the name." {...field('displayName')} />
+            </SimpleGrid>
+            <LabelsInput field={field} />
+            <NewTenantQuota field={field} values={values} defaults={defaults} />
+          </>
+        )}
+      </ConfirmButton>
+      {created !== undefined && (
+        <InvitationLink
+          invitation={created.invitation}
+          close={() => void navigate(`/platform/tenants/${created.name}`)}
+        />
+      )}
+    </>
+  );
+}
