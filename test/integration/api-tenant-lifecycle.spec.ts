@@ -1,15 +1,25 @@
-/** Invitations, and the suspension and deletion of tenants. */
+/** Invitations, the changes, suspension and deletion of tenants, and the guide for portals. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { NotificationRepository } from '../../src/modules/notifications/notification.repository';
+import { queueNotifications } from '../../src/modules/notifications/queue-notifications';
 import { ACCESS_MATRIX } from '../../src/domain/access/access-matrix';
 import { FakeTerminal } from '../fakes/terminal';
 import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
 import type { AddressInfo } from 'node:net';
 import { eventually } from '../support/reconcile-fixture';
+import { shellBlocks } from '../support/shell-blocks';
+import { openShell } from '../support/shell-session';
 
 let api: TestApi;
 let operator: string;
+let port: number;
 beforeAll(async () => {
   api = await createTestApi();
   operator = await api.token('platform', 'platform-admin');
+  await api.app.listen(0, '127.0.0.1');
+  ({ port } = api.app.getHttpServer().address() as AddressInfo);
 });
 afterAll(() => api.close());
 
@@ -50,7 +60,9 @@ describe('invitations', () => {
 
   test('an open invitation is not an admin, and is void once the tenant has one', async () => {
     const url = await create('second');
+    expect((await staff('GET', 'tenants/second')).body.hasAdmin).toBe(false);
     expect((await staff('POST', 'tenants/second/tokens', { name: 'first', role: 'admin' })).status).toBe(201);
+    expect((await staff('GET', 'tenants/second')).body.hasAdmin).toBe(true);
     expect((await accept(url)).body.code).toBe('INVITATION_INVALID');
     expect(
       (await staff('POST', 'tenants/second/invitations', { name: 'again', role: 'admin' })).body.code,
@@ -92,8 +104,6 @@ describe('invitations', () => {
   });
 
   test('the CLI accepts a staff invitation from standard input, and is then logged in', async () => {
-    await api.app.listen(0, '127.0.0.1');
-    const { port } = api.app.getHttpServer().address() as AddressInfo;
     const { body } = await staff('POST', 'tenants/platform/invitations', {
       name: 'olga',
       role: 'platform-support',
@@ -107,6 +117,35 @@ describe('invitations', () => {
     } finally {
       terminal.remove();
     }
+  });
+});
+
+describe('the display name and labels', () => {
+  test('change one by one, and a change is audited in both logs', async () => {
+    await staff('POST', 'tenants', { name: 'named', labels: { customer: 'C-1', plan: 'trial' } });
+    const update = async (body: object) => (await staff('PATCH', 'tenants/named', body)).body;
+    expect(await update({ displayName: '=Named <b>' })).toMatchObject({
+      labels: { customer: 'C-1', plan: 'trial' },
+    });
+    const changed = await update({ labels: { plan: null, region: 'eu' } });
+    expect([changed.displayName, changed.labels]).toEqual(['=Named <b>', { customer: 'C-1', region: 'eu' }]);
+    expect(await update({ labels: { region: 'eu' } })).toEqual(changed);
+    const logs = ['named', 'platform'].map((tenant) =>
+      staff('GET', `tenants/${tenant}/audit?action=tenant.update`),
+    );
+    expect((await Promise.all(logs)).map(({ body }) => body.items.length)).toEqual([2, 2]);
+  });
+
+  test('refuse a formula as a label, a control character, and a 65th label', async () => {
+    const labels = Object.fromEntries(Array.from({ length: 64 }, (_, n) => [`key-${n}`, '']));
+    await staff('POST', 'tenants', { name: 'full', labels });
+    const bodies = [{ labels: { a: '=1+1' } }, { displayName: '\u001b[2J' }, { labels: { more: '' } }];
+    const answers = await Promise.all(bodies.map((body) => staff('PATCH', 'tenants/full', body)));
+    expect(answers.map(({ body }) => body.code)).toEqual([
+      'REQUEST_INVALID',
+      'REQUEST_INVALID',
+      'QUOTA_EXCEEDED',
+    ]);
   });
 });
 
@@ -317,4 +356,67 @@ test("the verdict of a suspended tenant's paused cluster names the platform, and
   await staff('POST', 'tenants/overdue:suspend', { reason: 'unpaid' });
   const next = expect.stringMatching(/end the tenant's suspension first.*Resume it/);
   expect(await verdicts()).toMatchObject(Array(3).fill({ actor: 'platform', action: null, next }));
+});
+
+test("the portal guide's commands lead from a new customer to a bill, and past a revoked token", async () => {
+  const guide = readFileSync(join(__dirname, '../../docs/how-to/portal.md'), 'utf8');
+  const blocks = shellBlocks(guide);
+  const QUORATE_URL = `http://127.0.0.1:${port}`;
+  // No worker runs, so nothing is sent to the webhook.
+  const variables = { QUORATE_URL, WEBHOOK_URL: QUORATE_URL, FROM: '2020-03-01', TO: '2020-04-01' };
+  const shell = openShell({ ...variables, OPERATOR_TOKEN: operator });
+  const next = (): Promise<string[]> => shell.run(blocks.shift() ?? 'false');
+  try {
+    expect([await next(), await next(), await next()]).toEqual([
+      [],
+      [expect.stringMatching(/^whsec_/)],
+      ['Active'],
+    ]);
+    const user = as((await accept((await next()).join())).body.token);
+    expect((await user('DELETE', 'tenants/initech/tokens/portal')).status).toBe(403);
+    expect((await user('POST', 'tenants/initech/clusters', { name: 'big', size: 'm' })).body.code).toBe(
+      'QUOTA_EXCEEDED',
+    );
+    expect(await next()).toEqual(['Pending']);
+
+    // What the workers would do, in an earlier year.
+    const { id } = (await user('GET', 'tenants/initech/clusters/shop')).body;
+    await api.sql.query(`UPDATE clusters SET bootstrapped_at = now() WHERE id = $1`, [id]);
+    await api.sql.query(`UPDATE usage_periods SET started_at = '2020-01-01Z' WHERE cluster_id = $1`, [id]);
+    await api.publish();
+    await queueNotifications(new NotificationRepository(api.app.get(SystemPrisma)));
+    expect((await staff('GET', 'tenants/platform/webhooks/portal/deliveries')).body.items).toMatchObject([
+      {
+        notification: {
+          type: 'cluster.created',
+          data: { tenant: 'initech', cluster: 'shop', clusterId: id },
+        },
+      },
+    ]);
+
+    expect([await next(), await next()]).toEqual([
+      [expect.stringContaining('kubeconfig of shop')],
+      ['10', 'Initech Ltd.'],
+    ]);
+    const quota = (await user('GET', 'tenants/initech/quota')).body;
+    expect([quota.machines.limit, quota.sizeLimits]).toEqual([5, { xs: 2, m: 1, '*': 0 }]);
+    const [, bill = ''] = /```csv\n(.*?)\n```/s.exec(guide) ?? [];
+    expect(await next()).toEqual(bill.replaceAll('2026-', '2020-').split('\n'));
+    expect((await user('GET', 'tenants/initech/usage?from=2020-03-01')).body.tenants).toEqual([
+      { name: 'initech', displayName: 'Initech Ltd.', labels: { customer: 'C-1042', plan: 'business' } },
+    ]);
+    expect(await next()).toEqual(['Suspended', 'Active']);
+
+    await shell.run(
+      `call "$customer" PATCH tenants/initech/tokens/user-7 -d '{"role": "admin"}' | field role`,
+    );
+    expect((await user('DELETE', 'tenants/initech/tokens/portal')).status).toBe(204);
+    expect([await next(), await next()]).toEqual([
+      ['TOKEN_INVALID', 'true'],
+      [expect.stringMatching(/^\d{4}-/)],
+    ]);
+    expect(blocks).toEqual([]);
+  } finally {
+    await shell.close();
+  }
 });

@@ -123,6 +123,7 @@ const SUITES = [
     files: ['test/integration/', 'test/isolation/'],
     projects: ['integration'],
     commands: [],
+    needs: ['curl'],
     covers: [
       ...DEPENDENCIES,
       ...DATABASE,
@@ -130,6 +131,7 @@ const SUITES = [
       'templates/',
       'test/fixtures/',
       'docs/reference/openapi.json',
+      'docs/how-to/portal.md',
       // Worker threads load the built files.
       'src/infrastructure/templates/',
     ],

@@ -1,6 +1,6 @@
 /** Derives the manual's navigation from its index page, so that there is one list of pages to maintain. */
 import { Marked, type MarkedToken, type Token } from 'marked';
-import { INDEX, resolveLink, urlOf } from './paths';
+import { INDEX, isApiReference, resolveLink, urlOf } from './paths';
 import type { Heading } from './sections';
 
 interface ContentsLink {
@@ -55,6 +55,9 @@ function linksIn(tokens: readonly Token[], headingsOf: HeadingsOf): ContentsLink
     .filter((token) => token.type === 'link')
     .flatMap(({ href }) => {
       const { path, hash } = resolveLink(href, INDEX);
+      if (isApiReference(path)) {
+        return [{ label: 'API reference', url: urlOf(path) }];
+      }
       const heading = headingsOf(path)?.find(({ id }) => hash === '' || hash === `#${id}`);
       return heading === undefined ? [] : [{ label: heading.title, url: urlOf(path) + hash }];
     });

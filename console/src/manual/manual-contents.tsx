@@ -1,6 +1,7 @@
 import { Link, useLocation } from 'react-router';
 import frame from '../shell/frame.module.css';
 import { linksOf, type Guide } from './contents';
+import { API_REFERENCE, urlOf } from './paths';
 import classes from './manual.module.css';
 
 interface ContentsProps {
@@ -13,7 +14,9 @@ interface ContentsProps {
 export function ManualContents({ guides, url, onChoose }: ContentsProps) {
   const { hash } = useLocation();
   const hasSection = guides.flatMap(linksOf).some((link) => link.url === url + hash);
-  const current = hasSection ? url + hash : url;
+  // The pages of the API reference share its entry.
+  const page = url.startsWith(`${urlOf(API_REFERENCE)}/`) ? urlOf(API_REFERENCE) : url;
+  const current = hasSection ? url + hash : page;
   const opened = guides.find((guide) => linksOf(guide).some((link) => link.url === current)) ?? guides[0];
   return guides.map((guide) => (
     <details key={guide.title} open={guide === opened} className={classes.guide}>

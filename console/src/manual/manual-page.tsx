@@ -1,4 +1,4 @@
-/** Shows the manual of this release. It calls no API, so it works without a sign-in and while the database is down. */
+/** Shows the manual of this release. It needs no API but the public OpenAPI document, so it works without a sign-in and while the database is down. */
 import { Typography } from '@mantine/core';
 import { useEffect, useRef, useState, type MouseEvent } from 'react';
 import { Link, ScrollRestoration, useLoaderData, useLocation, useNavigate } from 'react-router';

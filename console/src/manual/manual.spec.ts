@@ -153,6 +153,7 @@ const OPERATOR_QUESTIONS: readonly Question[] = [
   ['upgrade', 'upgrade-quorate.md', 'operate.md#upgrade-the-fleet', 'kubernetes.md#upgrade'],
   ['restore', 'restore-the-platform.md'],
   ['onboard a new customer', 'tenants.md#create-a-tenant'],
+  ['integrate our customer portal', 'portal.md'],
   ['invoice my customers', 'usage.md#bill-tenants'],
   ['block a customer who does not pay', 'tenants.md#suspend-a-tenant'],
   ['which firewall ports must be open', '/docs/networking.md#ports', 'deploy.md#install-with-compose'],

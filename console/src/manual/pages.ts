@@ -4,7 +4,7 @@ import { gfmHeadingId } from 'marked-gfm-heading-id';
 import type { LoaderFunctionArgs } from 'react-router';
 import { loadChunk } from '../ui/load-chunk';
 import { contentsOf, type Guide } from './contents';
-import { byPath, INDEX, resolveLink, urlOf } from './paths';
+import { byPath, INDEX, isApiReference, resolveLink, urlOf } from './paths';
 import type { Heading } from './sections';
 
 const PAGES = byPath(
@@ -38,13 +38,23 @@ export interface ManualData {
 export async function loadManual({ params }: LoaderFunctionArgs): Promise<ManualData> {
   const wanted = (params['*'] ?? '').replace(/\/$/, '');
   const path = wanted === '' || wanted === 'docs' ? INDEX : wanted;
-  const [markdown, guides] = await Promise.all([markdownOf(path), loadGuides()]);
+  const [page, guides] = await Promise.all([loadPage(path), loadGuides()]);
   return {
     url: urlOf(path),
-    html: markdown === undefined ? undefined : render(markdown, path),
-    headings: HEADINGS.get(path) ?? [],
+    html: page && render(page.markdown, path),
+    headings: page?.headings ?? [],
     guides,
   };
+}
+
+async function loadPage(
+  path: string,
+): Promise<{ markdown: string; headings: readonly Heading[] } | undefined> {
+  if (isApiReference(path)) {
+    return (await loadChunk(import('./api-reference/load-reference').then((m) => m.loadReference)))(path);
+  }
+  const markdown = await markdownOf(path);
+  return markdown === undefined ? undefined : { markdown, headings: HEADINGS.get(path) ?? [] };
 }
 
 export async function loadGuides(): Promise<Guide[]> {
@@ -56,7 +66,7 @@ async function markdownOf(path: string): Promise<string | undefined> {
   return load === undefined ? undefined : loadChunk(load());
 }
 
-/** The text is bundled with the console, so it is trusted. */
+/** The text is bundled with the console, or is the API reference, which escapes what it quotes. So it is trusted. */
 function render(markdown: string, path: string): string {
   const marked = new Marked(gfmHeadingId(), {
     walkTokens(token) {
@@ -72,7 +82,9 @@ function render(markdown: string, path: string): string {
         const target = resolveLink(href, path);
         const text = this.parser.parseInline(tokens);
         // Source files are not served, so a link to one becomes text.
-        return PAGES.has(target.path) ? `<a href="${urlOf(target.path)}${target.hash}">${text}</a>` : text;
+        return PAGES.has(target.path) || isApiReference(target.path)
+          ? `<a href="${urlOf(target.path)}${target.hash}">${text}</a>`
+          : text;
       },
     },
   });

@@ -1,7 +1,14 @@
 /** A page's URL is `/manual/` and its path in the repository. */
 export const INDEX = 'docs/README.md';
 
-export const urlOf = (path: string): string => `/manual/${path}`;
+/** The readable form of the OpenAPI document. It has no file, and links to that document lead to it. */
+export const API_REFERENCE = 'api';
+const OPENAPI = 'docs/reference/openapi.json';
+
+export const isApiReference = (path: string): boolean =>
+  path === OPENAPI || path.split('/')[0] === API_REFERENCE;
+
+export const urlOf = (path: string): string => `/manual/${path === OPENAPI ? API_REFERENCE : path}`;
 
 export const isManualUrl = (pathname: string): boolean => /^\/manual(\/|$)/.test(pathname);
 

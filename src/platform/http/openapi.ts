@@ -1,6 +1,8 @@
 /** Builds the OpenAPI 3.1 document from the route declarations, which also validate requests. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import { findAccessRow, type AccessKey } from '../../domain/access/access-matrix';
+import { ROLES } from '../../domain/access/roles';
 import { API_PREFIX, type RouteDeclaration } from './route';
 import { Problem } from './problem';
 
@@ -46,7 +48,7 @@ function describeRoute(route: RouteDeclaration, schemas: SchemaRegistry, problem
     tags: [tag],
     summary,
     ...(description === undefined ? {} : { description }),
-    ...(access === 'public' ? { security: [] } : { 'x-access': access }),
+    ...(access === 'public' ? { security: [] } : { 'x-access': access, 'x-roles': rolesOf(access) }),
     parameters: parameters(route),
     ...(body === undefined
       ? {}
@@ -59,6 +61,12 @@ function describeRoute(route: RouteDeclaration, schemas: SchemaRegistry, problem
         }),
     responses: responses(route, schemas, problem),
   };
+}
+
+/** The roles that the route admits. Its handler may refuse some of them for a given object. */
+function rolesOf(access: AccessKey): string {
+  const row = findAccessRow(access);
+  return ROLES.filter((role) => (row?.reach[role] ?? row?.managed?.[role]) !== undefined).join(', ');
 }
 
 function responses(route: RouteDeclaration, schemas: SchemaRegistry, problem: Json): Json {

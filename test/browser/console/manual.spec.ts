@@ -43,6 +43,19 @@ describe('the served manual', () => {
     expect(requested.filter((path) => !/^\/assets\/(?!search-)/.test(path))).toEqual([]);
   });
 
+  test("shows the API reference without a session, from the server's own document alone", async () => {
+    const page = await open('/manual/docs/how-to/api.md');
+    await page.getByRole('heading', { level: 1, name: 'Use the REST API' }).waitFor();
+    const requested: string[] = [];
+    page.on('request', (request) => requested.push(request.url().replace(installation.quickstart.url, '')));
+    await page.getByRole('main').getByRole('link', { name: 'API reference' }).click();
+    await page.getByRole('link', { name: /^Creates a tenant, and/ }).click();
+    await scrolledTo(page, 'create-tenant');
+    await page.getByRole('cell', { name: 'quota.clusters', exact: true }).waitFor();
+    expect(requested.filter((path) => !path.startsWith('/assets/'))).toEqual(['/api/v1/openapi.json']);
+    expect(await faultsOf(page, '/manual/api/usage')).toEqual([]);
+  });
+
   test('finds a section with Ctrl-K, and says when nothing matches', async () => {
     const page = await open('/manual/');
     await page.getByRole('heading', { level: 1, name: 'Quorate manual' }).waitFor();
