@@ -55,6 +55,11 @@ test.each([
   ['options sizes', 'options'],
   ['account get', 'whoami'],
   ['apply -f shop.yaml', 'template sync -f shop.yaml'],
+  ['apply -f shop.yaml --dry-run', 'template sync -f shop.yaml --dry-run'],
+  ['apply --dry-run=server -f shop.yaml', 'template sync -f shop.yaml --dry-run'],
+  ['cluster update shop --size m --dry-run', 'cluster resize shop m --dry-run'],
+  ['cluster update shop --dry-run --talos v1.13.9', 'cluster upgrade shop --talos v1.13.9 --dry-run'],
+  ['cluster label shop team=web --dry-run', 'cluster set labels shop team=web --dry-run'],
 ])('the guess "%s" changes nothing and suggests "%s", which runs', async (line, next) => {
   expect(await terminal.run(...line.split(' '))).toBe(2);
   expect(terminal.stderr).toContain(`Next: quorate ${next}\n`);
@@ -86,6 +91,15 @@ describe.each(['--workers', '--count', '--size'])('a number of workers as %s', (
 test.each(['', ' 2 --workers 3'])('pool scale with the counts "%s" is a usage error', async (counts) => {
   expect(await terminal.run(...`cluster pool scale shop general${counts}`.split(' '))).toBe(2);
   expect(terminal.stderr).toContain('Next: quorate cluster pool scale shop general COUNT');
+});
+
+test.each([
+  ['cluster pool scale shop general --dry-run', 'cluster pool scale shop general COUNT --dry-run'],
+  ['delete -f shop.yaml --dry-run', 'template delete --help'],
+  ['delete cluster shop --dry-run', 'cluster delete --help'],
+])('the hint for "%s" changes nothing either: "%s"', async (line, next) => {
+  expect(await terminal.run(...line.split(' '))).toBe(2);
+  expect(terminal.stderr).toContain(`Next: quorate ${next}\n`);
 });
 
 test('the help of cluster scale leaves workers to pool scale', async () => {

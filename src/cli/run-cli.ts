@@ -1,5 +1,5 @@
 import { CommanderError, type Command } from 'commander';
-import { CliExit, CliError } from './cli-error';
+import { CliExit, CliError, usageError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { nameFullDisk } from './full-disk';
 import { hintFor } from './guesses';
@@ -54,12 +54,29 @@ function asOption({ code }: CommanderError, command: Command): string | undefine
   return isName && isKnown ? `${pathOf(command)} ${wanted} ${command.args.join(',')}` : undefined;
 }
 
+/**
+ * A hint must not turn a preview into the change itself. If its command has no preview, the hint becomes that command's
+ * help.
+ */
+function keepDryRun(program: Command, args: readonly string[], hint: string): string {
+  const [first, ...words] = hint.split(' ');
+  const isDryRun = (word: string): boolean => /^--dry-run(=|$)/.test(word);
+  if (first !== program.name() || !args.some(isDryRun) || words.includes('--help')) {
+    return hint;
+  }
+  const command = commandOf(program, words);
+  return command.options.some(({ long }) => long === '--dry-run')
+    ? [first, ...words.filter((word) => !isDryRun(word)), '--dry-run'].join(' ')
+    : `${pathOf(command)} --help`;
+}
+
 /** Handles help requests and usage errors, such as an unknown command. */
 function reportUsage(
   context: ProgramContext,
   error: CommanderError,
-  { command, args }: { readonly command: Command; readonly args: readonly string[] },
+  { program, args }: { readonly program: Command; readonly args: readonly string[] },
 ): ExitCode {
+  const command = commandOf(program, args);
   if (error.exitCode === 0) {
     return EXIT.ok;
   }
@@ -80,11 +97,11 @@ function reportUsage(
   }
   const guess = hintFor(args, error.code === 'commander.unknownCommand');
   if (guess !== undefined) {
-    return report(context, new CliError(what, { exitCode: EXIT.usage, next: guess }), command);
+    return report(context, usageError(what, keepDryRun(program, args, guess)), command);
   }
   const next =
     suggestSwappedCommand(command, args) ?? asOption(error, command) ?? `${pathOf(command)} --help`;
-  const usage = new CliError(what, { exitCode: EXIT.usage, why, next });
+  const usage = new CliError(what, { exitCode: EXIT.usage, why, next: keepDryRun(program, args, next) });
   return report(context, usage, command);
 }
 
@@ -98,10 +115,14 @@ export async function runCli(typed: readonly string[], context: ProgramContext):
     const error = nameFullDisk(thrown);
     const command = commandOf(program, args);
     if (error instanceof CommanderError) {
-      return reportUsage(context, error, { command, args });
+      return reportUsage(context, error, { program, args });
     }
     if (error instanceof CliExit) {
       return error.exitCode;
+    }
+    if (error instanceof CliError && error.exitCode === EXIT.usage && error.options.next !== undefined) {
+      const next = keepDryRun(program, args, error.options.next);
+      return report(context, new CliError(error.message, { ...error.options, next }), command);
     }
     if (error instanceof CliError) {
       return report(context, error, command);

@@ -12,7 +12,8 @@ export const WAIT = (): Option[] => [
   option('--timeout <duration>', 'how long to wait', '15m'),
 ];
 const TERMS = (): Option[] => [
-  option('--allow-downgrade', 'allow a Talos downgrade; own machines only'),
+  // Released scripts may pass it, but every downgrade is refused.
+  option('--allow-downgrade', 'permits nothing').hideHelp(),
   option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
 ];
 const CONVERSION = (): Option[] => [

@@ -55,7 +55,7 @@ function checkDowngrade(change: VersionChange, context: VersionContext, findings
     );
   }
   if (change.allowDowngrade !== true) {
-    return refuse(`${step} is a downgrade.`, 'Set allowDowngrade to confirm.');
+    return refuse(`${step} is a downgrade.`, `Use v${from} or newer.`);
   }
   findings.warn(TALOS_PATH, 'DOWNGRADE', `${step} is a downgrade.`, 'Take a backup first.');
   return true;

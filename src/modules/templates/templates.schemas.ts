@@ -210,7 +210,7 @@ const Terms = {
   allowDowngrade: z
     .enum(['true', 'false'])
     .default('false')
-    .describe('Own machines only; managed clusters cannot be downgraded.'),
+    .describe('Accepted for compatibility. Talos downgrades are refused with or without it.'),
   allowUnprotected: z
     .enum(['true', 'false'])
     .default('false')

@@ -13,7 +13,7 @@ const UpgradeBody = z.strictObject({
   allowDowngrade: z
     .boolean()
     .default(false)
-    .describe('Own machines only; managed clusters cannot be downgraded.'),
+    .describe('Accepted for compatibility. Talos downgrades are refused with or without it.'),
   allowUnprotected: z
     .boolean()
     .default(false)
@@ -24,6 +24,10 @@ export const UpgradePlanView = z
   .strictObject({
     cluster: z.string(),
     allowed: z.boolean().describe('upgrade:start would be accepted.'),
+    refusal: z
+      .strictObject({ code: z.string(), message: z.string() })
+      .nullable()
+      .describe('The error that upgrade:start would answer with. Not every one has violations.'),
     violations: z.array(ViolationView).describe('Why the upgrade would be rejected.'),
     warnings: z.array(ViolationView),
     operations: z.array(z.enum(OPERATION_KINDS)).describe('Run sequentially.'),
@@ -56,6 +60,7 @@ export function presentUpgradePlan({
   return {
     cluster: spec.name,
     allowed: refusal === undefined,
+    refusal: refusal === undefined ? null : { code: refusal.code, message: refusal.message },
     violations: [...(refusal?.violations ?? [])],
     warnings: [...(plan?.warnings ?? [])],
     operations: [...operations],

@@ -51,7 +51,7 @@ func (cluster) Schema(ctx context.Context, _ resource.SchemaRequest, resp *resou
 			Optional: true, Computed: true, Default: stringdefault.StaticString(defaultFileName),
 			Description: "The template's name in error messages.",
 		},
-		"allow_downgrade":    schema.BoolAttribute{Optional: true, Description: "Allows a downgrade of a cluster on your own machines."},
+		"allow_downgrade":    schema.BoolAttribute{Optional: true, Description: "Accepted for compatibility. Talos downgrades are refused with or without it."},
 		"allow_unprotected":  schema.BoolAttribute{Optional: true, Description: "Upgrades a single-machine control plane without a verified backup."},
 		"id":                 schema.StringAttribute{Computed: true},
 		"name":               schema.StringAttribute{Computed: true, Description: "The name in the template. Unknown until the cluster exists."},

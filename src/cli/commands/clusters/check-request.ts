@@ -4,7 +4,11 @@ import { ApiError } from '../../api/read-problem';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import type { Terminal } from '../../terminal/terminal';
+import type { Session } from '../session';
 import { dryRunText } from '../templates/preview-text';
+import { printForeseen } from '../templates/run-change';
+
+type RefusalCode = 'ACTION_REFUSED' | 'REPLACEMENT_REFUSED';
 
 /** The planner waits for a fresh etcd member list, and a replacement waits through a hold. */
 const isAwaited = (reason: string, code: string): boolean =>
@@ -14,7 +18,7 @@ const isAwaited = (reason: string, code: string): boolean =>
 /** Fails with the code and exit status that the refused operation would have had. */
 export async function refuseIfBlocked(
   preview: Promise<Foreseen>,
-  code: 'ACTION_REFUSED' | 'REPLACEMENT_REFUSED',
+  code: RefusalCode,
   cluster: string,
 ): Promise<void> {
   const { blocked } = await preview.catch((error: unknown): Partial<Foreseen> => {
@@ -35,6 +39,17 @@ export async function refuseIfBlocked(
           : `quorate cluster explain ${cluster}`,
     });
   }
+}
+
+/** Answers `--dry-run`, and fails if the request would. */
+export async function printDryRun(
+  session: Session,
+  preview: Promise<Foreseen>,
+  code: RefusalCode,
+  cluster: string,
+): Promise<void> {
+  await printForeseen(session, await preview);
+  await refuseIfBlocked(preview, code, cluster);
 }
 
 export const showRisks = (terminal: Terminal, preview: Foreseen): void =>

@@ -4,7 +4,7 @@ import { confirmName, shouldAsk, type Confirmation } from '../../terminal/confir
 import { holdText, upgradeRunText } from './cluster-texts';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { durationFlag, secondsFlag, type Session } from '../session';
-import { refuseIfBlocked, showRisks } from './check-request';
+import { printDryRun, refuseIfBlocked, showRisks } from './check-request';
 import { type DryRunFlags, printForeseen } from '../templates/run-change';
 
 export interface ReasonFlags {
@@ -37,7 +37,7 @@ export async function defragment(
   const input = { cluster: name, body: { reason } };
   const preview = session.api.dryRun('clusters/{cluster}:defragment', input);
   if (dryRun === true) {
-    return printForeseen(session, await preview);
+    return printDryRun(session, preview, 'ACTION_REFUSED', name);
   }
   await refuseIfBlocked(preview, 'ACTION_REFUSED', name);
   return finishOperation(session, await session.api.post('clusters/{cluster}:defragment', input), flags);

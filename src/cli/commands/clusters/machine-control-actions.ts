@@ -5,7 +5,7 @@ import { confirmName, type Confirmation } from '../../terminal/confirm';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { printForeseen, type DryRunFlags } from '../templates/run-change';
 import { durationFlag, type Session } from '../session';
-import { refuseIfBlocked, showRisks } from './check-request';
+import { printDryRun, refuseIfBlocked, showRisks } from './check-request';
 
 type Flags = DryRunFlags & WaitFlags & { readonly reason: string };
 
@@ -50,10 +50,10 @@ export const request =
     durationFlag('--timeout', flags.timeout);
     const route = `clusters/{cluster}/machines/{machine}:${verb}` as const;
     const input = { cluster, machine, body: { reason: flags.reason } };
-    if (flags.dryRun === true) {
-      return printForeseen(session, await session.api.dryRun(route, input));
-    }
     const code = verb === 'remediate' ? 'REPLACEMENT_REFUSED' : 'ACTION_REFUSED';
+    if (flags.dryRun === true) {
+      return printDryRun(session, session.api.dryRun(route, input), code, cluster);
+    }
     await refuseIfBlocked(session.api.dryRun(route, input), code, cluster);
     return finishOperation(session, await session.api.post(route, input), flags);
   };
@@ -75,7 +75,7 @@ export async function powerCycle(
   const input = { cluster, machine, body: { reason: flags.reason, override: cluster } };
   const preview = await session.api.dryRun(route, input);
   if (flags.dryRun === true) {
-    return printForeseen(session, preview);
+    return printDryRun(session, Promise.resolve(preview), 'ACTION_REFUSED', cluster);
   }
   await refuseIfBlocked(Promise.resolve(preview), 'ACTION_REFUSED', cluster);
   showRisks(session.terminal, preview);

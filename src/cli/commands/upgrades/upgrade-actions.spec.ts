@@ -83,3 +83,25 @@ test.each([
   const started = server.asked.some(({ path }) => path.endsWith(':start'));
   expect({ questions: terminal.questions.length, started }).toEqual(expected);
 });
+
+test.each(['upgrade shop --dry-run', 'plan-upgrade shop'])(
+  'cluster %s fails for a refused upgrade, and shows no rollout',
+  async (words) => {
+    server.on('POST tenants/acme/clusters/shop/upgrade:plan', {
+      body: {
+        cluster: 'shop',
+        allowed: false,
+        refusal: { code: 'CHANGE_REFUSED', message: 'the change is refused' },
+        violations: [{ reason: 'It is a downgrade.', remedy: 'Use v1.13.9 or newer.' }],
+        warnings: [],
+        operations: ['upgrade'],
+        checks: [{ name: 'EtcdHealthy', status: 'passed', message: '' }],
+        consequences: [],
+        machines: [{ name: 'shop-cp-1', reboots: true }],
+      },
+    });
+    expect(await terminal.run('cluster', ...words.split(' '), '--talos', 'v1.13.8')).toBe(5);
+    expect(terminal.stdout).toBe('shop: refused\nErrors\n  It is a downgrade. Use v1.13.9 or newer.\n');
+    expect(terminal.stderr).toContain('Error: the change is refused');
+  },
+);

@@ -1,5 +1,6 @@
 import type { UpgradePlan } from '../../api/api-types';
-import { usageError } from '../../cli-error';
+import { CliError, usageError } from '../../cli-error';
+import { EXIT } from '../../exit-codes';
 import { plain } from '../../output/plain-text';
 import { printOne } from '../../output/print-result';
 import { finishOperation, finishUnchanged } from '../operations/finish-operation';
@@ -32,6 +33,14 @@ export async function planUpgrade(session: Session, name: string, flags: Version
   });
   const shape = { noun: 'cluster', name: (p: UpgradePlan) => p.cluster, columns: [] };
   await printOne(session, plan, shape, planText);
+  if (!plan.allowed) {
+    // A server of an older release does not send it.
+    const { refusal } = plan as Partial<UpgradePlan>;
+    throw new CliError(refusal?.message ?? `the upgrade of ${name} would be refused`, {
+      exitCode: EXIT.conflict,
+      next: `quorate cluster upgrades ${name}`,
+    });
+  }
 }
 
 /** Asks on a terminal before a minor upgrade, because Kubernetes and managed control planes cannot be downgraded. */
@@ -100,6 +109,8 @@ function planText(plan: UpgradePlan): string {
       'Warnings',
       warnings.map((w) => `${w.reason} ${w.remedy}`),
     ),
+  ];
+  const rollout = [
     ...section(
       'Preflight checks',
       checks.map((check) => `${SIGNS[check.status]} ${check.name}: ${check.message}`),
@@ -110,5 +121,5 @@ function planText(plan: UpgradePlan): string {
     ),
     ...section('Rollout order', order),
   ];
-  return `${lines.map(plain).join('\n')}\n`;
+  return `${[...lines, ...(allowed ? rollout : [])].map(plain).join('\n')}\n`;
 }
